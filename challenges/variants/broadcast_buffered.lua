@@ -13,10 +13,9 @@
 
 local gossip = require "hearsay.gossip"
 local node = require "hearsay"
-local topology = require "hearsay.topology"
 
 local parameters = node.parameters({
-  graph = "star", -- who is whose neighbour: star, grid, line, tree4, ..
+  graph = "star", -- who is whose neighbour: star, grid, tree4, ./links.txt, given, ..
   window = 0.2, -- mean seconds from one message on a link to the next: longer is cheaper and slower
   jitter = 0.1, -- random part of each window, either way, so that nodes do not send all at once
   retry = 1, -- seconds until unconfirmed values are sent again if nothing else is
@@ -24,17 +23,14 @@ local parameters = node.parameters({
 
 local spread = gossip.start {
   policy = "batch",
+  topology = parameters.graph,
   window = parameters.window,
   jitter = parameters.jitter,
   retry = parameters.retry,
 }
 
-node.on_init(function()
-  spread.neighbours = topology.build(parameters.graph, node.ids)[node.id]
-end)
-
 node.on("topology", function()
-  return { type = "topology_ok" } -- this script has its own
+  return { type = "topology_ok" } -- for "given", `spread` has taken the neighbours already
 end)
 
 node.on("broadcast", { message = "any" }, function(msg)
