@@ -24,6 +24,7 @@
 local c_module = require "sim.program.c_module"
 local clusters = require "sim.run.cluster"
 local crashes = require "sim.program.crashes"
+local declared = require "sim.graph.declared"
 local expect = require "hearsay.internal.expect"
 local facts = require "sim.diagnosis.facts"
 local failure = require "hearsay.internal.failure"
@@ -218,6 +219,13 @@ local function send_topology(cluster, options)
   assert(cluster:ask_all(cluster.setup, 5, {}))
 end
 
+-- A test may send the topology itself. Returns the body.
+local function note_request(self, body)
+  self.has_sent_topology = self.has_sent_topology
+    or type(body) == "table" and body.type == "topology"
+  return body
+end
+
 local OPTIONS = { nodes = true, args = true, seed = true, latency = true, latency_dist = true,
   head_of_line = true, sync_time = true, batch_time = true, init = true, strict = true,
   topology = true, max_line = true }
@@ -280,6 +288,7 @@ function testing.start(script, options)
   end
   if options.topology then
     send_topology(cluster, options)
+    self.has_sent_topology = true
   end
   check(self)
   return self
@@ -314,7 +323,7 @@ function Nodes:ask(id, body, timeout)
     client:cancel()
     client:close()
   end)
-  client:request(id, body, timeout or 5, function(...)
+  client:request(id, note_request(self, body), timeout or 5, function(...)
     reply, err = ...
     self.world:stop()
   end)
@@ -331,7 +340,7 @@ function Nodes:ask_now(ids, body_for)
   for _, id in ipairs(ids_of("nodes:ask_now", ids)) do
     local client = self.askers[id] or self.cluster:client()
     self.askers[id] = client
-    client:request(id, body_for(id), 1e-6, function(reply)
+    client:request(id, note_request(self, body_for(id)), 1e-6, function(reply)
       replies[id] = reply
     end)
   end
@@ -347,7 +356,7 @@ function Nodes:tell(id, body)
     self.stranger = "c-stranger"
     self.world:add(self.stranger, "client", function() end)
   end
-  self.world:send(self.stranger, id, body)
+  self.world:send(self.stranger, id, note_request(self, body))
 end
 
 --- Cuts the network between two sides, in both directions.
@@ -484,6 +493,18 @@ function Nodes:resume(id, ...)
   end
 end
 
+-- Says what is wrong with the neighbours of the nodes, since that may be why a test fails.
+local function graph_hint(self)
+  local id = lists.find(self.ids, function(one) return self.world:is_running(one) end)
+  if id and self.ids[2] and not self.has_sent_topology
+    and lists.contains(self.world:types(id), "topology")
+    and not declared.of(self.world).is_own then
+    return 'The script handles "topology", but the nodes got no such message. If they need it, '
+      .. 'give testing.start the option topology = "grid"'
+  end
+  return nil
+end
+
 --- Lets time pass until a condition holds.
 -- @tparam number bound seconds
 -- @tparam fun():boolean holds the condition; called 100 times within the bound
@@ -493,7 +514,9 @@ function Nodes:eventually(bound, holds)
   local start = self:now()
   while not holds() do
     if self:now() - start >= bound then
-      error(("the condition did not hold within %g s"):format(bound), 2)
+      local hint = graph_hint(self)
+      error(("the condition did not hold within %g s%s"):format(bound, hint and ". " .. hint or ""),
+        2)
     end
     self:run(bound / 100)
   end

@@ -35,6 +35,7 @@ end
 --- Tells the simulator about the graph: see sim.graph.declared.
 ---@param wanted hearsay.internal.graph.Wanted
 function own_graph.declare(wanted)
+  dispatch.declare("own topology", "true")
   if is_file(wanted) then
     dispatch.declare("topology file " .. wanted, arg[0])
   elseif type(wanted) == "string" then

@@ -13,6 +13,7 @@ local sources = require "sim.base.sources"
 ---@field name string? of a built-in graph
 ---@field nodes string[]? those that a table names
 ---@field files {name: string, script: string, node: string}[]
+---@field is_own boolean? a script chooses a graph, and does not take the given one
 ---@field is_replaced boolean? a handler has set other neighbours
 ---@field policy sim.graph.Policy? of hearsay.gossip
 
@@ -61,6 +62,7 @@ function declared.of(world)
     end
   end
   found.policy, found.is_replaced = policy_of(values, unused), values["topology replaced"] ~= nil
+  found.is_own = values["own topology"] ~= nil
   return found
 end
 
