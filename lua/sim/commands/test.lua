@@ -124,7 +124,8 @@ local function run_once(opts, seed)
   log(run, opts)
   io.stdout:write(opts.json and results.encode(keys.with_record(run)) .. "\n"
     or screen.render(run, terminal.style(opts)))
-  local standing = not opts.json and challenges.standing(opts.challenge, run.details.figures)
+  local standing = not opts.json
+    and challenges.standing(opts.challenge, run.details.figures, run.opts)
   io.stdout:write(standing and " " .. standing .. "\n" or "")
   if run.profile and not opts.json then
     io.stdout:write("\n", profile.tables(run.profile, PROFILE_ROWS),

@@ -138,7 +138,7 @@ function watch.run(opts)
   end
   return {
     verdict = verdicts.plain(verdicts.of(run)), figures = figures_of(run),
-    standing = challenges.standing(opts.challenge, run.details.figures),
+    standing = challenges.standing(opts.challenge, run.details.figures, run.opts),
     graph = run.spread and run.spread.graph, fingerprint = run.fingerprint,
     policy = run.spread and run.spread.policy,
     log = table.concat(logs),

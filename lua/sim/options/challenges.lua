@@ -3,6 +3,7 @@
 -- @module sim.options.challenges
 
 local description = require "sim.options.description"
+local fault_sources = require "sim.nemesis.sources"
 local format = require "sim.base.format"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
@@ -240,10 +241,13 @@ challenges.option = { name = "challenge", takes = "NAME", shown = "none",
 --- Says in one line how a run stands against the limits of a challenge; nil if that has none.
 -- @tparam[opt] string name
 -- @tparam table figures see sim.run.results
-function challenges.standing(name, figures)
+-- @tparam table opts the description of the run
+function challenges.standing(name, figures, opts)
   local task = challenges.tasks[name]
   if not (task and task.limits) or figures.is_empty then
     return nil
+  elseif fault_sources.names(opts)[1] or (opts.loss or 0) > 0 then
+    return ("the limits of %s hold only without faults"):format(name)
   end
   local over = lists.map(select(2, challenges.judge(task, figures)), function(row)
     return not row.is_met and ("%s %s (limit %s)"):format(row.label, row.value, row.limit) or nil
