@@ -1,22 +1,16 @@
---- Finds what --bin stands for, and chooses the engine that runs it.
+--- Finds what --bin stands for: a script, a server file or another program.
 -- @module sim.options.locate
 
 local description = require "sim.options.description"
 local engines = require "sim.engines"
-local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
-local faults = require "sim.nemesis.faults"
-local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
-local names = require "sim.program.names"
-local own = require "cli.program"
-local parameters = require "hearsay.internal.parameters"
 local printer = require "sim.options.printer"
 local program = require "sim.program"
 local server_source = require "sim.server.source"
-local system = require "sim.base.system"
-local workloads = require "sim.workloads"
+local with_program = require "sim.options.with_program"
+local with_server = require "sim.options.with_server"
 local worlds = require "hearsay.world"
 
 ---@class sim.Located
@@ -45,145 +39,6 @@ local function script_place(words, from)
     limits[#limits + 1], limits[#limits + 2] = name, value
   end
   return #words + 1
-end
-
--- Finds the place for --data in the command of a script that runs as a process, and has none.
-local function find_data_place(located)
-  local words = located.words
-  local starter = words[1]:find("%.lua$") and (system.read(words[1]) or ""):match("^#![^\n]*")
-  if starter and starter:find("%f[%w]node%f[%W]") and not starter:find(" %-%-") then
-    words = lists.append(assert(own.words("node")), words)
-  end
-  local has_node = false
-  for at, word in ipairs(words) do
-    if word:find("^%-%-data") then
-      return
-    elseif word:find("%.lua$") then
-      if has_node then
-        located.words, located.data_at = words, at
-      end
-      return
-    end
-    has_node = has_node or word:match("[^/]*$") == "node"
-  end
-end
-
--- Says what source code is built for. Without the supervisor, only WebAssembly has virtual time.
-local function target_of(opts)
-  if opts.wasm then
-    local other = opts.native and "--native" or opts.real_time and "--real-time"
-    failure.need(not other, ("--wasm and %s exclude each other"):format(other))
-    return "wasm"
-  end
-  return (opts.real_time or opts.native or engines.supervised.find()) and "native" or "any"
-end
-
--- Takes the workload from the name of the program, unless the user gave one.
-local function with_workload(opts, notes)
-  local name = description.title(opts):gsub("/src/main%.%a+", ""):match("[^/]*/?[^/]*/*$")
-  local first, second = table.unpack(opts.workload and {} or names.readings(name))
-  if not first then
-    return opts
-  end
-  table.insert(notes, ("taking -w %s from the program's name%s"):format(first.workload,
-    second and ("; it may also mean -w %s"):format(second.workload) or ""))
-  return description.vary(opts, { workload = first.workload })
-end
-
--- The message types of a script that runs as a process, or nil and why it does not load.
-local function handled_types(script)
-  local command = lists.append(lists.append(assert(own.words("node")), { "--check", "--" }), script)
-  local printed, why = system.run(escape.command(command) .. " </dev/null")
-  local list = printed and printed:match(".*: handles ([^\n]*)")
-  return list and lists.matches(list, " ?([^,]+)"), why or "name the workload with -w"
-end
-
--- Finds a program that is not one of our scripts. Builds it if it is source code, and then the
--- options name the engine. WebAssembly runs in virtual time; for the rest see engines.for_native.
-local function with_program(opts, located, command, notes)
-  local words = located.words
-  local found = program.prepare(words, target_of(opts))
-  local engine, changes, reasons = engines.wasm, {}, {}
-  if found.is_wasm then
-    engine.launcher() -- raises if there is none
-    failure.need(not opts.real_time,
-      "--real-time: a program in WebAssembly runs in virtual time only")
-    changes.wasm = found.source and true or nil
-  else
-    failure.need(opts.mix or not opts.wasm,
-      ("--wasm: %s is not source code in Go, Rust or C"):format(words[1]))
-    engine, changes, reasons = engines.for_native(opts, command, found.source ~= nil)
-    if found.source and engine.is_virtual and opts.given.seed and command.name ~= "challenge"
-      and not (opts.native or opts.virtual_time) then
-      table.insert(notes, "running with --native. To repeat a command that 0.3.0 or an earlier "
-        .. "release printed, add --wasm")
-    end
-  end
-  lists.append(lists.append(notes, reasons), { found.note })
-  if found.why_native then
-    table.insert(notes, ("%s is built natively and runs in %s time: %s"):format(words[1],
-      engine.is_virtual and "virtual" or "real", found.why_native))
-  end
-  located.words, located.source = found.words, found.source
-  if engine == engines.process then
-    local arguments = lists.append({ table.unpack(located.words, 2) }, opts.args)
-    if #parameters.without_data(arguments) == #arguments then -- it may also follow the script
-      find_data_place(located)
-    end
-  elseif located.script then
-    find_data_place(located)
-    if located.data_at then -- the working folder is on the node's simulated disk
-      table.insert(located.words, located.data_at, "--data=.")
-      located.data_at = nil
-    end
-  end
-  changes.program, changes.engine = located, engine
-  opts = with_workload(description.vary(opts, changes), notes)
-  if located.script and not opts.workload then
-    local types = failure.need(handled_types(located.script))
-    opts = description.vary(opts, { workload = failure.need(workloads.infer(types)) })
-  end
-  return opts
-end
-
-local SLOWING = { "latency", "network", "loss", "sync-time" } -- options that slow a start down
-
--- Returns a workload that a server file names, as a run finds it.
-local function workload_of(file)
-  local name = failure.need(file.fields.workload,
-    file.path .. " has no field workload; add one, or name it with -w")
-  local found, hint = kinds.one_of(workloads.names, workloads.load)(file:locate(name))
-  return found or file:refuse("workload", ("workload %s: %s"):format(name, hint))
-end
-
--- The file chooses the workload and the number of nodes, unless the user has.
-local function with_server(opts, located, args)
-  local server_engine = require "sim.engines.server"
-  local engine, other = server_engine(located.words[1], args), nil
-  for _, name in ipairs({ "mix", "real-time", "wasm" }) do
-    other = other or opts.given[name] and name
-  end
-  failure.need(not other, ("%s is a server file, which cannot run with --%s")
-    :format(located.name, other))
-  local fields, changes = engine.server.fields, { program = located, engine = engine }
-  changes.workload = opts.workload or workload_of(engine.server)
-  for _, name in ipairs(fields.faults or {}) do
-    local found, hint = kinds.one_of(faults.all, faults.load)(engine.server:locate(name))
-    if not found then
-      engine.server:refuse("faults", ("fault %s: %s"):format(name, hint))
-    end
-  end
-  -- The servers of 0.5.0 started slowly. Each command that it printed has these three options.
-  local may_be_old = opts.given.seed and opts.given.workload
-    and (opts.given["node-count"] or opts.given.nodes)
-  local is_slowed = lists.find(SLOWING, function(name) return opts.given[name] end)
-  if is_slowed and not may_be_old and not fields.roles then
-    changes["fast-start"] = true
-  end
-  if not opts.given["node-count"] and not opts.given.nodes then
-    changes["node-count"] = fields.nodes[1]
-  end
-  return description.vary(opts, changes)
 end
 
 -- Returns the program of a repository for the workload.

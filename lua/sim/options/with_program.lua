@@ -1,0 +1,93 @@
+--- Completes the description of a run whose nodes are processes or WebAssembly.
+
+local description = require "sim.options.description"
+local engines = require "sim.engines"
+local failure = require "sim.base.failure"
+local lists = require "sim.base.lists"
+local own = require "cli.program"
+local parameters = require "hearsay.internal.parameters"
+local program = require "sim.program"
+local system = require "sim.base.system"
+local with_workload = require "sim.options.with_workload"
+
+-- Finds the place for --data in the command of a script that runs as a process, and has none.
+---@param located sim.Located
+local function find_data_place(located)
+  local words = located.words
+  local starter = words[1]:find("%.lua$") and (system.read(words[1]) or ""):match("^#![^\n]*")
+  if starter and starter:find("%f[%w]node%f[%W]") and not starter:find(" %-%-") then
+    words = lists.append(assert(own.words("node")), words)
+  end
+  local has_node = false
+  for at, word in ipairs(words) do
+    if word:find("^%-%-data") then
+      return
+    elseif word:find("%.lua$") then
+      if has_node then
+        located.words, located.data_at = words, at
+      end
+      return
+    end
+    has_node = has_node or word:match("[^/]*$") == "node"
+  end
+end
+
+-- Says what source code is built for. Without the supervisor, only WebAssembly has virtual time.
+---@param opts sim.Description
+---@return string
+local function target_of(opts)
+  if opts.wasm then
+    local other = opts.native and "--native" or opts.real_time and "--real-time"
+    failure.need(not other, ("--wasm and %s exclude each other"):format(other))
+    return "wasm"
+  end
+  return (opts.real_time or opts.native or engines.supervised.find()) and "native" or "any"
+end
+
+-- Finds a program that is not one of our scripts. Builds it if it is source code, and then the
+-- options name the engine. WebAssembly runs in virtual time; for the rest see engines.for_native.
+---@param opts sim.Description
+---@param located sim.Located
+---@param command table
+---@param notes string[]
+---@return sim.Description
+return function(opts, located, command, notes)
+  local words = located.words
+  local found = program.prepare(words, target_of(opts))
+  local engine, changes, reasons = engines.wasm, {}, {}
+  if found.is_wasm then
+    engine.launcher() -- raises if there is none
+    failure.need(not opts.real_time,
+      "--real-time: a program in WebAssembly runs in virtual time only")
+    changes.wasm = found.source and true or nil
+  else
+    failure.need(opts.mix or not opts.wasm,
+      ("--wasm: %s is not source code in Go, Rust or C"):format(words[1]))
+    engine, changes, reasons = engines.for_native(opts, command, found.source ~= nil)
+    if found.source and engine.is_virtual and opts.given.seed and command.name ~= "challenge"
+      and not (opts.native or opts.virtual_time) then
+      table.insert(notes, "running with --native. To repeat a command that 0.3.0 or an earlier "
+        .. "release printed, add --wasm")
+    end
+  end
+  lists.append(lists.append(notes, reasons), { found.note })
+  if found.why_native then
+    table.insert(notes, ("%s is built natively and runs in %s time: %s"):format(words[1],
+      engine.is_virtual and "virtual" or "real", found.why_native))
+  end
+  located.words, located.source = found.words, found.source
+  if engine == engines.process then
+    local arguments = lists.append({ table.unpack(located.words, 2) }, opts.args)
+    if #parameters.without_data(arguments) == #arguments then -- it may also follow the script
+      find_data_place(located)
+    end
+  elseif located.script then
+    find_data_place(located)
+    if located.data_at then -- the working folder is on the node's simulated disk
+      table.insert(located.words, located.data_at, "--data=.")
+      located.data_at = nil
+    end
+  end
+  changes.program, changes.engine = located, engine
+  return with_workload(description.vary(opts, changes), notes)
+end

@@ -1,0 +1,52 @@
+--- Completes the description of a run from its server file.
+
+local description = require "sim.options.description"
+local failure = require "sim.base.failure"
+local faults = require "sim.nemesis.faults"
+local keeps_slow_start = require "sim.compat.slow_start"
+local kinds = require "sim.base.kinds"
+local lists = require "sim.base.lists"
+local workloads = require "sim.workloads"
+
+local SLOWING = { "latency", "network", "loss", "sync-time" } -- options that slow a start down
+
+-- Returns a workload that a server file names, as a run finds it.
+---@param file table
+---@return string
+local function workload_of(file)
+  local name = failure.need(file.fields.workload,
+    file.path .. " has no field workload; add one, or name it with -w")
+  local found, hint = kinds.one_of(workloads.names, workloads.load)(file:locate(name))
+  return found or file:refuse("workload", ("workload %s: %s"):format(name, hint))
+end
+
+-- The file chooses the workload and the number of nodes, unless the user has.
+---@param opts sim.Description
+---@param located sim.Located
+---@param args string[]
+---@return sim.Description
+return function(opts, located, args)
+  local server_engine = require "sim.engines.server"
+  local engine, other = server_engine(located.words[1], args), nil
+  for _, name in ipairs({ "mix", "real-time", "wasm" }) do
+    other = other or opts.given[name] and name
+  end
+  failure.need(not other, ("%s is a server file, which cannot run with --%s")
+    :format(located.name, other))
+  local fields, changes = engine.server.fields, { program = located, engine = engine }
+  changes.workload = opts.workload or workload_of(engine.server)
+  for _, name in ipairs(fields.faults or {}) do
+    local found, hint = kinds.one_of(faults.all, faults.load)(engine.server:locate(name))
+    if not found then
+      engine.server:refuse("faults", ("fault %s: %s"):format(name, hint))
+    end
+  end
+  local is_slowed = lists.find(SLOWING, function(name) return opts.given[name] end)
+  if is_slowed and not fields.roles and not keeps_slow_start(opts) then
+    changes["fast-start"] = true
+  end
+  if not opts.given["node-count"] and not opts.given.nodes then
+    changes["node-count"] = fields.nodes[1]
+  end
+  return description.vary(opts, changes)
+end

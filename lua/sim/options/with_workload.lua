@@ -1,0 +1,41 @@
+--- Chooses the workload of a program that runs as a process, unless the user has named one.
+
+local description = require "sim.options.description"
+local escape = require "sim.base.escape"
+local failure = require "sim.base.failure"
+local lists = require "sim.base.lists"
+local names = require "sim.program.names"
+local own = require "cli.program"
+local system = require "sim.base.system"
+local workloads = require "sim.workloads"
+
+-- The message types of a script that runs as a process, or nil and why it does not load.
+---@param script string[]
+---@return string[]?
+---@return string
+local function handled_types(script)
+  local command = lists.append(lists.append(assert(own.words("node")), { "--check", "--" }), script)
+  local printed, why = system.run(escape.command(command) .. " </dev/null")
+  local list = printed and printed:match(".*: handles ([^\n]*)")
+  return list and lists.matches(list, " ?([^,]+)"), why or "name the workload with -w"
+end
+
+---@param opts sim.Description with its program
+---@param notes string[] gets a sentence about the choice
+---@return sim.Description
+return function(opts, notes)
+  if opts.workload then
+    return opts
+  end
+  local name = description.title(opts):gsub("/src/main%.%a+", ""):match("[^/]*/?[^/]*/*$")
+  local first, second = table.unpack(names.readings(name))
+  if first then
+    table.insert(notes, ("taking -w %s from the program's name%s"):format(first.workload,
+      second and ("; it may also mean -w %s"):format(second.workload) or ""))
+    return description.vary(opts, { workload = first.workload })
+  elseif opts.program.script then
+    local types = failure.need(handled_types(opts.program.script))
+    return description.vary(opts, { workload = failure.need(workloads.infer(types)) })
+  end
+  return opts
+end
