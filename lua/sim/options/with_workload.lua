@@ -30,8 +30,8 @@ return function(opts, notes)
   local name = description.title(opts):gsub("/src/main%.%a+", ""):match("[^/]*/?[^/]*/*$")
   local first, second = table.unpack(names.readings(name))
   if first then
-    table.insert(notes, ("taking -w %s from the program's name%s"):format(first.workload,
-      second and ("; it may also mean -w %s"):format(second.workload) or ""))
+    table.insert(notes, ("taking -w %s from the program's name; %s"):format(first.workload,
+      second and "it may also mean -w " .. second.workload or "if that is wrong, use -w"))
     return description.vary(opts, { workload = first.workload })
   elseif opts.program.script then
     local types = failure.need(handled_types(opts.program.script))
