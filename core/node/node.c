@@ -133,7 +133,8 @@ void node_refuse(struct node *n, int64_t code, const char *text)
   struct envelope m = {0};
   struct error from = {""}, why;
   count_error(n);
-  (void)envelope_read(&m, n->line, &why);
+  if (envelope_read(&m, n->line, &why) != 0)
+    envelope_salvage(&m, n->line);
   error_set(&why, "%s", text);
   error_flatten(&why);
   if (m.src.data != NULL)

@@ -104,6 +104,60 @@ int envelope_read(struct envelope *e, struct slice line, struct error *why)
   return why->text[0] == '\0' ? 0 : -1;
 }
 
+/* The place of the quote that ends the string at `at`, or the length of the line. */
+static size_t string_end(struct slice line, size_t at)
+{
+  for (at++; at < line.length && line.data[at] != '"'; at++)
+    at += line.data[at] == '\\';
+  return at < line.length ? at : line.length;
+}
+
+/* Takes the value at the start of `rest`, if the envelope still lacks the field `key`. */
+static void salvage_field(struct envelope *e, struct slice key, int is_in_body, struct slice rest)
+{
+  struct bytes scratch = {0};
+  struct json_reader r;
+  struct number n;
+  json_reader_init(&r, rest, 0, &scratch);
+  const enum json_kind kind = json_peek(&r);
+  if (!is_in_body && kind == JSON_STRING) {
+    if (e->src.data == NULL && slice_equal(key, SLICE("src")))
+      (void)keep_string(e, &r, &e->src);
+    else if (e->dest.data == NULL && slice_equal(key, SLICE("dest")))
+      (void)keep_string(e, &r, &e->dest);
+  } else if (is_in_body && kind == JSON_NUMBER && !e->has_msg_id &&
+             slice_equal(key, SLICE("msg_id")) && json_read_number(&r, &n) == 0) {
+    e->has_msg_id = !n.is_double && r.at < r.end; /* a line may be cut inside the number */
+    e->msg_id = n.integer;
+  }
+  bytes_free(&scratch);
+}
+
+/* Follows only quotes, brackets and colons, so no value can stop it. */
+void envelope_salvage(struct envelope *e, struct slice line)
+{
+  struct slice key = SLICE("");
+  size_t depth = 0;
+  int is_body = 0;
+  if (line.length == 0 || line.data[0] != '{' || e->names.capacity < line.length)
+    return;
+  for (size_t at = 0; at < line.length; at++) {
+    const char c = line.data[at];
+    if (c == '"') {
+      const size_t end = string_end(line, at);
+      key = (struct slice){line.data + at + 1, end - at - 1};
+      at = end;
+    } else if (c == '{' || c == '[') {
+      depth++;
+    } else if ((c == '}' || c == ']') && --depth == 0) {
+      return;
+    } else if (c == ':' && (depth == 1 || (depth == 2 && is_body))) {
+      is_body = depth == 2 || slice_equal(key, SLICE("body"));
+      salvage_field(e, key, depth == 2, (struct slice){line.data + at + 1, line.length - at - 1});
+    }
+  }
+}
+
 void envelope_free(struct envelope *e)
 {
   bytes_free(&e->names);

@@ -24,6 +24,10 @@ struct envelope {
  * `why`. Even then it fills in the fields that it could read, for an error reply. O(length). */
 int envelope_read(struct envelope *e, struct slice line, struct error *why);
 
+/* After envelope_read has failed on a line: also finds `src`, `dest` and `msg_id` behind a value
+ * that cannot be read, such as half a surrogate pair. O(length). */
+void envelope_salvage(struct envelope *e, struct slice line);
+
 void envelope_free(struct envelope *e);
 
 /* Appends a line with its newline: {"src":..,"dest":..,"body":..}. The body is the text of an
