@@ -7,6 +7,7 @@
 #include "node/loop.h"
 #include "node/options.h"
 #include "node/paths.h"
+#include "node/script_output.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -116,7 +117,11 @@ static int with_script(const struct options *c, const struct state_options *stat
   struct trace trace = {.node = n};
   int result = n == NULL ? -1 : describe_signal_open(n, world, e);
   if (result == 0)
+    result = script_output_open(n, world, e);
+  if (result == 0)
     result = node_load(n, script, c->word_count - 1, c->words + 1, e);
+  if (result == 0)
+    script_output_serve();
   if (result == 0 && c->mode == MODE_CHECK) {
     int count = 0;
     console_print(stdout, slice_of(c->words[0]));
@@ -133,6 +138,7 @@ static int with_script(const struct options *c, const struct state_options *stat
     if (result == 0)
       result = loop_run(n, world, e);
   }
+  script_output_close();
   describe_signal_close();
   node_free(n);
   if (trace.L != NULL)

@@ -1,0 +1,194 @@
+#include "node/script_output.h"
+
+#include "script/wrap.h"
+#include "wire/envelope.h"
+
+#include <lauxlib.h>
+
+#include <stdio.h>
+#include <stdlib.h>
+
+enum { MAX_TEXT_BYTES = 4096, MAX_HELD_BYTES = 1 << 20 };
+
+static struct {
+  struct node *node; /* NULL: closed */
+  struct posix *posix;
+  struct bytes line; /* that has no newline yet */
+  struct bytes held; /* text of the main part, until it is known whether the script serves */
+  int is_loading, has_handlers, has_warned;
+} output;
+
+static void send_now(struct slice text)
+{
+  struct error e; /* the loop meets the same error, and reports it */
+  if (bytes_append_slice(&output.posix->output, text) != 0)
+    return;
+  while (posix_flush(output.posix, &e) == POSIX_AGAIN && output.is_loading)
+    (void)posix_wait(output.posix, POSIX_WRITABLE, NODE_NEVER);
+}
+
+static void warn_once(void)
+{
+  if (!output.has_warned)
+    node_log(output.node, SLICE("hearsay: warning standard output is for messages, so text from "
+                                "io.write goes to the log. Use print"));
+  output.has_warned = 1;
+}
+
+/* Empties a buffer of text that is no message. */
+static void pass_text(struct bytes *text)
+{
+  if (text->length == 0)
+    return;
+  if (output.has_handlers) {
+    const size_t length = text->length - (text->data[text->length - 1] == '\n');
+    warn_once();
+    node_log(output.node, (struct slice){text->data, length});
+  } else {
+    send_now(bytes_slice(text));
+  }
+  text->length = 0;
+}
+
+/* A malformed message counts too: its receiver says what is wrong with it. */
+static int is_message(struct slice line)
+{
+  struct envelope m = {0};
+  struct error why;
+  if (envelope_read(&m, line, &why) != 0)
+    envelope_salvage(&m, line);
+  const int has_receiver = m.dest.data != NULL;
+  envelope_free(&m);
+  return has_receiver;
+}
+
+static void end_line(void)
+{
+  const struct slice line = bytes_slice(&output.line);
+  if (is_message(line))
+    send_now(line);
+  else if (!output.is_loading)
+    pass_text(&output.line);
+  else if (bytes_append_slice(&output.held, line) != 0 || output.held.length > MAX_HELD_BYTES)
+    pass_text(&output.held);
+  output.line.length = 0;
+}
+
+/* Raises. */
+static void take(lua_State *L, struct slice text)
+{
+  struct bytes *line = &output.line;
+  while (text.length > 0) {
+    const size_t end = slice_find(text, SLICE("\n")), count = end + (end < text.length);
+    if (bytes_append(line, text.data, count) != 0)
+      luaL_error(L, "out of memory");
+    const int is_text = line->data[0] != '{' && line->data[0] != ' ';
+    if (is_text && output.has_handlers)
+      warn_once();
+    if (end < text.length || (is_text && line->length > MAX_TEXT_BYTES))
+      end_line();
+    else if (line->length > output.node->limits.line_bytes)
+      pass_text(line);
+    text = (struct slice){text.data + count, text.length - count};
+  }
+}
+
+static int is_taken(lua_State *L, int file)
+{
+  const luaL_Stream *stream = luaL_testudata(L, file, LUA_FILEHANDLE);
+  return output.node != NULL && stream != NULL && stream->f == stdout;
+}
+
+/* Takes arguments as Lua's own `write` formats them. Raises. */
+static void take_arguments(lua_State *L, int first, int last)
+{
+  for (int i = first; i <= last; i++) {
+    char number[64];
+    struct slice text = {number, 0};
+    if (lua_type(L, i) == LUA_TNUMBER && !lua_isinteger(L, i))
+      text.length = (size_t)snprintf(number, sizeof number, LUA_NUMBER_FMT, lua_tonumber(L, i));
+    else
+      text.data = luaL_checklstring(L, i, &text.length);
+    take(L, text);
+  }
+}
+
+/* file:write */
+static int write_to_file(lua_State *L)
+{
+  if (!is_taken(L, 1))
+    return wrap_call_original(L);
+  take_arguments(L, 2, lua_gettop(L));
+  lua_settop(L, 1);
+  return 1;
+}
+
+/* io.write. Its second upvalue is io.output. */
+static int write_to_default(lua_State *L)
+{
+  lua_pushvalue(L, lua_upvalueindex(2));
+  lua_call(L, 0, 1); // arguments file
+  if (!is_taken(L, -1)) {
+    lua_pop(L, 1);
+    return wrap_call_original(L);
+  }
+  take_arguments(L, 1, lua_gettop(L) - 1);
+  return 1;
+}
+
+static int wrap_writes(lua_State *L)
+{
+  lua_getglobal(L, "io");
+  lua_getfield(L, -1, "write");
+  lua_getfield(L, -2, "output"); // io write output
+  lua_pushcclosure(L, write_to_default, 2);
+  lua_setfield(L, -2, "write");
+  luaL_getmetatable(L, LUA_FILEHANDLE);
+  lua_getfield(L, -1, "__index");
+  lua_getfield(L, -1, "write"); // io metatable methods write
+  lua_pushcclosure(L, write_to_file, 1);
+  lua_setfield(L, -2, "write");
+  return 0;
+}
+
+int script_output_open(struct node *n, struct posix *p, struct error *e)
+{
+  if (state_data(n->L)->is_sandboxed)
+    return 0;
+  lua_pushcfunction(n->L, wrap_writes);
+  if (lua_pcall(n->L, 0, 0, 0) != LUA_OK || atexit(script_output_close) != 0)
+    return error_set(e, "out of memory");
+  output.node = n;
+  output.posix = p;
+  output.is_loading = 1;
+  return 0;
+}
+
+static void note_handler(void *ctx, struct slice type)
+{
+  (void)ctx, (void)type;
+  output.has_handlers = 1;
+}
+
+void script_output_serve(void)
+{
+  if (output.node == NULL)
+    return;
+  node_each_type(output.node, note_handler, NULL);
+  pass_text(&output.held);
+  output.is_loading = 0;
+}
+
+void script_output_close(void)
+{
+  struct error e;
+  if (output.node == NULL)
+    return;
+  end_line();
+  pass_text(&output.held);
+  while (posix_flush(output.posix, &e) == POSIX_AGAIN)
+    (void)posix_wait(output.posix, POSIX_WRITABLE, NODE_NEVER);
+  bytes_free(&output.line);
+  bytes_free(&output.held);
+  output.node = NULL;
+}
