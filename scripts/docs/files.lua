@@ -59,8 +59,8 @@ files.internal = {
   "raft.codec", "raft.server", "raft.facts", "raft.send_window", "raft.state", "raft.watchers",
   "raft.clock", "raft.schedule", "raft.hashes", "raft.shortage",
   "crdt.changes", "crdt.delta", "crdt.elements", "crdt.replica", "crdt.states",
-  "gossip.graph", "gossip.mismatch", "gossip.misspelt", "gossip.policies", "gossip.reconcile",
-  "gossip.own_graph", "gossip.start",
+  "gossip.graph", "gossip.mismatch", "gossip.policies", "gossip.reconcile",
+  "gossip.own_graph", "gossip.start", "gossip.storage",
 }
 
 local function exists(path)

@@ -56,11 +56,7 @@ local gossip = {}
 -- @tfield seen values all values that this node has
 -- @tfield {string,...} neighbours node ids, for all policies but hub and direct; may be set at any
 --   time, and until then all other nodes are neighbours. The option `topology` sets them first,
---   so what the handler of the topology message sets wins. With a built-in policy, `neighbors`
---   is a second name for it, until you store something there that is no list of nodes. Your own
---   policy gets the spelling that it lacks at init and at each topology message, unless its
---   methods name both. It gets `neighbors` only if its methods, its file or the script name that.
---   To keep a `neighbors` of your own, set it in `start`
+--   so what the handler of the topology message sets wins
 -- @tfield fun(self:spread,value:any):boolean add takes a value from a client; returns whether it
 --   is new
 -- @tfield fun(self:spread,fn:function) on_change calls `fn(value)` once for each further value,

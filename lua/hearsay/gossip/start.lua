@@ -89,8 +89,7 @@ return function(options)
   end
   graph.follow(name and spelling.alias(spread, true) or spread, wanted)
   if not name then
-    table.insert(spelling.fills, require("hearsay.gossip.misspelt").filler(spread, policy))
-    graph.on_change(function() spelling.check_soon(spread, policy) end)
+    require("hearsay.compat.misspelt").follow(spread, policy)
   end
   return is_durable and make_durable(spread, policy) or spread
 end

@@ -1,19 +1,10 @@
 --- Lets scripts write `neighbors` for the field `neighbours` of an object that the library has
---- made. A user's own policy keeps its metatable, and only gets the field that it lacks.
+--- made. For a user's own policy, see hearsay.compat.misspelt.
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
-local spelling = {
-  fills = {}, ---@type function[] from misspelt.filler, one for each policy of the user's own
-}
-
---- Call it when the neighbours of a policy may have changed.
-function spelling.fill()
-  for _, fill in ipairs(spelling.fills) do
-    fill()
-  end
-end
+local spelling = {}
 
 --- Before init, any string may be a node's id.
 ---@param value any
@@ -29,16 +20,6 @@ function spelling.is_list_of_nodes(value)
     end
   end
   return true
-end
-
---- Warns if `neighbors` seems to be meant as `neighbours`, once the code that runs now is done.
----@param object table
----@param policy? table the user's policy that has made it
-function spelling.check_soon(object, policy)
-  pcall(node.after, 0, function() -- a hint must not fail, as at the memory limit
-    pcall(spelling.fill)
-    pcall(function() require("hearsay.gossip.misspelt").check(object, policy) end)
-  end)
 end
 
 --- Makes `object.neighbors` read `object.neighbours`, until the script stores something under that
@@ -71,7 +52,7 @@ function spelling.alias(object, is_settable, watcher)
         object.neighbours = value
         return
       elseif is_alias then -- the script may go on to fill an empty table with nodes
-        spelling.check_soon(object)
+        pcall(function() require("hearsay.compat.misspelt").check_soon(object) end)
       end
       is_own = is_own or key == "neighbors"
       rawset(object, key, value)

@@ -2,6 +2,7 @@
 --- policy, or after a script has stored an empty table there.
 
 local dispatch = require "hearsay.dispatch"
+local graph = require "hearsay.gossip.graph"
 local node = require "hearsay"
 local spelling = require "hearsay.internal.spelling"
 
@@ -15,6 +16,7 @@ local UNUSED = "hearsay: warning the script sets `neighbors` to a list of nodes,
 local misspelt = {}
 
 local has_warned = false
+local fills = {} ---@type function[] one for each policy of the user's own
 
 -- Whether a function in the object, or in one of its classes, has a name in its code.
 ---@param object any
@@ -98,7 +100,7 @@ end
 ---@param spread table
 ---@param policy table a user's own
 ---@return function
-function misspelt.filler(spread, policy)
+local function filler(spread, policy)
   local has_american = uses(spread, policy, "neighbors")
   local has_british = uses(spread, policy, "neighbours")
   local is_wanted, may_own = true, false
@@ -124,13 +126,38 @@ end
 --- Warns if the script has set `neighbors` to nodes, and the policy does not read that.
 ---@param spread table
 ---@param policy? table a user's own
-function misspelt.check(spread, policy)
+local function check(spread, policy)
   local own = rawget(spread, "neighbors")
   if not has_warned and spelling.is_list_of_nodes(own)
     and not is_same(own, read(spread, "neighbours")) and not uses(spread, policy, "neighbors") then
     has_warned = true
     node.log(UNUSED)
   end
+end
+
+local function fill_all()
+  for _, fill in ipairs(fills) do
+    fill()
+  end
+end
+
+--- Warns if `neighbors` seems to be meant as `neighbours`, once the code that runs now is done.
+---@param object table
+---@param policy? table the user's policy that has made it
+function misspelt.check_soon(object, policy)
+  pcall(node.after, 0, function() -- a hint must not fail, as at the memory limit
+    pcall(fill_all)
+    pcall(check, object, policy)
+  end)
+end
+
+--- Gives the spread of a user's own policy the spelling that it lacks, whenever the graph changes.
+---@param spread table
+---@param policy table
+function misspelt.follow(spread, policy)
+  table.insert(fills, filler(spread, policy))
+  graph.after_take = fill_all
+  graph.on_change(function() misspelt.check_soon(spread, policy) end)
 end
 
 return misspelt
