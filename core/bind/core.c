@@ -55,6 +55,13 @@ static int find_shared(lua_State *L)
   return shared_push_others(L, 1, bind_check_slice(L, 2));
 }
 
+/* has_opened_log(): whether the script has called log.open. */
+static int has_opened_log(lua_State *L)
+{
+  lua_pushboolean(L, node_of(L)->has_opened_log);
+  return 1;
+}
+
 /* load_file(path): the function of a Lua file, or nothing if there is none. */
 static int load_file(lua_State *L)
 {
@@ -282,6 +289,7 @@ int bind_core(lua_State *L)
   static const luaL_Reg functions[] = {{"after", after},
                                        {"condition", condition},
                                        {"every", every},
+                                       {"has_opened_log", has_opened_log},
                                        {"load_file", load_file},
                                        {"report_error", task_handle_error},
                                        {"log", print},

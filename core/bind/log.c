@@ -544,6 +544,7 @@ static int open_logs(lua_State *L)
   if (n->id.length == 0)
     return luaL_error(L, "log.open: before init a node has no files; open logs in node.on_init or "
                          "in a handler");
+  n->has_opened_log = 1;
   struct logs *l = push_logs(L, sizeof(struct logs_on_disk));
   l->disk = &((struct logs_on_disk *)l)->disk;
   if (durable_open(l->disk, n, l->log, name, &e) != 0) {

@@ -36,6 +36,7 @@ struct node {
   struct map rpcs;     /* msg_id -> the task that waits for the reply */
   int64_t next_msg_id;
   int input_is_closed;
+  int has_opened_log;
   int has_warned_of_print; /* see bind/compat_print.c */
 
   int64_t taken_bytes;    /* of all lines so far, each with an allowance for its coroutine */

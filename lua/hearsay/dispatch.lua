@@ -24,6 +24,7 @@ local dispatch = {
   graphs = nil, -- from init: this node's part of each graph file, see sim.graph.declared
   max_line = node.max_line, -- bytes of the longest message: --max-line, or less if init says so
   load_file = node.load_file,
+  has_opened_log = node.has_opened_log,
   shortages = node.shortages, -- counts how often a limit of the node has ended some work
   report_error = node.report_error, -- for xpcall: reports an error as one that nobody has caught
   replica = node.replica, stored = node.stored, counted = node.counted, -- core/node/statement.h
@@ -35,6 +36,7 @@ local dispatch = {
 }
 node.load_file, node.max_line, node.shortages, node.report_error = nil, nil, nil, nil
 node.replica, node.stored, node.counted, node.next_slice = nil, nil, nil, nil
+node.has_opened_log = nil
 
 local WATCHED_NODES, WATCHED_MESSAGES, WATCHED_TYPES = 3, 8, 100 -- messages of each type
 local watchers = {} -- metatables, by what their tables are

@@ -80,7 +80,7 @@ end
 -- @tparam table options `policy`: a built-in name, a module, a Lua file or a table; perhaps
 --   `topology`; and the options of that policy. A built-in policy leaves out the options of the
 --   other built-in ones, with a note. With `durable = true`, `add` waits until the value is on disk
---   (hearsay.durable), unless your own policy reads an option of that name
+--   (hearsay.durable), unless your own policy declares `stores_values = true`
 -- @treturn spread
 -- @raise on an unknown policy or option, or an option out of its range
 function gossip.start(options)

@@ -7,26 +7,6 @@ local node = require "hearsay"
 local policies = require "hearsay.gossip.policies"
 local spelling = require "hearsay.internal.spelling"
 
--- Returns a spread whose `add` stores the value first. A policy whose links repair need not spread
--- the values from the disk again.
----@param spread table
----@param policy table
----@return table
-local function make_durable(spread, policy)
-  ---@diagnostic disable-next-line: inject-field -- it is private, so the types leave it out
-  require("hearsay.gossip.link").always_greet = true
-  local function on_load(before)
-    require("hearsay.gossip.link.group").note_recovered(spread.values, before)
-  end
-  local store = require("hearsay.durable").set("gossip.log", spread.values,
-    function(value) return spread:add(value) end, policy.repairs and on_load or nil)
-  local function add(_, value)
-    local is_new, err = store:add(value) -- a tail call would hide a missing colon from the host
-    return is_new, err
-  end
-  return setmetatable({ add = add }, { __index = spread, __newindex = spread })
-end
-
 ---@param options table
 ---@return table spread
 return function(options)
@@ -48,18 +28,13 @@ return function(options)
   for name, value in pairs(options) do
     own[name] = value
   end
-  local durable = own.durable
-  local is_durable = durable
+  local name, durable, guess = policies.name_of(options.policy), own.durable, nil
   own.policy, own.topology, own.durable = nil, nil, nil
-  if durable ~= nil then -- a policy that reads this option implements it itself
-    setmetatable(own, { __index = function(_, option)
-      if option == "durable" then
-        is_durable = false
-        return durable
-      end
-    end })
+  if durable ~= nil and policy.stores_values ~= nil then
+    own.durable = durable
+  elseif durable ~= nil and not name then
+    guess = require("hearsay.compat.durable_option")(own, durable)
   end
-  local name = policies.name_of(options.policy)
   for _, option in ipairs(policies.foreign_options(name, own)) do
     own[option] = nil
     node.log("hearsay: note the policy %s has no option %s", name, option)
@@ -91,5 +66,10 @@ return function(options)
   if not name then
     require("hearsay.compat.misspelt").follow(spread, policy)
   end
-  return is_durable and make_durable(spread, policy) or spread
+  if durable and (policy.stores_values or guess and guess()) then
+    require("hearsay.gossip.storage").check(policy)
+  elseif durable then
+    return require("hearsay.gossip.storage").wrap(spread, policy)
+  end
+  return spread
 end

@@ -1,0 +1,42 @@
+--- The option `durable` of gossip.start.
+
+local dispatch = require "hearsay.dispatch"
+local node = require "hearsay"
+
+local storage = {}
+
+--- Returns a spread whose `add` stores the value first. A policy whose links repair need not spread
+--- the values from the disk again.
+---@param spread table
+---@param policy table
+---@return table
+function storage.wrap(spread, policy)
+  ---@diagnostic disable-next-line: inject-field -- it is private, so the types leave it out
+  require("hearsay.gossip.link").always_greet = true
+  local function on_load(before)
+    require("hearsay.gossip.link.group").note_recovered(spread.values, before)
+  end
+  local store = require("hearsay.durable").set("gossip.log", spread.values,
+    function(value) return spread:add(value) end, policy.repairs and on_load or nil)
+  local function add(_, value)
+    local is_new, err = store:add(value) -- a tail call would hide a missing colon from the host
+    return is_new, err
+  end
+  return setmetatable({ add = add }, { __index = spread, __newindex = spread })
+end
+
+--- For a policy that is left to store its own values: warns after init if it has no place for them.
+---@param policy table
+function storage.check(policy)
+  local function check()
+    if dispatch.has_opened_log() or policy.stores_values and package.loaded["hearsay.kv"] then
+      return
+    end
+    node.log("hearsay: warning durable is on, but nothing is stored: the policy %s, and has opened "
+      .. "no log. Set stores_values = false in the policy, and Hearsay stores the values",
+      policy.stores_values and "declares stores_values" or "reads options.durable")
+  end
+  node.on_init(function() pcall(node.after, 0, check) end) -- a warning must not fail the start
+end
+
+return storage
