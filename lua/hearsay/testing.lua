@@ -28,6 +28,7 @@ local declared = require "sim.graph.declared"
 local expect = require "hearsay.internal.expect"
 local facts = require "sim.diagnosis.facts"
 local failure = require "hearsay.internal.failure"
+local fidelity = require "sim.diagnosis.fidelity"
 local format = require "sim.base.format"
 local graph = require "sim.graph"
 local graphs = require "hearsay.internal.graph"
@@ -290,6 +291,10 @@ function testing.start(script, options)
     send_topology(cluster, options)
     self.has_sent_topology = true
   end
+  for _, incident in ipairs(fidelity.find(cluster)) do
+    io.stderr:write("hearsay.testing: warning: ", incident.kind, ": ", incident.node, ": ",
+      format.clean(incident.text), "\n")
+  end
   check(self)
   return self
 end
@@ -496,7 +501,10 @@ end
 -- Says what is wrong with the neighbours of the nodes, since that may be why a test fails.
 local function graph_hint(self)
   local id = lists.find(self.ids, function(one) return self.world:is_running(one) end)
-  if id and self.ids[2] and not self.has_sent_topology
+  local incident = fidelity.find(self.cluster)[1]
+  if incident then
+    return "Note that " .. incident.summary
+  elseif id and self.ids[2] and not self.has_sent_topology
     and lists.contains(self.world:types(id), "topology")
     and not declared.of(self.world).is_own then
     return 'The script handles "topology", but the nodes got no such message. If they need it, '

@@ -395,6 +395,7 @@ static int new_world(lua_State *L)
   o.is_mixed = flag_field(L, "mixed", 0);
   o.network.sleeps_ms = o.kind.vtable == &member_of_process;
   o.is_lenient = flag_field(L, "lenient", 0);
+  o.has_no_sandbox = flag_field(L, "no_sandbox", 0); /* private: for sim.graph.rehearsal */
   lua_getfield(L, 1, "seed");
   o.network.seed = (uint64_t)luaL_checkinteger(L, -1);
   lua_getfield(L, 1, "max_line");

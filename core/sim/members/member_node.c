@@ -239,7 +239,7 @@ static int start(struct member *m, struct error *e)
     .open_modules = w->options.open_modules,
     .root = w->options.root,
     .hash_seed = rng_next(&v->random),
-    .is_sandboxed = 1,
+    .is_sandboxed = !w->options.has_no_sandbox,
     .limits = &w->options.limits,
     .space = &w->space,
     .shared = w->network.options.is_large ? &w->shared : NULL,

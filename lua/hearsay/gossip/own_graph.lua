@@ -5,6 +5,8 @@ local node = require "hearsay"
 
 local own_graph = {}
 
+local built_count = 0 -- a script may have several graphs
+
 --- Checks the name of a built-in graph or of a file.
 ---@param wanted string
 ---@return string? name
@@ -66,6 +68,23 @@ local function build(wanted, needs_hops)
     centre = needs_hops and graphs.centre(built.neighbours, node.ids) or nil }
 end
 
+-- Lets the simulator compare the nodes: see sim.diagnosis.graphs. It keeps the first statement of
+-- each subject, so a subject has a hash of its value.
+---@param wanted hearsay.internal.graph.Wanted
+---@param title string
+---@param part hearsay.gossip.graph.Part
+local function declare_part(wanted, title, part)
+  built_count = built_count + 1
+  local built = { number = built_count, title = title }
+  if type(wanted) == "string" and (dispatch.graphs or not is_file(wanted)) then
+    built.name = wanted -- the simulator knows its links
+  else
+    built.id, built.neighbours = node.id, part.neighbours
+  end
+  local hash, text = require("hearsay.digest").value(built)
+  dispatch.declare(("built graph %x"):format(hash), text)
+end
+
 --- This node's part of the graph. Raises if the graph cannot be built.
 ---@param wanted hearsay.internal.graph.Wanted
 ---@param needs_hops boolean
@@ -78,6 +97,9 @@ function own_graph.part(wanted, needs_hops)
     error(("%s: %s"):format(title, why), 0)
   elseif part.warning then
     node.log("hearsay: warning %s: %s", title, part.warning)
+  end
+  if node.is_checked then
+    pcall(declare_part, wanted, title, part)
   end
   return part
 end

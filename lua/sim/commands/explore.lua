@@ -289,6 +289,10 @@ local function run(opts)
     shown:clear()
     io.stderr:write("hearsay: ", plan.traits.slow_start, "\n")
   end
+  for _, warning in ipairs(plan.traits.warnings or {}) do
+    io.stdout:flush()
+    io.stderr:write(table.concat(format.wrap("hearsay: " .. warning, 80), "\n"), "\n")
+  end
   if plan.traits.unused_topology then
     shown:clear()
     io.stderr:write("hearsay: warning: ", plan.traits.unused_topology, "\n")

@@ -1,6 +1,8 @@
 --- `./sim topology`: prints the figures of a graph, or writes it for Graphviz.
 -- @module sim.commands.topology
 
+local checks = require "hearsay.internal.graph.checks"
+local disagreement = require "sim.graph.disagreement"
 local dot = require "sim.graph.dot"
 local failure = require "sim.base.failure"
 local figures = require "sim.graph.figures"
@@ -15,6 +17,7 @@ local network = require "sim.network"
 local node_ids = require "sim.options.node_ids"
 local program = require "cli.program"
 local progress = require "sim.base.progress"
+local rehearse = require "sim.graph.rehearsal"
 local results = require "sim.run.results"
 local system = require "sim.base.system"
 local terminal = require "cli.terminal"
@@ -115,6 +118,24 @@ local function ids_of(opts)
   return node_ids.numbered(opts.node_count or DEFAULT_NODES)
 end
 
+-- Says so if a Lua file suits only --topology, which runs it once.
+---@param path string
+---@param ids string[]
+---@param built sim.graph.Graph
+---@param regions table<string, string>
+---@return string?
+local function warning_for_scripts(path, ids, built, regions)
+  if not path:find("%.lua$") then
+    return nil
+  end
+  local found = rehearse({ path = path, command = { path }, ids = ids, regions = regions },
+    (checks.both_ways(built.neighbours, ids)))
+  local what = found.error and "a real node cannot build it: " .. found.error.text
+    or found.disagreement
+    and "the nodes build different graphs: " .. disagreement.describe(found.disagreement)
+  return what and ("as a script's topology, %s. %s"):format(what, disagreement.ADVICE)
+end
+
 ---@param opts table
 ---@return sim.graph.Drawing
 local function of_name(opts)
@@ -131,7 +152,7 @@ local function of_name(opts)
   return { name = name, ids = ids, rows = graph.rows(built.neighbours, ids),
     latencies = built.latencies, regions = net.regions, region_of = net.region_of,
     why_apart = graph.why_apart(built.neighbours, ids), notes = built.notes,
-    warning = built.warning }
+    warning = built.warning or warning_for_scripts(name, ids, built, net.region_of) }
 end
 
 ---@param folder string

@@ -1,6 +1,7 @@
 --- What compare wants from each run of its batch, see sim.batch.worker.
 
 local extension = require "sim.base.extension"
+local fidelity = require "sim.diagnosis.fidelity"
 local finding = require "sim.verdict.finding"
 local json = require "hearsay.json"
 local keys = require "sim.store.keys"
@@ -37,7 +38,7 @@ return {
       end),
       unused_topology = own_topology.warning(run),
       policy = run.spread and run.spread.policy,
-      notes = own_topology.notes(run),
+      notes = lists.append(fidelity.warnings(run), own_topology.notes(run)),
       has_only_misses = has_only_misses(run) or verdict.mark == "VALID",
       failure = verdict.mark == "INVALID" and { seed = run.opts.seed, command = run.command,
         text = verdict.headline, faults = json.array(reach.kinds(run)) }

@@ -8,6 +8,7 @@
 ---   ending     whether the run reached its end, and which nodes were checked then
 ---   our_limits whether a limit of the simulator or the machine is to blame
 ---   facts      which statements of the nodes broke
+---   fidelity   whether the run is about the user's script, as real nodes run it
 ---   floats     why a script has sent 5.0 for 5
 ---   misreads   which fields were nil, beside one of nearly that name
 ---   refusals   which messages had no handler, or lacked a field
@@ -23,6 +24,7 @@ local c_modules = require "sim.options.c_modules"
 local crashes = require "sim.program.crashes"
 local explain_floats = require "sim.diagnosis.floats"
 local facts = require "sim.diagnosis.facts"
+local fidelity = require "sim.diagnosis.fidelity"
 local format = require "sim.base.format"
 local ignored = require "sim.diagnosis.ignored"
 local incidents = require "sim.record.incidents"
@@ -129,6 +131,7 @@ function diagnosis.conclude(run, message)
       code = code }
     replies.add_headline(run, run.problems[1], message)
   end
+  fidelity.collect(run)
   collect_warnings(run)
   warn_of_early_messages(run)
   warn_of_c_modules(run)

@@ -8,6 +8,7 @@ local description = require "sim.options.description"
 local disk = require "sim.explore.disk"
 local drawn_load = require "sim.run.load.drawn"
 local failure = require "sim.base.failure"
+local fidelity = require "sim.diagnosis.fidelity"
 local finding = require "sim.verdict.finding"
 local headline = require "sim.show.verdict.headline"
 local json = require "hearsay.json"
@@ -136,6 +137,7 @@ local function observe(opts, changes, tick)
   found.ignores_probes = found.has_sockets and not run.rules.checks_probes or nil
   found.reads_back = run.rules.read_back ~= nil
   found.needs_converge = run.rules.contents ~= nil and not (run.rules.final or run.rules.read_back)
+  found.warnings = fidelity.warnings(run)
   found.unused_topology = own_topology.warning(run)
   found.slow_start = bytecode.hint(run)
   found.choices = choices_of(opts, run, tick)

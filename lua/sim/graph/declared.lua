@@ -1,11 +1,13 @@
 --- The graphs that scripts say they use (see hearsay.gossip.graph). A simulated node has no files,
 --- so the simulator reads a graph file for it, and sends each node its part in `init`.
 
+local checks = require "hearsay.internal.graph.checks"
 local failure = require "sim.base.failure"
 local graph = require "sim.graph"
 local graphs = require "hearsay.internal.graph"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
+local rehearse = require "sim.graph.rehearsal"
 local script_files = require "hearsay.internal.script_files"
 local sources = require "sim.base.sources"
 
@@ -27,9 +29,8 @@ local sources = require "sim.base.sources"
 ---@field name string as the script has it
 ---@field path string where it was found
 ---@field graph hearsay.internal.graph.Graph
----@field hops integer
----@field centre string? of a star
----@field warning string?
+---@field parts table<string, hearsay.gossip.graph.Part> by node
+---@field rehearsal sim.graph.Rehearsal
 
 local declared = {}
 
@@ -76,26 +77,63 @@ function declared.nodes(found)
   end)
 end
 
+---@param builds {neighbours: sim.graph.Neighbours, warning: string?}[] by node, or else the first
+--- stands for all
+---@param ids string[]
+---@return table<string, hearsay.gossip.graph.Part>
+local function parts_of(builds, ids)
+  local parts, shapes = {}, {}
+  for place, id in ipairs(ids) do
+    local build = builds[#builds == #ids and place or 1]
+    local shape = shapes[build] or { hops = graphs.hops(build.neighbours, ids, ids[1]),
+      centre = graphs.centre(build.neighbours, ids) }
+    shapes[build] = shape
+    parts[id] = { neighbours = build.neighbours[id], hops = shape.hops, centre = shape.centre,
+      warning = build.warning }
+  end
+  return parts
+end
+
+-- The simulator's own build keeps the sources for the run's folder. Where real nodes would build
+-- something else, the simulated ones get that.
+---@param file {name: string, script: string, node: string}
+---@param cluster table
+---@param regions? table<string, string>
+---@return sim.graph.ScriptFile
+local function read_file(file, cluster, regions)
+  local path, ids = script_files.find(file.name, file.script, sources.read), cluster.nodes
+  local own, why = failure.catch(function()
+    local built, warning = graphs.for_script(path, ids, graph.host(nil, regions))
+    built.warning = warning
+    return built
+  end)
+  local rehearsal = rehearse({ path = path, ids = ids, regions = regions,
+    command = { file.script, table.unpack(cluster.opts.command, 2) },
+    limits = cluster.opts.limits }, own and own.neighbours)
+  local builds = rehearsal.builds or { own }
+  failure.need(own or #builds == #ids or builds[1] and not rehearsal.disagreement, why)
+  local parts, neighbours = parts_of(builds, ids), {}
+  for id, part in pairs(parts) do
+    neighbours[id] = part.neighbours
+  end
+  if rehearsal.disagreement then
+    neighbours = checks.both_ways(neighbours, ids)
+  end
+  return { name = file.name, path = path, parts = parts, rehearsal = rehearsal,
+    graph = { neighbours = neighbours, latencies = own and own.latencies or {} } }
+end
+
 --- Reads the graph files of the scripts. Raises a failure that names a bad one.
 ---@param cluster table see sim.run.cluster
 ---@param regions? table<string, string>
 ---@return sim.graph.ScriptFile[]
 function declared.read_files(cluster, regions)
-  local files, ids = {}, cluster.nodes
-  local of_scripts = lists.filter(declared.of(cluster.world).files, function(file)
-    return cluster.is_script(file.node)
+  return lists.map(declared.of(cluster.world).files, function(file)
+    if cluster.is_script(file.node) then
+      local read, why = failure.catch(read_file, file, cluster, regions)
+      return failure.need(read, ("topology %s: %s"):format(file.name, why))
+    end
   end)
-  for i, file in ipairs(of_scripts) do
-    local read, why = failure.catch(function()
-      local path = script_files.find(file.name, file.script, sources.read)
-      local built, warning = graphs.for_script(path, ids, graph.host(nil, regions))
-      return { name = file.name, path = path, graph = built, warning = warning,
-        hops = graphs.hops(built.neighbours, ids, ids[1]),
-        centre = graphs.centre(built.neighbours, ids) }
-    end)
-    files[i] = failure.need(read, ("topology %s: %s"):format(file.name, why))
-  end
-  return files
 end
 
 --- The field `graphs` of a node's `init`.
@@ -105,8 +143,7 @@ end
 function declared.parts(files, id)
   local parts = {}
   for _, file in ipairs(files) do
-    parts[file.name] = { neighbours = file.graph.neighbours[id], hops = file.hops,
-      centre = file.centre, warning = file.warning }
+    parts[file.name] = file.parts[id]
   end
   return parts
 end

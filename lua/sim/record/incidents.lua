@@ -11,6 +11,8 @@ local warnings = require "sim.base.warnings"
 ---@alias sim.IncidentKind
 ---| "script error" # a node logged an uncaught error
 ---| "broken fact"
+---| "different graphs" # see sim.diagnosis.fidelity
+---| "graph fails"
 ---| "no handler"
 ---| "bad field"
 ---| "endless retries"
@@ -42,6 +44,7 @@ local incidents = {}
 ---@type table<sim.IncidentKind, string>
 incidents.LABELS = {
   ["script error"] = "script errors", ["broken fact"] = "broken facts",
+  ["different graphs"] = "different graphs", ["graph fails"] = "graph fails",
   ["no handler"] = "no handler", ["bad field"] = "bad field",
   ["endless retries"] = "endless retries", ["ignored node"] = "ignored nodes",
   ["malformed reply"] = "malformed replies", ["second reply"] = "second replies",

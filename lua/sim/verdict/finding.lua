@@ -26,6 +26,8 @@ local lists = require "sim.base.lists"
 ---| "undecided"
 ---| "too little"
 ---| "no final read"
+---| "different graphs"
+---| "graph fails"
 ---| "no handler"
 ---| "bad field"
 ---| "endless retries"
@@ -118,6 +120,9 @@ finding.CODES = {
   entry("undecided", "gap", "the checker gave up, or cannot read the values"),
   entry("too little", "gap", "the checker needs more operations"),
   entry("no final read", "gap", "no final read succeeded"),
+  entry("different graphs", "violation", "two nodes disagree on a link of the script's graph"),
+  entry("graph fails", "violation", "a script's graph file runs in the simulator, but not on a "
+    .. "real node"),
   entry("no handler", "violation", "a script had no handler for a message of a node"),
   entry("bad field", "violation", "such a message lacked a field that its handler declares"),
   entry("endless retries", "hang", "a node repeats a failing request without a pause"),

@@ -3,6 +3,7 @@
 local convergence = require "sim.checkers.convergence"
 local ending = require "sim.diagnosis.ending"
 local exit_warnings = require "sim.run.exit_warnings"
+local fidelity = require "sim.diagnosis.fidelity"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -179,13 +180,23 @@ local function good(run, decision)
     ids[2] and "were" or "was") or text
 end
 
+-- Adds the findings that may explain a failure, though they fail no run by themselves.
+---@param text string
+---@param run sim.Run
+---@param decision sim.Decision
+---@return string
+local function with_caveats(text, run, decision)
+  local caveats = finding.all(decision.findings, table.unpack(fidelity.KINDS --[[@as sim.Code[] ]]))
+  return caveats[1] and text .. "; " .. phrases(caveats, run, "; ") or text
+end
+
 --- Says why a run has the mark "!"; nil if it has another.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return string?
 function headline.reservation(run, decision)
   if decision.mark == "DEFECT" then
-    return phrases(defects_in(decision.findings), run)
+    return with_caveats(phrases(defects_in(decision.findings), run), run, decision)
   elseif decision.mark ~= "DOUBT" then
     return nil
   end
@@ -204,7 +215,7 @@ function headline.of(run, decision)
   if decision.mark == "VALID" then
     return good(run, decision)
   elseif decision.mark == "INVALID" then
-    return invalid(run, decision)
+    return with_caveats(invalid(run, decision), run, decision)
   elseif decision.mark == "UNKNOWN" then
     return unjudged(run, decision)
   elseif decision.valid == "unknown" then

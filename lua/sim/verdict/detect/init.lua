@@ -23,7 +23,7 @@ local DETECTORS = {
   (require "sim.verdict.detect.history"),
   (require "sim.verdict.detect.defects"),
   (require "sim.verdict.detect.storms"),
-  (require "sim.verdict.detect.refusals"),
+  (require "sim.verdict.detect.scripts"),
   (require "sim.verdict.detect.silence"),
   (require "sim.verdict.detect.recovery"),
 }

@@ -1,12 +1,16 @@
---- Finds messages that had no handler, or lacked a field that their handler declares.
+--- Finds the mistakes of Lua scripts whose incident says all, such as a message without a handler.
 
+local fidelity = require "sim.diagnosis.fidelity"
 local incidents = require "sim.record.incidents"
+local lists = require "sim.base.lists"
 local refusals = require "sim.diagnosis.refusals"
+
+local KINDS = lists.append(lists.append({}, refusals.KINDS), fidelity.KINDS)
 
 ---@param run sim.Run
 ---@param report sim.Report
 return function(run, report)
-  for _, kind in ipairs(refusals.KINDS) do
+  for _, kind in ipairs(KINDS) do
     local incident = incidents.first(run, kind)
     if incident then
       report(kind --[[@as sim.Code]], { node = incident.node, time = incident.time,

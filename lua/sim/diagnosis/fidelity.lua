@@ -1,0 +1,37 @@
+--- The reasons why a run may say little about the user's script on real nodes. Each is an incident,
+--- and a finding with the same name.
+
+local find_graph_mistake = require "sim.diagnosis.graphs"
+local incidents = require "sim.record.incidents"
+local lists = require "sim.base.lists"
+
+local fidelity = {
+  ---@type sim.IncidentKind[]
+  KINDS = { "different graphs", "graph fails" },
+}
+
+---@param cluster table see sim.run.cluster
+---@return sim.Incident[]
+function fidelity.find(cluster)
+  return { find_graph_mistake(cluster) }
+end
+
+--- Adds the incidents to a run that has ended.
+---@param run sim.Run
+function fidelity.collect(run)
+  for _, incident in ipairs(fidelity.find(run.cluster)) do
+    incidents.add(run, incident)
+  end
+end
+
+--- A sentence for each, for a command that shows no warnings.
+---@param run sim.Run
+---@return string[]
+function fidelity.warnings(run)
+  return lists.map(fidelity.KINDS, function(kind)
+    local incident = incidents.first(run, kind)
+    return incident and ("warning: %s: %s: %s"):format(kind, incident.node, incident.text)
+  end)
+end
+
+return fidelity

@@ -1,0 +1,96 @@
+--- Finds graph code that does not give all real nodes the same graph. Nodes state what they have
+--- built (hearsay.gossip.own_graph), and sim.graph.rehearsal has run their graph files.
+
+local declared = require "sim.graph.declared"
+local disagreement = require "sim.graph.disagreement"
+local format = require "sim.base.format"
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+local topology = require "hearsay.topology"
+
+local BY_DESIGN = " To let each node choose its own neighbours, set `neighbours` in on_init."
+
+---@param title string of the graph
+---@param found sim.graph.Disagreement
+---@return sim.Incident
+local function different(title, found)
+  local link = format.clean(disagreement.describe(found))
+  return { kind = "different graphs", node = found.has,
+    summary = "the nodes build different graphs: " .. link,
+    text = ("in %s, %s. %s%s"):format(title, link, disagreement.ADVICE, BY_DESIGN) }
+end
+
+---@param file sim.graph.ScriptFile
+---@return sim.Incident?
+local function of_file(file)
+  local found = file.rehearsal
+  if found.error then
+    return { kind = "graph fails", node = found.error.node,
+      summary = format.clean("a real node cannot build the graph " .. file.name),
+      text = ("as a real node it would fail init: %s. %s"):format(found.error.text,
+        disagreement.ADVICE) }
+  end
+  return found.disagreement and different("topology " .. file.name, found.disagreement)
+end
+
+-- The statements about each graph of the script. Under --mix, only those of one group must agree.
+---@param cluster table
+---@return table[][]
+local function statements_by_graph(cluster)
+  local all, by_key, group_of = {}, {}, cluster.opts.group_of
+  for _, statement in ipairs(cluster.world:facts("has")) do
+    local built = statement.subject:find("^built graph ") and json.decode(statement.value)
+    if type(built) == "table" then
+      local key = ("%s %s"):format(built.number, group_of and group_of[statement.node].number)
+      built.id = statement.node
+      lists.add(by_key, key, built)
+      if #by_key[key] == 1 then
+        table.insert(all, by_key[key])
+      end
+    end
+  end
+  return all
+end
+
+---@param cluster table
+---@param built table a statement with a name
+---@return sim.graph.View?
+local function view_of(cluster, built)
+  local file = lists.find(cluster.graph_files, function(one) return one.name == built.name end)
+  if file then
+    return { id = built.id, neighbours = file.graph.neighbours }
+  end
+  local is_known, neighbours = pcall(topology.build, built.name, cluster.nodes)
+  return is_known and { id = built.id, neighbours = neighbours } or nil
+end
+
+---@param cluster table
+---@param statements table[]
+---@return sim.Incident?
+local function of_statements(cluster, statements)
+  local named = lists.filter(statements, function(built) return built.name end)
+  local found
+  if named[2] then
+    found = disagreement.between(lists.map(named, function(built)
+      return view_of(cluster, built)
+    end), cluster.nodes)
+  else
+    found = disagreement.at_ends(lists.filter(statements, function(built)
+      return json.is_array(built.neighbours)
+    end))
+  end
+  return found and different(named[2] and "the topology" or statements[1].title, found)
+end
+
+--- The first such mistake in a cluster whose nodes have had their init.
+---@param cluster table see sim.run.cluster
+---@return sim.Incident?
+return function(cluster)
+  local found = lists.append(lists.map(cluster.graph_files, of_file),
+    lists.map(statements_by_graph(cluster), function(statements)
+      return of_statements(cluster, statements)
+    end))
+  return lists.find(found, function(incident)
+    return incident.kind == "graph fails" or not declared.of(cluster.world).is_replaced
+  end)
+end

@@ -1,0 +1,46 @@
+--- A node that only runs a script's graph file, as a real node would: see sim.graph.rehearsal.
+--- Its arguments are that file, the script, and the script's own arguments.
+
+local digest = require "hearsay.digest"
+local dispatch = require "hearsay.dispatch"
+local failure = require "hearsay.internal.failure"
+local files = require "hearsay.internal.script_files"
+local graphs = require "hearsay.internal.graph"
+local node = require "hearsay"
+
+local START_GAP = 3607 -- seconds; a prime, so that the times differ in each small remainder
+
+local path = table.remove(arg, 1)
+arg[0] = table.remove(arg, 1)
+
+local folder = arg[0]:match("^.*/") or "./"
+package.path = ("%s?.lua;%s?/init.lua;%s"):format(folder, folder, package.path)
+io.output("/dev/null")
+
+local padding = {}
+
+-- Real nodes start at different times, and have their tables at different addresses.
+---@param place integer
+local function set_apart(place)
+  local time, date = os.time, os.date
+  local now = math.floor(node.wall_time()) + place * START_GAP
+  rawset(os, "time", function(fields) return fields and time(fields) or now end)
+  rawset(os, "date", function(form, at) return date(form, at or now) end)
+  rawset(os, "clock", node.now)
+  for _ = 1, place do
+    table.insert(padding, {})
+  end
+end
+
+-- The reply leaves out a graph whose hash the simulator knows.
+node.on("build", function(msg)
+  set_apart(assert(dispatch.place_of(node.id)))
+  local reply, why = failure.catch(function()
+    local built, warning = graphs.for_script(path, node.ids,
+      { read = files.read, run = dofile, regions = msg.body.regions })
+    local hash = digest.value(built.neighbours)
+    return { type = "build_ok", hash = hash, warning = warning,
+      neighbours = hash ~= msg.body.known and built.neighbours or nil }
+  end)
+  return reply or { type = "build_failed", text = require("cli.layout").clean(why) }
+end)

@@ -1,0 +1,126 @@
+--- Runs a Lua graph file as real nodes do: once for each node, outside the sandbox, each with its
+--- own random numbers, order of `pairs` and clock. Each build has a world of its own, so the run
+--- stays as it is.
+---
+--- A build costs as much as the graph is large. So a few nodes go first, and the others follow only
+--- if one of those differs from the simulator's own build.
+
+local bundle = require "hearsay.bundle"
+local digest = require "hearsay.digest"
+local disagreement = require "sim.graph.disagreement"
+local lists = require "sim.base.lists"
+local machine = require "hearsay.machine"
+local sources = require "sim.base.sources"
+local system = require "sim.base.system"
+local worlds = require "hearsay.world"
+
+---@class sim.graph.Stage
+---@field path string of the graph file
+---@field command string[] the script and its arguments
+---@field ids string[]
+---@field regions? table<string, string>
+---@field limits? string[] options of ./node and their values
+
+---@class sim.graph.Build: sim.graph.View
+---@field hash integer
+---@field warning string?
+
+--- It is empty if real nodes get the simulator's own graph.
+---@class sim.graph.Rehearsal
+---@field builds sim.graph.Build[]? of the first nodes; of all, if there are at most MAX_NODES
+---@field disagreement sim.graph.Disagreement?
+---@field error {node: string, text: string}? a real node cannot build the graph
+---@field needs_regions boolean? the graph is another one without them
+
+local BUILDER = bundle.root .. "/lua/sim/graph/builder.lua"
+local FIRST_BUILDS, FIRST_ENTRIES = 25, 20000 -- at most; but two nodes always build
+local MAX_NODES = 300
+
+-- Results without builds, for the further seeds of a search. They count until files are read anew.
+---@type table<table, table<integer, sim.graph.Rehearsal?>?>
+local caches = setmetatable({}, { __mode = "k" })
+
+---@param stage sim.graph.Stage
+---@param id string
+---@param known {hash: integer?, neighbours: sim.graph.Neighbours?}
+---@param regions? table<string, string>
+---@return sim.graph.Build? build
+---@return string? why there is none
+local function build_at(stage, id, known, regions)
+  local world <close> = worlds.new({ seed = 1, limits = stage.limits, no_sandbox = true })
+  local client, reply = "c-" .. id, {}
+  world:add(client, "client", function(body) reply = body end)
+  local is_done, why = world:add_node(id, { BUILDER, stage.path, table.unpack(stage.command) })
+  if is_done then
+    world:send(client, id, { type = "init", msg_id = 1, node_id = id, node_ids = stage.ids })
+    world:run(1)
+    world:send(client, id, { type = "build", msg_id = 2, known = known.hash, regions = regions })
+    why = select(2, world:run(1))
+  end
+  if reply.type ~= "build_ok" then
+    return nil, reply.text or why or "the file waits, and does not return"
+  end
+  return { id = id, hash = reply.hash, warning = reply.warning,
+    neighbours = reply.neighbours or known.neighbours }
+end
+
+---@param ids string[]
+---@param own sim.graph.Neighbours?
+---@return integer
+local function count_first(ids, own)
+  local entries = #ids
+  for _, list in pairs(own or {}) do
+    entries = entries + #list
+  end
+  return math.max(2, math.min(FIRST_BUILDS, FIRST_ENTRIES // entries))
+end
+
+---@param stage sim.graph.Stage
+---@param known {hash: integer?, neighbours: sim.graph.Neighbours?}
+---@return sim.graph.Rehearsal
+local function rehearse(stage, known)
+  local ids, builds, differs = stage.ids, {}, false
+  local first = count_first(ids, known.neighbours)
+  for place, id in ipairs(ids) do
+    if place > first and not (differs and #ids <= MAX_NODES) then
+      break
+    end
+    local build, why = build_at(stage, id, known, stage.regions)
+    if not build then
+      return { error = { node = id, text = why } }
+    end
+    builds[place], differs = build, differs or build.hash ~= known.hash
+  end
+  local found = { builds = differs and builds or nil }
+  if next(stage.regions or {}) then
+    found.needs_regions = (build_at(stage, ids[1], known) or {}).hash ~= builds[1].hash
+  end
+  if differs and #builds == #ids then
+    found.disagreement = disagreement.at_ends(lists.map(builds, function(build)
+      return { id = build.id, neighbours = build.neighbours[build.id] }
+    end))
+  elseif differs then
+    found.disagreement = disagreement.between(builds, ids)
+  end
+  return found
+end
+
+---@param stage sim.graph.Stage
+---@param own sim.graph.Neighbours? the simulator's build, if that has worked
+---@return sim.graph.Rehearsal
+return function(stage, own)
+  local text = stage.path:find("%.lua$") and system.read(stage.path)
+  if not text then
+    return {}
+  end
+  local known = { neighbours = own, hash = own and digest.value(own) }
+  local cache = caches[sources.all()] or {}
+  local key = digest.value({ stage, digest.bytes(text), known.hash })
+  local found = cache[key] or rehearse(stage, known)
+  if not machine.wait(0) then -- an interrupt is no fault of the file
+    return {}
+  elseif key and not (found.builds or found.error) then
+    caches[sources.all()], cache[key] = cache, found
+  end
+  return found
+end
