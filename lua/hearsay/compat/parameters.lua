@@ -1,6 +1,10 @@
 --- Parameters that the shipped scripts have only in earlier releases.
 -- @module hearsay.compat.parameters
 
+local dispatch = require "hearsay.dispatch"
+local json = require "hearsay.json"
+local node = require "hearsay"
+
 --- By script: the new name of each old parameter; false if it no longer changes anything.
 local NAMES = {
   ["kafka_5a.lua"] = { segment = false },
@@ -17,6 +21,25 @@ local OLD_VERSIONS = {
     segment = true },
 }
 
+--- By script: today's way to get what its old parameters gave.
+local TODAY = {
+  ["broadcast_3c.lua"] = "challenges/broadcast_3d.lua with policy= and topology=given",
+  ["kafka_5c.lua"] = "challenges/variants/kafka_5c_durable.lua, on a new data folder",
+}
+
+-- Tells the log, and the simulator: see sim.diagnosis.old_programs.
+---@param script string its path
+---@param file string
+---@param name string of the parameter
+local function announce(script, file, name)
+  local program = "lua/hearsay/compat/" .. file
+  local text = ("the old parameter %s= runs %s in place of this script. Today's way is %s")
+    :format(name, program, TODAY[file])
+  node.log("hearsay: note " .. text)
+  dispatch.declare("old program for " .. script:gsub("^@", ""),
+    json.encode({ file = file, program = program, text = text }, true))
+end
+
 --- For an old version it raises a function, which the host runs in place of the rest of the script.
 ---@param script string its path
 ---@param name string? a parameter that the script does not have
@@ -25,6 +48,7 @@ local OLD_VERSIONS = {
 return function(script, name, ...)
   local file, args = script:match("[^/@]*$"), { ... }
   if (OLD_VERSIONS[file] or {})[name] then
+    announce(script, file, name --[[@as string]])
     error(function() require("hearsay.compat." .. file:gsub("%.lua$", ""))(table.unpack(args)) end)
   end
   return (NAMES[file] or {})[name]

@@ -4,16 +4,17 @@
 local find_graph_mistake = require "sim.diagnosis.graphs"
 local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
+local old_programs = require "sim.diagnosis.old_programs"
 
 local fidelity = {
   ---@type sim.IncidentKind[]
-  KINDS = { "different graphs", "graph fails" },
+  KINDS = { "other program", "different graphs", "graph fails" },
 }
 
 ---@param cluster table see sim.run.cluster
 ---@return sim.Incident[]
 function fidelity.find(cluster)
-  return { find_graph_mistake(cluster) }
+  return lists.append(old_programs.find(cluster.world, false), { find_graph_mistake(cluster) })
 end
 
 --- Adds the incidents to a run that has ended.

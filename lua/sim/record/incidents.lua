@@ -13,6 +13,7 @@ local warnings = require "sim.base.warnings"
 ---| "broken fact"
 ---| "different graphs" # see sim.diagnosis.fidelity
 ---| "graph fails"
+---| "other program"
 ---| "no handler"
 ---| "bad field"
 ---| "endless retries"
@@ -45,7 +46,7 @@ local incidents = {}
 incidents.LABELS = {
   ["script error"] = "script errors", ["broken fact"] = "broken facts",
   ["different graphs"] = "different graphs", ["graph fails"] = "graph fails",
-  ["no handler"] = "no handler", ["bad field"] = "bad field",
+  ["other program"] = "other program", ["no handler"] = "no handler", ["bad field"] = "bad field",
   ["endless retries"] = "endless retries", ["ignored node"] = "ignored nodes",
   ["malformed reply"] = "malformed replies", ["second reply"] = "second replies",
   ["unknown request"] = "unknown requests", ["degraded"] = "degraded", ["limit"] = "limit",

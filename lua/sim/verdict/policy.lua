@@ -42,6 +42,7 @@ local MAELSTROM = {
   ["undecided"] = "UNKNOWN",
   ["too little"] = "UNKNOWN",
   ["no final read"] = "DOUBT",
+  ["other program"] = "DOUBT",
   ["different graphs"] = "DOUBT",
   ["graph fails"] = "DOUBT",
   ["no handler"] = "DOUBT",
@@ -82,8 +83,8 @@ policy.CHANGES = {
     ["mostly fails"] = "VALID",
     ["few answers"] = "VALID",
   },
-  -- The challenges do not ask that nodes agree.
-  challenge = { ["diverged"] = "DOUBT" },
+  -- The challenges do not ask that nodes agree. A script that did not run cannot pass.
+  challenge = { ["diverged"] = "DOUBT", ["other program"] = "UNKNOWN" },
 }
 
 --- Returns a policy. Later amendments win.

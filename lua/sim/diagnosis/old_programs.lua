@@ -1,0 +1,61 @@
+--- Finds scripts in whose place an old parameter has run another program: see
+--- hearsay.compat.parameters. For our own script that is what the user asked for. For an edited one
+--- the run says nothing about the edits.
+
+local assets = require "sim.base.assets"
+local digest = require "hearsay.digest"
+local format = require "sim.base.format"
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+local source = require "sim.server.source"
+
+--- The hashes of these scripts in earlier releases.
+local RELEASED = {
+  ["broadcast_3c.lua"] = {
+    0xca5b14a93bdf5e22, 0x222a11c6fde9a9bb, 0x2573041c1e58867e,
+    0x88bfabdf17d1a323, 0xc78bfca5ddda49bb, 0xf038b3b1ae75b1ab,
+  },
+  ["kafka_5c.lua"] = {
+    0x65306bff2b76909c, 0xca5202d44c51b247, 0xdd454d3900637d4d,
+    0xcdeb95e497c62a22, 0x77b33991e8ec221f,
+  },
+}
+
+local old_programs = {}
+
+-- `new` writes another first line, and git may change the line ends.
+---@param text string
+---@return integer
+local function hash_of(text)
+  return digest.bytes((text:gsub("\r\n", "\n"):gsub("^#![^\n]*\n", "")))
+end
+
+--- Whether some release has this text as a script in `challenges`.
+---@param file string its name
+---@param text string
+---@return boolean
+---@return integer hash
+function old_programs.is_shipped(file, text)
+  local hash, today = hash_of(text), assets.read("challenges/" .. file)
+  return lists.contains(RELEASED[file], hash) or today ~= nil and hash == hash_of(today), hash
+end
+
+--- An incident for each such script that is one of ours, or for each that is not.
+---@param world table
+---@param is_shipped boolean
+---@return sim.Incident[]
+function old_programs.find(world, is_shipped)
+  return lists.map(world:facts("has"), function(statement)
+    local path = statement.subject:match("^old program for (.*)")
+    local old = path and json.decode(statement.value)
+    if type(old) == "table" and RELEASED[old.file]
+      and old_programs.is_shipped(old.file, source.read(path) or "") == is_shipped then
+      return { kind = "other program", node = statement.node,
+        summary = format.clean(("%s ran in place of your script"):format(old.program)),
+        text = ("%s%s"):format(old.text,
+          is_shipped and "" or ". To test your own script, leave that parameter out") }
+    end
+  end)
+end
+
+return old_programs
