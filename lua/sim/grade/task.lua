@@ -115,6 +115,9 @@ local function collect_notes(run, decision, attempt)
       table.insert(attempt.warnings, attempt.notes[#attempt.notes])
     end
   end
+  for _, note in ipairs(run.favours) do
+    table.insert(attempt.hints, "Note: " .. note)
+  end
   lists.append(attempt.notes, run.interrupted and {} or first_evidence(verdicts.of(run, decision)))
   attempt.is_calm = lists.filter(verdict.faults, function(of) return of.windows == 0 end)[1] ~= nil
 end

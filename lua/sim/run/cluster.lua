@@ -287,6 +287,7 @@ function Cluster:restart(id)
   self:init_one(id, function(wrong)
     if not wrong and self.repeats_setup and self.setup
       and (self.client_nodes == self.nodes or lists.contains(self.client_nodes, id)) then
+      self.has_repeated_setup = true
       self:ask(id, self.setup(id), INIT_TIMEOUT, nil, function() end)
     end
   end)

@@ -16,6 +16,7 @@ local drawn_load = require "sim.run.load.drawn"
 local driver = require "sim.run.driver"
 local exit_warnings = require "sim.run.exit_warnings"
 local failure = require "sim.base.failure"
+local favours = require "sim.run.favours"
 local finding = require "sim.verdict.finding"
 local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
@@ -109,6 +110,7 @@ local function drive(run)
   diagnosis.conclude(run, message)
   run.cluster:take_notes(run.opts.nodes)
   exit_warnings.collect(run)
+  run.favours = favours(run)
   run.journal = world:journal()
   run.fingerprint = run.opts.engine.is_virtual and world:fingerprint() or nil
   run.programs = provenance.programs(run)

@@ -81,6 +81,7 @@
 ---@field problems sim.Problem[]
 ---@field warnings sim.Warning[]
 ---@field broken table see world:broken
+---@field favours string[]? see sim.run.favours; a stored run has none
 ---@field reloads sim.Reload[]
 ---@field interrupted boolean? the verdict is then unknown, since the nodes might have recovered
 ---@field judged_probes sim.Operation[]? not in the history, though the checker has accepted them

@@ -265,6 +265,9 @@ local function footer(page, results, run)
   if struck[1] then
     page:row("Effects", table.concat(lists.map(struck, effects.describe), page.signs.dot))
   end
+  for _, note in ipairs(run.favours or {}) do
+    page:row("Note", note)
+  end
   if results.fingerprint then
     page:row("Fingerprint", results.fingerprint)
   end

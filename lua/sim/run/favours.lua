@@ -1,0 +1,65 @@
+--- Names the help that a run has given its Lua nodes, and that Maelstrom or a real host would not.
+--- None of it is a mistake, so it changes no mark. lua/docs/switching.md lists all differences.
+
+local declared = require "sim.graph.declared"
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+local old_programs = require "sim.diagnosis.old_programs"
+local policies = require "hearsay.gossip.policies"
+local script_files = require "hearsay.internal.script_files"
+local system = require "sim.base.system"
+
+-- The first graph, policy or module that is in the working folder, and not beside the script.
+---@param run sim.Run
+---@param policy sim.graph.Policy?
+---@return string?
+local function file_of_working_folder(run, policy)
+  local script = run.opts.program.words[1]
+  local names = lists.map(run.cluster.graph_files, function(file) return file.name end)
+  if policy and not policies.name_of(policy.name) then
+    table.insert(names, policy.name:gsub("%.lua$", "") .. ".lua")
+  end
+  local folder = script:match("^.*/") or ""
+  lists.append(names, lists.filter(run.world:modules(), function(path)
+    return path:find("^%./") and path:sub(1, #folder) ~= folder
+  end))
+  return lists.find(names, function(name)
+    return system.is_file(name) and not system.is_file(script_files.places(name, script)[1])
+  end)
+end
+
+---@param run sim.Run
+---@return boolean
+local function has_files(run)
+  return lists.find(run.opts.nodes, function(id)
+    return run.cluster.is_script(id) and run.world:files(id)[1]
+  end) ~= nil
+end
+
+---@param run sim.Run whose world is open
+---@return string[] sentences
+return function(run)
+  local cluster = run.cluster
+  local notes = lists.map(old_programs.find(run.world, true), function(old) return old.text end)
+  if not run.opts.engine.is_script then
+    return notes
+  end
+  local found = declared.of(run.world)
+  for _, file in ipairs(cluster.graph_files) do
+    if file.rehearsal.needs_regions then
+      table.insert(notes, file.name .. " uses the regions of --network; real nodes get none")
+    end
+  end
+  local stray = not run.opts.mix and file_of_working_folder(run, found.policy)
+  if stray then
+    table.insert(notes, ("for Maelstrom, put %s beside the script: it starts nodes in another "
+      .. "working folder"):format(stray))
+  end
+  if cluster.has_repeated_setup and run.rules.has_topology and not found.is_own then
+    table.insert(notes, "restarted nodes got the topology message again; real nodes do not")
+  end
+  if cluster.opts.starts_as_maelstrom and has_files(run) then
+    table.insert(notes, "real nodes need --data for their files")
+  end
+  return lists.map(notes, function(note) return (format.clean(note)) end)
+end
