@@ -11,7 +11,7 @@ local node = require "hearsay"
 local START_GAP = 3607 -- seconds; a prime, so that the times differ in each small remainder
 
 local path = table.remove(arg, 1)
-arg[0] = table.remove(arg, 1)
+rawset(arg, 0, table.remove(arg, 1))
 
 local folder = arg[0]:match("^.*/") or "./"
 package.path = ("%s?.lua;%s?/init.lua;%s"):format(folder, folder, package.path)

@@ -4,7 +4,7 @@
 ---What `gossip.start` returns.
 ---@class hearsay.gossip.spread
 ---@field values hearsay.seen.seen all values that this node has
----@field neighbours string[] node ids, for all policies but hub and direct; may be set at any time, and until then all other nodes are neighbours. The option `topology` sets them first, so what the handler of the topology message sets wins. With a built-in policy, `neighbors` is a second name for it, until you store something there that is no list of nodes. Your own policy gets the spelling that it lacks at init and at each topology message, unless its methods name both. It gets `neighbors` only if its methods, its file or the script name that. To keep a `neighbors` of your own, set it in `start`
+---@field neighbours string[] node ids, for all policies but hub and direct; may be set at any time, and until then all other nodes are neighbours. The option `topology` sets them first, so what the handler of the topology message sets wins
 ---@field add fun(self:hearsay.gossip.spread,value:any):boolean takes a value from a client; returns whether it is new
 ---@field on_change fun(self:hearsay.gossip.spread,fn:function) calls `fn(value)` once for each further value, from a client, a peer or the disk, within 50 ms and in order. `fn` may wait or fail. With your own policy, call `gossip.on_change(spread, fn)`
 ---@field take_topology fun(self:hearsay.gossip.spread,msg:table) takes a topology message, and uses its graph if the option `topology` is "given". A message of the type topology gets there without this call
@@ -63,7 +63,7 @@ function gossip.on_change(spread, fn) end
 ---Starts a policy. Call once, in the script's main part.
 ---
 ---Raises on an unknown policy or option, or an option out of its range
----@param options table `policy`: a built-in name, a module, a Lua file or a table; perhaps `topology`; and the options of that policy. A built-in policy leaves out the options of the other built-in ones, with a note. With `durable = true`, `add` waits until the value is on disk (hearsay.durable), unless your own policy reads an option of that name
+---@param options table `policy`: a built-in name, a module, a Lua file or a table; perhaps `topology`; and the options of that policy. A built-in policy leaves out the options of the other built-in ones, with a note. With `durable = true`, `add` waits until the value is on disk (hearsay.durable), unless your own policy declares `stores_values = true`
 ---@return hearsay.gossip.spread
 function gossip.start(options) end
 
