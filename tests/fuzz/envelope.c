@@ -24,8 +24,12 @@ static struct slice field(const char *name)
 static void check_envelope(struct slice line)
 {
   struct error e;
-  if (envelope_read(&m, line, &e) != 0 ||
-      value_decode(L, line, VALUE_WIDE | VALUE_UNIQUE_KEYS, &e) != 0)
+  if (envelope_read(&m, line, &e) != 0) {
+    envelope_salvage(&m, line);
+    must(m.names.length <= line.length, "salvaged names", line);
+    return;
+  }
+  if (value_decode(L, line, VALUE_WIDE | VALUE_UNIQUE_KEYS, &e) != 0)
     return; /* the envelope ignores what follows the message */
   must(slice_equal(field("src"), m.src) && slice_equal(field("dest"), m.dest), "addresses", line);
   must(m.body.length >= 2 && m.body.data[0] == '{', "the body", line);

@@ -24,6 +24,7 @@ for name, text in pairs({
   ["elsewhere/here.txt"] = "0 2\n2 3\n3 1\n3 4\n",
   ["slow.txt"] = "n0 n2 700\nn2 n3 700\nn3 n1 700\nn3 n4 700\n",
   ["names.txt"] = "ann cy\ncy dan\ndan bob\ndan eve\n",
+  ["counted.txt"] = "4 3\n0 1\n1 2\n2 3\n",
   ["stranger.txt"] = "n0 n9\n", ["apart.txt"] = "n0 n1\n",
   ["table.lua"] = "return " .. TABLE, ["one_way.lua"] = "return " .. ONE_WAY,
   ["drawn.lua"] = "return function(ids, random) random:shuffle(ids) "
@@ -103,6 +104,10 @@ describe("in each host, the topology", function()
     { 'require("hearsay.topology").tree', TREE }, { 'require("hearsay.topology").star', STAR },
     { TABLE, OWN }, { "function() return " .. TABLE .. " end", OWN },
     { '"./links.txt"', OWN }, { '"names.txt"', OWN }, { '"table.lua"', OWN },
+    { "function(ids) local graph = {} for i, id in ipairs(ids) do graph[id] = "
+      .. "{ ids[i // 2], ids[9], ids[2 * i], i < 3 and ids[2 * i + 1] } end return graph end",
+      TREE },
+    { '"counted.txt"', "n0-n1 n1-n2 n2-n3 n3-n4", "line 1: " },
     { ONE_WAY, TREE, "one-way links: n0 to n1" },
     { '"one_way.lua"', TREE, "one-way links: n0 to n1" },
     { '{ a = { "b", "c", "d", "e" } }', STAR, "one-way links: n0 to n1" },
@@ -142,6 +147,14 @@ describe("the graph of a script", function()
       for word, links in pairs({ [TABLE] = OWN, ['"links.txt"'] = OWN, ['"given"'] = LINE }) do
         assert.equal(links, (HOSTS.sim(edited(word, challenge))))
       end
+    end
+  end)
+
+  it("works in the tutorial's batch.lua too", function()
+    local text = shell.read("challenges/TUTORIAL.md"):match("```lua batch.lua\n(.-)```")
+    for word, links in pairs({ ['"table.lua"'] = OWN, ['"links.txt"'] = OWN, [ONE_WAY] = TREE,
+      ['"given"'] = LINE }) do
+      assert.equal(links, (HOSTS.spec(sh:write("batch.lua", (text:gsub('"grid"', word))))))
     end
   end)
 
@@ -200,6 +213,13 @@ describe("a warning names", function()
     local words, text = "challenges/broadcast_3a.lua topology=line", "does not read its arguments"
     assert.matches(text, select(2, HOSTS.process(words)))
     assert.matches(text, select(2, require("sim.options").describe({ "--bin", words }))[1])
+  end)
+
+  it("a line of --topology that may be a count", function()
+    local path = sh:path("counted.txt")
+    assert.matches('line 1: "4 3"', bench.valid("challenges/broadcast_3b.lua",
+      "--time-limit 2 --topology " .. path).warnings[1].text)
+    assert.matches('warning: line 1: "4 3"', sh:run("./sim topology " .. path).err)
   end)
 
   it("one-way links in the given graph", function()

@@ -90,6 +90,12 @@ describe("the topology of a script", function()
       watch.render(save('"star"'), save('"grid"')), 1, true)
   end)
 
+  it("is not held to the limits of --challenge under faults", function()
+    local ran = sh:run(("./sim test --challenge 3e %s --faults partition@0-4 --time-limit 5 "
+      .. "--no-report --store %s"):format(SCRIPT, sh:path("store")))
+    assert.matches("\n the limits of 3e hold only without faults\n$", ran.out)
+  end)
+
   it("is held to the limits of --challenge by test and watch", function()
     local ran = sh:run(("./sim test --challenge 3e %s topology=line --time-limit 6 --no-report "
       .. "--store %s"):format(SCRIPT, sh:path("store")))

@@ -137,3 +137,26 @@ describe("another kind of file", function()
     end)
   end
 end)
+
+describe("arrows", function()
+  reads({
+    { "a -> b\nb->c;\n", "a-b b-c", "both directions" },
+    { "a -- b 20\nb <-> c: 5 ms\n", "a-b:20 b-c:5", "both directions" },
+    { "0 -> 1, 2\n2 -> 3 -> 4 # a chain\n4 ->\n", "0-1 0-2 2-3 3-4", "both directions" },
+    { "us-east - eu-west\n", "us-east-eu-west", "both directions" },
+  })
+end)
+
+describe("Maelstrom's JSON", function()
+  reads({
+    { '{"n1": ["n2"], "n0": ["n1"], "n2": []}', "n0-n1 n1-n2", "JSON" },
+    { '{"src": "c1", "body": {"type": "topology", "topology": {"0": [1]}}}', "0-1", "JSON" },
+  })
+end)
+
+it("warns of a first line that may count the nodes and links", function()
+  assert.matches('line 2: "3 2" is read as a link', parse("# a path\n3 2\n0 1\n1 2\n").warning)
+  for _, text in ipairs({ "0 1\n1 2\n", "1 2\n2 3\n3 4\n", "source,target\n3,2\n0,1\n1,2\n" }) do
+    assert.is_nil(parse(text).warning)
+  end
+end)

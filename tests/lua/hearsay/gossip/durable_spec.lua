@@ -70,3 +70,31 @@ it("a value whose sync has failed is neither acknowledged nor shown", function()
   assert.is_nil((nodes:ask("n0", { type = "add", element = 1 })))
   assert.equal(0, nodes:size("n0"))
 end)
+
+describe("with durable on, an own policy", function()
+  local SCRIPT = [[
+    local node, values = require "hearsay", require("hearsay.seen").new()
+    local policy = { stores_values = %s }
+    function policy.start(options)
+      local store = options.durable and %s and require("hearsay.durable").set("own.log", values)
+      return { values = values, add = function(_, value) return (store or values):add(value) end }
+    end
+    local spread = require("hearsay.gossip").start({ policy = policy, durable = true })
+    node.on("add", function() return { type = "add_ok", is_new = spread:add(1) } end)
+  ]]
+  for _, case in ipairs({
+    { declares = true, stores = true, file = "own.log" },
+    { stores = true, file = "own.log" },
+    { declares = false, stores = false, file = "gossip.log" },
+    { declares = true, stores = false },
+    { stores = false },
+  }) do
+    it(("with stores_values = %s leaves %s"):format(case.declares, case.file or "a warning"),
+      function()
+        local nodes = testing.start(SCRIPT:format(case.declares, case.stores), { strict = false })
+        assert.is_true(nodes:ask("n0", { type = "add" }).is_new)
+        assert.same({ case.file }, nodes:files("n0"))
+        assert.equal(not case.file, nodes:log("n0"):find("warning.*nothing is stored") ~= nil)
+      end)
+  end
+end)

@@ -1,0 +1,184 @@
+-- A run says so if it is not about the user's script as real nodes would run it.
+
+local bench = dofile("tests/sim/bench.lua")
+local finding = require "sim.verdict.finding"
+local old_programs = require "sim.diagnosis.old_programs"
+local shell = dofile("tests/cli/shell.lua")
+
+local sh = shell.open(teardown)
+
+local SHORT = "--node-count 7 --time-limit 2 --rate 10"
+local LINK = "n%d+ has the link n%d+%-n%d+, and n%d+ does not"
+
+-- A ring, which alone delivers all values, and a chord from each node to the one at `place`.
+local function ring_with(place)
+  return ([[function(ids, random, regions)
+    local graph, places = require("hearsay.topology").ring(ids), {}
+    for i, id in ipairs(ids) do places[id] = i end
+    for i, id in ipairs(ids) do
+      local other = ids[%s]
+      table.insert(graph[id], other)
+      table.insert(graph[other], id)
+    end
+    return graph
+  end]]):format(place)
+end
+
+local function with_code(code, more)
+  return sh:write("node.lua", shell.read("challenges/broadcast_3b.lua")
+    :gsub('topology = "given"', function() return "topology = " .. code end) .. (more or ""))
+end
+
+local function with_file(code)
+  sh:write("graph.lua", "return " .. code)
+  return with_code('"graph.lua"')
+end
+
+local function outcome(script, options)
+  local decision = bench.run(script, options or SHORT).decision
+  return { decision.mark, decision.cause and decision.cause.code }
+end
+
+-- All that a command prints, in one line, and its status.
+local function sim(words)
+  local ran = sh:run(shell.quote(sh.root .. "/sim") .. " " .. words, { cwd = sh.folder })
+  return (ran.out .. ran.err):gsub("%s+", " "), ran.status
+end
+
+describe("graph code #slow", function()
+  local DIFFERENT, DRAWN = { "DOUBT", "different graphs" }, ring_with("math.random(#ids)")
+
+  for _, place in ipairs({ "math.random(#ids)", "places[next(places)]",
+    'require("hearsay").id == "n0" and 1 or 2' }) do
+    it("casts doubt with " .. place, function()
+      assert.same(DIFFERENT, outcome(with_code(ring_with(place))))
+      assert.same(DIFFERENT, outcome(with_file(ring_with(place))))
+    end)
+  end
+
+  it("casts doubt with the clock, a module, a drawn table and a drawn name", function()
+    sh:write("dice.lua", "return math.random(7)")
+    assert.same(DIFFERENT, outcome(with_file(ring_with("os.time() % #ids + 1"))))
+    assert.same(DIFFERENT, outcome(with_file(ring_with('require("dice")'))))
+    assert.same(DIFFERENT, outcome(with_code(
+      ("(%s)({ 'n0', 'n1', 'n2', 'n3', 'n4', 'n5', 'n6' })"):format(DRAWN))))
+    assert.same(DIFFERENT, outcome(with_code('({ "ring", "total" })[math.random(2)]')))
+  end)
+
+  it("is compared in a large cluster too", function()
+    local run = bench.run(with_file(DRAWN), "--node-count 301 --time-limit 1 --concurrency 2")
+    assert.matches(LINK, finding.first(run.findings, "different graphs").evidence.summary)
+  end)
+
+  it("loses the values that real nodes lose, in a run that repeats", function()
+    local script = with_file([[function(ids)
+      local centre = ids[math.random(#ids)]
+      return { [centre] = { ids[math.random(#ids)] } }
+    end]])
+    local run = bench.run(script, SHORT)
+    assert.matches("^INVALID: .*different graphs: " .. LINK, bench.verdict(run))
+    assert.equal(run.fingerprint, bench.run(script, SHORT).fingerprint)
+  end)
+
+  it("casts doubt if it fails only on a real node", function()
+    assert.same({ "DOUBT", "graph fails" },
+      outcome(with_file(ring_with("math.randomseed(7) and 1"))))
+  end)
+
+  it("is valid if the nodes agree, also when it reads a file", function()
+    local reads = ("io.lines(%q, 'n')()"):format(sh:write("place.txt", "3"))
+    assert.same({ "VALID" }, outcome(with_code(ring_with("random(#ids)"))))
+    assert.same({ "VALID" }, outcome(with_file(ring_with("random(#ids)"))))
+    assert.same({ "VALID" }, outcome(with_file(ring_with(reads))))
+  end)
+
+  it("is valid if each node sets its own neighbours", function()
+    local text = shell.read("challenges/broadcast_3e.lua"):gsub('topology = "star",', "")
+    assert.same({ "VALID" }, outcome(sh:write("own.lua", text .. [[
+      node.on_init(function()
+        spread.neighbours = { table.unpack(node.peers) }
+        table.remove(spread.neighbours, math.random(#node.peers))
+      end)]]) .. " policy=batch"))
+  end)
+
+  it("gets the link and the remedy from each command", function()
+    with_file(DRAWN)
+    sh:write("node.lua", (shell.read("challenges/broadcast_3c.lua"):gsub('"given"', '"graph.lua"')))
+    sh:write("graph_spec.lua", [[it("starts", function()
+      require("hearsay.testing").start("node.lua", { nodes = 7, strict = true }) end)]])
+    for _, words in ipairs({ "test node.lua --no-report " .. SHORT, "check store/latest",
+      "challenge 3b node.lua --seeds 1", "compare node.lua --seeds 1 " .. SHORT,
+      "explore node.lua --seeds 1 --nemesis duplicate " .. SHORT, "topology graph.lua",
+      "test graph_spec.lua" }) do
+      local said, status = sim(words)
+      assert.matches(LINK .. ".*in place of math.random", said)
+      assert.equal(0, status, said)
+    end
+  end)
+end)
+
+describe("an old parameter #slow", function()
+  local OURS = shell.read("challenges/broadcast_3c.lua")
+
+  it("is logged once, and passes with a copy of our script", function()
+    local copy = sh:write("broadcast_3c.lua", (OURS:gsub("^#![^\n]*", "#!/usr/bin/env hearsay")))
+    local run = bench.run(copy .. " policy=push", SHORT)
+    assert.equal("VALID", run.decision.mark)
+    assert.equal(1, select(2, run.world:log("n0"):gsub("Today's way is [^\n]*3d.lua", "")))
+    assert.matches("compat/broadcast_3c.lua", run.favours[1])
+  end)
+
+  it("lets no edited script pass", function()
+    local edited = sh:write("broadcast_3c.lua", OURS .. "print('mine')")
+    assert.same({ "DOUBT", "other program" }, outcome(edited .. " policy=push"))
+    assert.same({ "VALID" }, outcome(edited))
+    local said, status = sim("challenge 3c broadcast_3c.lua policy=push --seeds 1")
+    assert.matches("compat/broadcast_3c.lua ran in place of your script", said)
+    assert.equal(2, status)
+  end)
+
+  it("passes with the scripts of each release that the clone has", function()
+    for commit in shell.read("tests/promises/releases/list"):gmatch("\n(%x+)") do
+      for _, file in ipairs({ "broadcast_3c.lua", "kafka_5c.lua" }) do
+        local ran = sh:run(("git show %s:challenges/%s"):format(commit, file))
+        local is_shipped, hash = old_programs.is_shipped(file, ran.out)
+        assert(is_shipped or ran.status ~= 0,
+          ("add 0x%016x for %s to lua/sim/diagnosis/old_programs.lua"):format(hash, file))
+      end
+    end
+  end)
+end)
+
+describe("a note names #slow", function()
+  local function notes(script, options)
+    return table.concat(bench.run(script, SHORT .. " " .. (options or "")).favours, "\n")
+  end
+
+  it("the regions, if the graph depends on them", function()
+    assert.matches("uses the regions",
+      notes(with_file(ring_with("regions[id] and 1 or 2")), "--network world"))
+    assert.equal("", notes(with_file(ring_with("1")), "--network world"))
+  end)
+
+  it("the disk", function()
+    assert.matches("--data", notes("challenges/broadcast_3e.lua durable=true"), 1, true)
+    assert.equal("", notes("challenges/broadcast_3e.lua"))
+  end)
+
+  it("a topology message after a restart", function()
+    assert.matches("topology message again",
+      notes("challenges/broadcast_3c.lua", "--topology random:2 --faults kill:n1@1-1.5"))
+  end)
+
+  it("a file that only the working folder has", function()
+    with_file(ring_with("1"))
+    assert.matches("Note for Maelstrom, put graph.lua beside the script",
+      (sim("test challenges/broadcast_3b.lua topology=graph.lua --no-report " .. SHORT)))
+    assert.not_matches("Note", (sim("test node.lua --no-report " .. SHORT)))
+  end)
+end)
+
+it("a file without handlers is told that a server file requires sim.server", function()
+  assert.matches('a server file must require "sim.server"',
+    select(2, bench.try('return { programs = { "my-server" } }\n')), 1, true)
+end)
