@@ -65,6 +65,13 @@ describe("graph code #slow", function()
     assert.same(DIFFERENT, outcome(with_code('({ "ring", "total" })[math.random(2)]')))
   end)
 
+  it("is named if each node takes itself for the hub", function()
+    with_file('function(ids) '
+      .. 'return require("hearsay.topology").star(ids, require("hearsay").id) end')
+    local run = bench.run("challenges/broadcast_3e.lua topology=" .. sh:path("graph.lua"), SHORT)
+    assert.matches(LINK, bench.verdict(run))
+  end)
+
   it("is compared in a large cluster too", function()
     local run = bench.run(with_file(DRAWN), "--node-count 301 --time-limit 1 --concurrency 2")
     assert.matches(LINK, finding.first(run.findings, "different graphs").evidence.summary)

@@ -75,7 +75,7 @@ end
 ---@param part hearsay.gossip.graph.Part
 local function declare_part(wanted, title, part)
   built_count = built_count + 1
-  local built = { number = built_count, title = title }
+  local built = { number = built_count, title = title, centre = part.centre }
   if type(wanted) == "string" and (dispatch.graphs or not is_file(wanted)) then
     built.name = wanted -- the simulator knows its links
   else

@@ -79,6 +79,8 @@ local function of_statements(cluster, statements)
       return json.is_array(built.neighbours)
     end))
   end
+  found = found or disagreement.of_stars(
+    lists.filter(statements, function(built) return built.centre end), cluster.nodes)
   return found and different(named[2] and "the topology" or statements[1].title, found)
 end
 

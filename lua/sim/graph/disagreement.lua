@@ -14,6 +14,8 @@
 ---@field id string
 ---@field neighbours sim.graph.Neighbours the whole graph, as this node has built it
 
+local lists = require "sim.base.lists"
+
 local disagreement = {}
 
 disagreement.ADVICE = "Each node builds the graph itself, so all must get the same result. Write "
@@ -49,6 +51,18 @@ function disagreement.at_ends(choices)
     end
   end
   return nil
+end
+
+--- A link of only one star. If each node takes itself for the hub, all links agree at their ends.
+---@param stars {id: string, centre: string}[]
+---@param ids string[]
+---@return sim.graph.Disagreement?
+function disagreement.of_stars(stars, ids)
+  local first = stars[1]
+  local other = lists.find(stars, function(star) return star.centre ~= first.centre end)
+  local leaf = other
+    and lists.find(ids, function(id) return id ~= first.centre and id ~= other.centre end)
+  return leaf and { from = first.centre, to = leaf, has = first.id, lacks = other.id }
 end
 
 ---@param a sim.graph.View
