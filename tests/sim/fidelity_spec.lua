@@ -72,6 +72,11 @@ describe("graph code #slow", function()
     assert.matches(LINK, bench.verdict(run))
   end)
 
+  it("is drawn by the command topology also if it needs a node", function()
+    with_file(ring_with('require("hearsay").random(#ids)'))
+    assert.matches("5 nodes.*" .. LINK, (sim("topology graph.lua --node-count 5")))
+  end)
+
   it("is compared in a large cluster too", function()
     local run = bench.run(with_file(DRAWN), "--node-count 301 --time-limit 1 --concurrency 2")
     assert.matches(LINK, finding.first(run.findings, "different graphs").evidence.summary)

@@ -118,22 +118,28 @@ local function ids_of(opts)
   return node_ids.numbered(opts.node_count or DEFAULT_NODES)
 end
 
--- Says so if a Lua file suits only --topology, which runs it once.
----@param path string
+-- Builds a graph as --topology does, which runs a Lua file once. Warns if a script's nodes would
+-- not all get it. Raises a failure if they cannot build it either.
+---@param name string
 ---@param ids string[]
----@param built sim.graph.Graph
+---@param seed integer
 ---@param regions table<string, string>
----@return string?
-local function warning_for_scripts(path, ids, built, regions)
-  if not path:find("%.lua$") then
-    return nil
+---@return sim.graph.Graph
+local function build(name, ids, seed, regions)
+  local built, why = failure.catch(graph.build, name, ids, seed, regions)
+  if not name:find("%.lua$") then
+    return failure.need(built, why)
   end
-  local found = rehearse({ path = path, command = { path }, ids = ids, regions = regions },
-    (checks.both_ways(built.neighbours, ids)))
+  stop_if_interrupted()
+  local found = rehearse({ path = name, command = { name }, ids = ids, regions = regions },
+    built and (checks.both_ways(built.neighbours, ids)))
+  built = built or { neighbours = failure.need(found.builds, why)[1].neighbours, latencies = {},
+    notes = { "works only as a script's topology, and not with --topology" } }
   local what = found.error and "a real node cannot build it: " .. found.error.text
     or found.disagreement
     and "the nodes build different graphs: " .. disagreement.describe(found.disagreement)
-  return what and ("as a script's topology, %s. %s"):format(what, disagreement.ADVICE)
+  built.warning = what and ("as a script's topology, %s. %s"):format(what, disagreement.ADVICE)
+  return built
 end
 
 ---@param opts table
@@ -148,11 +154,11 @@ local function of_name(opts)
   local ids = reading(name, ids_of, opts)
   local net = opts.network and reading(opts.network, network.build, opts.network, ids)
     or { regions = {}, region_of = {} }
-  local built = reading(name, graph.build, name, ids, opts.seed, net.region_of)
+  local built = reading(name, build, name, ids, opts.seed, net.region_of)
   return { name = name, ids = ids, rows = graph.rows(built.neighbours, ids),
     latencies = built.latencies, regions = net.regions, region_of = net.region_of,
     why_apart = graph.why_apart(built.neighbours, ids), notes = built.notes,
-    warning = built.warning or warning_for_scripts(name, ids, built, net.region_of) }
+    warning = built.warning }
 end
 
 ---@param folder string
