@@ -191,6 +191,6 @@ describe("a note names #slow", function()
 end)
 
 it("a file without handlers is told that a server file requires sim.server", function()
-  assert.matches('a server file must require "sim.server"',
+  assert.matches("a server file must require sim.server",
     select(2, bench.try('return { programs = { "my-server" } }\n')), 1, true)
 end)

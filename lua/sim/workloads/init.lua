@@ -103,7 +103,7 @@ local function advice(types, known, fit)
   local own = ("name it with -w. Your own service needs your own workload (%s help extending)")
     :format(program.sim)
   if not types[1] then
-    return ('a node registers handlers with node.on, and a server file must require "sim.server". '
+    return ("a node registers handlers with node.on, and a server file must require sim.server. "
       .. "Otherwise %s"):format(own)
   elseif fit[1] then
     return ("%s; for a task of Maelstrom, pick one of %s"):format(own, table.concat(fit, ", "))
