@@ -5,7 +5,7 @@
   fuzz-programs playground atlas published planted survive survive-long libraries planted-libraries endure \
   combinations canaries saboteurs typos crash soak hosts reboots twice valgrind test-arm64 test-ext4 \
   test-native test-suites releases upgrade bench bench-guard bench-steady bench-large dist rockspec cross site \
-  test-site test-dist survive-servers
+  test-site test-dist survive-servers maelstrom
 
 # These store runs, and do not go through scripts/env, which says why this is set.
 test-page published planted planted-libraries typos: export HEARSAY_CHECK_STORE = 1
@@ -84,6 +84,11 @@ test-ext4: ## compare the simulated disk with a scratch ext4 image, as root (SEE
 	@scripts/deps build
 	@$(MAKE) -s all
 	@./node --lua tests/reference/ext4/main.lua
+
+maelstrom: ## run the solutions under Maelstrom, beside the simulator (ONLY=3e; MAELSTROM=path)
+	@scripts/deps build
+	@$(MAKE) -s all
+	@./node --lua tests/reference/maelstrom/main.lua build/maelstrom
 
 published: ## score explore on published bugs of real servers (SEEDS=100; ONLY=text; SHRINK=no; QUICK=1)
 	@scripts/deps build test

@@ -1,0 +1,34 @@
+name: maelstrom
+on:
+  schedule:
+    - cron: "47 3 * * *"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  maelstrom:
+    strategy:
+      fail-fast: false
+      matrix:
+        version: [0.2.3, 0.2.4] # many learners run the older one
+    runs-on: ubuntu-latest
+    container: debian:12
+    timeout-minutes: 60
+    steps:
+      - run: >-
+          apt-get update && apt-get install -y --no-install-recommends
+          bzip2 ca-certificates curl default-jre gcc git gnuplot-nox graphviz libc6-dev make
+      - uses: actions/checkout@v4
+      - name: Download Maelstrom
+        working-directory: /opt
+        run: |
+          curl -fsSLO --retry 3 https://github.com/jepsen-io/maelstrom/releases/download/v${{ matrix.version }}/maelstrom.tar.bz2
+          tar -xjf maelstrom.tar.bz2
+      - run: make maelstrom MAELSTROM=/opt/maelstrom/maelstrom
+      - if: failure()
+        run: tar -czf runs.tar.gz -C build maelstrom # the upload would follow the links in it
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: maelstrom-${{ matrix.version }}
+          path: runs.tar.gz

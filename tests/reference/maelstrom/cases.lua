@@ -1,0 +1,54 @@
+-- The rows of `make maelstrom`, in their order.
+
+local catalogue = dofile("scripts/atlas_catalogue.lua")
+local challenges = require "sim.options.challenges"
+local shell = dofile("tests/cli/shell.lua")
+
+---@class maelstrom.Case
+---@field name string for ONLY
+---@field task table its challenge, see sim.options.challenges
+---@field arguments string the command line after `maelstrom test`, for a shell
+---@field valid boolean the verdict that it must get
+
+---@param name string
+---@param task table
+---@param command string a script and its arguments
+---@return maelstrom.Case
+local function new_case(name, task, command)
+  return { name = name, task = task, valid = true,
+    arguments = task.options .. " --bin " .. command:gsub(" ", " -- ", 1) }
+end
+
+---@return maelstrom.Case
+local function readme_case()
+  local arguments = assert(shell.read("README.md"):match("\nmaelstrom test ([^\n]+)"),
+    "README.md has no line that begins with `maelstrom test`")
+  for _, task in ipairs(challenges.all) do
+    if arguments:find("/" .. task.script .. ".lua", 1, true) then
+      return { name = "readme", task = task, arguments = arguments, valid = true }
+    end
+  end
+  error("the command in README.md runs none of the solutions")
+end
+
+local cases = { readme_case() }
+
+for _, task in ipairs(challenges.all) do
+  table.insert(cases, new_case(task.name, task, "challenges/" .. task.script .. ".lua"))
+end
+
+for _, entry in ipairs(catalogue) do
+  for _, row in ipairs(entry.rows) do
+    local name = row[1]:match("^(%S+), plain form$")
+    if name then
+      table.insert(cases, new_case("plain-" .. name, challenges.tasks[name], row[2]))
+    end
+  end
+end
+
+-- The solution of 3a never talks to other nodes, so a cluster loses values whatever the timing.
+local control = new_case("control", challenges.tasks["3b"], "challenges/broadcast_3a.lua")
+control.valid = false
+table.insert(cases, control)
+
+return cases

@@ -1,0 +1,74 @@
+-- Runs the solutions under the real Maelstrom: make maelstrom
+--
+-- The argument is the folder for the runs. MAELSTROM names the launcher, and ONLY one case.
+
+local cases = dofile("tests/reference/maelstrom/cases.lua")
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+local report = dofile("tests/reference/maelstrom/report.lua")
+local run = dofile("tests/reference/maelstrom/run.lua")
+local shell = dofile("tests/cli/shell.lua")
+local system = require "sim.base.system"
+
+local FOLDER = assert(arg[1], "usage: main.lua FOLDER")
+local HOW_TO_GET = [[
+Install Java, gnuplot and Graphviz, and unpack maelstrom.tar.bz2 from
+  https://github.com/jepsen-io/maelstrom/releases
+Then add its folder to the PATH, or run
+  make maelstrom MAELSTROM=/path/to/maelstrom/maelstrom]]
+
+---@param message string
+local function refuse(message)
+  io.stderr:write(message, "\n")
+  os.exit(2)
+end
+
+---@param name string
+---@return string? value nil if it is empty
+local function variable(name)
+  local value = os.getenv(name)
+  return value ~= "" and value or nil
+end
+
+---@param only? string
+---@return maelstrom.Case[]
+local function choose(only)
+  local chosen = lists.filter(cases, function(case) return not only or case.name == only end)
+  if #chosen == 0 then
+    local names = lists.map(cases, function(case) return case.name end)
+    refuse(("ONLY=%s names no row. The rows are:\n%s"):format(only,
+      table.concat(format.wrap(table.concat(names, " "), 80), "\n")))
+  end
+  return chosen
+end
+
+-- Resolves links, since the launcher of Maelstrom 0.2.3 would look for its jar beside the link.
+---@param given? string a command, a path, or the folder of a release
+---@return string path absolute
+local function find_launcher(given)
+  local name = given or "maelstrom"
+  if given and system.is_folder(given) then
+    name = given .. "/maelstrom"
+  end
+  local path = shell.output(('path=$(command -v -- %s) && [ -f "$path" ] && [ -x "$path" ] '
+    .. '&& realpath "$path"'):format(shell.quote(name)))
+  if path == "" then
+    refuse((given and ("MAELSTROM: %s is not an executable file.\n"):format(name)
+      or "There is no maelstrom in the PATH, and MAELSTROM is not set.\n") .. HOW_TO_GET)
+  end
+  return path
+end
+
+local chosen, launcher = choose(variable("ONLY")), find_launcher(variable("MAELSTROM"))
+local failed = 0
+io.stdout:setvbuf("line")
+print(report.HEADER)
+for _, case in ipairs(chosen) do
+  local is_passed, text = report.row(case, run(case, launcher, FOLDER .. "/" .. case.name))
+  print(text)
+  if not is_passed then
+    failed = failed + 1
+  end
+end
+print(("\nThe runs are in %s.\n%d passed, %d failed"):format(FOLDER, #chosen - failed, failed))
+os.exit(failed == 0 and 0 or 1)
