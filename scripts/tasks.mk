@@ -85,7 +85,7 @@ test-ext4: ## compare the simulated disk with a scratch ext4 image, as root (SEE
 	@$(MAKE) -s all
 	@./node --lua tests/reference/ext4/main.lua
 
-maelstrom: ## run the solutions under Maelstrom, beside the simulator (ONLY=3e; MAELSTROM=path)
+maelstrom: ## run the solutions under Maelstrom (ONLY=3e; MAELSTROM=path)
 	@scripts/deps build
 	@$(MAKE) -s all
 	@./node --lua tests/reference/maelstrom/main.lua build/maelstrom
