@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
@@ -28,7 +29,11 @@ static uint64_t random_bits(void *ctx)
 {
   (void)ctx;
   uint64_t bits = 0;
-  (void)getentropy(&bits, sizeof bits); /* cannot fail with so few bytes */
+  if (getentropy(&bits, sizeof bits) != 0) { /* a sandbox may forbid the call */
+    /* With zeros in their place, the node would give out the same ids after each start. */
+    perror("hearsay: the system gives no random numbers: getentropy");
+    exit(EXIT_FAILURE);
+  }
   return bits;
 }
 

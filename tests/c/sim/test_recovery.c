@@ -84,7 +84,7 @@ static size_t record_of(const struct bytes *file, size_t at)
 static void try_every_byte(struct fixture *x, size_t tail, int count)
 {
   for (size_t at = 0; at < x->file->length; at++) {
-    char was = x->file->data[at], place[64] = "byte";
+    char was = x->file->data[at], place[80] = "byte";
     const char wrong[] = {(char)(was ^ 1), (char)(was ^ 0x80), (char)~was, '\0'};
     const int is_in_record = at >= wal_header_bytes(x->file->data[8]);
     if (is_in_record)
