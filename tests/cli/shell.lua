@@ -63,9 +63,14 @@ function shell.new_folder()
 end
 
 --- Makes a temporary folder: `sh.folder`. The repository is `sh.root`. With busted's `teardown` the
--- folder is removed in the end.
+-- folder is removed in the end. Specs put both paths into commands as they are, so `sh.root` is a
+-- link if the repository's path would need quotes.
 function shell.open(teardown)
   local sh = setmetatable({ folder = shell.new_folder(), root = shell.output("pwd") }, Shell)
+  if sh.root:find("[^%w/._-]") then
+    assert(os.execute(("ln -s %s %s.root"):format(shell.quote(sh.root), shell.quote(sh.folder))))
+    sh.root = sh.folder .. ".root"
+  end
   if teardown then
     teardown(function() sh:close() end)
   end
@@ -74,7 +79,7 @@ end
 
 --- Removes the folder.
 function Shell:close()
-  os.execute("rm -rf " .. shell.quote(self.folder))
+  os.execute(("rm -rf %s %s.root"):format(shell.quote(self.folder), shell.quote(self.folder)))
 end
 
 --- The path of a file in the folder.
