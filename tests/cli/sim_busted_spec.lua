@@ -54,7 +54,20 @@ describe("a spec that is given to test", function()
     assert.equal(0, sh:run(plain .. " --filter echoes").status)
   end)
 
+  local function test_in_clone(name)
+    local clone = sh:path(name)
+    return sh:run(('mkdir -p %s; cp sim %s; ln -s "$PWD/lua" %s; '):format(clone, clone, clone)
+      .. ("LUA_PATH=/none/?.lua %s/sim test %s"):format(clone, sh:path("mine_spec.lua")))
+  end
+
   it("says how to get busted", function()
-    assert.matches("install lua%-busted", sh:run("env LUA_PATH=/none/?.lua " .. command).err)
+    assert.matches("install lua%-busted", test_in_clone("bare").err)
+  end)
+
+  it("finds the busted that make test has unpacked", function()
+    local modules = "unpacked/vendor/local/usr/share/lua/5.4/busted"
+    sh:run("mkdir -p " .. sh:path(modules))
+    sh:write(modules .. "/runner.lua", 'return function() print("the unpacked one") end')
+    assert.equal("the unpacked one\n", test_in_clone("unpacked").out)
   end)
 end)

@@ -1,5 +1,6 @@
 --- Runs a user's busted specs in this process, where they find hearsay.testing.
 
+local bundle = require "hearsay.bundle"
 local coverage = require "sim.program.coverage"
 local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
@@ -125,11 +126,20 @@ local function explain_errors()
   end)
 end
 
+-- Without root, `make test` unpacks busted inside the clone.
+local function add_unpacked_modules()
+  local folder = bundle.root .. "/vendor/local/usr/share/lua/5.4"
+  if not bundle.is_embedded and system.is_folder(folder) then
+    package.path = ("%s;%s/?.lua;%s/?/init.lua"):format(package.path, folder, folder)
+  end
+end
+
 --- Runs specs. If a test fails, busted ends the process with status 1.
 ---@param paths string[]
 ---@param args string[] busted's own options
 ---@return integer status
 function busted.run(paths, args)
+  add_unpacked_modules()
   failure.need(package.searchpath("busted.runner", package.path),
     MISSING:format(paths[1] or "this"))
   for name, stand_in in pairs(STAND_INS) do
