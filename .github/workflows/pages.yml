@@ -8,6 +8,7 @@ jobs:
     container: debian:12
     timeout-minutes: 30
     permissions:
+      contents: read
       pages: write
       id-token: write
     environment:

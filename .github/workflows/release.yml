@@ -42,6 +42,8 @@ jobs:
           path: build/dist/*.tar.gz
   publish:
     needs: [full, linux, macos]
+    # It waits for macOS, which is untested, but publishes without it.
+    if: ${{ !cancelled() && needs.full.result == 'success' && needs.linux.result == 'success' }}
     runs-on: ubuntu-24.04
     permissions:
       contents: write
