@@ -5,7 +5,7 @@
   fuzz-programs playground atlas published planted survive survive-long libraries planted-libraries endure \
   combinations canaries saboteurs typos crash soak hosts reboots twice valgrind test-arm64 test-ext4 \
   test-native test-suites releases upgrade bench bench-guard bench-steady bench-large dist rockspec cross site \
-  test-site test-dist survive-servers maelstrom
+  test-site test-dist test-debian survive-servers maelstrom
 
 # These store runs, and do not go through scripts/env, which says why this is set.
 test-page published planted planted-libraries typos: export HEARSAY_CHECK_STORE = 1
@@ -125,7 +125,7 @@ test-threads: ## run the unit tests and the specs of what has threads (for SAN=t
 	@scripts/test $(BUILD) $(THREADED_TESTS) $(THREADED_SPECS)
 
 test-checked: ## run the unit tests and the specs of C modules with a Lua that checks itself
-	@[ -e build/checked-lua/lib/liblua5.4.a ] || scripts/checked-lua build/checked-lua
+	@[ build/checked-lua/lib/liblua5.4.a -nt vendor/sources.txt ] || scripts/checked-lua build/checked-lua
 	@LUA_PREFIX=build/checked-lua $(MAKE) BUILD=build/checked EXCEPT='^tests/(cli|live|sim|supervisor)/' test-core
 
 SECONDS = 60
@@ -305,7 +305,7 @@ $(BUILD)/hearsay-static: $(addprefix $(BUILD)/core/main/,hearsay.o node_main.o p
 	@$(LINK) -static -s -Wl,--gc-sections,--wrap=dlopen,--wrap=dlerror -o $@ $(filter %.o,$^) \
 	  $(LIBRARY) @$(BUILD)/lua-test.libs $(SYSTEM_LIBS)
 
-# Debian has no static libnats, so the tarball has the shared one in lib/. Unlike a RUNPATH, an RPATH
+# Debian has no static libnats, so the packages have the shared one in lib/. Unlike a RUNPATH, an RPATH
 # also finds the libraries of that library.
 $(BUILD)/hearsay-live-portable: $(addprefix $(BUILD)/core/main/,live.o program.o) $(LIVE_OBJECTS) \
   $(BUILD)/embedded.o $(LIBRARY) $(BUILD)/lua.libs
@@ -327,7 +327,7 @@ dist: ## write a tarball, a .deb, a rockspec and a Homebrew formula into build/d
 	@$(MAKE) -s $(PORTABLE) $(PACKAGED) rockspec
 	@scripts/package/tarball $(PORTABLE)
 	@scripts/package/formula "$(GIT_URL)"
-	@! command -v dpkg-deb >/dev/null || scripts/package/deb $(PACKAGED)
+	@! command -v dpkg-deb >/dev/null || scripts/package/deb $(BUILD)/hearsay $(BUILD)/hearsay-live-portable
 
 rockspec: ## write a rockspec for luarocks install into build/dist (GIT_URL: by default, origin's)
 	@scripts/package/rockspec "$(GIT_URL)"
@@ -337,6 +337,10 @@ cross: ## build the one executable for macOS and for Linux on arm64, and run the
 	@scripts/deps cross || echo "deps: the runs on arm64 are skipped"
 	@$(MAKE) -s all $(BUILD)/embed
 	+@scripts/cross $(BUILD)
+
+test-debian: dist ## follow the README in a bare Debian, as a plain user; needs root to make it (SUITE=trixie)
+	@scripts/deps debian
+	@scripts/test-debian $(or $(SUITE),trixie)
 
 test-dist: dist ## install each package, and run a challenge and the cart (ROOT: a bare Debian for chroot)
 	@scripts/deps packages test live

@@ -13,7 +13,7 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: debian:12
-      options: --security-opt seccomp=unconfined # for the supervisor
+      options: --privileged # for the supervisor, and to enter a Debian 13
     timeout-minutes: 120
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc git libc6-dev make
