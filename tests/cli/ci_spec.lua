@@ -34,7 +34,7 @@ describe(".ci/run", function()
 
   -- Replaces the table of steps, and forgets earlier runs. `more` sets variables.
   local function use(steps, more)
-    sh:write(".ci/steps", ("%s\nsteps() { cat <<'END'\n%s\nEND\n}\nROTATING_STEPS=9\n%s\n"):format(
+    sh:write(".ci/steps", ("%s\nsteps() { cat <<'END'\n%s\nEND\n}\n%s\n"):format(
       shell.read(".ci/steps"), steps:gsub("\n +", "\n"):match("^%s*(.-)%s*$"), more or ""))
     assert.equal(0, run("rm -rf build && mkdir build && " .. COMMIT).status)
   end
@@ -56,45 +56,27 @@ describe(".ci/run", function()
     a both specs 1 make a
     b landing early 1 make b
     c full spare 1 make c
-    r1 rotates early 1 make r1
-    r2 rotates specs 1 make r2
-    r3 rotates waits 1 make r3
-    r4 rotates alone 1 make r4]]
+    r1 full early 1 make r1
+    r2 full specs 1 make r2
+    r3 full waits 1 make r3
+    r4 full alone 1 make r4]]
 
   describe("without arguments", function()
-    it("runs the fixed steps and some that rotate, and says how to repeat them", function()
-      use(TIERS, "ROTATING_STEPS=2")
-      local ran, first = run(".ci/run"), made()
-      assert.equal(0, ran.status)
-      assert.matches("^a b r%d r%d$", first)
-      assert.matches("\nok   b +%d+ s, +%d+ s of CPU\n", ran.out)
-      local again = ran.out:match("To repeat: ([^\n]*)\n20 passed, 0 failed\n$")
-      assert.equal(0, run(COMMIT .. " && " .. again).status)
-      assert.equal(first, made())
+    it("runs the same steps for every commit", function()
+      use(TIERS)
+      for _ = 1, 3 do
+        local ran = run(COMMIT .. " && .ci/run")
+        assert.equal(0, ran.status)
+        assert.equal("a b", made())
+        assert.matches("\nok   b +%d+ s, +%d+ s of CPU\n10 passed, 0 failed\n$", ran.out)
+      end
     end)
 
-    it("comes to each rotating step for some hash", function()
-      use(TIERS, "ROTATING_STEPS=1")
-      run("for hash in 0 1 2 3 4 5 6 7 8 9 10 11; do .ci/run --rotate x$hash; done")
-      assert.matches("r1.*r2.*r3.*r4", made())
-    end)
-
-    it("names the rotating steps that the deadline ends or leaves out, but no fixed one", function()
-      use([[
-        cut rotates early 1 make endless
-        fixed both alone 1 make fixed
-        never rotates alone 1 make never]], "DEADLINE_SECONDS=2")
-      local ran = run(".ci/run")
-      assert.matches("\nNot reached before the deadline: cut never\n", ran.out)
-      assert.matches("\n5 passed, 0 failed, 2 skipped\n$", ran.out)
-      assert.not_matches("never", made())
-    end)
-
-    it("fails if a fixed step cannot run, and does not count a skipped one as passed", function()
+    it("fails if one of its steps cannot run, and does not count a skipped one as passed", function()
       use([[
         fixed landing waits 1 given no-such-program make a
-        other rotates waits 1 given no-such-program make b]])
-      local ran = run(".ci/run")
+        other full waits 1 given no-such-program make b]])
+      local ran = run(".ci/run fixed other")
       assert.matches("\nFAIL fixed .*\nskip other .*\n0 passed, 1 failed, 1 skipped\n$", ran.out)
       assert.equal(1, ran.status)
     end)
@@ -183,7 +165,7 @@ describe(".ci/run", function()
   end)
 
   it("ends a step at its time limit, and fails", function()
-    use("a rotates spare 0.002 make endless")
+    use("a both spare 0.002 make endless")
     assert.matches("ended at its time limit.*\nFAIL a .*\n0 passed, 1 failed\n$",
       run(".ci/run").out)
   end)
@@ -195,7 +177,7 @@ describe(".ci/run", function()
   end)
 
   it("has only known tiers and lanes, and no step with the name of a lane", function()
-    local TIER = { both = true, landing = true, rotates = true, full = true }
+    local TIER = { both = true, landing = true, full = true }
     local LANE = { early = true, specs = true, waits = true, spare = true, alone = true }
     for _, line in ipairs(shell.lines(shell.output(".ci/run --list"))) do
       local name, tier, lane = line:match("^(%S+) +(%S+) +(%S+) +%d+ +%S")
