@@ -62,7 +62,7 @@ function disagreement.of_stars(stars, ids)
   local other = lists.find(stars, function(star) return star.centre ~= first.centre end)
   local leaf = other
     and lists.find(ids, function(id) return id ~= first.centre and id ~= other.centre end)
-  return leaf and { from = first.centre, to = leaf, has = first.id, lacks = other.id }
+  return other and leaf and { from = first.centre, to = leaf, has = first.id, lacks = other.id }
 end
 
 ---@param a sim.graph.View
