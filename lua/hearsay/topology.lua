@@ -188,7 +188,7 @@ end
 function topology.random_regular(ids, degree, random)
   local n = #ids
   degree = check_integer("random_regular", "the degree", degree, math.max(0, math.min(2, n - 1)))
-  if type(random) ~= "function" then
+  if type(random) ~= "function" and not (getmetatable(random) or {}).__call then
     error("topology.random_regular: expected a random function, got " .. type(random), 2)
   elseif degree >= n then
     error(("topology.random_regular: the degree must be below the number of nodes, %d, got %d")

@@ -77,6 +77,11 @@ describe("graph code #slow", function()
     assert.matches("5 nodes.*" .. LINK, (sim("topology graph.lua --node-count 5")))
   end)
 
+  it("can pass its argument random to random_regular", function()
+    assert.same({ "VALID" }, outcome(with_file("function(ids, random) "
+      .. 'return require("hearsay.topology").random_regular(ids, 4, random) end')))
+  end)
+
   it("is compared in a large cluster too", function()
     local run = bench.run(with_file(DRAWN), "--node-count 301 --time-limit 1 --concurrency 2")
     assert.matches(LINK, finding.first(run.findings, "different graphs").evidence.summary)
