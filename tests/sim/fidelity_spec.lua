@@ -59,6 +59,8 @@ describe("graph code #slow", function()
   it("casts doubt with the clock, a module, a drawn table and a drawn name", function()
     sh:write("dice.lua", "return math.random(7)")
     assert.same(DIFFERENT, outcome(with_file(ring_with("os.time() % #ids + 1"))))
+    assert.same(DIFFERENT,
+      outcome(with_file(ring_with('require("hearsay").wall_time() * 1000 // 1 % #ids + 1'))))
     assert.same(DIFFERENT, outcome(with_file(ring_with('require("dice")'))))
     assert.same(DIFFERENT, outcome(with_code(
       ("(%s)({ 'n0', 'n1', 'n2', 'n3', 'n4', 'n5', 'n6' })"):format(DRAWN))))

@@ -8,22 +8,20 @@ local files = require "hearsay.internal.script_files"
 local graphs = require "hearsay.internal.graph"
 local node = require "hearsay"
 
-local START_GAP = 3607 -- seconds; a prime, so that the times differ in each small remainder
-
 local path = table.remove(arg, 1)
 rawset(arg, 0, table.remove(arg, 1))
 
 local folder = arg[0]:match("^.*/") or "./"
 package.path = ("%s?.lua;%s?/init.lua;%s"):format(folder, folder, package.path)
-io.output("/dev/null")
+rawset(io, "stdout", io.output("/dev/null")) -- the simulator's own build has printed already
 
 local padding = {}
 
--- Real nodes start at different times, and have their tables at different addresses.
+-- Gives `os` this node's clocks, and moves its tables to other addresses than those of the others.
 ---@param place integer
 local function set_apart(place)
   local time, date = os.time, os.date
-  local now = math.floor(node.wall_time()) + place * START_GAP
+  local now = math.floor(node.wall_time())
   rawset(os, "time", function(fields) return fields and time(fields) or now end)
   rawset(os, "date", function(form, at) return date(form, at or now) end)
   rawset(os, "clock", node.now)

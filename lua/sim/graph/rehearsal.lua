@@ -35,25 +35,27 @@ local worlds = require "hearsay.world"
 local BUILDER = bundle.root .. "/lua/sim/graph/builder.lua"
 local FIRST_BUILDS, FIRST_ENTRIES = 25, 20000 -- at most; but two nodes always build
 local MAX_NODES = 300
+local START_GAP = 61.0137 -- seconds; uneven, so that the times differ in each unit and remainder
 
 -- Results without builds, for the further seeds of a search. They count until files are read anew.
 ---@type table<table, table<integer, sim.graph.Rehearsal?>?>
 local caches = setmetatable({}, { __mode = "k" })
 
 ---@param stage sim.graph.Stage
----@param id string
+---@param place integer of the node
 ---@param known {hash: integer?, neighbours: sim.graph.Neighbours?}
 ---@param regions? table<string, string>
 ---@return sim.graph.Build? build
 ---@return string? why there is none
-local function build_at(stage, id, known, regions)
+local function build_at(stage, place, known, regions)
+  local id = stage.ids[place]
   local world <close> = worlds.new({ seed = 1, limits = stage.limits, no_sandbox = true })
   local client, reply = "c-" .. id, {}
   world:add(client, "client", function(body) reply = body end)
   local is_done, why = world:add_node(id, { BUILDER, stage.path, table.unpack(stage.command) })
   if is_done then
     world:send(client, id, { type = "init", msg_id = 1, node_id = id, node_ids = stage.ids })
-    world:run(1)
+    world:run(place * START_GAP)
     world:send(client, id, { type = "build", msg_id = 2, known = known.hash, regions = regions })
     why = select(2, world:run(1))
   end
@@ -85,7 +87,7 @@ local function rehearse(stage, known)
     if place > first and not (differs and #ids <= MAX_NODES) then
       break
     end
-    local build, why = build_at(stage, id, known, stage.regions)
+    local build, why = build_at(stage, place, known, stage.regions)
     if not build then
       return { error = { node = id, text = why } }
     end
@@ -93,7 +95,7 @@ local function rehearse(stage, known)
   end
   local found = { builds = differs and builds or nil }
   if next(stage.regions or {}) then
-    found.needs_regions = (build_at(stage, ids[1], known) or {}).hash ~= builds[1].hash
+    found.needs_regions = (build_at(stage, 1, known) or {}).hash ~= builds[1].hash
   end
   if differs and #builds == #ids then
     found.disagreement = disagreement.at_ends(lists.map(builds, function(build)
