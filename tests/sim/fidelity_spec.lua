@@ -102,6 +102,8 @@ describe("graph code #slow", function()
   it("casts doubt if it fails only on a real node", function()
     assert.same({ "DOUBT", "graph fails" },
       outcome(with_file(ring_with("math.randomseed(7) and 1"))))
+    assert.same({ "DOUBT", "graph fails" },
+      outcome(with_file(ring_with("#regions[id] and 1")), SHORT .. " --network world"))
   end)
 
   it("is valid if the nodes agree, also when it reads a file", function()

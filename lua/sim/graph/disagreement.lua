@@ -22,6 +22,9 @@ disagreement.ADVICE = "Each node builds the graph itself, so all must get the sa
   .. "function(ids, random), and call that random in place of math.random. Use ipairs in place of "
   .. "pairs, and neither the clock nor node.id."
 
+disagreement.REGIONS = "Real nodes have no regions, so give each a default, or use the file with "
+  .. "--topology."
+
 ---@param list string[]
 ---@return table<string, true?>
 local function set_of(list)

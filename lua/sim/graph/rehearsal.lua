@@ -95,7 +95,9 @@ local function rehearse(stage, known)
   end
   local found = { builds = differs and builds or nil }
   if next(stage.regions or {}) then
-    found.needs_regions = (build_at(stage, 1, known) or {}).hash ~= builds[1].hash
+    local plain, why = build_at(stage, 1, known)
+    found.needs_regions = not plain or plain.hash ~= builds[1].hash
+    found.error = why and { node = ids[1], text = why }
   end
   if differs and #builds == #ids then
     found.disagreement = disagreement.at_ends(lists.map(builds, function(build)
