@@ -8,7 +8,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local topology = require "hearsay.topology"
 
-local BY_DESIGN = " To let each node choose its own neighbours, set `neighbours` in on_init."
+local BY_DESIGN = " If they should differ, see `hearsay help graphs`."
 
 ---@param title string of the graph
 ---@param found sim.graph.Disagreement
