@@ -24,9 +24,9 @@ local function ring_with(place)
   end]]):format(place)
 end
 
-local function with_code(code, more)
-  return sh:write("node.lua", shell.read("challenges/broadcast_3b.lua")
-    :gsub('topology = "given"', function() return "topology = " .. code end) .. (more or ""))
+local function with_code(code)
+  return sh:write("node.lua", (shell.read("challenges/broadcast_3b.lua")
+    :gsub('topology = "given"', function() return "topology = " .. code end)))
 end
 
 local function with_file(code)
@@ -82,6 +82,13 @@ describe("graph code #slow", function()
   it("can pass its argument random to random_regular", function()
     assert.same({ "VALID" }, outcome(with_file("function(ids, random) "
       .. 'return require("hearsay.topology").random_regular(ids, 4, random) end')))
+  end)
+
+  it("is compared although the topology handler copies the neighbours", function()
+    local text, count = shell.read(with_code(DRAWN))
+      :gsub('"topology", function%(%)', "%0 graph.neighbours = { table.unpack(graph.neighbours) }")
+    assert.equal(1, count)
+    assert.same(DIFFERENT, outcome(sh:write("node.lua", text)))
   end)
 
   it("is compared in a large cluster too", function()

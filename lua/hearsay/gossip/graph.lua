@@ -112,7 +112,8 @@ local function take_own(spread, wanted)
   wrap_handler(function(handler, msg)
     local before = spread.neighbours
     local reply, err = handler(msg)
-    if spread.neighbours ~= before then
+    if spread.neighbours ~= before
+      and not require("hearsay.gossip.own_graph").is_reordered(before, spread.neighbours) then
       dispatch.declare("topology replaced", "true")
     end
     return reply, err

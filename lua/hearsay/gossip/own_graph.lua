@@ -104,4 +104,22 @@ function own_graph.part(wanted, needs_hops)
   return part
 end
 
+--- Whether two values are lists of the same neighbours.
+---@param before any
+---@param after any
+---@return boolean
+function own_graph.is_reordered(before, after)
+  if type(before) ~= "table" or type(after) ~= "table" or #before ~= #after then
+    return false
+  end
+  local missing = {}
+  for _, id in ipairs(before) do
+    missing[id] = true
+  end
+  for _, id in ipairs(after) do
+    missing[id] = nil
+  end
+  return next(missing) == nil
+end
+
 return own_graph
