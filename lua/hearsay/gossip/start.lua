@@ -31,7 +31,7 @@ return function(options)
   local name, durable, guess = policies.name_of(options.policy), own.durable, nil
   own.policy, own.topology, own.durable = nil, nil, nil
   if durable ~= nil and policy.stores_values ~= nil then
-    own.durable = durable
+    setmetatable(own, { __index = { durable = durable } }) -- so take_options does not refuse it
   elseif durable ~= nil and not name then
     guess = require("hearsay.compat.durable_option")(own, durable)
   end

@@ -76,6 +76,7 @@ describe("with durable on, an own policy", function()
     local node, values = require "hearsay", require("hearsay.seen").new()
     local policy = { stores_values = %s }
     function policy.start(options)
+      assert(next(options) == nil, "a policy may refuse options that it does not list")
       local store = options.durable and %s and require("hearsay.durable").set("own.log", values)
       return { values = values, add = function(_, value) return (store or values):add(value) end }
     end
