@@ -210,3 +210,10 @@ it("a file without handlers is told that a server file requires sim.server", fun
   assert.matches("a server file must require sim.server",
     select(2, bench.try('return { programs = { "my-server" } }\n')), 1, true)
 end)
+
+it("explore shows a warning that a node logs #slow", function()
+  sh:write("idle.lua",
+    'return { stores_values = true, start = require("hearsay.gossip.batch").start }')
+  assert.matches("nothing is stored",
+    (sim("explore challenges/broadcast_3e.lua policy=./idle.lua durable=true --seeds 1")))
+end)

@@ -27,6 +27,7 @@ local timers = require "sim.run.settle.timers"
 local traffic = require "sim.explore.traffic"
 local tolerances = require "sim.nemesis.tolerances"
 local traits_of = require "sim.explore.traits"
+local warnings = require "sim.base.warnings"
 
 local survey = {}
 
@@ -138,6 +139,10 @@ local function observe(opts, changes, tick)
   found.reads_back = run.rules.read_back ~= nil
   found.needs_converge = run.rules.contents ~= nil and not (run.rules.final or run.rules.read_back)
   found.warnings = fidelity.warnings(run)
+  local logged = warnings.find(run.warnings, "node warnings")
+  if logged then
+    table.insert(found.warnings, ("warning: %s: %s"):format(logged.node, logged.text))
+  end
   found.unused_topology = own_topology.warning(run)
   found.slow_start = bytecode.hint(run)
   found.choices = choices_of(opts, run, tick)

@@ -56,7 +56,7 @@ local scales = require "sim.explore.scales"
 ---@field faults string[] beyond the usual ones: those that its workload needs, or that it says it
 --- survives
 ---@field needs_outages boolean its workload wants long faults
----@field warnings string[]? see sim.diagnosis.fidelity
+---@field warnings string[]? those of sim.diagnosis.fidelity, and the first that a node logged
 ---@field unused_topology string? the warning if its values do not follow an explicit --topology
 ---@field slow_start string? a hint on how its nodes could start faster
 ---@field choices sim.Choice[]
