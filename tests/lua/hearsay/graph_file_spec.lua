@@ -139,6 +139,11 @@ describe("another kind of file", function()
 end)
 
 describe("arrows", function()
+  it("need a comma or a unit between numbers", function()
+    assert.matches("line 2: is the last number", select(2, parse("0 -> 1\n1 -> 2 3\n")))
+    assert.equal("1-2:3", (read("1 -> 2 3ms\n")))
+  end)
+
   reads({
     { "a -> b\nb->c;\n", "a-b b-c", "both directions" },
     { "a -- b 20\nb <-> c: 5 ms\n", "a-b:20 b-c:5", "both directions" },

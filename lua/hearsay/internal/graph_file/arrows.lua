@@ -3,6 +3,7 @@
 ---     a -> b          a -- b 20          a -> b, c          a <-> b <-> c
 
 local edge_list = require "hearsay.internal.graph_file.edge_list"
+local failure = require "hearsay.internal.failure"
 local lists = require "hearsay.internal.lists"
 
 local ARROWS = { "<?[-=]+>", "%s%-+%s", "→", "↔" }
@@ -35,7 +36,8 @@ local function take_latency(groups, text)
   return nil
 end
 
---- Returns nil unless each row has an arrow, with one node before it.
+--- Returns nil unless each row has an arrow, with one node before it. Raises a failure that names
+--- a bad line.
 ---@param rows sim.graph.Row[]
 ---@return sim.graph.File?
 function arrows.read(rows)
@@ -54,6 +56,12 @@ function arrows.read(rows)
         table.insert(links, { number = row.number, text = row.text, width = 3,
           cells = { groups[i - 1][1], to, latency } })
       end
+    end
+  end
+  for _, row in ipairs(rows) do
+    if row.text:find("^%s*%d+%D+%d+%s+%d+%s*$") then
+      failure.raise(('line %d: is the last number a neighbour or a latency? Write "0 -> 1, 2" or '
+        .. '"0 -> 1 2ms"'):format(row.number))
     end
   end
   local found = edge_list.read(links, { from = 1, to = 2, names = {}, first = 1 })
