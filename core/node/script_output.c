@@ -15,6 +15,8 @@ static struct {
   struct posix *posix;
   struct bytes line; /* that has no newline yet */
   struct bytes held; /* text of the main part, until it is known whether the script serves */
+  uint64_t lines;    /* the node's, at the last write */
+  int64_t now_us;    /* the same */
   int is_loading, has_handlers, has_warned;
 } output;
 
@@ -74,15 +76,27 @@ static void end_line(void)
   output.line.length = 0;
 }
 
+/* Whether an unfinished line can no longer become a message. */
+static int is_plain_text(const struct bytes *line)
+{
+  return line->length > 0 && line->data[0] != '{' && line->data[0] != ' ';
+}
+
 /* Raises. */
 static void take(lua_State *L, struct slice text)
 {
   struct bytes *line = &output.line;
+  const int is_new_turn =
+    output.lines != output.node->lines || output.now_us != output.node->now_us;
+  if (is_new_turn && is_plain_text(line)) /* it must not swallow another handler's message */
+    end_line();
+  output.lines = output.node->lines;
+  output.now_us = output.node->now_us;
   while (text.length > 0) {
     const size_t end = slice_find(text, SLICE("\n")), count = end + (end < text.length);
     if (bytes_append(line, text.data, count) != 0)
       luaL_error(L, "out of memory");
-    const int is_text = line->data[0] != '{' && line->data[0] != ' ';
+    const int is_text = is_plain_text(line);
     if (is_text && output.has_handlers)
       warn_once();
     if (end < text.length || (is_text && line->length > MAX_TEXT_BYTES))

@@ -39,6 +39,11 @@ describe("io.write", function()
     assert.same({ 6, 100000, "pong", "" }, { #bodies, #bodies[5].type, bodies[6].type, log })
   end)
 
+  it("sends a message after the unfinished text of an earlier handler", function()
+    assert.equal(4, #serve([[io.write('{"src":"n0","dest":"c1","body":{}}\n', "done.")]],
+      PING:rep(2)))
+  end)
+
   it("still writes to other files", function()
     serve('io.write("kept"):flush()', PING, ("io.output(%q)"):format(sh:path("own.txt")))
     assert.equal("kept", sh:read("own.txt"))
