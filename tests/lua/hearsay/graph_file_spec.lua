@@ -153,7 +153,12 @@ describe("arrows", function()
 end)
 
 describe("Maelstrom's JSON", function()
+  it("names a mistake in its syntax", function()
+    assert.matches("JSON, but is malformed", select(2, parse('{"n0": ["n1"],}')))
+  end)
+
   reads({
+    { '```json\n// two nodes\n{"n0": ["n1"]}\n```\n', "n0-n1", "JSON" },
     { '{"n1": ["n2"], "n0": ["n1"], "n2": []}', "n0-n1 n1-n2", "JSON" },
     { '{"src": "c1", "body": {"type": "topology", "topology": {"0": [1]}}}', "0-1", "JSON" },
   })

@@ -2,6 +2,7 @@
 ---
 ---     {"n0": ["n1"], "n1": ["n0"]}
 
+local failure = require "hearsay.internal.failure"
 local json = require "hearsay.json"
 local sorted = require "hearsay.sorted"
 
@@ -26,14 +27,16 @@ local function lines_of_names(text)
   return lines
 end
 
---- Returns nil if the text has another form, or no links.
+--- Returns nil if the text has another form, or no links. Raises a failure for malformed JSON.
 ---@param text string
 ---@return sim.graph.File?
 function message.read(text)
-  local graph = text:find("^%s*{") and json.decode(text)
-  if not graph then
+  text = ("\n" .. text):gsub("\n *[#/`][^\n]*", "\n"):sub(2) -- comments, and a code fence
+  if not text:find('^%s*{%s*"') then
     return nil
   end
+  local graph, why = json.decode(text)
+  graph = failure.need(graph, ("it seems to be JSON, but is malformed: %s"):format(why))
   for _, field in ipairs({ "body", "topology" }) do
     if is_object(graph[field]) then
       graph = graph[field]
