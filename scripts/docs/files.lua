@@ -23,7 +23,7 @@ local GROUPS = {
     "clock.hybrid", "clock.version_vector", "durable" },
   { title = "Services and requests", "quorum", "kv", "tso", "kafka", "txn", "raft", "raft.map" },
   { title = "Trying again", "retry" },
-  { title = "Surviving errors", "scope", "nesting" },
+  { title = "Surviving errors", "scope", "tasks", "nesting" },
   { title = "Order", "sorted" },
   { title = "For the simulator", "sim.workloads", "sim.base.schema", "random", "world" },
 }

@@ -1,0 +1,47 @@
+local testing = require "hearsay.testing"
+
+-- Runs code in a handler, and returns what it has noted a while later.
+local function run(code)
+  local nodes = testing.start([[
+    local node = require "hearsay"
+    local lock, notes = require("hearsay.tasks").lock(), {}
+    local function note(value) table.insert(notes, value) end
+    node.on("run", function()
+      ]] .. code .. [[
+
+      node.sleep(1)
+      return { type = "run_ok", notes = notes }
+    end)]], { nodes = 1 })
+  return assert(nodes:ask("n0", { type = "run" })).notes
+end
+
+describe("a lock for tasks", function()
+  it("lets one task at a time run, also while it waits", function()
+    assert.same({ 1, -1, 2, -2, 3, -3 }, run([[
+      for i = 1, 3 do
+        node.spawn(lock.run, lock, function() note(i) node.sleep(0.1) note(-i) end)
+      end]]))
+  end)
+
+  it("passes on all arguments and results", function()
+    assert.same({ 3 }, run([[note(select("#", lock:run(function(...) return ... end, nil, 2, nil)))
+      ]]))
+  end)
+
+  it("is held only while the function runs", function()
+    assert.same({ false, true, false },
+      run("note(lock:is_held()) note(lock:run(lock.is_held, lock)) note(lock:is_held())"))
+  end)
+
+  it("goes to the next task after an error", function()
+    assert.same({ "broken", "next" }, run([[
+      node.spawn(lock.run, lock, note, "next")
+      note(select(2, pcall(lock.run, lock, function() node.sleep(0.1) error("broken", 0) end)))]]))
+  end)
+
+  it("names a wrong call", function()
+    assert.same({ "lock:run: call it with a colon, as in lock:run(fn)",
+      "lock:run: expected a function, got number" },
+      run("note(select(2, pcall(lock.run, print))) note(select(2, pcall(lock.run, lock, 1)))"))
+  end)
+end)
