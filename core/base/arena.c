@@ -185,7 +185,7 @@ static int is_chosen_to_fail(struct arena *a)
 }
 
 /* Counts a request for more memory. After a failure, Lua collects its garbage and asks again. */
-static void count_request(struct arena *a, size_t bytes, int is_met)
+static void count_request(struct arena *a, size_t from, size_t bytes, int is_met)
 {
   const int is_retry = bytes == a->retry_bytes;
   a->retry_bytes = is_met || is_retry ? 0 : bytes;
@@ -194,17 +194,28 @@ static void count_request(struct arena *a, size_t bytes, int is_met)
     a->unmet--;
   else if (!is_met && !is_retry)
     a->unmet++;
+  if (a->on_shortage != NULL && (is_retry || !is_met))
+    a->on_shortage(a, (struct arena_request){from, bytes, is_retry, is_met});
+}
+
+static int must_refuse(struct arena *a, size_t from, size_t to)
+{
+  const size_t total = a->used_bytes + to - from;
+  if (total <= a->quick_bytes)
+    return 0;
+  if (a->reserve_bytes != 0 && to != a->retry_bytes)
+    return total > a->most_bytes + a->reserve_bytes;
+  return total > a->most_bytes || (a->fail_one_in != 0 && is_chosen_to_fail(a));
 }
 
 /* The general case of arena_allocate. */
 __attribute__((noinline)) static void *resize(struct arena *a, void *block, size_t from, size_t to)
 {
   void *moved = NULL;
-  if (to > from && (a->used_bytes + to - from > a->most_bytes ||
-                    (a->fail_one_in != 0 && is_chosen_to_fail(a)))) {
+  if (to > from && must_refuse(a, from, to)) {
     a->was_refused = 1;
     a->failures++;
-    count_request(a, to, 0);
+    count_request(a, from, to, 0);
     return NULL;
   }
   if (a->space->base == NULL && to == 0) {
@@ -226,7 +237,7 @@ __attribute__((noinline)) static void *resize(struct arena *a, void *block, size
     a->failures++;
   }
   if (to > from && (moved == NULL || a->retry_bytes != 0)) /* else there is nothing to count */
-    count_request(a, to, moved != NULL);
+    count_request(a, from, to, moved != NULL);
   return moved;
 }
 

@@ -19,12 +19,23 @@ struct arena_space {
   struct arena_block **pool;    /* small blocks of pooled arenas, by size; NULL: there are none */
 };
 
+/* A request that has failed, or its retry. Lua retries most requests after a full collection. */
+struct arena_request {
+  size_t old_bytes, new_bytes;
+  int is_retry, is_met;
+};
+
 struct arena {
   size_t used_bytes;
   size_t most_bytes; /* a request that would go beyond this is refused */
   uint64_t failures; /* requests that got no memory */
   uint64_t unmet;    /* the same, but once for a request and its retry, and not if that succeeds */
   int was_refused;   /* the last failure was at this limit; 0: the system had no memory */
+
+  /* While this is not 0, requests may exceed the limit by so much, and arena_fail_some spares them.
+   * The retry of a failed request gets none of it. */
+  size_t reserve_bytes;
+  void (*on_shortage)(struct arena *a, struct arena_request request); /* may be NULL */
 
   /* private */
   struct arena_space *space;

@@ -72,7 +72,7 @@ static int load_file(lua_State *L)
 static int shortages(lua_State *L)
 {
   lua_pushinteger(L, (lua_Integer)state_data(L)->memory.unmet +
-                       (lua_Integer)node_of(L)->limits_reached);
+                       (lua_Integer)node_of(L)->limits_reached + watchdog_is_stopping());
   return 1;
 }
 
@@ -81,6 +81,28 @@ static int next_slice(lua_State *L)
 {
   watchdog_next_slice(lua_toboolean(L, 1));
   return 0;
+}
+
+/* will_retry(): see `is_retried` of a task. */
+static int will_retry(lua_State *L)
+{
+  if (node_of(L)->current != NULL)
+    node_of(L)->current->is_retried = 1;
+  return 0;
+}
+
+/* note_failure(): see task_note_failure. */
+static int note_failure(lua_State *L)
+{
+  task_note_failure(node_of(L));
+  return 0;
+}
+
+/* every_from(delay, period, fn): as node.every, with the first call after the delay. */
+static int every_from(lua_State *L)
+{
+  timer_push(node_of(L), L, 3, bind_check_duration_us(L, 1), bind_check_duration_us(L, 2), 0);
+  return 1;
 }
 
 /* --- for scripts ---------------------------------------------------------------- */
@@ -290,6 +312,9 @@ int bind_core(lua_State *L)
                                        {"condition", condition},
                                        {"every", every},
                                        {"has_opened_log", has_opened_log},
+                                       {"every_from", every_from},
+                                       {"note_failure", note_failure},
+                                       {"will_retry", will_retry},
                                        {"load_file", load_file},
                                        {"report_error", task_handle_error},
                                        {"log", print},

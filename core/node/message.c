@@ -1,6 +1,7 @@
 /* A line is put together in the node's own buffer and handed to the platform whole. */
 #include "node/message.h"
 
+#include "script/watchdog.h"
 #include "wire/envelope.h"
 #include "wire/json_write.h"
 
@@ -36,11 +37,13 @@ static int check_pending(struct node *n, struct error *e)
   if (n->sent_bytes < CHECK_BYTES)
     return 0;
   size_t pending_bytes = n->platform.vtable->pending(n->platform.ctx);
-  if (pending_bytes + n->out.length > n->limits.memory_bytes)
+  if (pending_bytes + n->out.length > n->limits.memory_bytes) {
+    watchdog_note_shortage();
     return error_set(e,
                      "%zu bytes of messages wait to be taken, and no more may (the limit is set by "
                      "--max-memory)",
                      pending_bytes);
+  }
   n->sent_bytes = 0;
   return 0;
 }

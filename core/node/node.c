@@ -78,6 +78,7 @@ static int run_script(lua_State *L)
   const struct script *s = lua_touserdata(L, 1);
   const char *slash = strrchr(s->path, '/');
   struct error e;
+  watchdog_open(L);
   task_open(L);
   if (!state_data(L)->is_sandboxed)
     hooks_open(L);
@@ -107,7 +108,8 @@ int node_load(struct node *n, const char *path, int word_count, char *const *wor
   if (status == LUA_ERRRUN && lua_isfunction(n->L, -1)) /* see lua/hearsay/compat/parameters.lua */
     status = lua_pcall(n->L, 0, 0, handler);
   if (status != LUA_OK) {
-    error_set(e, "%s", state_error_text(n->L, status));
+    const char *place = status == LUA_ERRMEM ? watchdog_shortage() : NULL;
+    error_set(e, "%s%s", place == NULL ? "" : place, state_error_text(n->L, status));
     error_flatten(e); /* some of Lua's texts have several lines */
   }
   lua_settop(n->L, handler - 1);
@@ -177,7 +179,7 @@ static int end_handler(lua_State *L, int status, lua_KContext ctx)
   int64_t msg_id = m->msg_id.number, code = ERROR_CRASH;
   int has_failed = status != LUA_OK && status != LUA_YIELD;
   if (has_failed || (is_nil && !lua_isnil(L, RESULT + 1))) {
-    code = task_error(L, has_failed ? status : LUA_ERRRUN, &text);
+    code = task_error(L, has_failed ? status : LUA_OK, &text);
     if (!wants_reply && (code != ERROR_CRASH || !has_failed)) /* else it is logged already */
       node_logf(n, "error with nobody to reply to: %s", text.data);
   } else {

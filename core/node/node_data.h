@@ -51,6 +51,7 @@ struct node {
   size_t unfinished;     /* handlers of messages that have not ended */
   size_t timer_count;    /* that are pending */
   struct error run_away; /* why the watchdog ended a task, or empty */
+  int is_incomplete;     /* a lack of memory has cut a task short */
 
   struct long_waits long_waits;
 

@@ -109,6 +109,7 @@ struct task *task_new(struct node *n, enum task_kind kind, lua_CFunction functio
   n->busy_count++;
   n->unfinished += kind == TASK_MESSAGE;
   t->kind = kind;
+  t->is_retried = 0;
   t->figure = NULL;
   t->began_us = n->now_us;
   lua_pushcfunction(t->co, function);
@@ -149,6 +150,35 @@ int task_check_limit(const struct node *n, size_t more, struct error *e)
 
 /* --- running ------------------------------------------------------------------------ */
 
+/* Tells the log and the host, once in the life of a node. It needs no memory of Lua. */
+static void report_incomplete(struct node *n)
+{
+  static const char why[] = "a task ran out of memory halfway, so this node's state may be "
+                            "incomplete. Raise --max-memory and restart the node";
+  if (n->is_incomplete)
+    return;
+  n->is_incomplete = 1;
+  const char *place = watchdog_shortage();
+  struct error value;
+  node_logf(n, "hearsay: warning %s%s", place == NULL ? "" : place, why);
+  error_set(&value, "true %s", why);
+  const struct statement s = {.kind = STATEMENT_SERVING,
+                              .subject = SLICE("hearsay memory"),
+                              .value = slice_of(value.text),
+                              .file = SLICE("")};
+  const struct platform *p = &n->platform;
+  if (p->vtable->state != NULL)
+    p->vtable->state(p->ctx, &s);
+  else if (p->vtable->monitor != NULL)
+    p->vtable->monitor(p->ctx, &s);
+}
+
+void task_note_failure(struct node *n)
+{
+  if (watchdog_shortage() != NULL)
+    report_incomplete(n);
+}
+
 int task_run(struct task *t, int arguments, struct error *e)
 {
   struct node *n = t->node;
@@ -186,6 +216,7 @@ static int is_answer(lua_State *L, int index)
 
 int task_handle_error(lua_State *L)
 {
+  watchdog_note_error();
   if (is_answer(L, 1))
     return 1;
   slips_explain(L);
@@ -201,9 +232,14 @@ int task_handle_error(lua_State *L)
 int64_t task_error(lua_State *L, int status, struct slice *text)
 {
   if (!is_answer(L, lua_gettop(L))) {
+    struct node *n = node_of(L);
+    const char *place = watchdog_shortage();
     *text = slice_of(state_error_text(L, status));
     if (status == LUA_ERRMEM) /* Lua has called no error handler, so it is not logged yet */
-      node_log(node_of(L), *text);
+      node_logf(n, "%s%s", place == NULL ? "" : place, text->data);
+    /* Many functions, such as `require`, pass a memory error on as an ordinary one. */
+    if ((status == LUA_ERRMEM || (status != LUA_OK && place != NULL)) && !n->current->is_retried)
+      report_incomplete(n);
     return ERROR_CRASH;
   }
   (void)value_field(L, -1, "code");
@@ -237,8 +273,10 @@ void task_resume(struct task *t, int arguments)
 {
   struct node *n = t->node;
   struct error e;
-  if (task_run(t, arguments, &e) != 0)
-    node_logf(n, "a task has ended: %s", e.text);
+  if (task_run(t, arguments, &e) == 0)
+    return;
+  node_logf(n, "a task has ended: %s", e.text);
+  task_note_failure(n);
 }
 
 void task_each_waiting(struct node *n, void (*fn)(void *ctx, const struct task *t), void *ctx)

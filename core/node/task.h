@@ -21,6 +21,7 @@ struct task {
   struct node *node;
   lua_State *co;
   enum task_kind kind;
+  int is_retried;               /* the library repeats its work if it lacks memory */
   int is_known;                 /* the script has seen its coroutine */
   int64_t rpc_id;               /* msg_id of the request whose reply it waits for */
   struct value_message message; /* the message that it handles */
@@ -54,8 +55,13 @@ int task_call(lua_State *L);
 int task_handle_error(lua_State *L);
 
 /* The code and the text of the error at the top of the stack, after lua_pcall has returned
- * `status`. The stack keeps the text. */
+ * `status`; LUA_OK stands for an error that was returned. The stack keeps the text. If a lack of
+ * memory has ended the task, it reports that. */
 int64_t task_error(lua_State *L, int status, struct slice *text);
+
+/* Call it when code of the script has ended with an error that only the library has caught. If it
+ * has lacked memory, the node reports that its state may be incomplete. */
+void task_note_failure(struct node *n);
 
 /* Moves the whole stack, a function and its arguments, to a new task. The caller starts it with
  * task_sleep or task_wait_in. Raises on out of memory. */

@@ -294,8 +294,9 @@ void state_charge(lua_State *L, size_t *charged, size_t bytes)
   if (d->memory.used_bytes <= d->memory.most_bytes)
     return;
   (void)lua_gc(L, LUA_GCCOLLECT);
-  if (d->memory.used_bytes > d->memory.most_bytes) {
+  const size_t max_bytes = d->memory.most_bytes + d->memory.reserve_bytes;
+  if (d->memory.used_bytes > max_bytes) {
     state_charge(L, charged, 0); /* for now: the script needs memory to handle the error */
-    (void)lua_newuserdatauv(L, d->memory.most_bytes, 0); /* raises Lua's own memory error */
+    (void)lua_newuserdatauv(L, max_bytes, 0); /* raises Lua's own memory error */
   }
 }

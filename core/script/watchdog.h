@@ -1,14 +1,21 @@
-/* watchdog.h - stops Lua code that does not return, such as an endless loop in a handler.
+/* watchdog.h - ends Lua code at a limit, such as an endless loop, and lets it clean up.
  *
  * A hook counts instructions. At the limit it raises an error that names file and line. It keeps
  * raising the error until the code has ended, so pcall cannot suppress it.
  *
  * The limit holds for a slice: the work up to the next wait or watchdog_next_slice. It is meant for
  * the script's code. One call of the library may go through all data of the node, and must not end
- * halfway. So the library's instructions count only beyond an allowance that grows with the memory.
+ * halfway. So the library's instructions count only beyond an allowance, in proportion to the
+ * memory at the start of the slice. Only within one long call does it grow with the memory, so a
+ * loop of short calls cannot earn its own allowance.
+ *
+ * After that error or a failed allocation, Lua unwinds the stack and calls the __close handlers.
+ * They get a reserve of memory, and of instructions if those have run out. Code that goes on after
+ * a pcall gets neither.
  *
  * Counting makes Lua slower. In virtual time it is always on, so that code ends at the same
- * instruction on every machine. In a process a timer switches it on after a second.
+ * instruction on every machine. In a process a timer switches it on after a second. In both, a
+ * loop of slow C functions ends after limits.stuck_s seconds of processor time.
  *
  * Lua calls no hook inside a C function, such as string.find with a bad pattern, nor in an xpcall
  * handler for this error. There the process prints the line and exits, after limits.stuck_s seconds
@@ -22,6 +29,23 @@
 
 /* Counts all instructions of a state and of the coroutines that are made from now on. */
 void watchdog_count(lua_State *L);
+
+/* Gives the watched calls of a state the reserve of memory, and notes where they lack memory.
+ * Raises. */
+void watchdog_open(lua_State *L);
+
+/* If the running or last call has lacked memory, returns where, as "FILE:LINE: " or "". Else
+ * NULL. */
+const char *watchdog_shortage(void);
+
+/* Notes a lack of memory outside of Lua. */
+void watchdog_note_shortage(void);
+
+/* Call it for an error that is being raised. It may pass on a caught lack of memory. */
+void watchdog_note_error(void);
+
+/* Whether the running call has met the limit of instructions or seconds. */
+int watchdog_is_stopping(void);
 
 /* Any other hook must call this, with the instructions since its last call. Raises at a limit. */
 void watchdog_check(lua_State *L, int instructions);

@@ -33,10 +33,23 @@ local dispatch = {
   -- a script calls, it would hide the script's endless loop. Pass true before a function of the
   -- script that must go through all its data, such as `snapshot`: see core/script/watchdog.h.
   next_slice = node.next_slice,
+  -- Says that the library repeats the running task's work, and reports it if that keeps failing.
+  -- So a lack of memory in this task does not mark the node's state as incomplete.
+  will_retry = node.will_retry,
+  every_from = node.every_from, -- (delay, period, fn): a periodic timer with its own first delay
 }
+local note_failure = node.note_failure
+node.will_retry, node.every_from, node.note_failure = nil, nil, nil
 node.load_file, node.max_line, node.shortages, node.report_error = nil, nil, nil, nil
 node.replica, node.stored, node.counted, node.next_slice = nil, nil, nil, nil
 node.has_opened_log = nil
+
+-- Calls a callback of the script. Its error is reported as if it had ended a task of its own.
+function dispatch.call_back(fn, ...)
+  if not xpcall(fn, dispatch.report_error, ...) then
+    note_failure()
+  end
+end
 
 local WATCHED_NODES, WATCHED_MESSAGES, WATCHED_TYPES = 3, 8, 100 -- messages of each type
 local watchers = {} -- metatables, by what their tables are
@@ -122,10 +135,11 @@ function dispatch.place_of(id)
   if place or not ids[1] then
     return place or nil
   elseif not places then
-    places = {}
+    local all = {}
     for i, other in ipairs(ids) do
-      places[other] = i
+      all[other] = i
     end
+    places = all
   end
   return places[id]
 end
@@ -147,23 +161,19 @@ local function warn_of_arguments()
   end
 end
 
-local Failures = { __close = table.insert }
-
 -- Runs each function of on_init until it ends or waits, and then replies. Stops at a failure.
 local function start(msg)
-  -- A function in C collects the error, since no Lua code runs in a call that the watchdog ends.
-  -- The list has room for it, since memory may be short.
-  local failures = setmetatable({ nil }, Failures)
+  local failure
+  local guard = setmetatable({}, { __close = function(_, err) failure = failure or err end })
   for _, fn in ipairs(dispatch.on_init) do
     spawn_next(function()
-      if not failures[1] then
-        local _ <close> = failures
+      if not failure then
+        local _ <close> = guard
         fn()
       end
     end)
   end
   spawn_next(function()
-    local failure = failures[1]
     if failure then
       active, init_error = {}, "a function given to on_init failed: " .. first_line(failure)
     end

@@ -153,10 +153,10 @@ local function learn(self, news)
     node.spawn(bury_later, self, news)
   end
   for _, listener in ipairs(news.state ~= old.state and self.listeners or {}) do
-    xpcall(listener, dispatch.report_error, id, news.state)
+    dispatch.call_back(listener, id, news.state)
   end
   for _, listener in ipairs(news.metadata ~= old.metadata and metadata_listeners or {}) do
-    xpcall(listener, dispatch.report_error, id, self:metadata(id))
+    dispatch.call_back(listener, id, self:metadata(id))
   end
 end
 

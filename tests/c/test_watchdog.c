@@ -9,6 +9,7 @@
 
 #include <pthread.h>
 #include <signal.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -91,6 +92,40 @@ TEST(an_endless_loop_is_ended)
     }
 }
 
+TEST(only_close_handlers_run_after_the_limit)
+{
+  static const char start[] =
+    "closed = 0 function spin() while true do end end "
+    "function guard(fn) return setmetatable({}, {__close = fn}) end "
+    "function note() pcall(error) for i = 1, 5000 do end closed = closed + 1 end "
+    "second() second() local _ <close> = guard(note) ";
+  static const struct {
+    const char *code;
+    lua_Integer closed;
+  } cases[] = {
+    {"spin()", 1},
+    {"pcall(function() local _ <close> = guard(note) spin() end) closed = 100", 2},
+    {"local _ <close> = guard(spin) local _ <close> = guard(note) spin()", 2},
+    {"local _ <close> = guard(function() while true do pcall(spin) end end) spin()", 1},
+    {"local _ <close> = guard(function() coroutine.wrap(spin)() end) spin()", 1},
+    {"coroutine.wrap(function() local _ <close> = guard(note) spin() end)()", 2},
+    {"coroutine.resume(coroutine.create(spin)) closed = 100", 1},
+    {"local function again() local _ <close> = guard(again) spin() end again()", 0},
+  };
+  for (size_t i = 0; i < COUNT_OF(cases); i++)
+    for (enum mode mode = COUNTED; mode < MODES; mode++) {
+      int status;
+      char code[512];
+      lua_State *L = open_state(mode);
+      (void)snprintf(code, sizeof code, "%s%s", start, cases[i].code);
+      assert_non_null(watch(L, code, &status));
+      assert_int_equal(status, LUA_ERRRUN);
+      lua_getglobal(L, "closed");
+      assert_int_equal(lua_tointeger(L, -1), cases[i].closed);
+      state_close(L);
+    }
+}
+
 TEST(code_ends_at_the_same_instruction)
 {
   static const char *const loops[] = {
@@ -128,14 +163,16 @@ TEST(short_code_is_not_counted_in_a_process)
 /* Slow instructions, so that the limit of time comes first. */
 TEST(few_long_instructions_are_ended)
 {
-  int status;
-  lua_State *L = open_state(TIMED);
-  const char *why =
-    watch(L, "\nwhile true do second() for i = 1, 2000 do local _ = i end end", &status);
-  assert_string_equal(why, "code:2: over 10 s of processor time without an end (the limit is set "
-                           "by --max-stuck)");
-  assert_int_equal(status, LUA_ERRRUN);
-  state_close(L);
+  for (enum mode mode = COUNTED; mode < MODES; mode++) {
+    int status;
+    lua_State *L = open_state(mode);
+    const char *why =
+      watch(L, "\nwhile true do second() for i = 1, 2000 do local _ = i end end", &status);
+    assert_string_equal(why, "code:2: over 10 s of processor time without an end (the limit is set "
+                             "by --max-stuck)");
+    assert_int_equal(status, LUA_ERRRUN);
+    state_close(L);
+  }
 }
 
 /* A C function that never returns. */

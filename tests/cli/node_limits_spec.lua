@@ -89,8 +89,17 @@ describe("limits of ./node:", function()
     sh:write("script.lua", "local all = {} while true do all[#all + 1] = { #all } end")
     local ran = sh:run("./node --max-memory 8000000 " .. sh:path("script.lua"))
     assert.equal(1, ran.status)
-    assert.equal("hearsay: over 8000000 bytes of memory (the limit is set by --max-memory)\n",
-      ran.err)
+    assert.equal(("hearsay: %s:1: over 8000000 bytes of memory (the limit is set by "
+      .. "--max-memory)\n"):format(sh:path("script.lua")), ran.err)
+  end)
+
+  it("instructions, after which a lock is free again", function()
+    local bodies = ask("--max-instructions 100000", [[
+      local lock = require("hearsay.tasks").lock()
+      node.on("spin", function() lock:run(function() while true do end end) end)
+      node.on("look", function() return { type = "look_ok", is_held = lock:is_held() } end)
+    ]], "spin", "look")
+    assert.same({ 13, false }, { bodies[1].code, bodies[2].is_held })
   end)
 
   -- A hundred tables make a text of 2^100 bytes.

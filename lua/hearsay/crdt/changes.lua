@@ -46,7 +46,7 @@ local function call(is_own_slice, fn, ...)
     if is_own_slice then
       dispatch.next_slice()
     end
-    xpcall(fn, dispatch.report_error, ...)
+    dispatch.call_back(fn, ...)
   else
     fn(...)
   end
@@ -125,17 +125,16 @@ local function drain(self)
   self.queue, self.latest = {}, {} -- they do not shrink by themselves
 end
 
--- Calls a function that sets `is_running`, unless it runs already. Clearing the flag needs no
--- memory, so nothing can leave it set.
+local Running = { __close = function(self) self[1].is_running = false end }
+
+-- Calls a function that sets `is_running`, unless it runs already.
 ---@param state { is_running: boolean? }
 ---@param fn fun(state: any)
 local function run_alone(state, fn)
   if not state.is_running then
-    local ok, err = pcall(fn, state)
+    local _ <close> = setmetatable({ state }, Running)
+    fn(state)
     state.is_running = false
-    if not ok then
-      error(err, 0)
-    end
   end
 end
 

@@ -40,6 +40,7 @@ describe("the limit on instructions", function()
   for _, case in ipairs({
     { "of the script", "while true do end" },
     { "around the library #slow", "for i = 1, 50 do set:add(i) end while set:state() do end" },
+    { "of failed allocations", "while true do pcall(string.rep, 'x', 2e9) end" },
     { "of callbacks", "counter:on_change(function() counter:add(1) end) counter:add(1)" },
     { "of a set's callbacks", "set:on_change(function(n) set:add(n + 1) end) set:add(1)" },
   }) do
@@ -47,6 +48,16 @@ describe("the limit on instructions", function()
       assert.error_matches(function() run(case[2]) end, ENDLESS)
     end)
   end
+
+  it("names the line of a loop that fills a map, long before memory is full #slow", function()
+    local nodes = limits_lab.start({ "--max-instructions", "1000000", "--max-memory", "15000000" },
+      [[local map = require("hearsay.crdt.map").new()
+      require("hearsay").on("fill", function()
+        for i = 1, math.huge do map:put("key " .. i, i) end
+      end)]], { nodes = 1 })
+    assert.error_matches(function() nodes:ask("n0", { type = "fill" }) end,
+      ":3: over 1000000 instructions")
+  end)
 end)
 
 describe("a durable set", function()

@@ -72,7 +72,8 @@ local map_store = { VALUE = VALUE, COUNTER = COUNTER, SET = SET }
 
 --- Call it before changing a store. The watchdog's hook needs room on the stack, so without that a
 --- lack of memory can raise at any instruction. A function with many locals makes the room.
-map_store.grow_stack = assert(load("do return end local _" .. (", _"):rep(STACK_SLOTS)))
+map_store.grow_stack = assert(load("do return end local _" .. (", _"):rep(STACK_SLOTS),
+  "=lua/hearsay/crdt/map/store.lua"))
 
 ---@return hearsay.crdt.map.store.Store
 function map_store.new()

@@ -149,6 +149,7 @@ local function add_statements(host, node)
     end
     table.insert(host.replicas, copy)
   end
+  function host.dispatch.call_back(fn, ...) xpcall(fn, host.dispatch.report_error, ...) end
   function host.dispatch.report_error(why)
     table.insert(host.reported, tostring(why))
     return why
@@ -172,7 +173,7 @@ local function new(ids, stored)
   end
   host.node, host.disk = node, new_disk(host, stored)
   host.dispatch = { handlers = {}, give_way = {}, keeps_disks = true, next_slice = function() end,
-    shortages = function() return host.shortages end }
+    will_retry = function() end, shortages = function() return host.shortages end }
   function host.dispatch.place_of(id)
     for place, other in ipairs(ids) do
       if other == id then

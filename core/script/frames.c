@@ -1,0 +1,37 @@
+#include "script/frames.h"
+
+#include "script/chunks.h"
+
+enum { MAX_LEVELS = 500 }; /* of a search, since lua_getstack begins at the top each time */
+
+lua_Debug frames_line(lua_State *L)
+{
+  lua_Debug at = {.source = "?", .short_src = "?", .currentline = -1};
+  for (int level = 0; at.currentline < 0 && lua_getstack(L, level, &at); level++)
+    (void)lua_getinfo(L, "Sl", &at);
+  return at;
+}
+
+lua_Debug frames_script_line(lua_State *L)
+{
+  lua_Debug at;
+  for (int level = 0; level < MAX_LEVELS && lua_getstack(L, level, &at); level++)
+    if (lua_getinfo(L, "Sl", &at) && at.currentline >= 0 && !chunks_is_library(&at))
+      return at;
+  return frames_line(L);
+}
+
+int frames_at_least(lua_State *L, int count)
+{
+  lua_Debug at;
+  return lua_getstack(L, count - 1, &at);
+}
+
+int frames_count(lua_State *L)
+{
+  int count = 0;
+  for (int step = 1 << 20; step > 0; step /= 2) /* a stack has at most a million slots */
+    if (frames_at_least(L, count + step))
+      count += step;
+  return count;
+}
