@@ -50,6 +50,7 @@ local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local old_names = require "hearsay.internal.old_names"
 local queue = require "hearsay.outbox.queue"
+local retries = require "hearsay.outbox.retries"
 local take_options = require "hearsay.take_options"
 local text_parts = require "hearsay.internal.text_parts"
 
@@ -104,7 +105,8 @@ function outbox.start(options)
     for _, id in ipairs(node.peers) do
       local function receive(entries) self.options.receive(id, entries) end
       self.peers[id] = setmetatable({ box = self, id = id, queue = queue.new(), position = 0,
-        snapshot_bytes = 0, inbox = inbox.new(receive, self.options.snapshot ~= nil) }, Peer)
+        snapshot_bytes = 0, inbox = inbox.new(receive, self.options.snapshot ~= nil,
+          ("outbox %s: receiving from %s"):format(options.name, id)) }, Peer)
       self:connect(self.peers[id], 0)
     end
     node.every(self.options.window, function() self:tick() end)
@@ -137,6 +139,8 @@ end
 
 -- Fills the empty queue of a peer. If `snapshot` raises, the peer's next message tries it again.
 function Outbox:push_snapshot(peer)
+  local _ <close> = retries.watch(("outbox %s: a snapshot for %s"):format(self.options.name,
+    peer.id))
   dispatch.next_slice(true)
   local entries = self.options.snapshot()
   for i, entry in ipairs(entries) do
@@ -174,7 +178,6 @@ function Outbox:tick()
   local retry = self.options.retry
   for _, id in ipairs(node.peers) do
     local peer = self.peers[id]
-    peer.inbox:recover()
     if peer.inbox.count > 0 and not peer.inbox:is_paused() then
       node.spawn(peer.inbox.deliver, peer.inbox)
     end
@@ -264,7 +267,6 @@ function Outbox:take(peer, body)
   end
   self.was_restarted = self.was_restarted or body.again
   self:confirm(peer, body)
-  peer.inbox:recover()
   if peer.inbox:is_paused() then
     return
   end

@@ -9,15 +9,23 @@ local arrivals = require "hearsay.internal.arrivals"
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 local node = require "hearsay"
+local retries = require "hearsay.outbox.retries"
 local text_parts = require "hearsay.internal.text_parts"
 
 local FIRST_PAUSE, MAX_PAUSE = 1, 60 -- seconds
 local FEW = 100 -- entries; `receive` gets a bulk slice for more, or for a long one
 
---- Its first element is the error that ended it. A function in C notes that, since no Lua code runs
---- in a call that the watchdog ends.
----@alias outbox.Attempt { [1]: any, shortages: integer, entries: any[]? }
-local Attempt = { __close = table.insert }
+--- One call of `take`, or of `deliver` with its entries.
+---@alias outbox.Attempt { inbox: outbox.Inbox, shortages: integer, entries: any[]? }
+local Attempt = {}
+
+---@param self outbox.Attempt
+---@param err any
+function Attempt.__close(self, err)
+  if err ~= nil then
+    self.inbox:recover(self)
+  end
+end
 
 ---@class outbox.Inbox
 ---@field got integer the items that have arrived, without a gap
@@ -28,8 +36,7 @@ local Attempt = { __close = table.insert }
 ---@field news any[] the entries for `receive`
 ---@field count integer how many of those are counted in `got`
 ---@field has_joined boolean whether one of them came in parts
----@field attempt? outbox.Attempt the latest
----@field overtaken outbox.Attempt[] earlier ones, whose `receive` was still waiting
+---@field name string for the status of the node
 ---@field pause number seconds after the next failure
 ---@field paused_until? number
 ---@field receive fun(entries: any[])
@@ -42,10 +49,11 @@ local inbox = {}
 
 ---@param receive fun(entries: any[])
 ---@param may_repeat boolean whether it does no harm if that gets an entry twice
+---@param name string
 ---@return outbox.Inbox
-function inbox.new(receive, may_repeat)
+function inbox.new(receive, may_repeat, name)
   return setmetatable({ receive = receive, may_repeat = may_repeat, news = json.array(), count = 0,
-    has_joined = false, overtaken = {}, pause = FIRST_PAUSE }, Inbox)
+    has_joined = false, name = name, pause = FIRST_PAUSE }, Inbox)
 end
 
 --- Counts from 0, for a new pair of sessions.
@@ -58,11 +66,8 @@ end
 ---@param entries any[]? that the attempt hands to the script
 ---@return outbox.Attempt
 function Inbox:new_attempt(entries)
-  if self.may_repeat and self.attempt and self.attempt.entries then
-    table.insert(self.overtaken, self.attempt)
-  end
-  self.attempt = setmetatable({ nil, shortages = dispatch.shortages(), entries = entries }, Attempt)
-  return self.attempt
+  return setmetatable({ inbox = self, shortages = dispatch.shortages(), entries = entries },
+    Attempt)
 end
 
 ---@param entries any[] they come before those in `news`
@@ -71,40 +76,23 @@ function Inbox:put_back(entries)
   self.news, self.count = entries, #entries
 end
 
-function Inbox:back_off()
-  self.paused_until, self.pause = node.now() + self.pause, math.min(2 * self.pause, MAX_PAUSE)
-end
-
-function Inbox:recover_latest()
-  local attempt = self.attempt
-  if not attempt or not attempt[1] then
+--- Follows an error. If a limit has caused it, the attempt is taken back.
+---@param attempt outbox.Attempt
+function Inbox:recover(attempt)
+  if attempt.shortages >= dispatch.shortages() then
+    self.got = self.arrivals.got
     return
-  elseif attempt.shortages < dispatch.shortages() then
-    if attempt.entries and self.may_repeat then
-      self:put_back(attempt.entries)
-    end
-    for i = #self.news, self.count + 1, -1 do
-      self.news[i] = nil
-    end
-    self.arrivals.got = self.got
-    self:back_off()
   end
-  self.got, self.attempt = self.arrivals.got, nil
-end
-
---- Takes back the attempts that a limit has ended. Call it before `take` and `deliver`.
-function Inbox:recover()
-  self:recover_latest()
-  for at = #self.overtaken, 1, -1 do
-    local attempt = self.overtaken[at]
-    if attempt[1] and attempt.entries and attempt.shortages < dispatch.shortages() then
-      self:put_back(attempt.entries)
-      self:back_off()
-    end
-    if attempt[1] or not attempt.entries then
-      table.remove(self.overtaken, at)
-    end
+  self.arrivals.got = self.got
+  self.paused_until, self.pause = node.now() + self.pause, math.min(2 * self.pause, MAX_PAUSE)
+  if not attempt.entries then
+    table.move({}, self.count + 1, #self.news, self.count + 1, self.news) -- drops the uncounted
+  elseif self.may_repeat then
+    self:put_back(attempt.entries)
+  else
+    return
   end
+  retries.note_failure(self.name)
 end
 
 ---@return boolean
@@ -150,12 +138,15 @@ function Inbox:deliver()
     return
   end
   local entries, empty = self.news, json.array()
-  local attempt <close> = self:new_attempt(entries)
+  local _ <close> = self:new_attempt(entries)
   self.news, self.count = empty, 0
   dispatch.next_slice(#entries > FEW or self.has_joined)
   self.has_joined = false
   self.receive(entries)
-  attempt.entries, self.pause = nil, FIRST_PAUSE
+  if self.pause > FIRST_PAUSE and self.count == 0 then
+    retries.note_success(self.name)
+    self.pause = FIRST_PAUSE
+  end
 end
 
 return inbox

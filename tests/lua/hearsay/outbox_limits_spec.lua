@@ -49,6 +49,8 @@ describe("an outbox", function()
       assert.same({}, after("n0", { type = "add", name = "b" }))
       after("n1", { type = "hold", kb = 0 })
       assert.same({ "a", "b", "c" }, after("n0", { type = "add", name = "c" }))
+      assert.matches("receiving from n0 meets a limit.*works again", nodes.world:log("n1"))
+      assert.not_matches("restart the node", nodes.world:log("n1"))
     end)
   end
 
@@ -70,6 +72,7 @@ describe("an outbox", function()
   it("does not call receive twice for an entry, if there is no snapshot", function()
     start({ "--max-memory", "5000000" }, "once")
     after("n0", { type = "add", name = "a", needs = 9000000 })
+    assert.matches("restart the node", nodes.world:log("n1"))
     assert.same({ "b" }, after("n0", { type = "add", name = "b" }))
   end)
 

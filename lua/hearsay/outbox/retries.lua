@@ -1,0 +1,47 @@
+-- Reports the work of an outbox that a limit has ended, until a retry succeeds.
+
+local dispatch = require "hearsay.dispatch"
+local node = require "hearsay"
+
+local PROBLEM = "%s meets a limit of this node, and is retried. Until then the state may be "
+  .. "incomplete. If this lasts, raise that limit, such as --max-memory"
+
+local is_failing = {} ---@type table<string, boolean?>
+
+local retries = {}
+
+--- Call it while the error ends the task.
+---@param work string such as "outbox log: receiving from n1"
+function retries.note_failure(work)
+  if not is_failing[work] then
+    is_failing[work] = true
+    node.log(PROBLEM, work)
+    dispatch.report_serving(work, "true " .. PROBLEM:format(work))
+  end
+  dispatch.will_retry()
+end
+
+---@param work string
+function retries.note_success(work)
+  if is_failing[work] then
+    dispatch.report_serving(work, "true")
+    is_failing[work] = nil
+    node.log("%s works again", work)
+  end
+end
+
+--- Returns a value for a `<close>` variable, which notes how its block has ended.
+---@param work string
+---@return table
+function retries.watch(work)
+  local before = dispatch.shortages()
+  return setmetatable({}, { __close = function(_, err)
+    if err == nil then
+      retries.note_success(work)
+    elseif dispatch.shortages() > before then
+      retries.note_failure(work)
+    end
+  end })
+end
+
+return retries
