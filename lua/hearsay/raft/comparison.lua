@@ -5,6 +5,7 @@
 -- exactly that entry, and sends the hash to the others. Nothing is retried: a server that misses
 -- a comparison takes part in the next one.
 
+local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 local long_json = require "hearsay.internal.long_json"
 local messages = require "hearsay.raft.messages"
@@ -130,6 +131,7 @@ end
 
 --- Lets the waiting machine go on, and hashes its state. Call it in a task of its own.
 function Comparison:run()
+  dispatch.will_retry()
   local machine, name = self.server.machine, self.name
   if self.index ~= machine.applied then
     return
@@ -139,7 +141,8 @@ function Comparison:run()
   if not machine:can_read_state() or self.slow_at == self.server.log.snapshot.index then
     return
   end
-  machine.reader = coroutine.running()
+  local _ <close> = setmetatable({}, { __close = function() machine.reader = false end })
+  machine.reader = true
   local ok, hash = pcall(hash_state, self)
   machine.reader = false
   if ok and hash then

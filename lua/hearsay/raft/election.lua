@@ -5,6 +5,7 @@
 -- server that was cut off would return with a newer term, and depose a leader that works.
 -- @module hearsay.raft.election
 
+local dispatch = require "hearsay.dispatch"
 local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
@@ -70,6 +71,7 @@ function Election:keep_running()
 end
 
 function Election:stand()
+  dispatch.will_retry()
   local server = self.server
   server.rejoin:wait()
   local term = server.term + 1
@@ -92,6 +94,7 @@ function Election:wins(term, is_trial)
   local votes, missing, began = 1, #node.peers, node.now()
   for _, id in ipairs(node.peers) do
     node.spawn(function()
+      dispatch.will_retry()
       local log, last = server.log, server.log:last()
       local last_term = log:term_at(last)
       local reply = node.rpc(id, { type = own.types.raft_vote, term = term, is_trial = is_trial,

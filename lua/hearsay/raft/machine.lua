@@ -42,7 +42,7 @@ local MAX_IDLE_POLLS = 3 -- without progress, until a step counts as ended by th
 ---@field comparison raft.Comparison
 ---@field state raft.State
 ---@field schedule raft.Schedule
----@field reader thread|false
+---@field reader boolean
 ---@field loads integer
 ---@field failure any
 local Machine = {}
@@ -77,7 +77,7 @@ function machine.new(server)
     failed_at = 0,
     retry_at = 0,
     retry_after = FIRST_RETRY,
-    reader = false, -- the task of a snapshot or a comparison. The state can have only one
+    reader = false, -- whether a snapshot or a comparison reads the state. Only one may
     draft = false, -- of the snapshot that is being written
     saved = 0, -- the index of the last snapshot that was begun or loaded
     applied_bytes = 0, -- of the entries since then
@@ -271,6 +271,7 @@ end
 function Machine:plan_step(seconds)
   if self.applied < self.server.commit and not self.timer then
     self.timer = node.after(seconds, function()
+      dispatch.will_retry()
       self.timer = false
       self:advance()
     end)
@@ -312,12 +313,13 @@ end
 
 -- Writes a snapshot of the state as it is now.
 function Machine:save()
+  dispatch.will_retry()
   local server, log = self.server, self.server.log
   if not self:is_snapshot_due() or self.applied <= log.snapshot.index then
     return
   end
   local _ <close> = setmetatable({}, { __close = function(_, why) self:end_save(why) end })
-  self.reader = coroutine.running()
+  self.reader = true
   self.saved, self.applied_bytes = self.applied, 0
   self.draft = log.snapshots:begin(self.applied, log:term_at(self.applied), self.time_us)
   local head = { sessions = self.sessions:save(), schedule = self.schedule:save(),
@@ -326,6 +328,7 @@ function Machine:save()
     server:compact(self.draft)
     self.first_state, self.failed_saves, self.save_retry_at = false, 0, math.huge
   end
+  self:end_save()
 end
 
 -- Replaces the state by the snapshot of the log. Gives way to a later load.
@@ -357,6 +360,7 @@ end
 --- Replaces the state by the snapshot of the log, and waits until that is done.
 -- @raise if that fails. The machine then tries again later
 function Machine:load()
+  dispatch.will_retry()
   local load = self.loads + 1
   self.phase, self.loads, self.idle_polls = "loading", load, 0
   local _ <close> = setmetatable({}, { __close = function(_, why)
@@ -377,9 +381,6 @@ end
 --- Call this periodically. It resumes the work of a task that an error has ended.
 function Machine:poll()
   self.idle_polls = self.idle_polls + 1
-  if self.reader and coroutine.status(self.reader) == "dead" then -- the watchdog runs no __close
-    self:end_save(self.draft and "it did not come to an end")
-  end
   if self.phase == "ready" then
     self.timer = false
     self:advance()

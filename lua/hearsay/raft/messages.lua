@@ -90,6 +90,7 @@ end
 --   reply
 function messages.on(name, fn)
   own.on(name, fields[name], function(msg)
+    dispatch.will_retry()
     if msg.src == node.id or not dispatch.place_of(msg.src) then
       return nil, errors.new("malformed_request", ("%s: expected a server of the group, got %s")
         :format(name, brief(msg.src)))

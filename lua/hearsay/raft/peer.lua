@@ -10,6 +10,7 @@
 --     received          The follower has these snapshot bytes.  It goes on with the snapshot.
 --     is_stopped        It is of 0.10.0, and takes no entries.  It treats the follower as silent.
 
+local dispatch = require "hearsay.dispatch"
 local facts = require "hearsay.raft.facts"
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
@@ -112,6 +113,7 @@ end
 ---@param body table
 ---@param round integer
 local function exchange(self, body, round)
+  dispatch.will_retry()
   local server, replication = self.server, self.replication
   local began, is_light = node.now(), replication.intake.changes:is_light()
   local reply = node.rpc(self.id, body, server.timing:rpc_timeout())

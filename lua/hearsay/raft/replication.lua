@@ -18,6 +18,7 @@
 -- @module hearsay.raft.replication
 
 local codec = require "hearsay.raft.codec"
+local dispatch = require "hearsay.dispatch"
 local facts = require "hearsay.raft.facts"
 local flow = require "hearsay.flow"
 local intake = require "hearsay.raft.intake"
@@ -137,6 +138,7 @@ function Replication:plan_tick()
 end
 
 function Replication:run_round()
+  dispatch.will_retry()
   if not self:is_current() then
     return -- deposed since the timer fired: the term and the log are another leader's now
   end

@@ -11,6 +11,7 @@
 
 local admission = require "hearsay.raft.admission"
 local codec = require "hearsay.raft.codec"
+local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
 local messages = require "hearsay.raft.messages"
@@ -242,6 +243,7 @@ function Requests:gather(item, bytes)
     batch = { term = server.term, list = json.array(), bytes = 0,
       due = node.now() + server.options.gather }
     node.after(server.options.gather, function()
+      dispatch.will_retry()
       if self.gathered == batch then
         self.gathered = nil
       end

@@ -76,6 +76,7 @@
 -- Algorithm (extended version), 2014. "Dissertation" is D. Ongaro, Consensus: Bridging Theory and
 -- Practice, 2014.
 
+local dispatch = require "hearsay.dispatch"
 local election = require "hearsay.raft.election"
 local facts = require "hearsay.raft.facts"
 local flow = require "hearsay.flow"
@@ -145,6 +146,7 @@ function Server:open()
   self.follower = follower.start(self)
   self.status = status.start(self)
   node.every(POLL_INTERVAL, function()
+    dispatch.will_retry()
     watchers.notify(self.leader)
     self.machine:poll()
   end)

@@ -21,6 +21,7 @@ local LARGE_PART = 16 << 20 -- bytes; encoding that many takes about a heartbeat
 ---@field has_large_part boolean The node's log has warned of a large part of the state.
 ---@field led_at number This server last knew a leader at this time.
 ---@field problem string The host was last told of this problem. It is empty if there is none.
+---@field shortages integer This was dispatch.shortages at the last poll.
 local Status = {}
 Status.__index = Status
 
@@ -31,7 +32,8 @@ local status = {}
 function status.start(server)
   local self = setmetatable({ server = server, commit = 0, conditions = {}, refused = 0,
     expired = 0, summed_at = -math.huge, logged_timeout = server.options.election,
-    is_too_slow = false, has_large_part = false, led_at = node.now(), problem = "" }, Status)
+    is_too_slow = false, has_large_part = false, led_at = node.now(), problem = "",
+    shortages = 0 }, Status)
   node.every(PERIOD, function() self:poll() end)
   self:measure_role()
   return self
@@ -161,6 +163,11 @@ local function check_health(self)
   if why then
     table.insert(problems, why)
   end
+  local shortages = dispatch.shortages()
+  if shortages > self.shortages and machine.applied < self.commit and not machine.failure then
+    table.insert(problems, "this node lags at a limit; if this lasts, raise --max-memory")
+  end
+  self.shortages = shortages
   local problem = table.concat(problems, "; ")
   if problem ~= self.problem then
     dispatch.report_serving("raft health", problems[1] and "true raft: " .. problem or "true")
@@ -169,6 +176,7 @@ local function check_health(self)
 end
 
 function Status:poll()
+  dispatch.will_retry()
   local server = self.server
   self:check_service()
   local commit = math.max(server.commit, server.follower.leader_commit)

@@ -64,6 +64,7 @@ describe("a server whose `apply` meets a shortage", function()
       nodes:ask(id, { type = "lack" })
       nodes:run(10)
       assert.same({ 6, 6 }, assert(nodes:ask(id, { type = "read" })).counts)
+      assert.not_matches("may be incomplete", nodes:log(id))
       assert.is_nil(nodes.world:broken().first)
     end)
   end
@@ -76,6 +77,7 @@ describe("a server whose `apply` meets a shortage", function()
     nodes:ask("n2", { type = "lack", what = "load" })
     nodes:run(3)
     assert.matches("a pcall has hidden", select(2, nodes:ask("n2", { type = "read" })).text)
+    assert.not_matches("may be incomplete", nodes:log("n2")) -- it tries again
   end)
 
   it("asks for a restart if it has no state to go back to", function()

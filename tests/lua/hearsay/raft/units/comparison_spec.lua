@@ -149,16 +149,15 @@ describe("a Raft server in a comparison", function()
   end)
 
   it("invariant 13: reads the state again after the watchdog has ended a reader", function()
-    for failed_saves, draft in pairs({ [0] = false, [1] = {} }) do
-      local host, server = bench.follower()
-      local machine, task = server.machine, coroutine.create(error)
-      machine.reader, machine.draft = task, draft
-      host:run(1)
-      assert.is_false(machine:can_read_state())
-      coroutine.resume(task)
-      host:run(1)
-      assert.same({ true, failed_saves }, { machine:can_read_state(), machine.failed_saves })
+    local host, task = large({}), nil
+    function host.node.sleep()
+      task = coroutine.running()
+      coroutine.yield()
     end
+    tell(host, "n1", {})
+    assert.is_false(host.server.machine:can_read_state())
+    coroutine.close(task) -- as at the limit, only its __close handlers run
+    assert.is_true(host.server.machine:can_read_state())
   end)
 
   it("sends no hash of a state that was replaced meanwhile, or is in doubt", function()
