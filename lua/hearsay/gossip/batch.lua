@@ -12,6 +12,7 @@
 -- depends on its hub.
 -- @module hearsay.gossip.batch
 
+local dispatch = require "hearsay.dispatch"
 local link = require "hearsay.gossip.link"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
@@ -69,8 +70,10 @@ function batch.start(options)
     if round then
       round:cancel()
     end
-    round = not successor and node.after(window * node.random(), function()
+    round = not successor and dispatch.every_from(window * node.random(), window, function()
+      local first = round
       round = node.every(window, send_due, options.jitter)
+      first:cancel()
       send_due()
     end)
   end

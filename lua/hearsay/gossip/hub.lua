@@ -30,6 +30,7 @@
 -- earlier node while later nodes can, it gets their values only when the links heal.
 -- @module hearsay.gossip.hub
 
+local dispatch = require "hearsay.dispatch"
 local link = require "hearsay.gossip.link"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
@@ -268,11 +269,14 @@ function Hub:align(body)
   self:plan(wait)
 end
 
+-- Each tick plans the next. If an error ends it before that, its timer fires again.
 function Hub:plan(wait)
-  if self.timer then
-    self.timer:cancel()
+  local old = self.timer
+  self.next_tick, self.timer = node.now() + wait,
+    dispatch.every_from(wait, self.options.window, function() self:tick() end)
+  if old then
+    old:cancel()
   end
-  self.next_tick, self.timer = node.now() + wait, node.after(wait, function() self:tick() end)
 end
 
 function Hub:follow(peer)

@@ -204,9 +204,11 @@ end
 -- Creates the state for sending and receiving, which an unused link does without. Returns the
 -- sender.
 local function open(self)
-  self.sender, self[INBOX] = senders.new(self.set, self, transmit), arrivals.new()
-  self.answered, self[INBOX].complete_to = 0, 0
-  return self.sender
+  local sender, inbox = senders.new(self.set, self, transmit), arrivals.new()
+  inbox.complete_to = 0
+  self.answered, self[INBOX] = 0, inbox
+  self.sender = sender -- last, since it marks the link as open
+  return sender
 end
 
 -- Forgets all that depends on the other node's session.

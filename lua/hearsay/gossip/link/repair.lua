@@ -74,7 +74,6 @@ function Repair:begin(size)
   if self.state == "offered" then
     local known = self.link.group.mode == "one_set" and self.link.confirmed or 0
     node.spawn(self.run, self, size, known)
-    self.state = "waiting"
   end
 end
 
@@ -158,11 +157,22 @@ function Repair:retry_later()
   end
 end
 
+-- The task of an attempt. Only it changes the state, since a limit may end it before it begins.
+---@param size integer
+---@param known integer
+function Repair:run(size, known)
+  if self.state == "offered" then
+    local _ <close> = scope.on_exit(function() self:retry_later() end)
+    self.state = "waiting"
+    self:try(size, known)
+    self:retry_later()
+  end
+end
+
 -- One attempt, up to its first parts.
 ---@param size integer of the peer's set
 ---@param known integer how many of our values the peer has confirmed
-function Repair:run(size, known)
-  local _ <close> = scope.on_exit(function() self:retry_later() end)
+function Repair:try(size, known)
   if self.wanted.needs_turn then
     self:wait_until_filled(size)
   end
