@@ -39,21 +39,16 @@ end
 -- That is the algorithm. The rest runs it once for each neighbour, and handles the requests.
 
 local nesting = require "hearsay.nesting"
-local scope = require "hearsay.scope"
+local tasks = require "hearsay.tasks"
 
-local is_busy = {} -- by id: whether `deliver` runs
-
-local function serve(peer)
-  local _ <close> = scope.on_exit(function() is_busy[peer.id] = false end) -- after an error too
-  deliver(peer)
-end
+local locks = {} -- by id: `deliver` holds it
 
 -- Starts to serve each neighbour that lacks something.
 local function pass_on()
   for _, id in ipairs(graph.neighbours) do
-    if not is_busy[id] and links[id] and links[id]:is_behind() then
-      node.spawn(serve, links[id])
-      is_busy[id] = true
+    locks[id] = locks[id] or tasks.lock()
+    if not locks[id]:is_held() and links[id] and links[id]:is_behind() then
+      node.spawn(locks[id].run, locks[id], deliver, links[id])
     end
   end
 end
@@ -77,13 +72,12 @@ node.on("read", function()
 end)
 
 node.on_init(function()
-  repeat
-    node.sleep(2)
-  until node.all_started()
-  for _, id in ipairs(graph.neighbours) do
-    if links[id] then
-      links[id]:greet() -- after a restart, this brings the values back
+  node.every(2, function()
+    for _, id in ipairs(graph.neighbours) do
+      if links[id] and node.all_started() then
+        links[id]:greet() -- after a restart, this brings the values back
+      end
     end
-  end
-  pass_on()
+    pass_on()
+  end)
 end)

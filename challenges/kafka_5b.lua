@@ -18,7 +18,7 @@ local kafka = require "hearsay.kafka"
 local kv = require "hearsay.kv"
 local log = require "hearsay.log"
 local node = require "hearsay"
-local scope = require "hearsay.scope"
+local tasks = require "hearsay.tasks"
 
 local parameters = node.parameters({
   window = 0.0045, -- seconds in which messages collect for a batch
@@ -32,22 +32,16 @@ assert(parameters.block > 0, "block must be 1, 2, ..")
 local HEAD, EMPTY = "kafka head", { base = 0, records = json.array(), last = {} }
 local store = kv.lin:with { deadline = 6, cap = 0.2 } -- longer than clients wait, which is 5 s
 local logs, known, looked_at = log.new(), 0, -math.huge -- what was read, how much, and when
-local next_block, is_reading, has_read = 0, false, node.condition() -- where to go on reading
+local next_block, reading = 0, tasks.lock() -- where to go on reading
 local RACE, raced_at = 5, -math.huge -- for so many seconds after one race, more are expected
-local batch, is_appending, appended = nil, false, node.condition() -- `batch` collects records
+local batch, appending = nil, tasks.lock() -- `batch` collects records
 
--- Reads the next block. A call that comes meanwhile waits for that, and returns no records.
-local function read_block()
-  if is_reading then
-    has_read:wait()
+-- Reads a block. Returns no records if another task has read it meanwhile.
+local function read_block(base)
+  if base < next_block then
     return {}
   end
-  local _ <close> = scope.on_exit(function()
-    is_reading = false
-    has_read:notify()
-  end)
-  is_reading = true -- only now, since making the guard may run out of memory
-  return store:read("kafka block " .. next_block)
+  return store:read("kafka block " .. base)
 end
 
 -- Reads the records that are new here: blocks, then the head's. Returns true, or nil and an error.
@@ -57,7 +51,7 @@ local function catch_up(head)
     local base, records, err = head.base, head.records, nil
     if known < base then
       base = next_block
-      records, err = read_block()
+      records, err = reading:run(read_block, base)
     end
     if not records then
       return nil, err
@@ -121,29 +115,20 @@ end
 
 -- Appends a record together with all others of a window. Returns its offset, or nil and an error.
 local function append(...)
-  batch = batch or { records = json.array() }
+  batch = batch or { records = json.array(), due = node.now() + parameters.window }
   local mine, place = batch, #batch.records
   mine.records[place + 1] = json.array { ... }
-  if place == 0 then
-    node.sleep(parameters.window)
-    while is_appending do
-      appended:wait()
+  node.sleep(math.max(0, mine.due - node.now()))
+  appending:run(function()
+    if batch == mine then -- the first task that gets here appends for all
+      batch = nil
+      mine.first, mine.err = append_batch(mine.records)
     end
-    batch = nil
-    local _ <close> = scope.on_exit(function() -- after an error too, or later batches would wait
-      if not mine.first and not mine.err then
-        mine.err = errors.new("crash", "the batch could not be appended")
-      end
-      is_appending = false
-      appended:notify()
-    end)
-    is_appending = true
-    mine.first, mine.err = append_batch(mine.records)
+  end)
+  if not mine.first then
+    return nil, mine.err or errors.new("crash", "the batch could not be appended")
   end
-  while not mine.first and not mine.err do
-    appended:wait()
-  end
-  return mine.first and mine.first + place, mine.err
+  return mine.first + place
 end
 
 kafka.serve {

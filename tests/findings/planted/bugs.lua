@@ -168,8 +168,9 @@ plant("k04 the watermark is one too high", KAFKA,
   { "challenges/kafka_5c.lua", "(lowest + 1) * #node.ids", "(lowest + 2) * #node.ids" })
 
 plant("k05 stalls after an error", "challenges/kafka_5b.lua",
-  { "challenges/kafka_5b.lua", "is_appending = false appended:notify()",
-    "is_appending = not mine.first appended:notify()" },
+  { "challenges/kafka_5b.lua", "mine.first, mine.err = append_batch(mine.records)",
+    "mine.first, mine.err = append_batch(mine.records) "
+      .. "if not mine.first then node.condition():wait() end" },
   { "challenges/kafka_5b.lua", "deadline = 6", "deadline = 2" })
 
 -- Services -----------------------------------------------------------------------------------
