@@ -6,6 +6,8 @@ local lists = require "sim.base.lists"
 
 local PATHS = "challenges/*.lua challenges/variants/kafka_5c_durable.lua tests/sim/right/*.lua"
 
+local LOW_MEMORY = "low-memory,tests/sim/low_memory_only.lua" -- with and without a restart
+
 local solutions = {}
 
 --- All faults but those in a text.
@@ -103,9 +105,9 @@ end
 
 -- The services of challenges/examples. Each has a workload of its own, NAME_workload.lua.
 local EXAMPLES = {
-  { name = "cart", but = "", has_disk = true, also = "low-memory" },
-  { name = "registry", but = "", also = "drift,low-memory" },
-  { name = "lock", but = "", has_disk = true, also = "drift" },
+  { name = "cart", but = "", has_disk = true, also = LOW_MEMORY },
+  { name = "registry", but = "", also = "drift," .. LOW_MEMORY },
+  { name = "lock", but = "", has_disk = true, also = "drift," .. LOW_MEMORY },
 }
 
 --- The same for the examples. Only `make survive` takes them, since their workloads are files.

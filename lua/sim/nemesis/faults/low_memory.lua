@@ -1,5 +1,6 @@
 --- The fault low-memory: some allocations of a script fail, as they do near --max-memory.
 
+local format = require "sim.base.format"
 local stops = require "sim.nemesis.stops"
 local targets = require "sim.nemesis.targets"
 
@@ -17,15 +18,21 @@ return {
     for i, id in ipairs(group) do
       before[i] = world:low_memory(id, one_in)
     end
+    local details = { effects = function() return count end }
     return ("one allocation in %d fails at %s"):format(one_in, who), function()
+      local restarted = {}
       for i, id in ipairs(group) do
         local failed = math.max(0, world:low_memory(id, 0) - before[i]) -- it may have restarted
         count = count + failed
         if failed > 0 and world:is_running(id) and world:files(id)[1] then
           stops.take_away(cluster, id)() -- as an operator does who raises the limit
+          table.insert(restarted, id)
         end
       end
-    end, group, nil, { effects = function() return count end }
+      if restarted[1] then
+        details.ending = ("; then %s restarted"):format(format.nodes(restarted))
+      end
+    end, group, nil, details
   end,
   explore = { declared_share = 0.2 },
   shrink = { simpler = false, nodes_of = stops.nodes_of },
