@@ -429,6 +429,30 @@ describe("a host of ./live", function()
     assert.not_matches("unavailable", ran.out)
   end)
 
+  it("is not healthy from a task's lack of memory until its node has restarted", function()
+    sh:write("greedy.lua", [[
+      local node = require "hearsay"
+      node.on("grab", function()
+        node.spawn(string.rep, "x", 2e9)
+        return { type = "grab_ok" }
+      end)
+      node.on("quit", function()
+        node.after(0.2, function() os.exit(1) end)
+        return { type = "quit_ok" }
+      end)]])
+    local cluster = machines.cluster("greedy",
+      { program = machines.NODE .. " " .. sh:path("greedy.lua") })
+    cluster:boot_all({ "a", "b", "c" }, "--restart")
+    cluster:insist("n1", { type = "grab" })
+    local ran = lab.await("the report", function()
+      local ran = cluster:live("status")
+      return ran.out:find("n1 reports: a task ran out of memory") and ran
+    end)
+    assert.equal(1, ran.status)
+    cluster:insist("n1", { type = "quit" })
+    lab.await("a healthy cluster", function() return cluster:live("status").status == 0 end)
+  end)
+
   it("lets Raft answer thousands of clients at once", function()
     local cluster = machines.cluster("crowd", { program = machines.durable("lin_kv") })
     cluster:boot_all({ "a", "b", "c" })
