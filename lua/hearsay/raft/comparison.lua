@@ -124,7 +124,10 @@ local function hash_state(self)
       sum = sum + machine.state:hash(line)
     end
   end
-  node.after(PAUSE, function() note_pause(self, bytes % STEP_BYTES, node.now() - step_began) end)
+  node.after(PAUSE, function()
+    dispatch.will_retry()
+    note_pause(self, bytes % STEP_BYTES, node.now() - step_began)
+  end)
   self.bytes = bytes
   return sum
 end
