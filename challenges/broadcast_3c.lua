@@ -46,9 +46,9 @@ local locks = {} -- by id: `deliver` holds it
 -- Starts to serve each neighbour that lacks something.
 local function pass_on()
   for _, id in ipairs(graph.neighbours) do
-    locks[id] = locks[id] or tasks.lock()
-    if not locks[id]:is_held() and links[id] and links[id]:is_behind() then
-      node.spawn(locks[id].run, locks[id], deliver, links[id])
+    if links[id] and links[id]:is_behind() then
+      locks[id] = locks[id] or tasks.lock()
+      locks[id]:spawn(deliver, links[id]) -- unless that runs already
     end
   end
 end

@@ -15,60 +15,92 @@
 --     end)
 -- @module hearsay.tasks
 
+local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
 local tasks = {}
 
 ---@class hearsay.tasks.Lock
----@field is_taken boolean
----@field released? table a condition, from the first time that a task has to wait
+---@field last? table the turn of the last task in the queue; nil if the lock is free
+---@field spawned? integer dispatch.shortages, while the task of `spawn` has not begun
 local Lock = { __name = "hearsay.lock" }
 Lock.__index = Lock
 
 --- Makes a lock for the tasks of this node.
 ---@return hearsay.tasks.Lock
 function tasks.lock()
-  return setmetatable({ is_taken = false }, Lock)
+  return setmetatable({}, Lock)
 end
 
--- Releasing twice does no harm, unless the task waits in between.
----@param self hearsay.tasks.Lock
+-- Each task waits for the end of the turn before its own. Ending a turn twice does no harm.
+---@param turn table
 ---@param ... any
 ---@return any ... the same values
-local function release(self, ...)
-  self.is_taken = false
-  if self.released then
-    self.released:notify()
+local function end_turn(turn, ...)
+  local before = turn.before -- only if an error came before the task got the lock
+  turn.is_over = true
+  if turn.lock.last == turn then
+    turn.lock.last = before and not before.is_over and before or nil
+  elseif turn.ended then
+    turn.ended:notify()
   end
   return ...
 end
 
-Lock.__close = release
+local Turn = { __close = end_turn }
 
---- Waits until the lock is free, and holds it while a function runs. An error or a limit of the
---- node releases it too. The function must not take the same lock again, or it waits for ever.
+---@param method string
+---@param self any
+---@param fn any
+local function check(method, self, fn)
+  if getmetatable(self) ~= Lock then
+    error(("lock:%s: call it with a colon, as in lock:%s(fn)"):format(method, method), 3)
+  elseif type(fn) ~= "function" then
+    error(("lock:%s: expected a function, got %s"):format(method, type(fn)), 3)
+  end
+end
+
+--- Waits until the lock is free, and holds it while a function runs. Tasks get it in the order of
+--- their calls. An error or a limit of the node releases it too. The function must not take the
+--- same lock again, or it waits for ever.
 ---@param fn function may wait
 ---@param ... any its arguments
 ---@return any ... its results
 function Lock:run(fn, ...)
-  if getmetatable(self) ~= Lock then
-    error("lock:run: call it with a colon, as in lock:run(fn)", 2)
-  elseif type(fn) ~= "function" then
-    error("lock:run: expected a function, got " .. type(fn), 2)
+  check("run", self, fn)
+  local turn <close> = setmetatable({ lock = self, before = self.last, is_over = false }, Turn)
+  self.last = turn
+  if turn.before then
+    turn.before.ended = node.condition()
+    turn.before.ended:wait()
+    turn.before = nil
   end
-  while self.is_taken do
-    self.released = self.released or node.condition()
-    self.released:wait()
-  end
-  local _ <close> = self
-  self.is_taken = true
-  return release(self, fn(...)) -- if a limit ends this release, `__close` repeats it
+  return end_turn(turn, fn(...)) -- if a limit ends this call, `__close` repeats it
 end
 
---- Whether a task holds the lock now.
+---@param self hearsay.tasks.Lock
+---@param ... any
+local function run_spawned(self, ...)
+  self.spawned = nil
+  self:run(...)
+end
+
+--- As `run`, but in a new task. It does nothing if the lock is held, so it suits a background loop
+--- that must run only once at a time.
+---@param fn function
+---@param ... any its arguments
+function Lock:spawn(fn, ...)
+  check("spawn", self, fn)
+  if not self:is_held() then
+    node.spawn(run_spawned, self, fn, ...)
+    self.spawned = dispatch.shortages() -- a later one may end that task before it begins
+  end
+end
+
+--- Whether a task holds the lock, or is about to.
 ---@return boolean
 function Lock:is_held()
-  return self.is_taken
+  return self.last ~= nil or self.spawned == dispatch.shortages()
 end
 
 return tasks

@@ -26,14 +26,21 @@ function tasks.lock() end
 ---@class hearsay.tasks.Lock
 local a_lock = {}
 
----Waits until the lock is free, and holds it while a function runs. An error or a limit of the
----node releases it too. The function must not take the same lock again, or it waits for ever.
+---Waits until the lock is free, and holds it while a function runs. Tasks get it in the order of
+---their calls. An error or a limit of the node releases it too. The function must not take the
+---same lock again, or it waits for ever.
 ---@param fn function may wait
 ---@param ... any its arguments
 ---@return any # ... its results
 function a_lock:run(fn, ...) end
 
----Whether a task holds the lock now.
+---As `run`, but in a new task. It does nothing if the lock is held, so it suits a background loop
+---that must run only once at a time.
+---@param fn function
+---@param ... any its arguments
+function a_lock:spawn(fn, ...) end
+
+---Whether a task holds the lock, or is about to.
 ---@return boolean
 function a_lock:is_held() end
 

@@ -39,6 +39,25 @@ describe("a lock for tasks", function()
       note(select(2, pcall(lock.run, lock, function() node.sleep(0.1) error("broken", 0) end)))]]))
   end)
 
+  it("does not let a task that comes back overtake one that waits", function()
+    assert.same({ 1, 2 },
+      run("node.spawn(lock.run, lock, note, 1) lock:run(node.sleep, 0.1) lock:run(note, 2)"))
+  end)
+
+  it("stays held if another call cannot wait", function()
+    assert.same({ false, true, "next" }, run([[
+      lock:spawn(node.sleep, 0.2)
+      node.sleep(0.1)
+      note((pcall(coroutine.wrap(lock.run), lock, note, "never")))
+      note(lock:is_held())
+      lock:run(note, "next")]]))
+  end)
+
+  it("spawns one task for a burst, and another after its end", function()
+    assert.same({ 1, 4 },
+      run("for i = 1, 3 do lock:spawn(note, i) end node.sleep(0.1) lock:spawn(note, 4)"))
+  end)
+
   it("names a wrong call", function()
     assert.same({ "lock:run: call it with a colon, as in lock:run(fn)",
       "lock:run: expected a function, got number" },
