@@ -72,7 +72,7 @@ static int load_file(lua_State *L)
 static int shortages(lua_State *L)
 {
   lua_pushinteger(L, (lua_Integer)state_data(L)->memory.unmet +
-                       (lua_Integer)node_of(L)->limits_reached + watchdog_is_stopping());
+                       (lua_Integer)node_of(L)->limits_reached + (watchdog_error() != NULL));
   return 1;
 }
 

@@ -109,7 +109,7 @@ struct task *task_new(struct node *n, enum task_kind kind, lua_CFunction functio
   n->busy_count++;
   n->unfinished += kind == TASK_MESSAGE;
   t->kind = kind;
-  t->is_retried = 0;
+  t->lacked_memory = t->is_retried = 0;
   t->figure = NULL;
   t->began_us = n->now_us;
   lua_pushcfunction(t->co, function);
@@ -193,6 +193,10 @@ int task_run(struct task *t, int arguments, struct error *e)
     n->limits_reached++;
     t->is_known = 1; /* so that it is not reused: it has lost the script's hook */
   }
+  if (status == LUA_YIELD && watchdog_is_shortage_uncaught()) {
+    node_logf(n, "%sout of memory; a __close handler waits", watchdog_shortage());
+    t->lacked_memory = 1;
+  }
   if (status == LUA_YIELD)
     return 0;
   if (status != LUA_OK)
@@ -231,17 +235,20 @@ int task_handle_error(lua_State *L)
 
 int64_t task_error(lua_State *L, int status, struct slice *text)
 {
-  if (!is_answer(L, lua_gettop(L))) {
-    struct node *n = node_of(L);
-    const char *place = watchdog_shortage();
+  struct node *n = node_of(L);
+  const char *place = watchdog_shortage();
+  const int is_crash = !is_answer(L, lua_gettop(L));
+  if (is_crash)
     *text = slice_of(state_error_text(L, status));
-    if (status == LUA_ERRMEM) /* Lua has called no error handler, so it is not logged yet */
-      node_logf(n, "%s%s", place == NULL ? "" : place, text->data);
-    /* Many functions, such as `require`, pass a memory error on as an ordinary one. */
-    if ((status == LUA_ERRMEM || (status != LUA_OK && place != NULL)) && !n->current->is_retried)
-      report_incomplete(n);
+  if (is_crash && status == LUA_ERRMEM) /* Lua has called no error handler, which would log it */
+    node_logf(n, "%s%s", place == NULL ? "" : place, text->data);
+  /* `require` and others pass a memory error on as an ordinary one, and a __close may replace it. */
+  const int is_cut_short = status == LUA_ERRMEM || (is_crash && place != NULL) ||
+                           watchdog_is_shortage_uncaught() || n->current->lacked_memory;
+  if (is_cut_short && status != LUA_OK && !n->current->is_retried)
+    report_incomplete(n);
+  if (is_crash)
     return ERROR_CRASH;
-  }
   (void)value_field(L, -1, "code");
   int64_t code = lua_tointeger(L, -1);
   lua_pop(L, 1);
@@ -330,7 +337,10 @@ struct task *task_that_may_wait(lua_State *L, const char *what)
                "%s waits, so it must be called in a handler, a timer's function or "
                "node.spawn, not in the script's main part",
                what);
-  else if (t->co != L)
+  else if (watchdog_error() != NULL) { /* a wait in a __close would give it a new slice */
+    lua_pushstring(L, watchdog_error());
+    lua_error(L);
+  } else if (t->co != L)
     luaL_error(L, "%s waits, so it must be called in the handler's own coroutine, not in another",
                what);
   else if (!lua_isyieldable(L))

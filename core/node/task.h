@@ -21,7 +21,8 @@ struct task {
   struct node *node;
   lua_State *co;
   enum task_kind kind;
-  int is_retried;               /* the library repeats its work if it lacks memory */
+  uint8_t lacked_memory;        /* and a __close handler has waited since */
+  uint8_t is_retried;           /* the library repeats its work if it lacks memory */
   int is_known;                 /* the script has seen its coroutine */
   int64_t rpc_id;               /* msg_id of the request whose reply it waits for */
   struct value_message message; /* the message that it handles */

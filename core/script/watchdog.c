@@ -52,6 +52,7 @@ static _Thread_local struct {
   const struct limits *limits;
   char error[LUA_IDSIZE + 128]; /* why the watchdog stops the code, or empty */
   int shortages;                /* allocations of this call that have failed for good */
+  int is_uncaught;              /* no pcall has caught the last of them */
   char short_at[LUA_IDSIZE + 16];
   int has_timer;
   void (*volatile interjected)(lua_State *L);
@@ -144,6 +145,7 @@ static void cancel_shortage(lua_State *L)
   watch.shortages--;
   if (!watch.unwinding.is_on || watch.unwinding.closing != NULL || watch.error[0] != '\0')
     return;
+  watch.is_uncaught = 0;
   state_data(L)->memory.reserve_bytes = 0;
   if (watch.unwinding.hook == NULL) /* else `unwind` must make up for the count that was reset */
     end_unwinding(L);
@@ -159,6 +161,7 @@ static void note_shortage(struct arena *memory, struct arena_request request)
     cancel_shortage(L);
     return;
   }
+  watch.is_uncaught = 1;
   watch.shortages += !request.is_retry || watch.shortages == 0;
   if (watch.unwinding.closing == NULL && is_stack_readable(request)) {
     const lua_Debug at = frames_script_line(L);
@@ -172,6 +175,11 @@ static void note_shortage(struct arena *memory, struct arena_request request)
 const char *watchdog_shortage(void)
 {
   return watch.shortages > 0 ? watch.short_at : NULL;
+}
+
+int watchdog_is_shortage_uncaught(void)
+{
+  return watch.is_uncaught && watch.shortages > 0;
 }
 
 void watchdog_note_shortage(void)
@@ -274,6 +282,7 @@ static void unwind(lua_State *L, lua_Debug *event)
   if (is_stopping) {
     check(L, 1);
   } else if (u->closing == NULL) {
+    watch.is_uncaught = 0;
     end_unwinding(L);
     check(L, STEP); /* setting a hook resets Lua's count, which would hide a loop of failures */
   } else if (++u->spent_by_one == STEP) {
@@ -374,7 +383,7 @@ static void forget_last_call(void)
     start_timer();
   watch.slice = (struct slice_counts){0};
   watch.error[0] = watch.short_at[0] = '\0';
-  watch.shortages = watch.has_hook = 0;
+  watch.shortages = watch.is_uncaught = watch.has_hook = 0;
   watch.is_clean = 1;
 }
 
@@ -401,9 +410,9 @@ const char *watchdog_end(void)
   return watch.error[0] == '\0' ? NULL : watch.error;
 }
 
-int watchdog_is_stopping(void)
+const char *watchdog_error(void)
 {
-  return watch.running != NULL && watch.error[0] != '\0';
+  return watch.running != NULL && watch.error[0] != '\0' ? watch.error : NULL;
 }
 
 lua_State *watchdog_running(void)

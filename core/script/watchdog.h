@@ -44,8 +44,11 @@ void watchdog_note_shortage(void);
 /* Call it for an error that is being raised. It may pass on a caught lack of memory. */
 void watchdog_note_error(void);
 
-/* Whether the running call has met the limit of instructions or seconds. */
-int watchdog_is_stopping(void);
+/* Whether that call was still passing on its memory error when it ended or began to wait. */
+int watchdog_is_shortage_uncaught(void);
+
+/* The error of the running call if it has met the limit of instructions or seconds; or NULL. */
+const char *watchdog_error(void);
 
 /* Any other hook must call this, with the instructions since its last call. Raises at a limit. */
 void watchdog_check(lua_State *L, int instructions);

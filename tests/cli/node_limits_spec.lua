@@ -93,6 +93,19 @@ describe("limits of ./node:", function()
       .. "--max-memory)\n"):format(sh:path("script.lua")), ran.err)
   end)
 
+  it("instructions, which a __close that waits does not renew", function()
+    local bodies = ask("--max-instructions 100000", [[
+      node.on("spin", function()
+        pcall(function()
+          local _ <close> = require("hearsay.scope").on_exit(function() node.sleep(0) end)
+          while true do end
+        end)
+        return { type = "spin_ok" }
+      end)
+    ]], "spin")
+    assert.matches("script.lua:5: over 100000 instructions", bodies[1].text)
+  end)
+
   it("instructions, after which a lock is free again", function()
     local bodies = ask("--max-instructions 100000", [[
       local lock = require("hearsay.tasks").lock()

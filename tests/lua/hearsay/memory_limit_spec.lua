@@ -46,7 +46,7 @@ describe("a task that runs out of memory", function()
       local _ <close> = on_exit(function() node.sleep(0.1) result = true end)
       grab()]])
     assert.is_true(result)
-    assert.matches(WARNING, log)
+    assert.matches(":4: out of memory.*" .. WARNING, log)
   end)
 
   it("names the line of the script, not that of the library", function()
@@ -63,6 +63,8 @@ describe("a task that runs out of memory", function()
 
   for _, code in ipairs({ "grab()", "node.spawn(grab)", "error('so: ' .. select(2, pcall(grab)))",
     "local n = require('hearsay.crdt.g_counter').new() n:on_change(grab) n:add(1)",
+    "local _ <close> = on_exit(function() error({ code = 14, text = 'no' }) end) grab()",
+    "local _ <close> = on_exit(function() assert(node.rpc('n0', { type = 'x' })) end) grab()",
     "local text = ('x'):rep(1e5) for _ = 1, 99 do node.send('n0', { type = text }) end" }) do
     it("warns after " .. code, function()
       assert.matches(WARNING, (select(2, run(code))))
