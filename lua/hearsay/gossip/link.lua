@@ -332,13 +332,15 @@ end
 -- Notes that the policy wants to send all present values.
 local function prepare(self, kind, more)
   local sender = self.sender or open(self)
+  self.more = more
   if kind ~= self.kind then
     local is_own = (own_kinds[self.group.links] or {})[kind]
-    self.kind, self.type = kind, is_own and own.types[kind] or kind
+    self.type = is_own and own.types[kind] or kind
     self[DELIVERY] = (is_own or is_received[kind]) and "paced" or "unpaced"
     groups.sending[self.type] = self.group
+    self.kind = kind -- last, since it marks the others as set
   end
-  self.more, sender.goal = more, #self.set
+  sender.goal = #self.set
   if self[DELIVERY] == "paced" then
     handover.before_send(self)
   end

@@ -63,6 +63,21 @@ describe("a repair", function()
     assert.same({ table.move(values, 21, 30, 1, {}), "link_done" }, { sent, done.type })
   end)
 
+  it("begins one attempt for two acks in one turn", function()
+    lab.recover(lab.texts(30))
+    local offer = lab.send()[1]
+    peer.repair:begin(0)
+    assert.equal(1, #lab.ack(offer))
+  end)
+
+  it("is offered again after an error in an attempt", function()
+    lab.recover(lab.texts(30))
+    lab.send()
+    peer.repair.try = error
+    assert.is_false((pcall(peer.repair.run, peer.repair, 0, 0)))
+    assert.equal("offered", peer.repair.state)
+  end)
+
   it("does not compare with a peer that lacks nearly all", function()
     local request, values = begin()
     assert.same(values, (ack_parts(lab.answer(request[1], { "other" }, { summaries = false }))))
