@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- make install: one program, hearsay, that finds the library and the challenges from anywhere. And
 -- make uninstall.
 

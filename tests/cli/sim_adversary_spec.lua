@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- explore on programs that state no facts: its clock, its stories, and its checkers' patience.
 
 local desk = dofile("tests/findings/verdicts/desk.lua")

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- The headline and the first rows of a failure name its cause.
 
 local bench = dofile("tests/sim/bench.lua")

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- ./sim challenge with one word, and the order in which it judges a folder.
 
 local json = require "hearsay.json"

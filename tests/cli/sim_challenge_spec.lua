@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- ./sim challenge: whether a program passes, and what to do next.
 
 local json = require "hearsay.json"

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- ./sim check on histories that come without their run.
 
 local shell = dofile("tests/cli/shell.lua")

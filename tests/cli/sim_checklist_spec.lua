@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- A search earns its ✔: the checklist, and what else keeps it or a challenge from that mark.
 
 local desk = dofile("tests/findings/verdicts/desk.lua")

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- ./sim compare: the figures of several scripts and topologies as a table, CSV, JSON and a page.
 
 local json = require "hearsay.json"

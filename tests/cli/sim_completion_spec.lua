@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- ./sim completion: what may follow on a command line, and the shells that ask for it.
 
 local shell = dofile("tests/cli/shell.lua")

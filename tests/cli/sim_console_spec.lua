@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- The command console, from a pipe and on a terminal.
 
 local running = dofile("tests/cli/running.lua")

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- A defect that Maelstrom overlooks has the same mark in every command.
 
 local arguments = require "sim.cli.arguments"

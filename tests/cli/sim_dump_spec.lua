@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- ./sim replay --dump for scripts. tests/supervisor/native and tests/supervisor/servers have
 -- programs and servers.
 

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- One small run on each engine. Their own specs are among the slow ones.
 
 local json = require "hearsay.json"

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- ./sim explore: the failures that it finds, the commands that repeat them, and the same outcome on
 -- any number of threads.
 

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Runs that fail by the way in which they are tested, and that a search must not report.
 
 local json = require "hearsay.json"

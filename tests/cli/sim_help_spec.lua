@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- The manual in the terminal.
 
 local lists = require "sim.base.lists"

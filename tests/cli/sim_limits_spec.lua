@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Limits, memory that runs out, and output that cannot be written.
 
 local checkers = require "sim.checkers"

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- What a Lua programmer brings to the simulator: modules, coverage, profiles and plain busted.
 
 local json = require "hearsay.json"

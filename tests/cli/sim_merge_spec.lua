@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- The exit status of ./sim explore, and what --merge reads and refuses.
 
 local json = require "hearsay.json"

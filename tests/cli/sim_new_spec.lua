@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- ./sim new: starters, solutions and variants, and the settings for editors.
 
 local challenges = require "sim.options.challenges"

@@ -27,7 +27,7 @@ describe("the next steps", function()
     { "explore " .. BROKEN .. " -w broadcast", "test", "replay" },
   }
   for _, chain in ipairs(CHAINS) do
-    it("of " .. chain[1] .. " run #slow", function()
+    it("of " .. chain[1] .. " run #full", function()
       local ran = next_steps.follow("hearsay " .. chain[1])
       for i = 2, #chain do
         assert.matches("\nhearsay " .. chain[i] .. " ", ran)
@@ -39,7 +39,7 @@ describe("the next steps", function()
   for _, line in ipairs(shell.lines(listed)) do
     local name = line:match("^  (policy %S+)") or line:match("^  (%S+)")
     if name then
-      it("of new " .. name .. " run #slow", function()
+      it("of new " .. name .. " run #full", function()
         assert.matches("\nhearsay %l+ ", next_steps.follow("hearsay new " .. name, 2))
       end)
     end
@@ -47,7 +47,7 @@ describe("the next steps", function()
 
   for _, language in ipairs({ { "python", "python3" }, { "js", "node" }, { "go", "go" },
     { "rust", "cargo" } }) do
-    it("of a starter in " .. language[1] .. " run #slow", function()
+    it("of a starter in " .. language[1] .. " run #full", function()
       if not os.execute("command -v " .. language[2] .. " >/dev/null") then
         return pending(language[2] .. " is not installed")
       end

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- No option of any command ends in a traceback or a crash, whatever its value. For a longer search:
 --
 --     FIRST=1000 SEEDS=5000 ./node --lua scripts/busted.lua tests/cli/sim_odd_options_spec.lua

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Finding, building and starting the programs that people have.
 
 local names = require "sim.program.names"

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- The simulator's trial of a Raft script's `save` and `load`, as the commands show it.
 
 local shell = dofile("tests/cli/shell.lua")

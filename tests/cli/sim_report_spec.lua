@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- ./sim report and ./sim check: the page and the verdict of a run that is stored.
 
 local shell = dofile("tests/cli/shell.lua")

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- ./sim test and scripts that are wrong: it names the operations that went wrong, where and when.
 
 local shell = dofile("tests/cli/shell.lua")

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- explore sees the damage that it causes, shrinks a run until nothing can go, and tells the cause.
 
 local json = require "hearsay.json"

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- ./sim shrink: the smallest run that still fails.
 
 local json = require "hearsay.json"

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- What the screen says of the slips in a script.
 
 local json = require "hearsay.json"

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- ./sim: its help, and what it says about command lines that are wrong.
 
 local shell = dofile("tests/cli/shell.lua")

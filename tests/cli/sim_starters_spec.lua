@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- The starters that new writes.
 
 local shell = dofile("tests/cli/shell.lua")

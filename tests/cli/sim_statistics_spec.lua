@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- ./sim compare over several seeds: means and intervals, measures, reach, and mixed clusters.
 
 local json = require "hearsay.json"

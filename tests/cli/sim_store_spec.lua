@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- The files that ./sim test writes. The same seed gives the same files.
 
 local json = require "hearsay.json"

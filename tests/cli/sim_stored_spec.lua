@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- ./sim check and ./sim report need only the folder of a run, also of an earlier format.
 
 local json = require "hearsay.json"

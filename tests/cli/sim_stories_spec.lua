@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- explore and shrink keep to what the user asked for, and to the bug that they found.
 
 local desk = dofile("tests/findings/verdicts/desk.lua")

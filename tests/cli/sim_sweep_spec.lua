@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- ./sim compare sweeps parameters, and marks the cheapest setting that stays within limits.
 
 local failure = require "sim.base.failure"

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Every command and help topic under a pseudo-terminal of 80 columns, with and without colour.
 
 local commands = require "sim.commands"

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Users' text stays text in all that ./sim and ./node print.
 
 local shell = dofile("tests/cli/shell.lua")

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- A search follows the slow timers of a program.
 
 local json = require "hearsay.json"

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- A result without a failure says what was tried, and no check or fault turns itself off in
 -- silence.
 

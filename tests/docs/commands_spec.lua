@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- The commands that a page shows without their output. page.lua runs those with output.
 --
 -- Each runs with a short load and a small cluster, and must not be refused. Our own solutions stand

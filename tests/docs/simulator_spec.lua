@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- The simulator's pages: the examples of each page in lua/docs print what it shows.
 
 local faults = require "sim.nemesis.faults"

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- The bench finds the bug of each broken kafka node, and passes correct ones.
 
 local bench = dofile("tests/sim/bench.lua")

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Broken versions of Raft: each file raft_*.lua of tests/sim/broken changes one rule, and runs
 -- before the script of a node. Random partitions reveal stale reads. The other two mistakes show
 -- only when faults hit an election at the right moment, so the spec plays these scenarios step by

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Each of these nodes breaks a consistency model. The bench finds that within a few seeds, and
 -- passes the node under the models that it keeps. It also passes correct nodes.
 

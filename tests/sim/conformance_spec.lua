@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Programs as people write them, each with one quirk, and the verdict that Maelstrom 0.2.5 gives
 -- them. They run side by side, in real time. The programs are in tests/sim/programs.
 

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- A node that does not answer is told why, with the evidence.
 
 local bench = dofile("tests/sim/bench.lua")

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- The workload membership: it tells the mistakes of failure detectors apart, and measures healing.
 
 local bench = dofile("tests/sim/bench.lua")

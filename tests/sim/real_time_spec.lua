@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Nodes that are processes, in real time. Each run lasts as long as it says, so all of them run at
 -- once and the specs look at what they left.
 

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Processes that stop reading their input, and slow ones that must not be mistaken for them.
 
 local shell = dofile("tests/cli/shell.lua")

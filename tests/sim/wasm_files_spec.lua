@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Files in WebAssembly answer as native ones do, and the patches of Go's library say when they
 -- no longer match.
 

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Programs in WebAssembly, in virtual time. They need Node.js, and Go 1.21 to build them.
 
 local json = require "hearsay.json"

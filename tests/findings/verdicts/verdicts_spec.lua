@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- A few of the combinations, canaries and saboteurs. main.lua runs many more.
 
 local canaries = dofile("tests/findings/verdicts/canaries.lua")

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- The instructions of arm64 that tell the time or give random bits.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Real programs and servers on arm64. The runs are short, since they are meant for an emulator.
 
 local json = require "hearsay.json"

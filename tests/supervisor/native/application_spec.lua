@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Server files of applications: roles, files beside them, prepared disks and client programs.
 
 local json = require "hearsay.json"

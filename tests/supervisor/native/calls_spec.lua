@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- What a native program sees in virtual time: its files, its clocks, its ways to wait.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Mistakes of programs that Maelstrom shows only sometimes, or that would make a run endless.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

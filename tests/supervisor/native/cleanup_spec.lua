@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- No process of a native program outlives its run.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

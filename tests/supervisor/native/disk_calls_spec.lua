@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- File calls under the supervisor do as on ext4. `make test-ext4` draws many more such sequences.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

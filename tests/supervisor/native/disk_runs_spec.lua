@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Faults of a server's disk, in whole runs.
 
 local kinds = require "sim.base.kinds"

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- A faulty disk does the same for scripts, under the supervisor and in WebAssembly.
 
 local clusters = require "sim.run.cluster"

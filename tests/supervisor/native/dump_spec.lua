@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- ./sim replay --dump for programs and servers, read with the real tools.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

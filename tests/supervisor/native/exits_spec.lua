@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- The timeline of a real server: its exits, its shutdown, and the power of its machine.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- explore, shrink and the other commands with native programs.
 
 local json = require "hearsay.json"

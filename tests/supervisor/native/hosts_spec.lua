@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- What the machine around the supervisor forbids or lacks, and what a run leaves on it.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Each language runs in virtual time, and repeats. make test runs the quick ones. make test-native
 -- runs all (LANGUAGES=all), also in real time, and on a machine that it keeps busy.
 

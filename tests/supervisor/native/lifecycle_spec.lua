@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- How the programs of a server end: SIGTERM, resets of their connections, and exits of their own.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

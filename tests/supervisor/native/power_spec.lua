@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- A power failure loses what a program has not synced, and nothing else.
 
 local json = require "hearsay.json"

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Prepared disks between commands.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

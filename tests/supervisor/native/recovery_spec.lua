@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- What a server must do after a fault, and how its exits are judged.
 
 local json = require "hearsay.json"

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Server files: their programs, their clients, and what a user hears of a mistake.
 
 local json = require "hearsay.json"

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Maelstrom's rules do not apply to a real server.
 
 local desk = dofile("tests/findings/verdicts/desk.lua")

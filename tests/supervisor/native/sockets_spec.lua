@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- The sockets of a server: that they behave as Linux's do, also under faults, and are never real.
 
 local json = require "hearsay.json"

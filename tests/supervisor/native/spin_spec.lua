@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- A thread that computes without a system call, while another one could run.
 
 local lab = dofile("tests/supervisor/native/lab.lua")

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- The stories of applications: roles, the witness's value, and the requests that faults strike.
 
 local json = require "hearsay.json"

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- That a server's run does not depend on the rest of the machine, and says what it does depend on.
 
 local json = require "hearsay.json"

@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Each dimension of the checklist finds a mistake that plain runs miss, and passes its fix.
 
 local arguments = require "sim.cli.arguments"
