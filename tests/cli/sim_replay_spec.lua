@@ -1,3 +1,4 @@
+-- #slow
 -- ./sim replay: every operation, fault and message of a run, in the order of time.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #slow
 -- A counter that is wrong because seq-kv answered from an old state.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #slow
 -- ./sim watch runs again when a script or one of its modules is saved, and survives errors.
 
 local shell = dofile("tests/cli/shell.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- A mistake in a user's workload is reported as the workload's, and never as a node's.
 
 local shell = dofile("tests/cli/shell.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- Every example of the API reference runs, on three nodes, and again after a restart. A comment
 -- that is only a number or a string is the value of its line. api_examples.lua has the rest.
 

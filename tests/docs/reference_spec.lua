@@ -1,3 +1,4 @@
+-- #slow
 -- The API reference and the editor's types are up to date, and list every public function with its
 -- real parameters.
 

@@ -1,3 +1,4 @@
+-- #slow
 -- A client's value may be nested so deeply that it fits its request, but no longer the message or
 -- the record that a node wraps it in. Such a request must fail alone, or be kept like any other.
 

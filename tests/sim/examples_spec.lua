@@ -1,3 +1,4 @@
+-- #slow
 -- The services of challenges/examples. `make survive` searches them with their workloads.
 
 local json = require "hearsay.json"

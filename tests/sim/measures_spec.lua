@@ -1,3 +1,4 @@
+-- #slow
 -- Measures of nodes, of a census and of a checker, and the faults that a workload is told.
 
 local bench = dofile("tests/sim/bench.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- Workloads, shipped scripts and their parameters as release 94863cd has them. `make releases` runs
 -- the release's own files; this spec covers what its documentation says beyond them.
 

@@ -1,3 +1,4 @@
+-- #slow
 -- Runs that once failed, each with its cause. Give a new one the --faults and --load that `shrink`
 -- prints: the faults that --nemesis draws for a seed change between releases.
 local bench = dofile("tests/sim/bench.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- The outbox with long outages, slow links and tiny messages.
 
 local json = require "hearsay.json"

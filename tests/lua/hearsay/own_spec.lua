@@ -1,3 +1,4 @@
+-- #slow
 -- The library's messages beside those of a script: their types, and when the first one goes out.
 
 local lists = require "hearsay.internal.lists"

@@ -1,3 +1,4 @@
+-- #slow
 -- A dot in place of a colon, or the reverse, names the user's line and the fix.
 
 local node_lab = dofile("tests/lua/hearsay/node_lab.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- hearsay.swim: nodes that leave, and their metadata.
 
 local json = require "hearsay.json"

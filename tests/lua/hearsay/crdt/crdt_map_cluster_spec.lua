@@ -1,3 +1,4 @@
+-- #slow
 -- The map in nodes: its messages, its disk, expiry, and the callbacks of all types.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #slow
 -- The map against a model, and at large sizes. map_units has its rules one by one, and
 -- crdt_map_cluster_spec.lua has nodes.
 

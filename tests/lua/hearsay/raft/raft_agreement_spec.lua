@@ -1,3 +1,4 @@
+-- #slow
 -- Replicas that differ, and a group that says why it does not serve.
 
 local lab = dofile("tests/lua/hearsay/raft/raft_lab.lua")

@@ -1,3 +1,4 @@
+-- #slow
 -- The rules of Raft's elections, each with one real server among others that the test plays.
 
 local lab = dofile("tests/lua/hearsay/raft/raft_lab.lua")

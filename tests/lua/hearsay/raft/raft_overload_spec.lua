@@ -1,3 +1,4 @@
+-- #slow
 -- What Raft refuses, and what a retry costs.
 
 local lab = dofile("tests/lua/hearsay/raft/raft_lab.lua")

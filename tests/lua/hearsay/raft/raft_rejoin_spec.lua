@@ -1,3 +1,4 @@
+-- #slow
 -- A server whose disk was replaced, and a group that starts for the first time.
 
 local lab = dofile("tests/lua/hearsay/raft/raft_lab.lua")

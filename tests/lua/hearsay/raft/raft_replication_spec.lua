@@ -1,3 +1,4 @@
+-- #slow
 -- The rules of Raft's leaders and followers, each with one real server among others that the test
 -- plays.
 

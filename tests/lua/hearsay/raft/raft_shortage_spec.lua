@@ -1,3 +1,4 @@
+-- #slow
 -- A server that lacks memory, or meets another limit of its own, while it applies a change.
 
 local testing = require "hearsay.testing"

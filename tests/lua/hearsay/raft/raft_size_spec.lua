@@ -1,3 +1,4 @@
+-- #slow
 -- Raft with a large state, a slow link and a short line.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #slow
 -- A new durable group under Maelstrom, and under our own hosts.
 
 local options = require "sim.options"

@@ -1,3 +1,4 @@
+-- #slow
 -- What a Raft server knows after a kill, snapshots, and the versions of its state.
 
 local json = require "hearsay.json"

@@ -1,3 +1,4 @@
+-- #slow
 -- The leader as a script sees it, the group's time, and scheduled operations.
 
 local lists = require "hearsay.internal.lists"

@@ -1,3 +1,4 @@
+-- #slow
 -- What a group has learnt in a disturbance must not harm it afterwards.
 
 local testing = require "hearsay.testing"

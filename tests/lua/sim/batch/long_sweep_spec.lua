@@ -1,3 +1,4 @@
+-- #slow
 -- A sweep needs no memory for the numbers that it has not reached.
 
 local machine = require "hearsay.machine"

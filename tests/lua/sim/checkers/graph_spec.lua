@@ -1,3 +1,4 @@
+-- #slow
 -- Strongly connected components and shortest paths, against plain reachability in random graphs.
 
 local graph = require "sim.checkers.graph"

@@ -1,3 +1,4 @@
+-- #slow
 -- The commands of ./sim: their examples work, their help names every option, and completion knows
 -- them.
 

@@ -1,3 +1,4 @@
+-- #slow
 -- node.claim, node.always and node.sometimes, and what a run makes of them.
 
 local bench = dofile("tests/sim/bench.lua")

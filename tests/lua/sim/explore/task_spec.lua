@@ -1,3 +1,4 @@
+-- #slow
 -- How ./sim explore judges the run of a seed.
 
 local bench = dofile("tests/sim/bench.lua")

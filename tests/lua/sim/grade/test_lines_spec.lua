@@ -1,3 +1,4 @@
+-- #slow
 -- Which challenges the `maelstrom test` lines of a repository give its programs.
 
 local challenges = require "sim.options.challenges"

@@ -1,3 +1,4 @@
+-- #slow
 -- Seeded families of graphs, and the figures of a graph.
 
 local figures = require "sim.graph.figures"

@@ -1,3 +1,4 @@
+-- #slow
 -- Faults of links, faults that messages set off, and runs that are written out as scenarios.
 
 local bench = dofile("tests/sim/bench.lua")

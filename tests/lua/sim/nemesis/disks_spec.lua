@@ -1,3 +1,4 @@
+-- #slow
 -- Faults of disks in whole runs. tests/supervisor/native/disks_spec.lua has their rules.
 
 local files = require "sim.nemesis.files"

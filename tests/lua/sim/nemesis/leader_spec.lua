@@ -1,3 +1,4 @@
+-- #slow
 -- Faults at the leader, and the seeds of explore that aim at it.
 
 local lists = require "sim.base.lists"

@@ -1,3 +1,4 @@
+-- #slow
 -- What holds for the verdict of any record. The records are drawn from seeds, and no node runs.
 
 local checklist = require "sim.explore.checklist"

@@ -1,3 +1,4 @@
+-- #slow
 -- The simulator produces the orders of events that ./node can: tasks after a batch of messages.
 
 local testing = require "hearsay.testing"

@@ -1,3 +1,4 @@
+-- #slow
 -- What happens after the load: --recovery, and the second chance of a short load.
 
 local bench = dofile("tests/sim/bench.lua")

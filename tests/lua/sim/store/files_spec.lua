@@ -1,3 +1,4 @@
+-- #slow
 -- `./sim help format` describes the files of real runs.
 
 local files = require "sim.store.files"

@@ -1,3 +1,4 @@
+-- #slow
 -- From findings and a policy to a mark.
 
 local aggregate = require "sim.verdict.aggregate"

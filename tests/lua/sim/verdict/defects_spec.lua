@@ -1,3 +1,4 @@
+-- #slow
 -- sim.verdict.detect.defects: what a run proves although Maelstrom accepts it, and near misses.
 -- tests/findings/verdicts has many more wrong programs.
 

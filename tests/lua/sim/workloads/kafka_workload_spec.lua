@@ -1,3 +1,4 @@
+-- #slow
 -- Workload kafka: what its clients do, and when.
 
 local errors = require "hearsay.errors"

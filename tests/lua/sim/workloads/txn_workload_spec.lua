@@ -1,3 +1,4 @@
+-- #slow
 -- The load of the workloads of transactions, and of the pool that their keys and kafka's come from.
 
 local json = require "hearsay.json"
