@@ -16,7 +16,6 @@ local UNUSED = "hearsay: warning the script sets `neighbors` to a list of nodes,
 local misspelt = {}
 
 local has_warned = false
-local fills = {} ---@type function[] one for each policy of the user's own
 
 -- Whether a function in the object, or in one of its classes, has a name in its code.
 ---@param object any
@@ -135,18 +134,12 @@ local function check(spread, policy)
   end
 end
 
-local function fill_all()
-  for _, fill in ipairs(fills) do
-    fill()
-  end
-end
-
 --- Warns if `neighbors` seems to be meant as `neighbours`, once the code that runs now is done.
 ---@param object table
 ---@param policy? table the user's policy that has made it
 function misspelt.check_soon(object, policy)
   pcall(node.after, 0, function() -- a hint must not fail, as at the memory limit
-    pcall(fill_all)
+    pcall(spelling.fill)
     pcall(check, object, policy)
   end)
 end
@@ -155,8 +148,7 @@ end
 ---@param spread table
 ---@param policy table
 function misspelt.follow(spread, policy)
-  table.insert(fills, filler(spread, policy))
-  graph.after_take = fill_all
+  table.insert(spelling.fills, filler(spread, policy))
   graph.on_change(function() misspelt.check_soon(spread, policy) end)
 end
 

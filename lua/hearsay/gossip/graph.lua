@@ -4,6 +4,7 @@
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
+local spelling = require "hearsay.internal.spelling"
 
 --- A node's part of a graph. For a file, the simulator sends it in `init`.
 ---@class hearsay.gossip.graph.Part
@@ -12,9 +13,7 @@ local node = require "hearsay"
 ---@field centre? string if the graph is a star
 ---@field warning? string
 
-local graph = {
-  after_take = nil, ---@type function? runs whenever a spread has got new neighbours
-}
+local graph = {}
 
 local CHECKED = 300 -- nodes, up to which the first one checks a topology message
 
@@ -39,9 +38,7 @@ end
 ---@param part hearsay.gossip.graph.Part
 local function take(spread, part)
   spread.neighbours = part.neighbours
-  if graph.after_take then
-    graph.after_take()
-  end
+  spelling.fill()
   if spread.set_hops then
     spread:set_hops(part.hops)
   end

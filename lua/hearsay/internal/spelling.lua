@@ -4,7 +4,16 @@
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
-local spelling = {}
+local spelling = {
+  fills = {}, ---@type function[] from compat.misspelt, one for each policy of the user's own
+}
+
+--- Call it when the neighbours of a policy may have changed.
+function spelling.fill()
+  for _, fill in ipairs(spelling.fills) do
+    fill()
+  end
+end
 
 --- Before init, any string may be a node's id.
 ---@param value any
