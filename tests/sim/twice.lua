@@ -11,6 +11,7 @@ local json = require "hearsay.json"
 local shell = dofile("tests/cli/shell.lua")
 
 local SEEDS = { 1, 2 }
+local ADDRESSES = "tests/sim/addresses.lua -w echo --nemesis kill,loss --node-count 3"
 local RUNS = {
   "challenges/echo_1.lua --nemesis duplicate,spike",
   "challenges/unique_ids_2.lua --nemesis partition,skew",
@@ -21,7 +22,7 @@ local RUNS = {
   "challenges/g_counter_4.lua -w g-counter --nemesis partition,duplicate",
   "challenges/kafka_5b.lua --nemesis loss,pause --node-count 3",
   "challenges/variants/kafka_5c_durable.lua --nemesis kill,partition --node-count 3",
-  "tests/sim/addresses.lua -w echo --nemesis kill,loss --node-count 3",
+  ADDRESSES,
   "challenges/txn_6c.lua -w txn-rw-register --nemesis partition,reorder --node-count 3",
 }
 local EXPLORED = "challenges/broadcast_3c.lua --seeds 24 --time-limit 3 --collect"
@@ -48,10 +49,15 @@ local function check(name, good, why)
   print(("%-4s twice %s%s"):format(good and "ok" or "FAIL", name, good and "" or ": " .. why))
 end
 
-local ways = { { "again", sims[1] }, { "without random addresses", sims[1],
-  "LONGER=" .. ("x"):rep(3000) .. " setarch -R" } }
+local function lua_of(sim)
+  return shell.read(sim):match("LuaVersion: Lua ([%d.]+)")
+end
+
+local FIXED = "LONGER=" .. ("x"):rep(3000) .. " setarch -R"
+local ways = { { "again", sims[1] }, { "without random addresses", sims[1], FIXED } }
 for i = 2, #sims do
-  ways[#ways + 1] = { "by " .. sims[i], sims[i] }
+  ways[#ways + 1] = { "by " .. sims[i], sims[i],
+    has_other_lua = lua_of(sims[i]) ~= lua_of(sims[1]) }
 end
 local fingerprints = {}
 for _, run in ipairs(RUNS) do
@@ -65,7 +71,11 @@ for _, run in ipairs(RUNS) do
       fingerprints[fingerprint] = true
     end
     for _, way in ipairs(ways) do
-      if not why and results(way[2], run, seed, way[3]) ~= first then
+      local expected = first
+      if run == ADDRESSES and way.has_other_lua then -- each version of Lua uses memory differently
+        expected = assert(results(way[2], run, seed, FIXED))
+      end
+      if not why and results(way[2], run, seed, way[3]) ~= expected then
         why = ("seed %d %s gives something else"):format(seed, way[1])
       end
     end
