@@ -188,6 +188,13 @@ describe("a note names #slow", function()
     assert.equal("", notes(with_file(ring_with("1")), "--network world"))
   end)
 
+  it("a file that the graph reads by a relative path", function()
+    assert.matches("reads LICENSE by a relative path",
+      notes(with_file(ring_with('io.open("LICENSE"):close() and 1'))))
+    assert.matches("reads ./tests/cli/shell.lua",
+      notes(with_file(ring_with('require("tests.cli.shell") and 1'))))
+  end)
+
   it("the disk", function()
     assert.matches("--data", notes("challenges/broadcast_3e.lua durable=true"), 1, true)
     assert.equal("", notes("challenges/broadcast_3e.lua"))

@@ -12,8 +12,34 @@ local path = table.remove(arg, 1)
 rawset(arg, 0, table.remove(arg, 1))
 
 local folder = arg[0]:match("^.*/") or "./"
-package.path = ("%s?.lua;%s?/init.lua;%s"):format(folder, folder, package.path)
+local beside = ("%s?.lua;%s?/init.lua"):format(folder, folder)
+package.path = beside .. ";" .. package.path
 rawset(io, "stdout", io.output("/dev/null")) -- the simulator's own build has printed already
+
+local relative_path -- the first file that the graph file finds only through the working folder
+
+---@param library table
+---@param name string of a function whose first argument is a path
+local function watch_paths(library, name)
+  local original = library[name]
+  library[name] = function(file, ...)
+    if type(file) == "string" and file ~= path and not file:find("^/") then
+      relative_path = relative_path or file
+    end
+    return original(file, ...)
+  end
+end
+
+watch_paths(io, "open")
+watch_paths(io, "lines")
+watch_paths(io, "input")
+watch_paths(_G, "dofile")
+watch_paths(_G, "loadfile")
+table.insert(package.searchers, 1, function(name)
+  if not package.searchpath(name, beside) then
+    relative_path = relative_path or package.searchpath(name, "./?.lua;./?/init.lua")
+  end
+end)
 
 local padding = {}
 
@@ -37,7 +63,7 @@ node.on("build", function(msg)
     local built, warning = graphs.for_script(path, node.ids,
       { read = files.read, run = dofile, regions = msg.body.regions })
     local hash = digest.value(built.neighbours)
-    return { type = "build_ok", hash = hash, warning = warning,
+    return { type = "build_ok", hash = hash, warning = warning, relative_path = relative_path,
       neighbours = hash ~= msg.body.known and built.neighbours or nil }
   end)
   return reply or { type = "build_failed", text = require("cli.layout").clean(why) }

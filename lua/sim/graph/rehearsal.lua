@@ -24,6 +24,7 @@ local worlds = require "hearsay.world"
 ---@class sim.graph.Build: sim.graph.View
 ---@field hash integer
 ---@field warning string?
+---@field relative_path string?
 
 --- It is empty if real nodes get the simulator's own graph.
 ---@class sim.graph.Rehearsal
@@ -31,6 +32,7 @@ local worlds = require "hearsay.world"
 ---@field disagreement sim.graph.Disagreement?
 ---@field error {node: string, text: string}? a real node cannot build the graph
 ---@field needs_regions boolean? the graph is another one without them
+---@field relative_path string? of a file that it reads from the working folder
 
 local BUILDER = bundle.root .. "/lua/sim/graph/builder.lua"
 local FIRST_BUILDS, FIRST_ENTRIES = 25, 20000 -- at most; but two nodes always build
@@ -62,7 +64,7 @@ local function build_at(stage, place, known, regions)
   if reply.type ~= "build_ok" then
     return nil, reply.text or why or "the file waits, and does not return"
   end
-  return { id = id, hash = reply.hash, warning = reply.warning,
+  return { id = id, hash = reply.hash, warning = reply.warning, relative_path = reply.relative_path,
     neighbours = reply.neighbours or known.neighbours }
 end
 
@@ -93,7 +95,7 @@ local function rehearse(stage, known)
     end
     builds[place], differs = build, differs or build.hash ~= known.hash
   end
-  local found = { builds = differs and builds or nil }
+  local found = { builds = differs and builds or nil, relative_path = builds[1].relative_path }
   if next(stage.regions or {}) then
     local plain, why = build_at(stage, 1, known)
     found.needs_regions = not plain or plain.hash ~= builds[1].hash
