@@ -195,6 +195,18 @@ describe("a note names #slow", function()
       notes(with_file(ring_with('require("tests.cli.shell") and 1'))))
   end)
 
+  it("a graph file that is too slow to compare at its size", function()
+    local function slow(place)
+      return "--max-instructions 1000000 " .. with_file((ring_with(place):gsub("\n",
+        " for _ = 1, #ids > 25 and 5e6 or 0 do end ", 1)))
+    end
+    local options = "--node-count 30 --time-limit 2"
+    local run = bench.run(slow("1"), options)
+    assert.equal("VALID", run.decision.mark)
+    assert.matches("too slow to compare", run.favours[1])
+    assert.same({ "DOUBT", "different graphs" }, outcome(slow("math.random(#ids)"), options))
+  end)
+
   it("the disk", function()
     assert.matches("--data", notes("challenges/broadcast_3e.lua durable=true"), 1, true)
     assert.equal("", notes("challenges/broadcast_3e.lua"))

@@ -32,6 +32,7 @@ local worlds = require "hearsay.world"
 ---@field disagreement sim.graph.Disagreement?
 ---@field error {node: string, text: string}? a real node cannot build the graph
 ---@field needs_regions boolean? the graph is another one without them
+---@field is_slow boolean? it meets the instruction limit, so only a small cluster was compared
 ---@field relative_path string? of a file that it reads from the working folder
 
 local BUILDER = bundle.root .. "/lua/sim/graph/builder.lua"
@@ -49,6 +50,7 @@ local caches = setmetatable({}, { __mode = "k" })
 ---@param regions? table<string, string>
 ---@return sim.graph.Build? build
 ---@return string? why there is none
+---@return boolean? is_slow the instruction limit has ended it
 local function build_at(stage, place, known, regions)
   local id = stage.ids[place]
   local world <close> = worlds.new({ seed = 1, limits = stage.limits, no_sandbox = true })
@@ -62,7 +64,8 @@ local function build_at(stage, place, known, regions)
     why = select(2, world:run(1))
   end
   if reply.type ~= "build_ok" then
-    return nil, reply.text or why or "the file waits, and does not return"
+    return nil, reply.text or why or "the file waits, and does not return",
+      select(3, world:ending()).code == "endless loop"
   end
   return { id = id, hash = reply.hash, warning = reply.warning, relative_path = reply.relative_path,
     neighbours = reply.neighbours or known.neighbours }
@@ -89,8 +92,12 @@ local function rehearse(stage, known)
     if place > first and not (differs and #ids <= MAX_NODES) then
       break
     end
-    local build, why = build_at(stage, place, known, stage.regions)
-    if not build then
+    local build, why, is_slow = build_at(stage, place, known, stage.regions)
+    if is_slow and known.hash then -- a real node counts instructions only after a second
+      local few = { path = stage.path, command = stage.command, regions = stage.regions,
+        limits = stage.limits, ids = { table.unpack(ids, 1, FIRST_BUILDS) } }
+      return { is_slow = true, disagreement = rehearse(few, {}).disagreement }
+    elseif not build then
       return { error = { node = id, text = why } }
     end
     builds[place], differs = build, differs or build.hash ~= known.hash

@@ -49,6 +49,10 @@ return function(run)
     if file.rehearsal.needs_regions then
       table.insert(notes, file.name .. " uses the regions of --network; real nodes get none")
     end
+    if file.rehearsal.is_slow then
+      table.insert(notes, file.name .. " is too slow to compare between nodes at this size; real "
+        .. "nodes may need a higher --max-instructions")
+    end
     if file.rehearsal.relative_path then
       table.insert(notes, ("%s reads %s by a relative path, and Maelstrom starts nodes in another "
         .. "working folder"):format(file.name, file.rehearsal.relative_path))
