@@ -58,6 +58,7 @@ end
 
 -- The reply leaves out a graph whose hash the simulator knows.
 node.on("build", function(msg)
+  relative_path = nil -- init has read the script
   set_apart(assert(dispatch.place_of(node.id)))
   local reply, why = failure.catch(function()
     local built, warning = graphs.for_script(path, node.ids,
