@@ -64,7 +64,8 @@ describe("graph code #slow", function()
     assert.same(DIFFERENT, outcome(with_file(ring_with('require("dice")'))))
     assert.same(DIFFERENT, outcome(with_code(
       ("(%s)({ 'n0', 'n1', 'n2', 'n3', 'n4', 'n5', 'n6' })"):format(DRAWN))))
-    assert.same(DIFFERENT, outcome(with_code('({ "ring", "total" })[math.random(2)]')))
+    local run = bench.run(with_code('({ "ring", "tree3", "line" })[math.random(3)]'), SHORT)
+    assert.same({ 1, "different graphs" }, { #run.warnings, run.warnings[1].kind })
   end)
 
   it("is named if each node takes itself for the hub", function()

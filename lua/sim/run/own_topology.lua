@@ -4,6 +4,7 @@
 local challenges = require "sim.options.challenges"
 local declared = require "sim.graph.declared"
 local faults = require "sim.nemesis.faults"
+local find_graph_mistake = require "sim.diagnosis.graphs"
 local graphs = require "hearsay.internal.graph"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
@@ -97,7 +98,8 @@ end
 function own_topology.check(run, chosen)
   local used = run.spread and run.spread.graph
   if used and chosen and used["leaves-chosen"] and not run.opts.mix
-    and not graphs.centre(chosen.neighbours, run.opts.nodes) then
+    and not graphs.centre(chosen.neighbours, run.opts.nodes)
+    and not find_graph_mistake(run.cluster) then
     warnings.add(run.warnings, own_topology.IGNORED, "topology " .. chosen.name, nil,
       "the values took other links. Does the policy use its neighbours?")
   end
