@@ -6,7 +6,7 @@ local shell = dofile("tests/cli/shell.lua")
 local system = require "sim.base.system"
 
 local ROOT = shell.output("pwd")
-local HEARSAY = shell.quote(ROOT .. "/hearsay")
+local HEARSAY = shell.quote(ROOT .. "/sim")
 local TIMEOUT_S, TIMED_OUT = 900, 124
 local VALIDITY = { [0] = true, [1] = false, [2] = "unknown" } -- by exit status
 
