@@ -83,6 +83,21 @@ describe("available transactions (6b, 6c)", function()
     end
   end)
 
+  it("let one of two concurrent transactions win all of its keys", function()
+    for _, script in ipairs({ TWO, MANY }) do
+      local nodes = testing.start(script, { nodes = 2, latency = 50 })
+      for _, id in ipairs({ "n0", "n1" }) do -- so that their logical clocks agree
+        ask(nodes, id, '[["w",0,0]]')
+        nodes:run(1)
+      end
+      ask(nodes, "n0", '[["w",1,"a"],["w",2,"a"]]')
+      ask(nodes, "n1", '[["w",2,"b"],["w",1,"b"]]')
+      nodes:run(1)
+      local read = json.decode((ask(nodes, "n0", '[["r",1,null],["r",2,null]]')))
+      assert.equal(read[1][3], read[2][3])
+    end
+  end)
+
   it("reach a node through others, causes first (6c)", function()
     local nodes = testing.start(MANY, { nodes = 3, latency = 10 })
     nodes:cut({ "n0" }, { "n2" })
