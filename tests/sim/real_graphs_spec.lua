@@ -1,3 +1,4 @@
+-- #slow
 -- Each form of graph and each policy gives the same neighbours and final values in the simulator
 -- and on real processes. The processes do not know that they are tested.
 
