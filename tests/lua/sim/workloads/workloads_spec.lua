@@ -109,7 +109,8 @@ describe("a workload is inferred from what a script handles:", function()
     ["send poll commit_offsets list_committed_offsets"] = "kafka",
     ["topology broadcast"] = UNKNOWN .. "(topology, broadcast): " .. OWN,
     ["brodcast read"] = UNKNOWN .. "(brodcast, read): did you mean broadcast in place of brodcast?",
-    [""] = UNKNOWN .. "(nothing): " .. OWN,
+    [""] = UNKNOWN .. "(nothing): a node registers handlers with node.on, and a server file must "
+      .. "require sim.server. Otherwise " .. OWN,
     ["add push read"] = UNKNOWN .. "(add, push, read): " .. OWN
       .. "; for a task of Maelstrom, pick one of g-set, g-counter, pn-counter",
     ["txn"] = UNKNOWN .. "(txn): " .. OWN
