@@ -18,6 +18,7 @@ local LATEST_NS = 1 << 62
 
 ---@class sim.JepsenOperation: sim.Operation whose `value` and `result` are still Jepsen's
 ---@field line integer of its invocation
+---@field lacks_result boolean? it is a poll that succeeded, but its messages were not recorded
 
 ---@param line integer
 ---@param cause string
@@ -149,6 +150,32 @@ function jepsen_reader.read(text)
   return history, has_times
 end
 
+--- Maelstrom 0.2.3 leaves the messages of kafka's final polls out of history.edn. This takes them
+--- from history.txt, if that has as many polls of the same process.
+---@param history sim.JepsenOperation[]
+---@param text string of history.txt
+function jepsen_reader.complete_polls(history, text)
+  local written, polls = {}, {} -- by process
+  for process, steps in ("\n" .. text):gmatch("\n(%d+)%s+:ok%s+:poll%s+([^\t\n]*)") do
+    lists.add(written, tonumber(process), steps)
+  end
+  for _, op in ipairs(history) do
+    if op.f == "poll" and op.outcome == "ok" then
+      lists.add(polls, op.process, op)
+    end
+  end
+  for process, ops in pairs(polls) do
+    for at, op in ipairs(ops) do
+      local is_bare = is_list(op.result) and is_list(op.result[1]) and #op.result[1] == 1
+      if is_bare and #(written[process] or {}) == #ops then
+        failure.catch(edn_reader.each, written[process][at], function(step)
+          op.result = json.array({ step })
+        end)
+      end
+    end
+  end
+end
+
 -- Maelstrom's values are [key value]. Knossos's histories have one register, and no key.
 ---@param op sim.JepsenOperation
 local function to_register(op)
@@ -195,7 +222,8 @@ local function to_kafka(op)
   end
   local asked, done = step_of(op.value), op.outcome == "ok" and step_of(op.result) or {}
   if op.f == "poll" then
-    op.value, op.result = nil, done[2]
+    op.lacks_result = op.outcome == "ok" and done[2] == nil or nil
+    op.value, op.result = nil, op.lacks_result and {} or done[2]
   else
     local key = key_text(asked[2])
     op.value, op.result = { key = key, msg = asked[3] }, is_pair(done[3]) and done[3][1] or nil

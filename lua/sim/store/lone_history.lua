@@ -94,10 +94,11 @@ end
 --- Reads a history in either format. Raises a failure that says what is wrong with it.
 ---@param text string
 ---@param name string? its workload
+---@param folder string? of its file, with a final slash
 ---@return sim.Operation[] history
 ---@return string workload
 ---@return boolean has_times
-function lone_history.read(text, name)
+function lone_history.read(text, name, folder)
   local history, has_times
   text = text:gsub("^\xEF\xBB\xBF", "")
   if text:find('^%s*{%s*"') and not jepsen_reader.is_json(text) then
@@ -108,6 +109,9 @@ function lone_history.read(text, name)
     history, has_times = jepsen_reader.read(text)
     failure.need(history[1], "it has no operations", TOO_LITTLE)
     name = name or infer(history)
+    if name == "kafka" and folder then
+      jepsen_reader.complete_polls(history, system.read(folder .. "history.txt") or "")
+    end
     jepsen_reader.convert(history, name)
   end
   failure.need(name ~= "membership",
@@ -144,16 +148,17 @@ end
 ---@return string note what was read, and how it is judged
 function lone_history.open(path, given)
   local text, why = system.read(path)
+  local folder = path:match("^.*/") or ""
   local name, has_times = given.workload --[[@as string?]], nil
   local history, wrong, status = failure.catch(function()
     local found
-    found, name, has_times = lone_history.read(failure.need(text, why), name)
+    found, name, has_times = lone_history.read(failure.need(text, why), name, folder)
     return found
   end)
   history = failure.need(history, ("%s: %s"):format(path, wrong), status)
   failure.need(lists.filter(history, function(op) return op.outcome == "ok" end)[1],
     path .. ": no operation succeeded, so there is nothing to judge", TOO_LITTLE)
-  local words, logged = { "--bin", "history", "-w", name }, logged_options(path:match("^.*/") or "")
+  local words, logged = { "--bin", "history", "-w", name }, logged_options(folder)
   for _, option in ipairs({ "consistency-models", "availability" }) do
     local chosen = given[option] or logged and logged[option]
     lists.append(words, chosen and { "--" .. option, chosen } or {})

@@ -397,6 +397,11 @@ kafka.words = {
       .. " acknowledged, and every one polled: none lost, none twice, all in order"
   end,
   unknown = function(result)
+    if result["unrecorded-poll-count"] then
+      return ("cannot tell whether messages were lost, since the history lacks the results of %s. "
+        .. "Put the run's history.txt beside it"):format(
+        format.count(result["unrecorded-poll-count"], "poll"))
+    end
     return result["empty-key"] and "polls name keys without messages, on which Jepsen's checker "
       .. "fails" or "no message was both acknowledged and polled"
   end,

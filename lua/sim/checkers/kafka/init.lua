@@ -122,11 +122,17 @@ function kafka.check(history)
     return not excuses.is_dropped(history, err.fields)
   end)
   errors.by_kind["late-poll-skip"] = late[1] and late
+  local unrecorded = lists.filter(history, function(op) return op.lacks_result end)
+  if unrecorded[1] then -- those polls may have shown any message
+    errors.by_kind["unseen"], errors.by_kind["lost-write"] = nil, nil
+    errors.by_kind["empty-key"] = nil
+  end
 
   local kinds = value.array(sorted.keys(errors.by_kind))
   local bad = lists.filter(kinds, function(kind) return not WARNINGS[kind] end)
   local valid = #bad == 0
-  if errors.by_kind["never-sent"] or errors.by_kind["empty-key"] or valid and not found.judged then
+  if errors.by_kind["never-sent"] or errors.by_kind["empty-key"]
+    or valid and (unrecorded[1] or not found.judged) then
     valid = "unknown"
   end
   local result = {
@@ -144,6 +150,7 @@ function kafka.check(history)
     ["realtime-lag"] = stats.distribution(lags),
     ["acknowledged-count"] = found.acknowledged,
     ["polled-count"] = found.polled,
+    ["unrecorded-poll-count"] = unrecorded[1] and #unrecorded,
     ["key-count"] = #found.logs,
     ["committed-offsets"] = { ["commit-count"] = committed, ["list-count"] = listed },
   }
