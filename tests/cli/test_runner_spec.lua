@@ -46,3 +46,22 @@ describe("scripts/test", function()
     assert.matches("PART is '3/2'", run("3/2").err)
   end)
 end)
+
+describe("scripts/specs", function()
+  local sh = shell.open(teardown)
+
+  it("puts each test into exactly one tier", function()
+    sh:run(("mkdir tests build && ln -s %s/scripts %s/node ."):format(sh.root, sh.root),
+      { cwd = sh.folder })
+    for name, text in pairs({ a = [[it("1", f) it('2 @slow, too', f) it("3 (@full)", f)]],
+      b = '-- @slow\nit("1", f) it("2 @slow", f) it("3 @full", f)',
+      c = '-- @full\nit("1", f) it("2 @slow", f)', d = '-- @servers\nit("1", f) it("2", f)' }) do
+      sh:write(("tests/%s_spec.lua"):format(name),
+        (text:gsub("@", "#"):gsub("f%)", "function() end)")))
+    end
+    for tier, count in pairs({ quick = 1, slow = 3, full = 4, servers = 2 }) do
+      local command = ("ONLY= EXCEPT= PART= scripts/test build $(scripts/specs %s)"):format(tier)
+      assert.matches("\n" .. count .. " passed, 0 failed", sh:run(command, { cwd = sh.folder }).out)
+    end
+  end)
+end)
