@@ -340,6 +340,7 @@ cross: ## build the one executable for macOS and for Linux on arm64, and run the
 
 test-debian: dist ## follow the README in a bare Debian, as a plain user; needs root to make it (SUITE=trixie)
 	@scripts/deps debian
+	@$(MAKE) -s all
 	@scripts/test-debian $(or $(SUITE),trixie)
 
 test-dist: dist ## install each package, and run a challenge and the cart (ROOT: a bare Debian for chroot)
