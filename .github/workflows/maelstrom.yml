@@ -3,6 +3,7 @@ on:
   schedule:
     - cron: "47 3 * * *"
   workflow_dispatch:
+  workflow_call: # by the release
 permissions:
   contents: read
 jobs:

@@ -7,6 +7,8 @@ permissions:
 jobs:
   full:
     uses: ./.github/workflows/full.yml
+  maelstrom:
+    uses: ./.github/workflows/maelstrom.yml
   linux:
     strategy:
       matrix:
@@ -41,9 +43,11 @@ jobs:
           name: macos
           path: build/dist/*.tar.gz
   publish:
-    needs: [full, linux, macos]
+    needs: [full, maelstrom, linux, macos]
     # It waits for macOS, which is untested, but publishes without it.
-    if: ${{ !cancelled() && needs.full.result == 'success' && needs.linux.result == 'success' }}
+    if: >-
+      !cancelled() && needs.full.result == 'success' && needs.maelstrom.result == 'success' &&
+      needs.linux.result == 'success'
     runs-on: ubuntu-24.04
     permissions:
       contents: write
