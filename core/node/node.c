@@ -24,6 +24,11 @@ static void read_clock(struct node *n)
 
 /* --- creation ---------------------------------------------------------------------- */
 
+static void log_warning(void *owner, const char *text)
+{
+  node_logf(owner, "hearsay: warning %s", text);
+}
+
 struct node *node_new(const struct platform *platform, const struct state_options *options,
                       int counts, struct error *e)
 {
@@ -48,6 +53,7 @@ struct node *node_new(const struct platform *platform, const struct state_option
     free(n);
     return NULL;
   }
+  state_data(n->L)->warn = log_warning;
   if (counts)
     watchdog_count(n->L);
   return n;

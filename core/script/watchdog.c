@@ -25,6 +25,8 @@ struct slice_counts {
   uint64_t instructions; /* that count towards the limit */
   uint64_t exempt;       /* the other instructions */
   uint64_t streak;       /* instructions since the script's own code was last seen */
+  uint64_t earned;       /* exempt only since a loop of the script has added memory */
+  int has_warned;
   size_t peak_bytes;
   int is_bulk; /* the script's code has the allowance too */
 };
@@ -151,6 +153,14 @@ static void cancel_shortage(lua_State *L)
     end_unwinding(L);
 }
 
+/* A loop that was warned has filled the memory. For the last bytes, Lua would collect its garbage
+ * hundreds of times. */
+static void end_loop_if_full(const struct arena *memory)
+{
+  if (watch.slice.has_warned && memory->used_bytes > memory->most_bytes - memory->most_bytes / 32)
+    watch.slice.instructions = watch.limits->instructions;
+}
+
 /* Lua calls no message handler for a memory error, so this is the only time to find its line. */
 static void note_shortage(struct arena *memory, struct arena_request request)
 {
@@ -159,6 +169,7 @@ static void note_shortage(struct arena *memory, struct arena_request request)
     return;
   if (request.is_met) {
     cancel_shortage(L);
+    end_loop_if_full(memory);
     return;
   }
   watch.is_uncaught = 1;
@@ -224,7 +235,25 @@ static int is_exempt(lua_State *L, int instructions)
   if (s->peak_bytes < state_data(L)->memory.used_bytes)
     s->peak_bytes = state_data(L)->memory.used_bytes;
   const int is_long_call = s->is_bulk || s->streak > 2 * many;
-  return s->exempt < (uint64_t)(is_long_call ? s->peak_bytes : watch.start_bytes) * ALLOWANCE;
+  if (s->exempt >= (uint64_t)s->peak_bytes * ALLOWANCE)
+    return 0;
+  if (!is_long_call && s->exempt >= (uint64_t)watch.start_bytes * ALLOWANCE)
+    s->earned += (uint64_t)instructions;
+  return 1;
+}
+
+static void warn_of_growing_loop(lua_State *L)
+{
+  const struct state_data *d = state_data(L);
+  const lua_Debug at = frames_script_line(L);
+  char text[LUA_IDSIZE + 192];
+  (void)snprintf(text, sizeof text,
+                 "%s:%d: over %llu instructions, and memory keeps growing: an endless loop? If "
+                 "not, call node.sleep(0) in it now and then",
+                 at.short_src, at.currentline, (unsigned long long)watch.limits->instructions);
+  watch.slice.has_warned = 1;
+  if (d->warn != NULL)
+    d->warn(d->owner, text);
 }
 
 /* Counts instructions. Returns 0 at a limit, with watch.error filled. */
@@ -235,8 +264,12 @@ static int spend(lua_State *L, int instructions)
   else
     watch.slice.instructions += (uint64_t)instructions;
   int is_late = (uint64_t)watch.seconds > watch.limits->stuck_s;
-  if (watch.slice.instructions < watch.limits->instructions && !is_late)
+  if (watch.slice.instructions < watch.limits->instructions && !is_late) {
+    if (watch.slice.instructions + watch.slice.earned >= watch.limits->instructions &&
+        !watch.slice.has_warned)
+      warn_of_growing_loop(L);
     return 1;
+  }
   lua_Debug at = frames_script_line(L);
   (void)snprintf(watch.error, sizeof watch.error, "%s:%d: over %llu %s", at.short_src,
                  at.currentline,

@@ -6,8 +6,8 @@
  * The limit holds for a slice: the work up to the next wait or watchdog_next_slice. It is meant for
  * the script's code. One call of the library may go through all data of the node, and must not end
  * halfway. So the library's instructions count only beyond an allowance, in proportion to the
- * memory at the start of the slice. Only within one long call does it grow with the memory, so a
- * loop of short calls cannot earn its own allowance.
+ * memory. A loop that fills a library object thus earns its own allowance. It may be a large
+ * import, so at the limit it only gets a warning with its line. If it is endless, memory ends it.
  *
  * After that error or a failed allocation, Lua unwinds the stack and calls the __close handlers.
  * They get a reserve of memory, and of instructions if those have run out. Code that goes on after

@@ -49,14 +49,26 @@ describe("the limit on instructions", function()
     end)
   end
 
-  it("names the line of a loop that fills a map, long before memory is full #slow", function()
-    local nodes = limits_lab.start({ "--max-instructions", "1000000", "--max-memory", "15000000" },
-      [[local map = require("hearsay.crdt.map").new()
-      require("hearsay").on("fill", function()
-        for i = 1, math.huge do map:put("key " .. i, i) end
-      end)]], { nodes = 1 })
-    assert.error_matches(function() nodes:ask("n0", { type = "fill" }) end,
-      ":3: over 1000000 instructions")
+  describe("and a loop that fills a map #slow", function()
+    local function fill(count)
+      local nodes = limits_lab.start({ "--max-instructions", "1000000", "--max-memory", "8000000" },
+        [[local map = require("hearsay.crdt.map").new()
+        require("hearsay").on("fill", function(msg)
+          for i = 1, msg.body.count or math.huge do map:put("key " .. i, i) end
+          return { type = "fill_ok" }
+        end)]], { nodes = 1 })
+      return nodes:ask("n0", { type = "fill", count = count }), nodes:log("n0")
+    end
+
+    it("warns with its line, and lets it finish", function()
+      local reply, log = fill(14000)
+      assert.equal("fill_ok", reply.type)
+      assert.matches("warning %S*:3: over 1000000 instructions", log)
+    end)
+
+    it("ends it when memory is nearly full", function()
+      assert.error_matches(fill, ":3: over 1000000 instructions without an end")
+    end)
   end)
 end)
 
