@@ -191,7 +191,8 @@ describe("a run names the graph that its messages used:", function()
     star = "challenges/broadcast_3e.lua",
     tree4 = "challenges/variants/broadcast_tree4_queue.lua",
     grid = FLOOD,
-    ["own graph"] = "challenges/variants/broadcast_buffered.lua graph=random:3",
+    ["random:3"] = "challenges/variants/broadcast_buffered.lua graph=random:3",
+    ["own graph"] = "tests/sim/programs/own_ring.lua",
   }) do
     it(name, function()
       local run = bench.valid(words, "--node-count 25 --rate 50 --time-limit 3")
