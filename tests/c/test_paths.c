@@ -62,10 +62,11 @@ TEST(the_root_is_the_folder_of_the_program)
   };
   for (size_t i = 0; i < COUNT_OF(cases); i++) {
     char commands[256], output[3 * PATH_MAX] = {0};
-    (void)snprintf(commands, sizeof commands,
-                   "mkdir -p a/lua/hearsay b; touch a/lua/hearsay/init.lua; ln \"$self\" a/program; "
-                   "%s; (%s --find) >found",
-                   cases[i][0][0] == '\0' ? ":" : cases[i][0], cases[i][1]);
+    (void)snprintf(
+      commands, sizeof commands,
+      "mkdir -p a/lua/hearsay b; touch a/lua/hearsay/init.lua; ln \"$self\" a/program; "
+      "%s; (%s --find) >found",
+      cases[i][0][0] == '\0' ? ":" : cases[i][0], cases[i][1]);
     make_tree(commands);
     FILE *f = fopen(in_tree("@/found"), "r");
     assert_non_null(f);
