@@ -12,15 +12,13 @@
 local json = require "hearsay.json"
 local kv = require "hearsay.kv"
 local node = require "hearsay"
-local scope = require "hearsay.scope"
+local tasks = require "hearsay.tasks"
 
 local store = kv.seq:with { timeout = 0.5 } -- seconds
 local WINDOW = 1 -- seconds from one message to the others to the next
 
 local known = {} -- node id to the newest [version, total] that is certainly in its key
 local own -- the same for this node, but with adds that are not written yet; nil until it was read
-local is_writing = false
-local written = node.condition()
 
 -- Reads the total from before a restart.
 local function load()
@@ -32,30 +30,22 @@ local function load()
   end
 end
 
--- Writes until the key has the newest version.
-local function write()
-  local _ <close> = scope.on_exit(function() is_writing = false end)
-  while known[node.id][1] < own[1] do
-    local record = own
-    if store:write(node.id, record) then
-      known[node.id] = record
-      written:notify()
-    end
-  end
-end
+-- Writes the newest total, and then lets the replies of a batch of adds go out.
+local writes = tasks.group_commit {
+  flush = function(replies)
+    local record
+    repeat
+      record = own
+    until store:write(node.id, record)
+    known[node.id] = record
+    return replies
+  end,
+}
 
 node.on("add", { delta = "integer" }, function(msg)
   load()
-  local version = own[1] + 1
-  own = json.array({ version, own[2] + msg.body.delta })
-  if not is_writing then
-    node.spawn(write)
-    is_writing = true
-  end
-  while known[node.id][1] < version do
-    written:wait()
-  end
-  return { type = "add_ok" }
+  own = json.array({ own[1] + 1, own[2] + msg.body.delta })
+  return writes:add({ type = "add_ok" })
 end)
 
 node.on("read", function()

@@ -13,12 +13,13 @@ local kafka = require "hearsay.kafka"
 local kv = require "hearsay.kv"
 local log = require "hearsay.log"
 local node = require "hearsay"
+local tasks = require "hearsay.tasks"
 
 local BLOCK = "block %s/%d" -- key and number
 local parameters = node.parameters({ linger = 0.02 }, ...) -- seconds
 local logs = log.new() -- what was read
 local next_block = {} -- by key: the number of the first block that is not known
-local lingering = {} -- by key: requests whose messages are the next block
+local lingering = {} -- by key: the group commit that collects its next block
 local commit, committed = kafka.commits_in(kv.lin)
 
 local function take(key, number, block)
@@ -40,15 +41,11 @@ local function catch_up(key)
   end
 end
 
--- Stores the collected messages as a block, and replies. After a time-out it reads the block to
+-- Stores messages as a block, and returns their offsets. After a time-out it reads the block to
 -- check.
-local function flush(key)
-  local requests, number, made = lingering[key], next_block[key] or 0
-  local block = { id = ids.flake(), messages = {} }
-  lingering[key] = nil
-  for i, msg in ipairs(requests) do
-    block.messages[i] = msg.body.msg
-  end
+local function flush(key, messages)
+  local number, made = next_block[key] or 0
+  local block = { id = ids.flake(), messages = messages }
   repeat
     local name = BLOCK:format(key, number)
     block.base = (logs:last(key) or -1) + 1
@@ -58,18 +55,19 @@ local function flush(key)
       number = number + 1
     end
   until made and made.id == block.id
-  for i, msg in ipairs(requests) do
-    node.reply(msg, { type = "send_ok", offset = made.base + i - 1 })
+  local offsets = {}
+  for i = 1, #messages do
+    offsets[i] = made.base + i - 1
   end
+  return offsets
 end
 
 kafka.serve {
-  send = function(key, _, msg)
-    if not lingering[key] then
-      lingering[key] = {}
-      node.after(parameters.linger, function() flush(key) end)
-    end
-    table.insert(lingering[key], msg)
+  send = function(key, message)
+    lingering[key] = lingering[key] or tasks.group_commit {
+      window = parameters.linger, flush = function(messages) return flush(key, messages) end,
+    }
+    return lingering[key]:add(message)
   end,
 
   poll = function(key, from)

@@ -18,7 +18,7 @@ local ids = require "hearsay.ids"
 local json = require "hearsay.json"
 local kv = require "hearsay.kv"
 local node = require "hearsay"
-local scope = require "hearsay.scope"
+local tasks = require "hearsay.tasks"
 local txn = require "hearsay.txn"
 
 local policy = node.parameters({
@@ -30,7 +30,6 @@ local policy = node.parameters({
 local ROOT, KINDS = "txn root", { "r", "append" }
 
 local pieces = {} -- id to piece: the JSON text of a key to its list
-local waiting -- requests for the next batch; nil while the node is idle
 
 -- Runs a batch on the lists of a root. Returns the replies, and the changed lists.
 local function run(batch, root)
@@ -90,21 +89,9 @@ local function finish(batch)
   end
 end
 
--- The handler that finds the node idle runs batches until no request waits.
+local batches = tasks.group_commit { window = policy.window, flush = finish }
+
 node.on("txn", { txn = "array" }, function(msg)
   txn.check(msg.body.txn, KINDS)
-  if waiting then
-    return table.insert(waiting, msg)
-  end
-  waiting = { msg }
-  local _ <close> = scope.on_exit(function() waiting = nil end)
-  node.sleep(policy.window)
-  while waiting[1] do
-    local batch = waiting
-    waiting = {}
-    local replies, err = finish(batch)
-    for i, request in ipairs(batch) do
-      node.reply(request, replies and replies[i] or errors.body(err))
-    end
-  end
+  return batches:add(msg)
 end)

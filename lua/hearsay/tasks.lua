@@ -13,6 +13,24 @@
 --       lock:run(add, msg.body.delta)
 --       return { type = "add_ok" }
 --     end)
+--
+-- With *group commit*, tasks share one slow step, such as a write to a store:
+--
+--     local tickets = tasks.group_commit {
+--       window = 0.01,
+--       flush = function(buyers)  -- one update for all buyers of a window
+--         local sold, err = kv.lin:update("sold", function(n) return n + #buyers end, 0)
+--         if not sold then return nil, err end
+--         local numbers = {}
+--         for i = 1, #buyers do numbers[i] = sold - #buyers + i end
+--         return numbers
+--       end,
+--     }
+--
+--     node.on("buy", function(msg)
+--       local number, err = tickets:add(msg.src)
+--       return number and { type = "buy_ok", number = number }, err
+--     end)
 -- @module hearsay.tasks
 
 local dispatch = require "hearsay.dispatch"
@@ -101,6 +119,44 @@ end
 ---@return boolean
 function Lock:is_held()
   return self.last ~= nil or self.spawned == dispatch.shortages()
+end
+
+---@class hearsay.tasks.Group
+---@field batches hearsay.internal.batches.Batches
+local Group = { __name = "hearsay.group_commit" }
+Group.__index = Group
+
+--- Makes a group commit. It collects items in batches, and flushes one batch at a time, in order.
+--- A batch takes items until its flush begins. The options are:
+---
+--- - `flush(items)` may wait. It returns a list with a result for each item, or nil and an error.
+--- - `window` is the min seconds from a batch's first item to its flush; default 0.
+--- - `max_bytes` bounds a batch as JSON; a larger item is flushed alone. It may be a function, such
+---   as `flow.limit`. By default there is no bound, and the items need not be JSON.
+---@param options { flush: function, window: number?, max_bytes: number|function? }
+---@return hearsay.tasks.Group
+function tasks.group_commit(options)
+  local is_fixed = type(options) == "table" and type(options.max_bytes) ~= "function"
+  options = require("hearsay.take_options")("tasks.group_commit", {
+    flush = { "function", needed = true },
+    window = { "number", default = 0, from = 0 },
+    max_bytes = is_fixed and { "number", above = 0 } or { "function" },
+  }, options)
+  local batches = require "hearsay.internal.batches" -- a node with only locks saves that memory
+  return setmetatable({ batches = batches.new(options, tasks.lock()) }, Group)
+end
+
+--- Adds an item to the next batch, and waits for its flush. If `flush` raises, the call that ran it
+--- raises too, and the others of its batch return error 13. While 64 full batches wait, it refuses
+--- the item with error 11. `flush` must not call it.
+---@param item any not nil
+---@return any # the item's result, or nil
+---@return any # the error
+function Group:add(item)
+  if getmetatable(self) ~= Group or item == nil then
+    error("group:add: expected a colon and an item, as in group:add(item)", 2)
+  end
+  return self.batches:add(item)
 end
 
 return tasks

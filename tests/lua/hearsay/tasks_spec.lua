@@ -64,3 +64,58 @@ describe("a lock for tasks", function()
       run("note(select(2, pcall(lock.run, print))) note(select(2, pcall(lock.run, lock, 1)))"))
   end)
 end)
+
+describe("group commit", function()
+  -- `add` notes its result or its error's code. `slow` notes its batch, and returns it later.
+  local function run_group(options, code)
+    return run([[
+      local function slow(items) note(items) node.sleep(0.1) return items end
+      local group = require("hearsay.tasks").group_commit { ]] .. options .. [[ }
+      local function add(item)
+        node.spawn(function()
+          local _, result, err = pcall(group.add, group, item)
+          note(result or err.code)
+        end)
+      end
+    ]] .. code)
+  end
+
+  it("flushes the items of a window together, and gives each its result", function()
+    assert.same({ { 1, 2 }, 1, 2 },
+      run_group("window = 0.1, flush = slow", "add(1) node.sleep(0.05) add(2)"))
+  end)
+
+  it("collects the next batch while a flush waits", function()
+    assert.same({ { 1 }, 1, { 2, 3 }, 2, 3 },
+      run_group("flush = slow", "for i = 1, 3 do add(i) node.sleep(0.03) end"))
+  end)
+
+  it("bounds a batch by bytes, keeps the order, and flushes a larger item alone", function()
+    for _, max in ipairs({ "5", "function() return 5 end" }) do
+      assert.same({ { 1, 2 }, 1, 2, { 3 }, 3, { "large" }, "large", { 4 }, 4 },
+        run_group("flush = slow, max_bytes = " .. max, "add(1) add(2) add(3) add('large') add(4)"))
+    end
+  end)
+
+  it("gives a flush's error to its whole batch", function()
+    assert.same({ 14, 14 },
+      run_group("flush = function() return nil, { code = 14 } end", "add(1) add(2)"))
+  end)
+
+  it("goes on after a flush has raised", function()
+    assert.same({ "broken", 13, 3 },
+      run_group("flush = function(items) return items[2] and error('broken', 0) or items end",
+        "add(1) add(2) node.sleep(0.1) add(3)"))
+  end)
+
+  it("refuses items while 64 batches wait", function()
+    assert.same({ 11 },
+      run_group("window = 5, max_bytes = 1, flush = slow", "for i = 1, 65 do add(i) end"))
+  end)
+
+  it("names a wrong option or result", function()
+    assert.matches("flush to return a list", run_group("flush = function() end", "add(1)")[1])
+    assert.matches("max_bytes must be a number", run([[note(select(2, pcall(
+      require("hearsay.tasks").group_commit, { flush = print, max_bytes = "1" })))]])[1])
+  end)
+end)
