@@ -9,6 +9,7 @@ local map_delta = require "hearsay.crdt.map.delta"
 local map_log = require "hearsay.crdt.map.log"
 local map_recovery = require "hearsay.crdt.map.recovery"
 local node = require "hearsay"
+local tasks = require "hearsay.tasks"
 local replica = require "hearsay.crdt.replica"
 
 local PERIOD = 0.25 -- seconds from one write in the background to the next
@@ -29,14 +30,14 @@ local UNKNOWN_LAG = 1 << 40 -- seconds; the entries of such a record lose no tim
 ---@field min_offset number of the dates of this life's records, as in hearsay.crdt.map.clocks
 ---@field max_offset number
 ---@field must_compact boolean whether the log has wrong deadlines, or a compaction has failed
----@field is_compacting boolean
+---@field compacting hearsay.tasks.Lock
 ---@field expired any[] dots for the next record
 ---@field forgotten string[] lives for the next record
 ---@field first_bytes integer of the first record
 ---@field later_bytes integer of the others
 ---@field peak integer the greatest weight after any record. A start needs memory for that
 ---@field is_unsynced? boolean
----@field is_syncing boolean whether the timer waits for the disk
+---@field syncing hearsay.tasks.Lock held while the timer waits for the disk
 local Disk = {}
 Disk.__index = Disk
 
@@ -164,19 +165,12 @@ local function tend(self)
     check_clock(self, self.map._wall_clocks)
   end
   append_news(self, lacks_time(self))
-  if not self.is_compacting and is_compaction_due(self) then
-    local ok = xpcall(function()
-      self.is_compacting = true
-      compact(self)
-    end, dispatch.report_error)
-    self.is_compacting, self.must_compact = false, self.must_compact or not ok
+  if not self.compacting:is_held() and is_compaction_due(self) then
+    local ok = xpcall(self.compacting.run, dispatch.report_error, self.compacting, compact, self)
+    self.must_compact = self.must_compact or not ok
   end
-  if self.is_unsynced and not self.is_syncing then
-    pcall(function() -- after a failure, the next client's change reports it
-      self.is_syncing = true
-      self:sync()
-    end)
-    self.is_syncing = false
+  if self.is_unsynced and not self.syncing:is_held() then
+    pcall(self.syncing.run, self.syncing, self.sync, self) -- the next change reports a failure
   end
 end
 
@@ -189,7 +183,8 @@ function map_disk.start(file, map)
   local self = setmetatable({ map = map, expired = json.array(),
     forgotten = json.array(), first_bytes = 0, later_bytes = 0,
     peak = 0, min_offset = math.huge, max_offset = -math.huge,
-    must_compact = false, is_compacting = false, is_syncing = false, is_unsynced = false }, Disk)
+    must_compact = false, compacting = tasks.lock(), syncing = tasks.lock(),
+    is_unsynced = false }, Disk)
   if map.disk then
     error("durable.replica: this map has a file already", 0)
   end

@@ -282,7 +282,7 @@ describe("the compaction of a map", function()
     local host = start()
     function host.node.sleep() lab.interrupt(host.map, 1, "put", "k", 2) end
     host.map:put("k", LARGE)
-    host.map.disk.is_syncing = true -- so that no further record follows
+    host.map.disk.syncing.is_held = function() return true end -- so no further record follows
     host:run(TURN)
     assert.same({ k = 2 }, restart(host).map:value())
   end)

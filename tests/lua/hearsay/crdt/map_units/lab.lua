@@ -9,7 +9,8 @@ local chunks = {}
 local environment = setmetatable({}, { __index = _G })
 
 local function load_module(host, name)
-  if not host.modules[name] and (name:find("crdt") or name:find("%.own$")) then
+  local needs_node = name:find("crdt") or name:find("%.own$") or name == "hearsay.tasks"
+  if not host.modules[name] and needs_node then
     chunks[name] = chunks[name]
       or assert(loadfile(package.searchpath(name, "lua/?.lua"), "bt", environment))
     host.modules[name] = chunks[name]()
