@@ -1,14 +1,21 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
---- Challenge 3c, fault-tolerant broadcast: a node resends values until its neighbour confirms them,
--- so a partition only delays values. `hearsay new plain_retry` shows the bare idea.
+--- Challenge 3c, fault-tolerant broadcast: a node resends values until its neighbour confirms them.
 --
 -- The set keeps its values in order, so one number for each neighbour says what it has confirmed. A
--- link (lua/hearsay/gossip/link.lua) keeps that number, and puts the next values into each request.
+-- *link* keeps that number, and puts the next values into each request.
+--
+--     n0 has a b c, n1 has confirmed 1:   push b c (lost) .. pause .. push b c -->  <-- got 3
+--
+-- Cost: a request and its reply for each batch and link. `hearsay new plain_retry` has no batches.
+-- Survives partitions, pauses, and lost, repeated or reordered messages. A killed node loses the
+-- values that only it had, and gets the others back.
 
 local gossip = require "hearsay.gossip"
 local link = require "hearsay.gossip.link"
+local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local seen = require "hearsay.seen"
+local tasks = require "hearsay.tasks"
 
 local parameters = node.parameters({
   topology = "given", -- Maelstrom's graph; or "tree4", "./links.txt", a table or a function(ids)
@@ -18,43 +25,35 @@ local parameters = node.parameters({
 assert(parameters.timeout > 0 and parameters.cap >= 0, "timeout must be above 0, and cap from 0")
 
 local graph, values = gossip.graph(parameters.topology), seen.new()
-local links = link.all(values)
+local links = link.all(values) -- by node id
 
 -- Sends, waits for the confirmation, and retries, until a neighbour has everything.
 local function deliver(peer)
-  local pauses
+  local failures = 0
   while peer:is_behind() do
     if peer:request("push", parameters.timeout) then
-      pauses = nil
+      failures = 0
     else
-      local retry = require "hearsay.retry" -- only now, which saves memory in large clusters
-      pauses = pauses or retry.backoff {
-        first = parameters.timeout / 4, cap = parameters.cap, random = node.random,
-      }
-      node.sleep(pauses:next()) -- longer after each failure
+      local pause = math.min(parameters.timeout / 4 * 2 ^ failures, parameters.cap)
+      node.sleep(pause * (1 - 0.2 * node.random())) -- so that nodes do not retry in step
+      failures = failures + 1
     end
   end
 end
 
--- That is the algorithm. The rest runs it once for each neighbour, and handles the requests.
-
-local nesting = require "hearsay.nesting"
-local tasks = require "hearsay.tasks"
-
-local locks = {} -- by id: `deliver` holds it
-
--- Starts to serve each neighbour that lacks something.
+-- Delivers to each neighbour in a task of its own, so that one neighbour delays no other.
 local function pass_on()
   for _, id in ipairs(graph.neighbours) do
-    if links[id] and links[id]:is_behind() then
-      locks[id] = locks[id] or tasks.lock()
-      locks[id]:spawn(deliver, links[id]) -- unless that runs already
+    local peer = links[id]
+    if peer and peer:is_behind() then
+      peer.lock = peer.lock or tasks.lock()
+      peer.lock:spawn(deliver, peer) -- unless that task runs already
     end
   end
 end
 
 node.on("broadcast", { message = "any" }, function(msg) -- from a client
-  nesting.check(msg.body.message) -- a value that fits no request would be retried for ever
+  nesting.check(msg.body.message) -- refuses a value that is nested too deeply to be sent on
   if values:add(msg.body.message) then
     pass_on()
   end
@@ -62,22 +61,15 @@ node.on("broadcast", { message = "any" }, function(msg) -- from a client
 end)
 
 link.on(links, "push", pass_on) -- from a neighbour: adds its values, and confirms them
+node.on("topology", function() return { type = "topology_ok" } end) -- `graph` has read it
+node.on("read", function() return { type = "read_ok", messages = values } end)
 
-node.on("topology", function()
-  return { type = "topology_ok" } -- for "given", `graph` has taken the neighbours already
-end)
-
-node.on("read", function()
-  return { type = "read_ok", messages = values }
-end)
-
-node.on_init(function()
-  node.every(2, function()
-    for _, id in ipairs(graph.neighbours) do
-      if links[id] and node.all_started() then
-        links[id]:greet() -- after a restart, this brings the values back
-      end
+-- Greets the neighbours that it has not heard from, so that they notice a restart and resend.
+node.every(2, function()
+  for _, id in ipairs(graph.neighbours) do
+    if links[id] and node.all_started() then
+      links[id]:greet()
     end
-    pass_on()
-  end)
+  end
+  pass_on()
 end)
