@@ -57,6 +57,53 @@ describe("kafka_5b", function()
     end
   end)
 
+  describe("on a transport with a limit", function()
+    local function start()
+      return testing.start(SCRIPT, { nodes = 2, max_line = 100000, latency = 1, strict = true })
+    end
+
+    local function count(nodes, id)
+      local from = 0
+      repeat
+        local found = assert(nodes:ask(id, { type = "poll", offsets = { k = from } })).msgs.k
+        from = from + #(found or {})
+      until not found
+      return from
+    end
+
+    it("takes any mix of sizes, also all at once", function()
+      local nodes, taken = start(), 0
+      for i = 1, 200 do
+        local body = { type = "send", key = "k", msg = ("x"):rep(i % 25 == 0 and 90000 or 2000) }
+        nodes.cluster:client():request(nodes.ids[i % 2 + 1], body, 5,
+          function(reply) taken = taken + (reply and 1 or 0) end)
+      end
+      nodes:run(5)
+      nodes:restart("n1")
+      assert.same({ 200, 200, 200 }, { taken, count(nodes, "n0"), count(nodes, "n1") })
+    end)
+
+    it("refuses a message that cannot fit, without asking the store", function()
+      local nodes = start()
+      nodes:journal()
+      local _, err = nodes:ask("n0", { type = "send", key = "k", msg = ("x"):rep(99000) })
+      assert.same({ 12, 0 }, { err.code, #nodes:sent() })
+      assert.same({ 0 }, kafka_lab.send(nodes, "n0", "k", { 1 }))
+    end)
+
+    it("frees a head that is too long to travel twice, as 0.11.0 has left it", function()
+      for records, size in pairs({ [1] = 97000, [52] = 1000, [90] = 1000 }) do
+        local nodes, head = start(), { base = 0, records = {}, last = {} }
+        for i = 1, records do
+          head.records[i] = { "k", ("x"):rep(size) }
+        end
+        assert(nodes:ask("lin-kv", { type = "write", key = "kafka head", value = head }))
+        assert.same({ records }, kafka_lab.send(nodes, "n0", "k", { ("y"):rep(10000) }))
+        assert.equal(records + 1, count(nodes, "n1"))
+      end
+    end)
+  end)
+
   it("appends messages that come together in one batch", function()
     local nodes = testing.start(SCRIPT, { nodes = 2 })
     nodes:journal()
