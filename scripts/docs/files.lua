@@ -20,8 +20,9 @@ local GROUPS = {
     "swim" },
   { title = "Replicated data", "crdt", "crdt.g_set", "crdt.g_counter", "crdt.pn_counter",
     "crdt.lww_register", "crdt.or_set", "crdt.map", "crdt.gossip", "registers", "clock.lamport",
-    "clock.hybrid", "clock.version_vector", "durable" },
-  { title = "Services and requests", "quorum", "kv", "tso", "kafka", "txn", "raft", "raft.map" },
+    "clock.hybrid", "clock.version_vector", "durable", "synced_log" },
+  { title = "Services and requests", "quorum", "kv", "tso", "kafka", "kafka.recovery", "txn",
+    "raft", "raft.map" },
   { title = "Trying again", "retry" },
   { title = "Surviving errors", "scope", "tasks", "nesting" },
   { title = "Order", "sorted" },
@@ -51,7 +52,7 @@ end
 
 --- The other internal modules. A C file is internal unless its first comment has @module.
 files.internal = {
-  "brief", "codes", "digest", "dispatch", "malformed", "take_options",
+  "brief", "codes", "digest", "dispatch", "kafka.gaps", "malformed", "take_options",
   "raft.election", "raft.follower", "raft.log", "raft.machine",
   "raft.messages", "raft.replication", "raft.requests", "raft.sessions",
   "raft.admission", "raft.intake", "raft.peer", "raft.rejoin", "raft.snapshots",

@@ -331,6 +331,26 @@ describe("a host of ./live", function()
     assert.not_matches("[\30\31]", host:log())
   end)
 
+  it("reports two messages at one offset of durable 5c, also after a restart", function()
+    local cluster = machines.cluster("conflict", { nodes = 2, program = machines.NODE
+      .. " --data {data} " .. sh:write("conflict.lua", [[
+        require("hearsay").on_init(function()
+          local logs <close> = assert(require("hearsay.log").open("kafka.log"))
+          logs:insert("k", 2, require("hearsay").id)
+        end)]] .. shell.read("challenges/variants/kafka_5c_durable.lua"):gsub("^#![^\n]*", "")) })
+    local function await_report()
+      lab.await("the report", function()
+        return cluster:live("status", "--timeout 1").out
+          :find("n1 reports: nodes hold different messages at offset 2")
+      end)
+    end
+    local hosts = cluster:boot_all({ "a", "b" })
+    await_report()
+    machines.stop(hosts, "INT")
+    cluster:boot_all({ hosts.n1.machine })
+    await_report()
+  end)
+
   it("is not healthy while a part of its script does not serve", function()
     local cluster = machines.cluster("serving", { nodes = 1, program = SCRIPT })
     local host = cluster:boot_all({ "a" }, "--restart").n0

@@ -42,6 +42,9 @@ for _, script in ipairs({ SCRIPT, DURABLE }) do
 
     it("takes messages while a node is paused from the start", function()
       local nodes = testing.start(script, { nodes = 3 })
+      if script == DURABLE then
+        nodes:run(1) -- empty disks wait for all nodes; kafka_recovery_spec.lua tests that
+      end
       nodes:pause("n2")
       kafka_lab.send(nodes, "n0", "a", { 1, 2 })
       kafka_lab.send(nodes, "n1", "a", { 3 })

@@ -157,20 +157,18 @@ plant("o03 takes a message of an old session", "challenges/variants/kafka_5c_dur
     "if body.of == 0 then" })
 
 plant("k01 appends a batch twice", "challenges/kafka_5b.lua",
-  { "challenges/kafka_5b.lua", "if ok and last and last.id == id then", "if false then" })
+  { "challenges/kafka_5b.lua", "if has_batch(head) then", "if false then" })
 
 plant("k03 answers before its sync", "challenges/variants/kafka_5c_durable.lua",
   { "challenges/variants/kafka_5c_durable.lua",
-    "table.insert(waiting, entries) assert(logs:sync())",
-    "table.insert(waiting, entries) node.spawn(function() assert(logs:sync()) end)" })
+    "#unsynced assert(replica.logs:sync())",
+    "#unsynced node.spawn(function() assert(replica.logs:sync()) end)" })
 
 plant("k04 the watermark is one too high", KAFKA,
   { "challenges/kafka_5c.lua", "(lowest + 1) * #node.ids", "(lowest + 2) * #node.ids" })
 
 plant("k05 stalls after an error", "challenges/kafka_5b.lua",
-  { "challenges/kafka_5b.lua", "mine.first, mine.err = append_batch(mine.records)",
-    "mine.first, mine.err = append_batch(mine.records) "
-      .. "if not mine.first then node.condition():wait() end" },
+  { "challenges/kafka_5b.lua", "if not head then", "if not head then node.condition():wait()" },
   { "challenges/kafka_5b.lua", "deadline = 6", "deadline = 2" })
 
 -- Services -----------------------------------------------------------------------------------

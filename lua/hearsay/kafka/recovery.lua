@@ -1,0 +1,380 @@
+--- The recovery of one variant, durable 5c. It is made only for that script, which shows its use:
+-- `hearsay new kafka_5c_durable` writes a copy.
+--
+-- A node that starts cannot tell whether its disk is an old copy. If it is, the node would give out
+-- offsets a second time. So it first gets a snapshot from its peers, with a summary of each key:
+--
+-- - It waits for each peer that shows a sign of life. Once the others have been silent for 3 s, a
+--   majority that includes itself is enough. So one dead machine does not block a restart.
+-- - Its disk is *behind* if it is empty, or if a peer has a message or a clock that this node once
+--   had and now lacks. Then it waits for all peers: n0 may have sent its last message only to n2,
+--   and n1 knows nothing of that offset. It then fetches what it has lost.
+-- - Maelstrom never replaces a disk, so there an empty one is a first start.
+--
+-- If only an absent peer could show that the disk is behind, two messages may get one offset. The
+-- nodes report that when they meet.
+--
+-- A message is *stable* once all disks have had it. A snapshot only counts the stable messages.
+-- @module hearsay.kafka.recovery
+
+local dispatch = require "hearsay.dispatch"
+local errors = require "hearsay.errors"
+local gaps = require "hearsay.kafka.gaps"
+local json = require "hearsay.json"
+local kafka = require "hearsay.kafka"
+local node = require "hearsay"
+
+local SILENCE = 3 -- seconds after which a peer counts as absent
+local PATIENCE = 1 -- seconds that a request waits for the recovery
+local PING_PERIOD = 0.5 -- seconds
+
+-- The log stores three numbers as the committed offsets of these keys.
+local STABLE = "\0started" -- the messages below this offset are stable
+local BEHIND = "\0behind" -- odd while the disk is behind, so that a restart does not forget that
+local CONFLICT = "\0conflict" -- an offset at which this node's message differs from a peer's
+local IS_PRIVATE = { [STABLE] = true, [BEHIND] = true, [CONFLICT] = true }
+
+-- The state that the script shares with its recovery.
+---@class kafka.Replica
+---@field logs hearsay.log.log
+---@field box hearsay.outbox.Outbox
+---@field clock integer of the newest message in the logs
+---@field clocks integer[] by place in node.ids: all messages of that node up to this clock are here
+
+---@class hearsay.kafka.recovery.Recovery
+---@field has_own_messages boolean only then may the node announce a new clock
+---@field min_clock integer an earlier life may have announced this clock; new messages go above it
+---@field is_done boolean
+---@field replica kafka.Replica
+---@field announce fun()
+---@field gaps kafka.Gaps
+---@field heard table<string, boolean> by peer: its whole snapshot has arrived
+---@field alive_at table<string, number> by peer: the time of its last sign of life
+---@field stored table<string, integer> by peer: its disk has all messages below this offset
+---@field stable integer
+---@field stable_at_start integer
+---@field old_clock integer of the newest message from before this start
+---@field conflict? { key: string, offset: integer } the last one that it has noticed
+---@field source? string the peer from which it fetches
+---@field changed hearsay.condition
+local Recovery = {}
+Recovery.__index = Recovery
+
+local recovery = {}
+
+---@param offset integer
+---@return string id of the node that gave it out
+local function owner(offset)
+  return node.ids[offset % #node.ids + 1]
+end
+
+---@param clocks integer[]
+---@return integer
+local function watermark(clocks)
+  return (math.min(table.unpack(clocks)) + 1) * #node.ids
+end
+
+--- Call it in the script's main part.
+---@param replica table the script's `logs`, its outbox `box`, the `clock` of its newest message,
+---   and the `clocks` of all nodes, in the order of node.ids
+---@param announce fun() syncs, and sends the clocks to the peers
+---@return hearsay.kafka.recovery.Recovery
+function recovery.new(replica, announce)
+  local self = setmetatable({ replica = replica, announce = announce, heard = {}, alive_at = {},
+    stored = {}, min_clock = 0, has_own_messages = true, is_done = true,
+    changed = node.condition() }, Recovery)
+  self.gaps = gaps.start(replica, function(gap, offset, message)
+    if offset < gap.below then
+      self:insert(gap.key, offset, message)
+    elseif owner(offset) == node.id and self:insert(gap.key, offset, message) then
+      replica.box:add({ key = gap.key, offset = offset, message = message }) -- a peer may lack it
+    end
+  end)
+  return self
+end
+
+-- Conflicts -------------------------------------------------------------------------------------
+
+---@param id string the node that has noticed it
+---@param conflict { key: string, offset: integer }
+local function log_conflict(id, conflict)
+  node.log("hearsay: warning %s has given out offset %d of %s twice, and %s has seen both "
+    .. "messages. Was its disk restored while a node was down?", owner(conflict.offset),
+    conflict.offset, json.encode(conflict.key), id)
+end
+
+---@param offset integer
+local function report_conflict(offset)
+  dispatch.report_serving("kafka", ("true nodes hold different messages at offset %d, which %s has "
+    .. "given out twice"):format(offset, owner(offset)))
+end
+
+--- Puts a message into the logs, and raises the clock to its own.
+---@param key string
+---@param offset integer
+---@param message any
+---@return boolean? is_new
+function Recovery:insert(key, offset, message)
+  local replica = self.replica
+  local is_new, has_another = replica.logs:insert(key, offset, message)
+  if is_new then
+    replica.logs:commit(STABLE, self.stable) -- only now, so an idle node needs no room on its disk
+  elseif has_another then
+    self.conflict = { key = key, offset = offset }
+    log_conflict(node.id, self.conflict)
+    replica.box:add({ conflict = self.conflict })
+    if owner(offset) ~= node.id then -- the status names the nodes that differ from the owner
+      report_conflict(replica.logs:commit(CONFLICT, offset))
+      node.spawn(self.announce) -- syncs the mark
+    end
+  end
+  replica.clock = math.max(replica.clock, offset // #node.ids)
+  return is_new
+end
+
+-- Catching up -----------------------------------------------------------------------------------
+
+---@return boolean
+function Recovery:is_behind()
+  return (self.replica.logs:committed(BEHIND) or 0) % 2 == 1
+end
+
+---@param is_behind boolean
+function Recovery:set_behind(is_behind)
+  if is_behind ~= self:is_behind() then
+    self.replica.logs:commit(BEHIND, (self.replica.logs:committed(BEHIND) or 0) + 1)
+  end
+end
+
+---@return string[] ids of the peers whose snapshots have not arrived
+function Recovery:unheard()
+  local ids = {}
+  for _, id in ipairs(node.peers) do
+    if not self.heard[id] then
+      table.insert(ids, id)
+    end
+  end
+  return ids
+end
+
+---@return boolean
+function Recovery:has_heard_enough()
+  local unheard = self:unheard()
+  for _, id in ipairs(unheard) do
+    if self:is_behind() or node.now() < self.alive_at[id] + SILENCE then
+      return false
+    end
+  end
+  return 2 * #unheard < #node.ids
+end
+
+---@return string
+function Recovery:why_waiting()
+  if self.source then
+    return ("%s is fetching its lost messages from %s"):format(node.id, self.source)
+  end
+  local text = self:is_behind() and "%s has an empty or old disk, and must first hear from %s"
+    or "%s has restarted, and must first hear from %s, or from a majority"
+  return text:format(node.id, table.concat(self:unheard(), ", "))
+end
+
+-- A large snapshot takes a while, so pings tell a slow peer from an absent one.
+function Recovery:ping_unheard()
+  for _, id in ipairs(self:unheard()) do
+    node.spawn(function()
+      if gaps.ping(id) then
+        self.alive_at[id] = node.now()
+      end
+    end)
+  end
+end
+
+---@param by_peer table<string, string[]>
+function Recovery:fill(by_peer)
+  while next(by_peer) do
+    local id, texts = next(by_peer)
+    self.source, by_peer[id] = id, nil
+    self.gaps:fill(id, texts, self.stable_at_start)
+  end
+  self.source = nil
+end
+
+function Recovery:catch_up()
+  local notice = node.every(PATIENCE, function() node.set_serving(false, self:why_waiting()) end)
+  local pings = node.every(PING_PERIOD, function() self:ping_unheard() end)
+  self.replica.box:add({}) -- makes the outbox greet the peers at once
+  while not self:has_heard_enough() do
+    self.changed:wait(PING_PERIOD)
+  end
+  pings:cancel()
+  while next(self.gaps.own) or next(self.gaps.stable) do
+    self:fill(self.gaps.own)
+    self.has_own_messages = true
+    node.spawn(self.announce) -- the peers have the stable messages, so their polls need not wait
+    self:fill(self.gaps.stable)
+  end
+  self:set_behind(false)
+  self.has_own_messages, self.is_done, self.old_clock = true, true, self.replica.clock
+  notice:cancel()
+  node.set_serving(true)
+  self.changed:notify()
+  self.announce()
+end
+
+-- Stops serving until the node has caught up.
+function Recovery:begin()
+  if self.is_done then
+    node.spawn(self.catch_up, self)
+    self.has_own_messages, self.is_done = false, false
+  end
+end
+
+--- Call it at init, once the logs are open.
+function Recovery:start()
+  local replica, logs = self.replica, self.replica.logs
+  local keys, conflict = logs:keys(), logs:committed(CONFLICT)
+  for _, key in ipairs(keys) do
+    dispatch.next_slice()
+    replica.clock = math.max(replica.clock, (logs:last(key) or 0) // #node.ids)
+  end
+  for _, id in ipairs(node.peers) do
+    self.alive_at[id] = node.now()
+  end
+  if conflict then
+    report_conflict(conflict)
+  end
+  if not keys[1] and not dispatch.keeps_disks then
+    self:set_behind(true)
+  end
+  self.stable = logs:commit(STABLE, 0) -- so that the next start finds a key
+  self.stable_at_start, self.old_clock = self.stable, replica.clock
+  if keys[1] or self:is_behind() then
+    self:begin()
+  end
+end
+
+-- Snapshots -------------------------------------------------------------------------------------
+
+--- This node's own messages that are not stable, and a summary of each key: the count of its stable
+--- messages, each node's last offset among the others, and its committed offset.
+---@param unsynced table[] entries whose messages it leaves out
+---@return table[] entries
+function Recovery:snapshot(unsynced)
+  local logs, entries, is_unsynced = self.replica.logs, {}, {}
+  for _, entry in ipairs(unsynced) do
+    if entry.offset then
+      is_unsynced[entry.offset] = true
+    end
+  end
+  for _, key in ipairs(logs:keys()) do
+    local recent, last = logs:entries(key, self.stable), {}
+    for _, pair in ipairs(recent) do
+      last[owner(pair[1])] = pair[1]
+      if owner(pair[1]) == node.id and not is_unsynced[pair[1]] then
+        table.insert(entries, { key = key, offset = pair[1], message = pair[2] })
+      end
+    end
+    local summary = { key = key, stable = self.stable, count = logs:count(key) - #recent,
+      last = last, committed = not IS_PRIVATE[key] and logs:committed(key) or nil }
+    table.insert(entries, json.raw(json.encode(summary))) -- a string takes less memory
+  end
+  if self.conflict then
+    table.insert(entries, { conflict = self.conflict })
+  end
+  return entries
+end
+
+---@param id string
+---@param summary table
+function Recovery:take_summary(id, summary)
+  local gap = { key = summary.key, count = summary.count, below = summary.stable,
+    last = summary.last[node.id] }
+  self.stable = math.max(self.stable, summary.stable)
+  if self.gaps:is_open(gap) then
+    self.gaps:add(id, gap)
+    self:set_behind(true)
+  end
+end
+
+-- A node announces only clocks that its disk has. So a peer knows a later one only if the disk is
+-- behind.
+---@param id string
+---@param entry table the last one of that peer's snapshot
+function Recovery:take_first_clock(id, entry)
+  local me = dispatch.place_of(node.id)
+  local announced = entry.clocks and entry.clocks[me] or 0
+  if announced > math.max(self.old_clock, self.replica.clocks[me]) then
+    self:set_behind(true)
+  end
+  self.heard[id], self.min_clock = true, math.max(self.min_clock, announced, entry.clock)
+end
+
+--- Call it with the entries of a peer, once the script has stored them.
+---@param id string
+---@param entries table[]
+function Recovery:receive(id, entries)
+  for _, entry in ipairs(entries) do
+    if entry.count then
+      self:take_summary(id, entry)
+    elseif entry.conflict then
+      log_conflict(id, entry.conflict)
+    elseif entry.clock and not self.heard[id] then
+      self:take_first_clock(id, entry)
+    end
+    self.stored[id] = entry.clocks and watermark(entry.clocks) or self.stored[id]
+  end
+  local lowest = watermark(self.replica.clocks)
+  for _, peer in ipairs(node.peers) do
+    lowest = math.min(lowest, self.stored[peer] or 0)
+  end
+  self.stable, self.alive_at[id] = math.max(self.stable, lowest), node.now()
+  if self:is_behind() then
+    self:begin()
+  end
+  self.changed:notify()
+end
+
+-- Requests --------------------------------------------------------------------------------------
+
+--- The clock for a new message: above all that this node has, or may have announced before.
+---@return integer
+function Recovery:next_clock()
+  return math.max(self.replica.clock, self.min_clock) + 1
+end
+
+--- Whether this node has sent its peers all its earlier messages. Only then may it raise its clock.
+---@return boolean
+function Recovery:may_announce()
+  return self.has_own_messages
+end
+
+--- Waits briefly for the end of the recovery. Raises error 11 if it takes longer.
+function Recovery:wait()
+  local deadline = node.now() + PATIENCE
+  while not self.is_done do
+    if not self.changed:wait(deadline - node.now()) and not self.is_done then
+      error(errors.new("temporarily_unavailable", self:why_waiting()), 0)
+    end
+  end
+end
+
+--- As kafka.read. A restarted node has forgotten the clock of an absent peer, so its watermark is
+--- too low. It shows the stable messages then. It may have shown later ones before the restart, so
+--- it raises error 11 rather than say that there are none.
+---@param offsets table<string, integer>
+---@param keys string[]
+---@param max integer
+---@param below integer the watermark
+---@return table
+function Recovery:read(offsets, keys, max, below)
+  local logs = self.replica.logs
+  local found = kafka.read(logs, offsets, keys, max, math.max(below, self.stable))
+  if not next(found) and below == #node.ids -- some clock is still 0
+    and next(kafka.read(logs, offsets, keys, 1, (self.old_clock + 1) * #node.ids)) then
+    error(errors.new("temporarily_unavailable", ("%s has restarted, and needs the clocks of all "
+      .. "nodes to show further messages"):format(node.id)), 0)
+  end
+  return found
+end
+
+return recovery

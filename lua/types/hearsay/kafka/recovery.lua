@@ -1,0 +1,75 @@
+---@meta hearsay.kafka.recovery
+-- Written by `make docs`.
+
+---The recovery of one variant, durable 5c. It is made only for that script, which shows its use:
+---`hearsay new kafka_5c_durable` writes a copy.
+---
+---A node that starts cannot tell whether its disk is an old copy. If it is, the node would give out
+---offsets a second time. So it first gets a snapshot from its peers, with a summary of each key:
+---
+---- It waits for each peer that shows a sign of life. Once the others have been silent for 3 s, a
+---  majority that includes itself is enough. So one dead machine does not block a restart.
+---- Its disk is *behind* if it is empty, or if a peer has a message or a clock that this node once
+---  had and now lacks. Then it waits for all peers: n0 may have sent its last message only to n2,
+---  and n1 knows nothing of that offset. It then fetches what it has lost.
+---- Maelstrom never replaces a disk, so there an empty one is a first start.
+---
+---If only an absent peer could show that the disk is behind, two messages may get one offset. The
+---nodes report that when they meet.
+---
+---A message is *stable* once all disks have had it. A snapshot only counts the stable messages.
+---@class hearsay.kafka.recovery
+local recovery = {}
+
+---Call it in the script's main part.
+---@param replica table the script's `logs`, its outbox `box`, the `clock` of its newest message, and the `clocks` of all nodes, in the order of node.ids
+---@param announce fun() syncs, and sends the clocks to the peers
+---@return hearsay.kafka.recovery.Recovery
+function recovery.new(replica, announce) end
+
+---@class hearsay.kafka.recovery.Recovery
+local a_recovery = {}
+
+---Puts a message into the logs, and raises the clock to its own.
+---@param key string
+---@param offset integer
+---@param message any
+---@return boolean? # is_new
+function a_recovery:insert(key, offset, message) end
+
+---Call it at init, once the logs are open.
+function a_recovery:start() end
+
+---This node's own messages that are not stable, and a summary of each key: the count of its stable
+---messages, each node's last offset among the others, and its committed offset.
+---@param unsynced table[] entries whose messages it leaves out
+---@return table[] # entries
+function a_recovery:snapshot(unsynced) end
+
+---Call it with the entries of a peer, once the script has stored them.
+---@param id string
+---@param entries table[]
+function a_recovery:receive(id, entries) end
+
+---The clock for a new message: above all that this node has, or may have announced before.
+---@return integer
+function a_recovery:next_clock() end
+
+---Whether this node has sent its peers all its earlier messages. Only then may it raise its clock.
+---@return boolean
+function a_recovery:may_announce() end
+
+---Waits briefly for the end of the recovery. Raises error 11 if it takes longer.
+function a_recovery:wait() end
+
+---As kafka.read. A restarted node has forgotten the clock of an absent peer, so its watermark is
+---too low. It shows the stable messages then. It may have shown later ones before the restart, so
+---it raises error 11 rather than say that there are none.
+---@param offsets table<string, integer>
+---@param keys string[]
+---@param max integer
+---@param below integer the watermark
+---@return table
+function a_recovery:read(offsets, keys, max, below) end
+
+return recovery
