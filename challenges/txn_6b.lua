@@ -19,10 +19,6 @@
 -- Survives loss, duplicates, reordering, pauses and partitions. A killed node loses its memory. The
 -- other node sends it all that it knows; until then, clients of the killed node may read old
 -- values. Writes that it had not sent yet are lost.
---
--- A write after a restart beats all earlier ones. If a node has started with a wrong clock, that
--- holds only once the restarted node has heard from the others. A state travels as one unit, so
--- give --max-memory three times its size.
 
 local node = require "hearsay"
 local outbox = require "hearsay.outbox"
@@ -46,14 +42,11 @@ local box = outbox.start {
   snapshot = function() return { values:all() } end, -- one unit: sent in parts, merged whole
 }
 
--- Stamps count from the wall clock, 100,000 a second, so they exceed those before this start.
-node.on_init(function()
-  values.clock:receive(math.max(math.floor(node.wall_time() * 1e5), 0))
-end)
-
 node.on("txn", { txn = "array" }, function(msg)
   local done, writes = txn.run(msg.body.txn, function(key) return values:get(key) end, { "r", "w" })
   if writes[1] then
+    -- The stamp exceeds all that this node has seen, and the wall clock: so the later write wins.
+    values.clock:receive(math.max(math.floor(node.wall_time() * 1e5), 0)) -- 100,000 ticks a second
     box:add(values:write(writes))
   end
   return { type = "txn_ok", txn = done }

@@ -51,6 +51,23 @@ for _, script in ipairs({ "txn_6b", "txn_6c" }) do
       assert.equal(3000, run(nodes, "n1", "r", 3000, json.null))
     end)
 
+    it("loses to a later write of a node that has not heard of it", function()
+      local nodes = start(script, { nodes = 2 })
+      nodes:run(5)
+      nodes:isolate("n1")
+      nodes:restart("n1")
+      for _ = 1, 3 do
+        run(nodes, "n1", "w", "x", "early")
+      end
+      nodes:run(0.1)
+      run(nodes, "n0", "w", "x", "late")
+      nodes:heal()
+      nodes:run(5)
+      for _, id in ipairs(nodes.ids) do
+        assert.equal("late", run(nodes, id, "r", "x", json.null))
+      end
+    end)
+
     it("beats earlier writes before it has heard of them", function()
       local nodes = start(script, { nodes = 3 })
       for value = 1, 5 do
@@ -100,13 +117,13 @@ describe("a restored node of durable 5c", function()
     assert_goes_on()
   end)
 
-  it("refuses to send until it has heard from every node, also after a second restart", function()
+  it("waits for a node that is briefly away, also after a second restart", function()
     nodes:isolate("n1")
     nodes:start("n0")
     local _, err = send(nodes, "n0", "refused")
     assert.equal(11, err.code)
     assert.matches("must first hear from n1", err.text)
-    assert.matches("must hear from all other nodes", nodes:log("n0")) -- for `live status`
+    assert.matches("does not serve: .*hear from n1", nodes:log("n0")) -- for `live status`
     nodes:restart("n0")
     nodes:heal()
     nodes:run(5)
