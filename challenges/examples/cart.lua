@@ -33,9 +33,13 @@ node.on("remove", { cart = "string", item = "any" }, function(msg)
 end)
 
 node.on("checkout", { cart = "string" }, function(msg)
+  disk:save() -- fails before the cart changes, if the disk is known to be full
   local items = items_of(msg.body.cart)
   carts:remove(msg.body.cart)
-  disk:save()
+  local is_saved, why = pcall(disk.save, disk)
+  if not is_saved then -- the removal may still reach the disk, so the client needs the items
+    return { type = "error", code = 13, text = tostring(why), items = items }
+  end
   return { type = "checkout_ok", items = items }
 end)
 

@@ -20,6 +20,27 @@ describe("the example", function()
     end)
   end
 
+  it("cart loses no items in a checkout on a full disk", function()
+    local nodes = testing.start("challenges/examples/cart.lua", { nodes = 2, strict = false })
+    for i = 1, 600 do
+      assert(nodes:ask("n0", { type = "add", cart = "c" .. i, item = i }))
+    end
+    assert(nodes:ask("n0", { type = "add", cart = "bob", item = "milk" }))
+    nodes:run(1)
+    nodes.world:disk_rule("n0", "append", "full")
+    local failed = 0
+    repeat -- until the room that the log has reserved is used up
+      nodes:journal()
+      failed = failed + 1
+    until failed > 600 or not nodes:ask("n0", { type = "checkout", cart = "c" .. failed })
+    nodes:collect_journal() -- `ask` shows only an error's code and text
+    assert.matches(('"items":[%d]'):format(failed), table.concat(nodes.unread), 1, true)
+    assert.is_nil((nodes:ask("n0", { type = "checkout", cart = "bob" })))
+    nodes.world:disk_rule("n0", "append", "works")
+    nodes:run(3)
+    assert.same({ "milk" }, nodes:ask("n1", { type = "checkout", cart = "bob" }).items)
+  end)
+
   it("registry answers a watch when an address comes at another node, and when it expires",
     function()
       local nodes = testing.start("challenges/examples/registry.lua", { nodes = 2, strict = true })
