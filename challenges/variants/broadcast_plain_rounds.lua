@@ -1,5 +1,5 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
---- Challenges 3d and 3e in plain form: rounds through a hub. For 3d, give window=0.3.
+--- Challenges 3d and 3e in plain form: rounds through a hub. For 3d, give window=0.1.
 --
 -- Idea: once a window the first node sends each other node a batch of all that it has not acked.
 -- That node answers with its own batch, just before the next round. Each batch is also an ack.
@@ -11,8 +11,8 @@ local node = require "hearsay"
 local seen = require "hearsay.seen"
 
 local parameters = node.parameters({
-  window = 1.5, -- seconds from round to round: longer is cheaper and slower
-  lead = 0.25, -- seconds that a round trip to the hub may take
+  window = 0.7, -- seconds from round to round; a batch that misses its round still meets 3e's 2 s
+  lead = 0.45, -- seconds that a round trip to the hub may take, also on a busy machine
 }, ...)
 
 local values = seen.new() -- in the order of their arrival, so a count says which ones a node has

@@ -61,7 +61,7 @@ describe("a plain form", function()
   local shell = dofile("tests/cli/shell.lua")
   local sh = shell.open(teardown)
 
-  for _, case in ipairs({ { "3c", "plain_retry", "" }, { "3d", "plain_rounds", "window=0.3" },
+  for _, case in ipairs({ { "3c", "plain_retry", "" }, { "3d", "plain_rounds", "window=0.1" },
     { "3e", "plain_rounds", "" } }) do
     it(("passes %s and partitions, in 50 lines at most"):format(case[1]), function()
       local ran = sh:run(("./sim challenge %s %s %s --seeds 1"):format(case[1], path(case[2]),
@@ -70,6 +70,14 @@ describe("a plain form", function()
       bench.valid(path(case[2]), "--node-count 5 --rate 20 --time-limit 15 --latency 100 "
         .. "--nemesis partition,loss,reorder --nemesis-interval 2")
       assert.is_true(select(2, shell.read(path(case[2])):gsub("\n", "")) <= 50)
+    end)
+  end
+
+  for arguments, limit in pairs({ [""] = 2000, [" window=0.1"] = 600 }) do
+    it(("of rounds stays below %d ms on a slow, busy machine"):format(limit), function()
+      local run = bench.valid(path("plain_rounds") .. arguments, "--node-count 25 --rate 100 "
+        .. "--time-limit 5 --latency 130 --nemesis pause --nemesis-interval 0.03")
+      bench.at_most(limit, run.results.workload["stable-latencies"]["1"], "the max latency", run)
     end)
   end
 
