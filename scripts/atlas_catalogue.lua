@@ -43,7 +43,7 @@ local catalogue = {
       { "3e: hub rounds, 1.5 s", "challenges/broadcast_3e.lua" },
       { "3c: push on the grid", "challenges/broadcast_3c.lua" },
       { "3c, plain form", "challenges/variants/broadcast_plain_retry.lua" },
-      { "3d, plain form", "challenges/variants/broadcast_plain_rounds.lua window=0.3" },
+      { "3d, plain form", "challenges/variants/broadcast_plain_rounds.lua window=0.1" },
       { "3e, plain form", "challenges/variants/broadcast_plain_rounds.lua" },
       { "3b: flooding on the grid", "challenges/broadcast_3b.lua" },
       { "tree4, retry queue, breakers", "challenges/variants/broadcast_tree4_queue.lua" },
@@ -62,6 +62,7 @@ local catalogue = {
     name = "4",
     rows = {
       { "state merged in batches", "challenges/g_counter_4.lua" },
+      { "4, plain form", "challenges/variants/counter_plain.lua" },
       { "one key, cas, cache, barrier", "challenges/variants/counter_cas_key.lua" },
       { "a key per node, gossip of sums", "challenges/variants/counter_key_per_node.lua" },
       { "log of deltas with ids", "challenges/variants/counter_delta_log.lua" },

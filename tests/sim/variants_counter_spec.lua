@@ -73,3 +73,11 @@ describe("a counter with a key for each node", function()
     assert.equal(6, nodes:ask("n0", { type = "read" }).value)
   end)
 end)
+
+describe("the plain counter", function()
+  it("counts right under the faults that its header names", function()
+    for _, faults in ipairs({ "partition", "pause,loss,duplicate,reorder" }) do
+      bench.valid("challenges/variants/counter_plain.lua", "-w g-counter " .. ROUGH .. faults)
+    end
+  end)
+end)

@@ -57,7 +57,7 @@ describe("make maelstrom", function()
     for _, task in ipairs(challenges.all) do
       assert.matches(task.options .. " --bin challenges/" .. task.script, all, 1, true)
     end
-    for _, path in ipairs(shell.lines(shell.output("ls challenges/variants/*_plain_*"))) do
+    for _, path in ipairs(shell.lines(shell.output("ls challenges/variants/*_plain*"))) do
       assert.matches(path, all, 1, true)
     end
     assert.matches("plain_rounds.lua -- window=", all, 1, true)
