@@ -16,6 +16,7 @@ local randoms = require "hearsay.random"
 local worlds = require "hearsay.world"
 
 local INIT_TIMEOUT = 10 -- seconds, as Maelstrom's
+local LEAVING = 0.001 -- seconds in which the client of init still notices a second reply
 local MANY = 100 -- nodes that take so long to start that an interrupt must not wait for them
 
 local Cluster = {}
@@ -191,7 +192,7 @@ function Cluster:ask(id, body, timeout, check, done)
   local asker = self:client(body.type == "init")
   asker:request(id, body, timeout, function(reply, err)
     if body.type == "init" then
-      asker:close()
+      self.world:after(LEAVING, function() asker:close() end)
     end
     local wrong = reply and check and check(reply)
     local how = err and (err.cause and (" within %g s"):format(timeout) or ": " .. tostring(err))
