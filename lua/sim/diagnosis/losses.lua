@@ -274,6 +274,17 @@ local function with_way(got, messages)
   return table.move(messages, first, #messages, #way + 1, way)
 end
 
+-- Why a value came late: the last message with it was lost, and the next one took long.
+local function tell_gap(run, carriers, arrival)
+  local tries = lists.filter(carriers, function(message)
+    return message.dest == arrival.dest and message.sent_us < arrival.sent_us
+      and not message.received_us
+  end)
+  local last = tries[#tries]
+  return last and (": %s had sent it at %s, %s, and then nobody did for %.1f s"):format(last.src,
+    seconds(last.sent_us), fate_of(run, last), (arrival.sent_us - last.sent_us) / 1e6) or ""
+end
+
 local function tell_way(run, lost, node, origin)
   local carriers, got = find_carriers(run, lost.element, origin)
   local arrival = got[node]
@@ -283,7 +294,8 @@ local function tell_way(run, lost, node, origin)
     local killed_us = killed_between(run, node, arrival.received_us,
       lost["last-absent"].time // 1000)
     local is_late = arrival.received_us * 1000 > lost["last-absent"].time
-    local late = ", too late" .. (arrival.queued_us > 0 and ": " .. tell_queue(arrival) or "")
+    local late = ", too late" .. (arrival.queued_us > 0 and ": " .. tell_queue(arrival)
+      or tell_gap(run, carriers, arrival))
     return ("%s got it from %s at %s%s"):format(node, arrival.src, seconds(arrival.received_us),
       killed_us and ", and was killed at " .. seconds(killed_us) or is_late and late
         or ", in a message of the type " .. arrival.kind),
