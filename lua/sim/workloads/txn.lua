@@ -99,7 +99,12 @@ local function prove_dropped(result, proof, is_list)
     dropped = not anomalies_of(result)[1]
       and require("sim.checkers.txn.lasting").lost(proof.run, is_list)
   end
-  if dropped then
+  local case = dropped and dropped.first
+  if case and case.op and case.op.node ~= case.writer.node then
+    local model = list_of(result["consistency-models"])
+    proof:defect("dropped writes", ("%s, which %s forbids"):format(count_dropped(dropped), model))
+    proof:row("Stale read", describe_dropped(case), nil, case)
+  elseif dropped then
     proof:defect("dropped writes", count_dropped(dropped))
     proof:row("Dropped writes", describe_dropped(dropped.first), nil, dropped.first)
   end

@@ -85,6 +85,18 @@ local function of_losses(run)
   return texts
 end
 
+-- The challenges ask for far less than the model that Maelstrom checks by default.
+---@param run sim.Run
+---@param cause sim.Finding
+---@return boolean
+local function breaks_default_model(run, cause)
+  local given = run.opts.given
+  return run.workload == "txn-rw-register" and run.policy == "maelstrom"
+    and not run.has_unknown_faults and run.opts.nodes[2] ~= nil
+    and given ~= nil and not given["consistency-models"]
+    and (cause.code == "history" or cause.location == "dropped writes")
+end
+
 ---@type table<sim.Code, fun(found: sim.Finding, run: sim.Run): string[]>
 local BY_CODE = { ["stuck"] = of_recovery, ["degraded"] = of_recovery, ["exited"] = of_exit,
   ["mostly fails"] = of_failures }
@@ -95,7 +107,9 @@ local BY_CODE = { ["stuck"] = of_recovery, ["degraded"] = of_recovery, ["exited"
 ---@return string[]
 return function(run, decision)
   local cause = decision.cause
-  if cause and finding.refutes_history(cause) then
+  if cause and breaks_default_model(run, cause) then
+    return { "The model is strict-serializable. For read-committed, add --challenge 6c." }
+  elseif cause and finding.refutes_history(cause) then
     return of_losses(run)
   end
   return cause and BY_CODE[cause.code] and BY_CODE[cause.code](cause, run) or {}
