@@ -2,9 +2,11 @@
 -- messages that matter, and in the end the rule that was broken.
 
 local difference = require "sim.show.story.difference"
+local ending = require "sim.diagnosis.ending"
 local facts = require "sim.diagnosis.facts"
 local fates = require "sim.show.story.fates"
 local faults = require "sim.nemesis.faults"
+local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
 local journal = require "sim.diagnosis.journal"
@@ -41,12 +43,13 @@ local witness = require "sim.diagnosis.witness"
 ---@field case table of the checker; empty if there is none
 ---@field has table<sim.Operation, true>
 ---@field end_us integer? when the proof was complete
+---@field final_us integer? just before the final operations, if the proof needs none of them
 
 local story = {}
 
 local MAX_OPERATIONS, MAX_FAULTS, MAX_CLAIMS = 12, 24, 5
 local MAX_ANCHORS = 4 -- operations whose messages are told
-local MAX_RELOADS = 3
+local MAX_RELOADS, MAX_EXPLANATIONS = 3, 4
 local TRIGGER_US = 1000 -- a fault that begins so soon after a message is said to follow it
 -- The order of events at one time.
 local RANKS = { mix = 0, fault = 1, operation = 1, claim = 2, log = 2, difference = 3,
@@ -194,6 +197,22 @@ local function evidence_of(run)
   return rows
 end
 
+-- The operations that show a failure for which the checker names none.
+---@param run sim.Run
+---@return sim.Operation[]
+local function failed_operations(run)
+  local cause = run.decision.cause
+  if not cause or problem_of(run) then
+    return {}
+  end
+  local is_in_the_end = finding.refutes_history(cause) and not ending.is_early(run)
+  local ops = lists.filter(run.history, function(op)
+    return not op.planned and (op.final or not is_in_the_end)
+  end)
+  return { cause.evidence.first or lists.find(ops, function(op) return op.error end)
+    or is_in_the_end and ops[#ops] or nil }
+end
+
 -- The first case of the evidence, its operations, and when the last of them ended.
 ---@param run sim.Run
 ---@param evidence sim.Row[]
@@ -210,11 +229,15 @@ local function witness_of(run, evidence)
     found.has[op] = true
     found.end_us = math.max(found.end_us or 0, is_known and op.complete_us or op.invoke_us)
   end
+  for _, op in ipairs(places[1] and {} or failed_operations(run)) do
+    found.has[op] = true
+  end
   -- A case without a list may name only a write, and not the final read that shows its fate.
   local is_whole = found.case.witness
     or places[2] and (not run.rules.final or run.history[places[#places]].final)
   if not is_whole then
-    found.end_us = nil
+    local final = places[2] and lists.find(run.history, function(op) return op.final end)
+    found.end_us, found.final_us = nil, final and final.invoke_us - 1
   end
   return found
 end
@@ -326,6 +349,20 @@ local function describe_problem(problem, list)
   return name .. (problem.rule == "stuck" and " " or ": ") .. problem.text
 end
 
+-- The rows with which `test` explains a failure, beside its cases.
+---@param run sim.Run
+---@param told sim.Row?
+---@return sim.Row[]
+local function explanations(run, told)
+  return lists.map(verdicts.of(run).rows, function(row)
+    local is_of_nodes = row.about == "nodes" and row.severity ~= "remark"
+      and not lists.contains({ "no success", "journal", "node warnings" }, row.kind)
+    local is_of_history = row.about == "history" and row.severity == "error"
+      and (type(row.case) ~= "table" or row.case.stale)
+    return row ~= told and row.label ~= "" and (is_of_nodes or is_of_history) and row or nil
+  end)
+end
+
 local function tell_end(run, rows, end_us, add)
   local broken, problem = run.broken, problem_of(run)
   if problem and problem.code == "broken fact" and broken.first then
@@ -349,6 +386,9 @@ local function tell_end(run, rows, end_us, add)
         break
       end
       add(end_us, "broken", with_role_names(rows[i].text, run.opts.roles))
+    end
+    for _, row in ipairs({ table.unpack(explanations(run, rows[1]), 1, MAX_EXPLANATIONS) }) do
+      add(end_us, "broken", with_role_names(row.label .. ": " .. row.text, run.opts.roles))
     end
   end
 end
@@ -400,7 +440,7 @@ local function tell_messages(run, teller, anchors, proof, passing)
   if is_stuck then
     teller:stuck(problem.node, run.duration_us)
   else
-    teller:services(proof.case.key, end_us, run)
+    teller:services(proof.case.key, math.min(end_us, proof.final_us or end_us), run)
     teller:causes(anchors, run)
   end
   fates.tell_lost(teller, run, end_us)
@@ -457,6 +497,12 @@ function story.tell(run, is_open, passing, fails_without_reloads)
       faults.get(window.fault).adversary)
   end
   tell_recovery(run, add)
+  if not segments then
+    local failed = lists.filter(run.history, function(op) return proof.has[op] end)
+    teller:retries(lists.append(failed, lists.filter(last_of(operations, MAX_ANCHORS), function(op)
+      return not proof.has[op]
+    end)), run)
+  end
   if not run.opts.roles then -- or else their requests say more
     tell_messages(run, teller, anchors_of(run, operations), proof, compared)
   end
