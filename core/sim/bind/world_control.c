@@ -1,7 +1,9 @@
 /*** The methods of hearsay.world that cause faults and return what happened.
  * @module hearsay.world */
 #include "bind/bind.h"
+#include "node/task.h"
 #include "node/timer.h"
+#include "script/frames.h"
 #include "sim/bind/world_box.h"
 #include "sim/members/disk.h"
 
@@ -503,10 +505,44 @@ static void append_timer(void *ctx, struct timer_view timer)
   lua_rawseti(list->L, -2, (lua_Integer)lua_rawlen(list->L, -2) + 1);
 }
 
+/* Leaves the new record at the top of the stack. */
+static void append_wait(const struct timer_list *list, const char *file, int line, int64_t due_us)
+{
+  lua_newtable(list->L);
+  lua_pushstring(list->L, file);
+  lua_setfield(list->L, -2, "file");
+  set_integer(list->L, "line", line > 0 ? (uint64_t)line : 0);
+  if (due_us > list->now_us)
+    set_integer(list->L, "left_us", (uint64_t)(due_us - list->now_us));
+  lua_pushvalue(list->L, -1);
+  lua_rawseti(list->L, -3, (lua_Integer)lua_rawlen(list->L, -3) + 1);
+}
+
+static void append_timer_wait(void *ctx, struct timer_view timer)
+{
+  const struct timer_list *list = ctx;
+  append_wait(list, timer.file, timer.line, timer.due_us);
+  if (timer.period_us != 0)
+    set_integer(list->L, "period_us", (uint64_t)timer.period_us);
+  lua_pop(list->L, 1);
+}
+
+static void append_task_wait(void *ctx, const struct task *t)
+{
+  const struct timer_list *list = ctx;
+  const lua_Debug frame = frames_script_line(t->co);
+  if (frame.currentline < 0)
+    return;
+  append_wait(list, frame.short_src, frame.currentline, t->waiter.item.deadline_us);
+  lua_pop(list->L, 1);
+}
+
 /*** The pending timers of a script.
  * @tparam string id
  * @treturn {number,...} the seconds of each one's period, or else until it fires
- * @treturn {number,...} the seconds of its long timers, sleeps and time-outs since its start */
+ * @treturn {number,...} the seconds of its long timers, sleeps and time-outs since its start
+ * @treturn {table,...} for each timer and waiting task, its `file` and `line`, and if it has them
+ *   `left_us` and `period_us` */
 static int timers(lua_State *L)
 {
   struct node *n = member_node(world_check_node(L));
@@ -520,7 +556,13 @@ static int timers(lua_State *L)
       lua_rawseti(L, -2, (lua_Integer)lua_rawlen(L, -2) + 1);
     }
   }
-  return 2;
+  lua_newtable(L);
+  if (n != NULL) {
+    struct timer_list list = {L, n->platform.vtable->monotonic_us(n->platform.ctx)};
+    timer_each(n, append_timer_wait, &list);
+    task_each_waiting(n, append_task_wait, &list);
+  }
+  return 3;
 }
 
 /*** The memory that a script needs: its Lua state with its sets and logs, and its messages that have

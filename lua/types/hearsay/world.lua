@@ -251,6 +251,7 @@ function a_world:activity(id) end
 ---@param id string
 ---@return number[] # the seconds of each one's period, or else until it fires
 ---@return number[] # the seconds of its long timers, sleeps and time-outs since its start
+---@return table[] # for each timer and waiting task, its `file` and `line`, and if it has them `left_us` and `period_us`
 function a_world:timers(id) end
 
 ---The memory that a script needs: its Lua state with its sets and logs, and its messages that have
