@@ -74,6 +74,21 @@ function timeline.struck(run)
   return lists.filter(run.faults, timeline.has_struck)
 end
 
+--- The longest time for which some faults have lasted without a break.
+---@param windows sim.Window[] that have ended, in the order in which they began
+---@return number seconds
+function timeline.longest(windows)
+  local longest_us, from_us, to_us = 0, 0, -1
+  for _, window in ipairs(windows) do
+    if window.from_us > to_us then
+      from_us = window.from_us
+    end
+    to_us = math.max(to_us, window.to_us)
+    longest_us = math.max(longest_us, to_us - from_us)
+  end
+  return longest_us / 1e6
+end
+
 --- Whether nothing has disturbed a run up to a time.
 ---@param run sim.Run
 ---@param time_us number? since the load began; default: the end of the run

@@ -72,6 +72,14 @@ function Driver:time_us()
   return self.world:now_us() - self.start_us
 end
 
+--- Records that a check has waited for the nodes until now. The run keeps the longest such wait.
+---@param from_us integer since the load began
+function Driver:note_wait(from_us)
+  if not self.waited or self:time_us() - from_us > self.waited.to_us - self.waited.from_us then
+    self.waited = { from_us = from_us, to_us = self:time_us() }
+  end
+end
+
 --- How long an open operation may still take.
 ---@return number seconds
 function Driver:longest_operation()

@@ -31,6 +31,7 @@ local function make(run, check)
   while not has_settled and check.pause and run:time_us() < deadline_us do
     run:wait(check.pause)
     has_settled = check.steps.attempt(run, progress)
+    run:note_wait(progress.began_us)
   end
   if check.steps.finish then
     check.steps.finish(run, progress, has_settled)

@@ -77,6 +77,7 @@ local function attempt(run, progress)
   local probes = probing.run(run, samples, seconds, function(all)
     return not first_stuck(run, all)
   end)
+  run:note_wait(began_us)
   local stuck = first_stuck(run, probes)
   if stuck then
     local problem = probing.add_stuck(run, stuck.node,

@@ -79,6 +79,7 @@ local function attempt(run, progress)
       try_node(run, id, draw, function(is_shown) is_missing[id] = not is_shown end, finish)
     end, done)
   end)
+  run:note_wait(progress.began_us)
   local deaf = lists.find(ids, function(id) return is_missing[id] end)
   if deaf then
     local text = ("it accepts a new %s after the last fault, and does not show it in %g s"):format(
