@@ -61,6 +61,8 @@
 --   afterwards
 -- @tfield[opt] boolean checks_probes whether `check` can also judge the probes of `--recovery`.
 --   They are operations from the generator in any order, each by a new process
+-- @tfield[opt] function before_final as `final`, for reads of what the final operations would
+--   overwrite. With `--recovery`, one client of each node makes them first
 -- @tfield[opt] table contents for `--converge`: how to read all data of a node. `noun` names a
 --   part, such as "key". `operations(history, opts)` returns a function from the last operation,
 --   nil at first, to the name and value of the next one. `shown(op)` lists the `{name, value}` of a
@@ -151,9 +153,10 @@
 -- The names of the fields above, to find misspelt ones. A spec compares them with the reference.
 return {
   workload = { "operations", "generator", "check", "final", "is_behind", "setup", "timeout",
-    "replies", "declines", "styles", "read_back", "new_work", "checks_probes", "contents", "census",
-    "smaller", "is_about", "words", "defects", "has_too_little", "excuse", "symptoms", "explore",
-    "spreads", "has_topology", "is_vague", "is_patient", "at_random", "is_fallback" },
+    "replies", "declines", "styles", "read_back", "new_work", "checks_probes", "before_final",
+    "contents", "census", "smaller", "is_about", "words", "defects", "has_too_little", "excuse",
+    "symptoms", "explore", "spreads", "has_topology", "is_vague", "is_patient", "at_random",
+    "is_fallback" },
   operation_type = { "value", "request", "reply", "is_read", "perform", "result", "misfit",
     "answers", "is_optional", "probe", "marks", "message", "is_local" },
 }

@@ -16,6 +16,7 @@ local json = require "hearsay.json"
 local key_pool = require "sim.workloads.key_pool"
 local lists = require "sim.base.lists"
 local schema = require "sim.base.schema"
+local search = require "sim.workloads.kafka_search"
 local sorted = require "hearsay.sorted"
 
 local any, integer = schema.any, schema.integer
@@ -38,6 +39,7 @@ local kafka = {
     crash = {},
   },
   replies = { commit_offsets = {}, list_committed_offsets = { offsets = offsets } },
+  styles = search.styles, before_final = search.list_commits,
   check = function(...) return require("sim.checkers.kafka").check(...) end,
 }
 
@@ -448,8 +450,13 @@ function kafka.excuse(result)
   return result.excuse and EXCUSES[result.excuse].cause
 end
 
+-- A slow final poll alone leaves messages unseen, so the shrinker keeps to any other error.
 function kafka.symptoms(result)
-  return result["bad-error-types"]
+  local all = result["bad-error-types"]
+  if all[2] and lists.contains(result["info-txn-causes"], "timeout") then
+    return lists.filter(all, function(kind) return kind ~= "unseen" end)
+  end
+  return all
 end
 
 function kafka.defects(result, proof)
@@ -465,8 +472,10 @@ function kafka.defects(result, proof)
     proof:defect("lost commits", format.count(#lost, "list lacks", "lists lack")
       .. " a committed offset")
     examples(proof, "Committed", lost, function(case)
-      return ("key %s: %s acknowledged the commit of offset %d at %s, and lists none at %s.")
-        :format(format.short(case.key), case.op.node, case.offset, format.seconds(case.writer.time),
+      return ("key %s: %s acknowledged the commit of offset %d at %s, and %slists %s at %s.")
+        :format(format.short(case.key), case.writer.node, case.offset,
+          format.seconds(case.writer.time),
+          case.op.node ~= case.writer.node and case.op.node .. " " or "", case.listed or "none",
           format.seconds(case.op.time))
     end, EXAMPLES)
   end

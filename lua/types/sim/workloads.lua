@@ -16,6 +16,7 @@
 ---@field read_back? fun(op:sim.workloads.op):any for `--read-back`: the name and value of a read that shows what an operation may have changed; nil if it changes nothing
 ---@field new_work? table for `--recovery`: a change that the operation `read` must show afterwards
 ---@field checks_probes? boolean whether `check` can also judge the probes of `--recovery`. They are operations from the generator in any order, each by a new process
+---@field before_final? function as `final`, for reads of what the final operations would overwrite. With `--recovery`, one client of each node makes them first
 ---@field contents? table for `--converge`: how to read all data of a node. `noun` names a part, such as "key". `operations(history, opts)` returns a function from the last operation, nil at first, to the name and value of the next one. `shown(op)` lists the `{name, value}` of a result
 ---@field census? table asks all nodes at intervals; see `hearsay help extending`
 ---@field smaller? fun(f:string,value:any):table lists simpler values of an operation, which the shrinker tries

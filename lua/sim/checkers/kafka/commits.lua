@@ -15,8 +15,12 @@
 
 local calm = require "sim.checkers.calm"
 local lists = require "sim.base.lists"
+local sorted = require "hearsay.sorted"
 
-local commits = {}
+local commits = {
+  --- How often a node must list too little in the end. A read of seq-kv may be stale by chance.
+  TRIES = 20,
+}
 
 --- Whether an operation asks for committed offsets.
 function commits.is_list(op)
@@ -30,7 +34,7 @@ local function collect(history)
   for _, op in ipairs(history) do
     for key, offset in pairs(op.commit or {}) do
       lists.add(by_key, key, {
-        offset = offset,
+        offset = offset, op = op,
         from = op.invoke_index,
         to = op.outcome == "ok" and op.complete_index or math.huge,
       })
@@ -99,15 +103,65 @@ function commits.judge(history, errors)
   return commit_count, listed_count
 end
 
---- Finds lists that lack a key, long after the same node has acknowledged a commit of it.
+--- The least that a node must list in the end, for each key with an acknowledged commit. That is
+--- the lowest of the commits that may have come last.
 ---@param history sim.Operation[]
----@param faults sim.Window[]
----@return {key: string, offset: integer, writer: table, op: table}[] cases
-function commits.lost(history, faults)
-  local cases, firsts = {}, {} -- firsts: by node and key, the first poll that committed
+---@return table<string, {offset: integer, op: sim.Operation}> floors `op` is the last acknowledged
+function commits.floors(history)
+  local floors = {}
+  for key, list in pairs((collect(lists.filter(history, function(op) return not op.final end)))) do
+    local last
+    for _, commit in ipairs(list) do
+      last = commit.op.outcome == "ok" and commit or last
+    end
+    if last then
+      floors[key] = { offset = last.offset, op = last.op }
+      for _, commit in ipairs(list) do
+        if commit.to > last.from then
+          floors[key].offset = math.min(floors[key].offset, commit.offset)
+        end
+      end
+    end
+  end
+  return floors
+end
+
+local function case_of(key, writer, list)
   local function event(op, time_us)
     return { process = op.process, node = op.node, time = time_us * 1000 }
   end
+  return { key = key, offset = writer.commit[key], listed = list.result[key],
+    writer = event(writer, writer.complete_us), op = event(list, list.invoke_us) }
+end
+
+-- The keys of which a node has listed too little in all its final lists.
+local function lost_in_the_end(history)
+  local floors, short, cases = nil, {}, {} -- short: those lists, by node and key
+  for _, op in ipairs(history) do
+    if op.final and op.outcome == "ok" and commits.is_list(op) then
+      floors = floors or commits.floors(history)
+      for _, key in ipairs(op.value.keys) do
+        if floors[key] and (op.result[key] or -math.huge) < floors[key].offset then
+          lists.add(short, op.node .. " " .. key, case_of(key, floors[key].op, op))
+        end
+      end
+    end
+  end
+  for _, name in ipairs(sorted.keys(short)) do
+    if #short[name] >= commits.TRIES then
+      table.insert(cases, short[name][1])
+    end
+  end
+  return cases
+end
+
+--- Finds lists that lack a key, long after the same node has acknowledged a commit of it; and
+--- final lists that lack a commit of any node.
+---@param history sim.Operation[]
+---@param faults sim.Window[]
+---@return {key: string, offset: integer, listed: integer?, writer: table, op: table}[] cases
+function commits.lost(history, faults)
+  local cases, firsts = {}, {} -- firsts: by node and key, the first poll that committed
   for _, op in ipairs(history) do
     local first_of = firsts[op.node] or {}
     firsts[op.node] = first_of
@@ -115,18 +169,17 @@ function commits.lost(history, faults)
       for key in pairs(op.commit) do
         first_of[key] = first_of[key] or op
       end
-    elseif op.outcome == "ok" and commits.is_list(op) then
+    elseif op.outcome == "ok" and commits.is_list(op) and not op.final then
       local due_us = calm.due_before(op, faults)
       for _, key in ipairs(op.value.keys) do
         local first = first_of[key]
         if first and first.complete_us <= due_us and not op.result[key] then
-          cases[#cases + 1] = { key = key, offset = first.commit[key],
-            writer = event(first, first.complete_us), op = event(op, op.invoke_us) }
+          table.insert(cases, case_of(key, first, op))
         end
       end
     end
   end
-  return cases
+  return lists.append(cases, lost_in_the_end(history))
 end
 
 return commits

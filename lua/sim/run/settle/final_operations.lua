@@ -18,10 +18,11 @@ local MAX_AT_ONCE = 100000 -- final operations at one instant, in a run without 
 
 ---@param run sim.Driver
 ---@param workers table[]
-local function perform(run, workers)
+---@param generator function? default: the workload's `final`
+local function perform(run, workers, generator)
   local world = run.world
   local generate
-  generate, run.observe = mistakes.call_generator(run.rules, "final", run.rules.final,
+  generate, run.observe = mistakes.call_generator(run.rules, "final", generator or run.rules.final,
     run.workload_opts, run.history, randoms.stream(run.opts.seed, "final"))
   local limit_us = world:now_us() + FINAL_LIMIT * 1e6
   local finishes = {} -- by worker
@@ -72,7 +73,8 @@ end
 ---@param run sim.Driver
 ---@param first integer the place in the history of the first final operation
 local function retry_unanswered(run, first)
-  local deadline_us, pause = run:time_us() + run.opts.recovery * 1e6, 0
+  local began_us = run:time_us()
+  local deadline_us, pause = began_us + run.opts.recovery * 1e6, 0
   while not are_answered(run, first) and run:time_us() < deadline_us do
     pause = pause + 1
     run:wait(pause)
@@ -80,6 +82,7 @@ local function retry_unanswered(run, first)
     perform(run, lists.filter(run.workers, function(worker)
       return worker == run:worker_at(worker.node) and lists.contains(nodes, worker.node)
     end))
+    run:note_wait(began_us)
   end
 end
 
@@ -95,6 +98,12 @@ local function attempt(run, progress)
     run.world:pipe_time(0) -- without load Maelstrom's pipes are about as quick as the real ones
   end
   run:wait(opts.quiet_time or QUIET)
+  if opts.recovery and run.rules.before_final and not progress.has_read then
+    perform(run, lists.filter(run.workers, function(worker)
+      return worker == run:worker_at(worker.node)
+    end), run.rules.before_final)
+  end
+  progress.has_read = true
   perform(run, run.workers)
   if opts.idle and opts.recovery and not opts.engine.server and ending.has_majority(run) then
     retry_unanswered(run, first)

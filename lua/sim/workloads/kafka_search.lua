@@ -1,0 +1,69 @@
+--- The loads and reads that a search adds to kafka. In Maelstrom's load most clients have no log to
+--- poll, and the final polls commit every log again, which hides a lost commit.
+
+local commits = require "sim.checkers.kafka.commits"
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+local sorted = require "hearsay.sorted"
+
+local search = {}
+
+local OWN_KEYS = 8 -- at most
+local AT_ONCE = 4 -- keys in a list; a node may ask a service for each of them
+
+-- A load in which each client sends to one log and polls it. As in Maelstrom's load, a new log
+-- replaces a full one.
+---@param slot_of fun(worker: table): integer clients with the same slot share a log
+---@return function generator
+local function consumers(slot_of)
+  return function(opts, random)
+    local logs, assigned, count = {}, {}, 0 -- by slot; by process
+    return function(worker)
+      local log = logs[slot_of(worker)]
+      if not log or log.sent >= opts.max_writes_per_key then
+        log, count = { key = tostring(count), sent = 0 }, count + 1
+        logs[slot_of(worker)] = log
+      end
+      if log.sent > 0 and assigned[worker.process] ~= log then
+        assigned[worker.process] = log
+        return "assign", { keys = json.array({ log.key }) }
+      elseif log.sent > 0 and random:upto(2) == 1 then
+        return "poll"
+      end
+      log.sent = log.sent + 1
+      return "send", { key = log.key, msg = log.sent }
+    end
+  end
+end
+
+search.styles = {
+  ["own-logs"] = consumers(function(worker) return worker.index % OWN_KEYS end),
+  ["one-log"] = consumers(function() return 0 end),
+}
+
+--- A client lists the committed offsets of all keys. It asks again for one that is too low.
+---@param history sim.Operation[]
+---@return function generate
+---@return function observe
+function search.list_commits(_, history)
+  local floors, readers = commits.floors(history), {} -- readers: by worker
+  local function generate(worker)
+    readers[worker.index] = readers[worker.index]
+      or { keys = sorted.keys(floors, lists.by_number), tries = 0 }
+    local reader = readers[worker.index]
+    if reader.keys[1] and reader.tries < commits.TRIES then
+      local keys = table.move(reader.keys, 1, reader.tries > 0 and 1 or AT_ONCE, 1, json.array())
+      return "assign", { keys = keys }
+    end
+  end
+  return generate, function(op)
+    local reader = readers[op.worker]
+    local first = reader.keys[1]
+    reader.keys = lists.filter(reader.keys, function(key)
+      return op.outcome ~= "ok" or (op.result[key] or -math.huge) < floors[key].offset
+    end)
+    reader.tries = reader.keys[1] == first and reader.tries + 1 or 0
+  end
+end
+
+return search
