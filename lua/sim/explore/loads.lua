@@ -39,6 +39,15 @@ function loads.draw(drawn, seed, traits, preferred)
   end
 end
 
+--- The rate at which a cluster serves so many operations, even if only its leader serves any.
+---@param traits sim.Traits
+---@param rate number
+---@param nodes integer
+---@return number
+function loads.served(traits, rate, nodes)
+  return traits.may_refuse and not traits.has_sockets and rate * nodes or rate
+end
+
 --- The load of a run of the checklist. Some of its clients may wait for a time-out. If its fault
 --- restarts nodes, each key is written once: a later write would hide a lost one.
 ---@param plan sim.Plan

@@ -5,12 +5,15 @@
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local timers = require "sim.run.settle.timers"
+local waits = require "sim.explore.waits"
 
 ---@class sim.Scales
 ---@field timers integer[] seconds, the longest first
----@field reach number seconds for which a run can afford to be idle
+---@field affordable number? seconds for which a run can afford to be idle
+---@field reach number seconds of the longest timer that gets loads and outages
 ---@field patience number seconds of the longest timer for which a failed run can wait
 ---@field start number seconds from the start of the nodes to the load
+---@field work integer[]? of a script: seconds of work after each timer that gets loads
 ---@field has_traffic boolean? nodes that were silent during the load talk at a slow timer
 ---@field has_end boolean? a program ends at one of its timers, as after `sleep 300`
 
@@ -25,6 +28,7 @@ local MIN_REACH, MAX_REACH = 60, 600 -- seconds
 local SIMILAR = 1.25 -- the longest timer of a group stands for those within this factor
 local DAY = 86400 -- seconds; a longer timer is not even named
 local MAX_SCALES = 4
+local MAX_WORK = 120 -- seconds
 local GAUGING = 2 -- seconds that show how busy idle nodes are
 
 ---@return sim.Scales
@@ -52,10 +56,16 @@ function scales.of(run)
   local self = scales.none()
   scales.add(self, timers.of(run))
   local affordable = timers.gauge(run, GAUGING, function() run.world:run(GAUGING) end)
+  self.affordable = affordable
   self.patience = math.max(MIN_REACH, math.min(timers.MAX, affordable))
   self.reach, self.start = math.min(MAX_REACH, self.patience), run.start_us / 1e6
   local longest = not run.opts.engine.is_script and scales.longest(self, {}, self.reach)
   self.has_end = longest and not run.world:run(longest) or nil
+  if run.opts.engine.is_script then
+    self.work = lists.map(scales.split(self), function(timer)
+      return waits.work_after(run, timer, math.min(timer, MAX_WORK))
+    end)
+  end
   return self
 end
 

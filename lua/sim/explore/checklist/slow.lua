@@ -15,7 +15,7 @@ local slow = {
 }
 
 local START, CROWDED, AFTER = 2, 12, 4 -- seconds of load before an outage, in it, and after it
-local MARGIN, MAX_EARLY = 2, 5 -- seconds of load around a timer, and more for a slow start
+local MARGIN, MAX_EARLY = 2, 5 -- seconds of load around a timer, and more for slow servers
 local RATE = 10 -- operations a second; in so long an outage, even they fill the pools of servers
 
 -- Seconds that an outage lasts at least. A deadline that the program compares with the clock, as a
@@ -25,8 +25,12 @@ local UNSEEN = 60
 -- Callers that back off need up to an outage's length to return. TCP waits 120 s at most.
 local MAX_RECOVERY = 150 -- seconds
 
+-- Seconds of the outage for hundreds of retries. Busy nodes get less, and retry more often anyway.
+local MIN_RETRYING, MAX_RETRYING, OF_PATIENCE = 120, 600, 0.1
+local FEW = 5 -- operations a second; nodes may repeat each of them for the whole outage
+
 -- The rests of a load that meets each timer, whether the nodes set it at their start, at the first
--- request, or at the fault.
+-- request, or at the fault. It goes on until the work of that timer has ended.
 ---@param traits sim.Traits
 ---@param timers integer[] seconds, in order
 ---@param busy_to number seconds for which the load runs at first
@@ -34,12 +38,13 @@ local MAX_RECOVERY = 150 -- seconds
 ---@return number seconds when the last timer has fired
 local function rests_between(traits, timers, busy_to)
   local rests = {}
-  for _, timer in ipairs(timers) do
-    local from = timer - math.min(MAX_EARLY, math.ceil(traits.scales.start))
+  local early, work = math.ceil(traits.scales.start), traits.scales.work or {}
+  for at, timer in ipairs(timers) do
+    local from = timer - (traits.has_sockets and math.min(MAX_EARLY, early) or early)
     if from > busy_to then
       table.insert(rests, { from = busy_to, to = from })
     end
-    busy_to = math.max(busy_to, timer + START + MARGIN)
+    busy_to = math.max(busy_to, timer + START + MARGIN + (work[at] or 0))
   end
   return rests[1] and rests, busy_to
 end
@@ -65,6 +70,9 @@ function slow.calm(plan)
     return nil
   end
   local changes = loads.steady(plan, "pause", RATE)
+  if plan.traits.cost == "cheap" then -- a script that starts slowly may still have a short job
+    changes.rate = loads.served(plan.traits, RATE, plan.traits.client_nodes)
+  end
   changes["node-count"], changes.latency = plans.USUAL_NODES, episodes.LATENCY
   changes.idle, changes["time-limit"] = rests_between(plan.traits, timers, START)
   return changes
@@ -110,6 +118,25 @@ local function outage_of(plan, role)
   return { role = role.name or cells.ONLY_ROLE, window = window, is_long = true, after = after,
     column = name == "kill" and "long outage" or "cut off", changes = changes,
     variation = ("crowded, for %d s"):format(window.to - START) }
+end
+
+--- The options of the outage in which a script retries hundreds of times; nil if none applies.
+---@param plan sim.Plan
+---@return sim.Changes?
+function slow.retrying(plan)
+  local traits, role = plan.traits, plan.traits.roles[1]
+  if traits.cost ~= "cheap" or fault_for(plan, role) ~= "partition" then
+    return nil
+  end
+  local affordable = math.floor(OF_PATIENCE * (traits.scales.affordable or 0))
+  local to = START + math.max(MIN_RETRYING, math.min(MAX_RETRYING, affordable))
+  local changes, stretch = loads.steady(plan, "partition", FEW), math.ceil(traits.clock.scale)
+  changes["node-count"], changes.latency = plans.USUAL_NODES, episodes.LATENCY
+  changes.faults = { { name = "partition", from = START, to = to,
+    nodes = { traits.clock.busiest or role.nodes[1] } } }
+  changes.idle = { { from = START + math.min(UNSEEN, MARGIN * stretch), to = to } }
+  changes["time-limit"], changes["quiet-time"] = to + AFTER * stretch, UNSEEN
+  return changes
 end
 
 --- An outage of each role that talks to others.

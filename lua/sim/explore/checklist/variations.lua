@@ -134,7 +134,8 @@ end
 local function drawn_load(plan, variation, list, ends)
   local traits = plan.traits
   local is_high = variation.load == "dense load" or variation.load == "long load"
-  local rate = is_high and HIGH_RATE or STEADY_RATE
+  local nodes = variation.load == "large cluster" and plan.large_count or traits.client_nodes
+  local rate = is_high and HIGH_RATE or loads.served(traits, STEADY_RATE, nodes)
   local crowd = variation.when == "crowded" and variations.crowd(traits)
   if crowd then
     rate = math.max(rate, variations.crowded_rate(traits))

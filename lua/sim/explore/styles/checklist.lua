@@ -53,7 +53,8 @@ return {
       return { name = one.name, kind = one.kind, nodes = nodes, from = one.from + shift,
         to = one.to + shift }
     end)
-    local drawn = loads.steady(hand.plan, window.name, item.restart and FILLING_RATE or RATE)
+    local drawn = loads.steady(hand.plan, window.name,
+      item.restart and FILLING_RATE or loads.served(traits, RATE, traits.client_nodes))
     drawn["node-count"], drawn.faults = plans.USUAL_NODES, windows
     drawn["time-limit"] = math.ceil(checklist.end_of(item) + after)
     drawn["outlast-timers"] = lap == 0 and traits.is_virtual and item.outlasts_timers or nil

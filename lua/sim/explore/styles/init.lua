@@ -23,7 +23,7 @@
 ---@field weight table<sim.Cost, integer> its seeds in each round of the rotation
 ---@field opens_any_search boolean? it gets the first seed, whatever --seed says
 ---@field is_late boolean? it joins the rotation only after a hundred seeds
----@field may_be_late boolean? its outages are so long that a slow return is no reason for "!"
+---@field may_be_late boolean? its outages are so long that any failure may only need more time
 ---@field is_extra boolean? for servers, the number of its runs does not shift the --seed of others
 ---@field faults fun(allowed: sim.PlannedFault[], plan: sim.Plan): string[] those that it may draw
 ---@field why_not? fun(plan: sim.Plan, faults: string[]): string? why it does not suit a program

@@ -11,10 +11,12 @@ local NAMED = 4 -- timers
 ---@param plan sim.Plan
 ---@return {changes: sim.Changes, item: sim.Item?}[]
 local function runs_of(plan)
-  local calm = slow.calm(plan)
-  return lists.append({ calm and { changes = calm } }, lists.map(slow.outages(plan), function(item)
-    return { changes = item.changes, item = item }
-  end))
+  local calm, retrying = slow.calm(plan), slow.retrying(plan)
+  local runs = { calm and { changes = calm } }
+  for _, item in ipairs(slow.outages(plan)) do
+    table.insert(runs, { changes = item.changes, item = item })
+  end
+  return lists.append(runs, { retrying and { changes = retrying } })
 end
 
 ---@param plan sim.Plan
@@ -37,7 +39,7 @@ end
 return {
   name = "slow timers", noun = "run around slow timers",
   help = "a load meets [each slow timer](#slow-timers), without faults and in an outage of each "
-    .. "role",
+    .. "role. A script also gets an outage for hundreds of retries",
   needs = "virtual time",
   opening = function(plan) return #runs_of(plan) end,
   weight = {}, is_extra = true, may_be_late = true,
