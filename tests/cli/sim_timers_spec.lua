@@ -33,43 +33,53 @@ describe("a search", function()
     return assert(json.decode(ran.out), ran.err)
   end
 
+  local function failure_of(found)
+    return found.failures[1]["verdict-record"]
+  end
+
   local ALONE = "-w g-set --node-count 1 --seeds 1 "
 
   it("calls values late that a timer brings, and names an option that allows it", function()
     local script = CACHE:format("copy = values:since(0)")
     local found = explore(script, ALONE)
-    assert.same({ "DOUBT", "late" }, { found["verdict-record"].mark, found.doubts[1].kind })
-    local test = found.doubts[1].command .. " --no-report --store " .. sh:path("store") .. " "
+    assert.equal("late", failure_of(found).kind)
+    assert.matches("timer of 100 s at .*mine.lua:4", failure_of(found).headline)
+    local test = found.failures[1].command .. " --no-report --store " .. sh:path("store") .. " "
+    local option = failure_of(found).rows[1].text:match("%-%-quiet%-time %d+")
     assert.equal(1, sh:run(test).status)
-    assert.equal(0, sh:run(test .. found.doubts[1].remedy:match("%-%-quiet%-time %d+")).status)
+    assert.equal(0, sh:run(test .. option).status)
+    for _, given in ipairs({ option, "--recovery 200" }) do
+      found = explore(script, ALONE .. given)
+      assert.same({ 0, {} }, { found["invalid-count"], found.doubts })
+    end
   end)
 
   it("lets a timer fire several times before it calls a value lost", function()
     local found = explore("local old = require('hearsay.json').array() local older = old "
       .. CACHE:format("copy, older, old = older, old, values:since(0)"), ALONE)
-    assert.same({ "DOUBT", "late" }, { found["verdict-record"].mark, found.doubts[1].kind })
+    assert.equal("late", failure_of(found).kind)
   end)
 
   local SLEEPER = CACHE:gsub("every%(100, function%(%) %%s",
     "spawn(function() while true do node.sleep(900) copy = values:since(0) end")
 
   it("waits for a long sleep too, or says that it cannot", function()
-    assert.equal("late", explore(SLEEPER, ALONE).doubts[1].kind)
+    assert.matches("late.* 900 s at .*mine.lua:4", failure_of(explore(SLEEPER, ALONE)).headline)
     local busy = explore(SLEEPER .. " node.on_init(function() node.every(0.005, node.now) end)",
       ALONE)
     assert.matches("too busy .* timer of 900 s", json.encode(busy.failures[1]))
   end)
 
-  it("accepts a node that backs off for longer than a long outage has lasted", function()
+  it("accepts a backoff of up to twice a long outage", function()
     local found = explore(CALLER:format("", "count > 0", [[count = count + 1
       local pause = 1
-      repeat node.sleep(pause) pause = pause < 25 and 5 * pause or 200
+      repeat node.sleep(pause) pause = pause < 25 and 5 * pause or 150
       until node.rpc(node.peers[1], { type = "ping" }, 0.5)
-      count = count - 1]]), "--seeds 21")
+      count = count - 1]]), "--seeds 22")
     assert.same({ 0, {} }, { found["invalid-count"], found.doubts })
   end)
 
-  it("accepts a backoff after a long outage that only compares the clock", function()
+  it("doubts a longer backoff, also one that only compares the clock", function()
     local script = [[local node, values = require "hearsay", require("hearsay.seen").new()
       node.on("all", function(msg) values:merge(msg.body.values) return { type = "all_ok" } end)
       node.on("add", function(msg) values:add(msg.body.element) return { type = "add_ok" } end)
@@ -90,7 +100,9 @@ describe("a search", function()
       return workload]])
     for _, workload in ipairs({ "g-set", plain }) do
       local found = explore(script, "--seeds 21 -w " .. workload)
-      assert.same({ 0, {} }, { found["invalid-count"], found.doubts })
+      assert.same({ 0, "late" }, { found["invalid-count"], found.doubts[1].kind })
+      assert.matches("about [89]%d%d s after the load, which had an outage of 64 s$",
+        found.doubts[1].text)
     end
   end)
 
@@ -122,7 +134,7 @@ describe("a search", function()
     local found = explore(CACHE:format("copy = values:since(0)"):gsub("values:add", [[
       if #values > 20 and node.random() < 0.7 then return { type = "error", code = 11 } end %0]]),
       ALONE .. "--rate 20 --time-limit 10")
-    assert.same({ 0, "late" }, { found["invalid-count"], found.doubts[1].kind })
+    assert.equal("late", failure_of(found).kind)
   end)
 
   it("cuts off nodes that talk only at a slow timer", function()
@@ -142,7 +154,7 @@ describe("a search", function()
           end
           news = {}
         end)
-      end)]], "-w g-set --seeds 30")
+      end)]], "-w g-set --seeds 30 --quiet-time 200")
     assert.equal("slow timers", found.failures[1].style)
   end)
 
@@ -162,6 +174,15 @@ describe("a search", function()
     end
   end)
 
+  it("doubts nodes that refuse for long after an outage, and gives both times", function()
+    local found = explore("local back = -math.huge " .. CALLER:format("", "node.now() < back",
+      "count = count + 1 if count == 150 then back = node.now() + 2000 end"), "--seeds 21")
+    assert.equal(0, found["invalid-count"])
+    assert.matches("serve about 1,9%d%d s after the load, which had an outage of 64 s$",
+      found.doubts[1].text)
+    assert.equal(600, found["longest-outage"])
+  end)
+
   it("names a timer of hours", function()
     local found = explore(CALLER:format("node.every(7200, node.now)", "false", ""), "--seeds 1")
     assert.matches("timer of 7200 s", json.encode(found))
@@ -178,6 +199,16 @@ describe("a search", function()
     ["a request that meets a slow job"] = {
       "node.every(200, function() count = 1 node.sleep(1) count = 0 end)",
       "assert(count == 0) == nil", "" },
+    ["a request that meets the end of a long job"] = {
+      "node.every(200, function() node.sleep(9) count = 1 node.sleep(1) count = 0 end)",
+      "assert(count == 0) == nil", "" },
+    ["a request that meets a slow job after a slow start"] = {
+      "count = -1 node.after(8, function() count = 0 end) "
+        .. "node.every(200, function() count = 1 node.sleep(1) count = 0 end)",
+      "assert(count < 1) and count < 0", "" },
+    ["a mistake at the 300th retry"] = { "", "false", [[node.spawn(function()
+      for _ = 1, 300 do if node.rpc(node.peers[1], { type = "ping" }, 1) then return end end
+      error("too many") end)]] },
     ["a slow job that gives up at its third failure"] = { [[node.every(100, function()
       count = node.rpc(node.peers[1], { type = "ping" }, 1) and count < 3 and 0 or count + 1 end)]],
       "count >= 3", "" },

@@ -2,6 +2,7 @@
 -- parts are in lua/sim/explore: survey, plan, dealer, styles, task, totals and shrinker.
 -- @module sim.commands.explore
 
+local after_search = require "sim.grade.after_search"
 local challenges = require "sim.options.challenges"
 local checklist_table = require "sim.show.checklist"
 local clock = require "sim.explore.clock"
@@ -23,6 +24,7 @@ local progress = require "sim.base.progress"
 local promises = require "sim.explore.promises"
 local repetition = require "sim.run.repetition"
 local results = require "sim.run.results"
+local search_task = require "sim.explore.task"
 local shrinker = require "sim.explore.shrinker"
 local shrunk = require "sim.show.shrunk"
 local smallest = require "sim.explore.smallest"
@@ -35,9 +37,10 @@ local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
 
 local SEEDS, ENDLESS = 1000, 10000000 -- by default, and with only --for
-local COLUMNS = 100
+local COLUMNS, NARROW = 100, 78
 local FIRST_GRACE = 60 -- seconds by which the first seed of a program may exceed the time
 local THOROUGH = 300 -- seeds; a search with fewer says what so many would take
+local SEARCHING = 0.7 -- of --for; the rest is for the runs with the options of --challenge
 local REAL_THREADS = 4 -- at least; a run in real time mostly waits
 
 -- Seconds, by the cost of a run: of a search without --seeds and --for; that a seed gets at least,
@@ -119,7 +122,10 @@ local function print_failure(failed, opts, has_command)
     for _, notice in ipairs(failed["our-limits"] or {}) do
       io.stdout:write("A simulator limit may be the cause. ", format.clean(notice), "\n")
     end
-    io.stdout:write(("seed %d: %s\n"):format(failed.seed, format.clean(failed.verdict)),
+    local line = ("seed %d%s: %s"):format(failed.seed,
+      failed.style == "challenge" and " of the challenge" or "", format.clean(failed.verdict))
+    local is_long = (failed[verdicts.KEY] or {}).kind == "late"
+    io.stdout:write(is_long and table.concat(format.wrap(line, NARROW), "\n  ") or line, "\n",
       (has_command or not can_shrink(failed)) and ("  %s\n"):format(format.clean(failed.command))
         or "")
     for _, remedy in ipairs(verdicts.remedies(failed[verdicts.KEY] or {})) do
@@ -163,6 +169,13 @@ local function print_tried(totals, verdict, look)
       print_wrapped(format.clean(of.remedy), look)
     end
   end
+  if (totals["longest-outage"] or 0) > 0 then
+    print_wrapped(("The longest outage lasted %d s."):format(totals["longest-outage"]), look)
+  end
+  if totals["challenge-seeds"] then
+    print_wrapped(("The challenge also ran with its own options, in %s."):format(
+      format.count(totals["challenge-seeds"], "seed")), look)
+  end
   for _, line in ipairs(totals["checker-error"] and {} or tried.lines(totals.tried)) do
     print_wrapped(line, look)
   end
@@ -194,6 +207,10 @@ local function print_totals(totals, verdict, opts)
   end
   if failed and failed.shrunk then
     io.stdout:write("\n", shrunk.render(failed.shrunk, terminal.style(opts), opts.all_messages))
+  elseif failed and failed.style == "challenge" then
+    print_wrapped(("%s With its own options, the challenge fails: %s."):format(
+      terminal.signs(terminal.style(opts)).INVALID, format.clean(failed.verdict)),
+      terminal.style(opts), "INVALID")
   elseif failed and not can_shrink(failed) then
     io.stdout:write("The failure is not shrunk, since that needs a run that repeats.\n")
   elseif failed then
@@ -255,6 +272,43 @@ local function shrink(failing, how, opts, range, plan)
   return found, smaller
 end
 
+-- A challenge only doubts nodes that differ, so the shrinker must not take that for the failure.
+local function shrink_finding(failed, failing, how, opts, range, plan)
+  local found, smaller
+  if failing.converge and not plan.fixed.converge then
+    found, smaller = shrink(description.vary(failing, { converge = false }), how, opts, range, plan)
+  end
+  if not found then
+    found, smaller = shrink(failing, how, opts, range, plan)
+  end
+  local late = smaller and failed[verdicts.KEY].kind == "late"
+    and search_task.late_verdict(smaller, plan)
+  if found and late then
+    found.verdict, found[verdicts.KEY] = verdicts.line(late), late
+  end
+  return found, smaller
+end
+
+-- Adds the runs with a challenge's own options. Without --for, they take the time that they need.
+local function add_challenge(totals, opts, range, plan, shown)
+  local own = { count = range.count, threads = range.threads,
+    deadline = opts.duration and range.deadline }
+  local graded = after_search(challenges.tasks[opts.challenge], opts, own, function()
+    shown:step(totals.seeds, "the challenge's own runs")
+  end)
+  shown:clear()
+  totals.interrupted = not machine.wait(0) or nil
+  local failed = totals_of.add_grade(totals, graded)
+  if not failed then
+    return
+  end
+  print_failure(failed, opts, true)
+  if opts.shrinks and not is_real_time(opts) and failed[verdicts.KEY].kind ~= "over the limits" then
+    failed.shrunk = shrink_finding(failed, description.vary(graded.opts, { seed = failed.seed }),
+      { gives_up = true }, opts, range, plan)
+  end
+end
+
 local function origin_of(plan, seed)
   local deal = dealer.deal(plan, seed)
   return { style = deal.style.name, item = deal.style.item and deal.style.item(plan, deal.turn) }
@@ -299,7 +353,9 @@ local function run(opts)
   end
   local job = { task = "sim.explore.task", runs = { opts.run }, data = plan }
   local first, alone -- the first failure of a cluster, and of one node alone
-  sweep.run(job, range, function(seed, outcome)
+  local searched = setmetatable({ deadline = task and opts.duration
+    and range.deadline - (1 - SEARCHING) * opts.duration }, { __index = range })
+  sweep.run(job, searched, function(seed, outcome)
     local failed = totals_of.add(totals, seed, outcome, origin_of(plan, seed))
     if failed and (opts.collect or not (outcome.goes_on and alone)) then
       shown:clear()
@@ -335,9 +391,11 @@ local function run(opts)
   if first and opts.shrinks and can_shrink(first) then
     first.shrunk = smallest.find(first, job, range, function(failing, how)
       shown:clear()
-      return shrink(failing, how, opts, range, plan)
+      return shrink_finding(first, failing, how, opts, range, plan)
     end, function() shown:step(totals.seeds, "looking for a smaller finding") end)
     shown:clear()
+  elseif task and not (first or totals.interrupted or totals["checker-error"]) then
+    add_challenge(totals, opts, range, plan, shown)
   end
   totals.seed = opts.run.seed
   parts.label(totals, opts, opts.run, totals.seeds)

@@ -31,8 +31,10 @@ local function draw_arguments(seed, traits, keeps_disk)
 end
 
 ---@param drawn sim.Changes
----@param traits sim.Traits
-local function add_checks(drawn, traits)
+---@param plan sim.Plan
+local function add_checks(drawn, plan)
+  local traits = plan.traits
+  drawn.converge = plan.is_challenge and traits.needs_converge or nil
   drawn.strict = true
   local recovery = math.max(drawn.recovery or 0, RECOVERY * math.ceil(traits.clock.scale / 2))
   drawn.recovery = traits.is_known and recovery or nil
@@ -77,7 +79,7 @@ return function(opts, seed, plan)
     has_disk = has_disk, faults = style.faults(plans.faults(plan, has_disk), plan) })
   drawn["warm-up"] = drawn["warm-up"] or clock.warm_up(traits.clock)
   drawn.args = lists.append(lists.append({}, opts.args), drawn.args or args)
-  add_checks(drawn, traits)
+  add_checks(drawn, plan)
   local own_seed = drawn.seed -- of a run that the style repeats
   yield_to_user(drawn, opts, plan)
   drawn.seed = own_seed or seed

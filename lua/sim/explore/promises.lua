@@ -16,11 +16,11 @@ local sources = require "sim.nemesis.sources"
 ---@field survey sim.SurveyGap?
 ---@field styles sim.StyleCount[]
 
----@param traits sim.Traits
+---@param plan sim.Plan
 ---@param opts sim.Description
 ---@return sim.Omission[]
-local function checks_off(traits, opts)
-  local list = {}
+local function checks_off(plan, opts)
+  local list, traits = {}, plan.traits
   if not traits.is_known and not opts.recovery then
     table.insert(list, { name = "whether nodes get stuck",
       why = "the time ended during the first run without faults; add --recovery 60" })
@@ -32,9 +32,10 @@ local function checks_off(traits, opts)
     table.insert(list, { name = "the values of probes after the load",
       why = "this workload lacks checks_probes" })
   end
-  if traits.needs_converge and not opts.converge then
+  if traits.needs_converge and not (opts.converge or plan.is_challenge) then
     table.insert(list, { name = "whether the nodes agree in the end",
-      why = "this workload has no final reads; add --converge" })
+      why = traits.reads_back and "this model allows stale reads; add --converge"
+        or "this workload has no final reads; add --converge" })
   end
   return list
 end
@@ -59,7 +60,7 @@ return function(plan, opts)
   end
   local drawn = lists.map(plans.faults(plan), function(fault) return fault.name end)
   return { faults = lists.append(sources.names(opts), drawn), left_out = left_out, cells = cells,
-    requested = plans.requested(plan, opts), checks_off = checks_off(plan.traits, opts),
+    requested = plans.requested(plan, opts), checks_off = checks_off(plan, opts),
     styles = styles,
     survey = plan.traits.is_wrong and "failed" or plan.traits.is_unfinished and "unfinished" or nil,
   }

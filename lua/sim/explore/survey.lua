@@ -14,6 +14,7 @@ local headline = require "sim.show.verdict.headline"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
+local models = require "sim.checkers.txn.models"
 local own_topology = require "sim.run.own_topology"
 local policy = require "sim.verdict.policy"
 local runner = require "sim.run.runner"
@@ -113,6 +114,18 @@ local function has_failed(run)
   return decide(run.findings, policy.of(run, "strict", "search")).valid == false
 end
 
+-- Reading a change back proves nothing under a model that allows stale reads.
+---@param run sim.Run
+---@return boolean
+local function needs_converge(run)
+  if not run.rules.contents or run.rules.final then
+    return false
+  end
+  return not run.rules.read_back or run.rules.operations.txn ~= nil
+    and run.opts.client_nodes[2] ~= nil
+    and not models.forbidden(run.opts.consistency_models)["G-single-realtime"]
+end
+
 -- What a run without faults shows; its world is closed afterwards. The last result is that of
 -- disk.probe.
 local function observe(opts, changes, tick)
@@ -137,7 +150,7 @@ local function observe(opts, changes, tick)
   found.unsupported = drawn_load.unsupported(run)
   found.ignores_probes = found.has_sockets and not run.rules.checks_probes or nil
   found.reads_back = run.rules.read_back ~= nil
-  found.needs_converge = run.rules.contents ~= nil and not (run.rules.final or run.rules.read_back)
+  found.needs_converge = needs_converge(run)
   found.warnings = fidelity.warnings(run)
   local logged = warnings.find(run.warnings, "node warnings")
   if logged then

@@ -17,12 +17,16 @@ local provenance = require "sim.run.provenance"
 local repetition = require "sim.run.repetition"
 local runner = require "sim.run.runner"
 local scales = require "sim.explore.scales"
+local slow_replies = require "sim.explore.slow_replies"
 local sources = require "sim.nemesis.sources"
+local timeline = require "sim.record.timeline"
 local verdicts = require "sim.show.verdict"
 
 ---@class sim.Outcome
 ---@field verdict sim.Verdict under the policy of a search
 ---@field doubt string? why its mark is "!"
+---@field cause sim.Finding? its outline, if the run is invalid
+---@field outage integer? seconds for which nodes were down or cut off without a break
 ---@field aftermath sim.Aftermath?
 ---@field suspects sim.Suspect[]? if it is invalid
 ---@field more_time table<string, number>? it is not valid, and may pass with these options
@@ -63,11 +67,17 @@ end
 ---@param run sim.Run
 ---@return sim.Outcome
 local function summarize(run)
-  local decision = decide(run.findings, policy.of(run, "search"))
+  local is_graded = search and search.is_challenge and not search.fixed.converge
+  local decision = decide(run.findings,
+    is_graded and policy.of(run, "search", "challenge") or policy.of(run, "search"))
   local outcome = { verdict = verdicts.plain(verdicts.of(run, decision)),
     doubt = headline.reservation(run, decision), fingerprint = run.fingerprint,
     operations = #run.history, sometimes = {}, messages = run.results.net.all["msg-count"] }
   outcome.nodes = #run.opts.nodes
+  outcome.cause = decision.valid == false and finding.outline(assert(decision.cause)) or nil
+  outcome.outage = math.floor(timeline.longest(lists.filter(timeline.struck(run), function(window)
+    return window.cut or window.silenced
+  end)) + 0.5)
   local broken = finding.first(decision.findings, "checker failed")
   outcome.checker_error = broken and headline.phrase(broken, run)
   outcome.aftermath = cells.aftermath(run)
@@ -97,19 +107,16 @@ local function check_that_it_repeats(run, outcome)
   outcome.may_not_repeat = not (run.opts.engine.is_virtual and is_known) or nil
 end
 
--- The outcome of a run with other options; nil if that could not run to its end.
----@param run sim.Run
----@param changes sim.Changes
----@return sim.Outcome?
-local function outcome_with(run, changes)
-  local other = failure.catch(runner.run, description.vary(run.opts, changes), nil, true)
+---@type sim.Rerun
+local function outcome_with(run, changes, on_start)
+  local other = failure.catch(runner.run, description.vary(run.opts, changes), on_start, true)
   local _ <close> = other and other.world
   if not other or other.interrupted then
     return nil
   end
   local outcome = summarize(other)
   outcome.command = other.command
-  return outcome
+  return outcome, other
 end
 
 -- The outcome of a run without its faults, if that has the same kind of verdict.
@@ -138,23 +145,31 @@ end
 
 ---@param run sim.Run
 ---@param outcome sim.Outcome
-local function check_whether_it_is_late(run, outcome)
-  local changes = outcome.more_time
-  local patient = changes and not outcome.parting and outcome_with(run, changes)
-  if not (changes and patient) then
+local function review_time(run, outcome)
+  if not search or outcome.parting then
     return
-  elseif patient.verdict.valid ~= true
-    or patient.verdict.kind == "degraded" and outcome.verdict.kind == "stuck" then
-    if has_long_outage(run) then
-      table.insert(outcome.verdict.rows, lateness.in_vain(changes))
-    end
-  elseif has_long_outage(run) then
-    outcome.verdict, outcome.doubt = patient.verdict, patient.doubt
-    outcome.aftermath, outcome.command = patient.aftermath, patient.command
-  else
-    outcome.verdict = lateness.verdict(outcome.verdict, changes)
-    outcome.doubt = outcome.verdict.headline
+  elseif outcome.cause then
+    slow_replies.review(run, outcome, search, outcome_with)
   end
+  if outcome.more_time and outcome.verdict.valid ~= true then
+    lateness.review_failed(run, outcome, search, outcome_with)
+  elseif outcome.verdict.mark == "VALID" then
+    lateness.review_passed(run, outcome, search, outcome_with)
+  end
+end
+
+-- The verdict of a run that no seed has drawn, such as a shrunk one, if it fails for being late.
+---@param opts sim.Description
+---@param plan sim.Plan
+---@return sim.Verdict?
+local function late_verdict(opts, plan)
+  search, style = plan, nil
+  local outcome, run = outcome_with({ opts = opts } --[[@as sim.Run]], {})
+  if outcome and run and outcome.more_time then
+    lateness.review_failed(run, outcome, plan, outcome_with)
+  end
+  local verdict = outcome and outcome.verdict
+  return verdict and verdict.kind == "late" and verdict.valid == false and verdict or nil
 end
 
 ---@param run sim.Run
@@ -163,9 +178,6 @@ local function review(run, outcome)
   if outcome.verdict.valid == false then
     check_that_it_repeats(run, outcome)
     check_that_it_needs_faults(run, outcome)
-    check_whether_it_is_late(run, outcome)
-  elseif outcome.more_time then
-    check_whether_it_is_late(run, outcome)
   elseif outcome.doubt and run.faults[1] and assert(outcome.aftermath).is_degraded_anyway
     and not has_reviewed[outcome.verdict.kind] then
     has_reviewed[outcome.verdict.kind] = true
@@ -174,10 +186,10 @@ local function review(run, outcome)
       outcome.doubt, outcome.command = calm.doubt, calm.command
     end
   end
+  review_time(run, outcome)
 end
 
----@type sim.Task
 return {
   vary = vary, on_start = repetition.record, without_spread = true, summarize = summarize,
-  review = review,
+  review = review, late_verdict = late_verdict,
 }

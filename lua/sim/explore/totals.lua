@@ -44,6 +44,8 @@ local verdicts = require "sim.show.verdict"
 ---@field operations integer
 ---@field messages integer
 ---@field largest {nodes: integer, operations: integer}? the maxima of the valid runs
+---@field longest-outage integer? seconds, of those runs
+---@field challenge-seeds integer? the runs with the options of --challenge, after the search
 ---@field fingerprint string the sum of those of all runs, so it is the same on any threads
 ---@field failures sim.Failure[]
 ---@field sometimes table<string, integer> each situation, and in how many seeds it happened
@@ -89,6 +91,7 @@ local PART = schema.object({
 }, { seed = integer, ["unknown-reason"] = text, sometimes = schema.map(integer),
   ["slow-seeds"] = schema.list(integer), ["cannot-judge"] = text, tried = tried.schema,
   doubt = text, ["checker-error"] = text, checklist = cells.schema, requested = schema.list(text),
+  ["longest-outage"] = integer, ["challenge-seeds"] = integer,
   survey = text, largest = schema.object({ nodes = integer, operations = integer }),
   styles = schema.list(schema.object({ name = text, seeds = integer }, { ["why-off"] = text })),
   doubts = schema.list(schema.object({ kind = text, seeds = integer, seed = integer, text = text,
@@ -168,6 +171,9 @@ local function add(self, more)
     self.largest = { nodes = math.max(own.nodes, more.largest.nodes),
       operations = math.max(own.operations, more.largest.operations) }
   end
+  for _, name in ipairs({ "longest-outage", "challenge-seeds" }) do
+    self[name] = more[name] and math.max(self[name] or 0, more[name]) or self[name]
+  end
   self.doubt = self.doubt or more.doubt
   self.survey = self.survey or more.survey
   self.requested = more.requested or self.requested
@@ -228,6 +234,7 @@ function totals.add(self, seed, outcome, origin)
     ["unknown-reason"] = reason, checklist = { cell },
     largest = verdict.valid == true and outcome.nodes
       and { nodes = outcome.nodes, operations = outcome.operations },
+    ["longest-outage"] = verdict.valid == true and outcome.outage or nil,
     styles = { { name = origin.style, seeds = 1 } },
     ["checker-error"] = outcome.checker_error
       and ("in seed %d, %s"):format(seed, outcome.checker_error),
@@ -236,6 +243,31 @@ function totals.add(self, seed, outcome, origin)
     doubt = outcome.doubt and ("in seed %d, %s"):format(seed, outcome.doubt),
     ["cannot-judge"] = verdict.kind == "cannot judge" and reason or nil })
   return failed
+end
+
+--- Adds the grade of the runs with a challenge's own options.
+---@param self sim.Totals
+---@param graded sim.Grade? nil if no run has ended in time
+---@return sim.Failure? failure if it is one
+function totals.add_grade(self, graded)
+  if not (graded and graded.shown) then
+    self.doubt = self.doubt or "the time ended before a run with the challenge's own options"
+    return nil
+  end
+  local verdict, shown, doubt = graded.verdict, graded.shown, graded.doubts[1]
+  self["challenge-seeds"] = #graded.attempts
+  if verdict.valid == false then
+    verdict = shown.verdict.valid == false and shown.verdict or verdict
+    table.insert(self.failures, { seed = shown.seed, style = "challenge", command = shown.command,
+      verdict = verdicts.line(verdict), [verdicts.KEY] = verdict })
+    return self.failures[#self.failures]
+  elseif verdict.mark ~= "VALID" then
+    local words = "with the challenge's own options, " .. verdict.headline
+    self.doubt = self.doubt or words
+    table.insert(self.doubts, { kind = "challenge", seeds = 1, seed = shown.seed, text = words,
+      command = (doubt or shown).command })
+  end
+  return nil
 end
 
 --- Adds up the files of several machines. Raises a failure unless they belong together.
@@ -314,7 +346,8 @@ function totals.verdict(self)
     has_checker_failed = self["checker-error"] ~= nil, is_incomplete = not covered.is_complete })
   local seeds, unjudged = format.count(self.seeds, "seed"), totals.why_unjudged(self)
   local headlines = {
-    failure = ("%s of %s failed"):format(format.whole(self["invalid-count"]), seeds),
+    failure = self["invalid-count"] == 0 and "a run with the challenge's own options failed"
+      or ("%s of %s failed"):format(format.whole(self["invalid-count"]), seeds),
     interrupted = "interrupted",
     ["cannot judge"] = unjudged or self["cannot-judge"],
     ["too little"] = unjudged or ("no failure, but %s of %s could not be judged"):format(

@@ -190,6 +190,13 @@ local function find_doubts(task, attempts, opts)
   return doubts
 end
 
+--- Whether the run of a challenge ends with a comparison of its nodes' data.
+---@param opts sim.Description
+---@return boolean
+function grade.compares_nodes(opts)
+  return opts.node_count > 1 and workloads.get(opts.workload).contents ~= nil
+end
+
 --- Describes the runs of a sheet. Raises a failure if its program cannot run.
 ---@param sheet sim.Sheet
 ---@param wanted sim.Wanted
@@ -197,10 +204,9 @@ end
 function grade.prepare(sheet, wanted)
   local task = sheet.entry.task
   local asked = challenges.describe(task)
-  local is_compared = asked.node_count > 1 and workloads.get(asked.workload).contents
   local run_options = ("%s --seed %d"):format(task.options, wanted.seed)
   local opts, notes = grade.describe(sheet.entry,
-    run_options .. (is_compared and " --converge" or ""))
+    run_options .. (grade.compares_nodes(asked) and " --converge" or ""))
   local ours = { task = task, bin = "challenges/" .. task.script .. ".lua", args = {}, flags = {} }
   sheet.opts = opts
   sheet.our_opts = asked.node_count > 1 and not wanted.json and not sheet.ours

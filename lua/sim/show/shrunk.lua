@@ -82,7 +82,11 @@ function shrunk.render(found, style, shows_all)
       format.count(#found.story - #events, "event")))
   end
   lists.append(lines, format.wrap(cause_of(found) .. reach_of(found), width))
-  lists.append(lines, { "  " .. format.clean(found.verdict), "  " .. format.clean(found.command) })
+  local record, verdict = found[verdicts.KEY], format.clean(found.verdict)
+  if type(record) == "table" and record.kind == "late" then
+    verdict = table.concat(format.wrap(verdict, width - 2), "\n  ")
+  end
+  lists.append(lines, { "  " .. verdict, "  " .. format.clean(found.command) })
   if found["go-on"] then
     lists.append(lines, { "The shrinking ended before it had tried all. To go on:",
       "  " .. format.clean(found["go-on"]) })

@@ -1,0 +1,70 @@
+--- Grades a program as `challenge` does, after `explore --challenge` has found no failure. So a
+--- search is never milder than its challenge. It comes last, since its runs are large.
+
+local challenges = require "sim.options.challenges"
+local description = require "sim.options.description"
+local failure = require "sim.base.failure"
+local grade = require "sim.grade"
+local lists = require "sim.base.lists"
+local sources = require "sim.nemesis.sources"
+local sweep = require "sim.batch.sweep"
+
+-- The challenge's run, except for what the user has given.
+---@param task table see sim.options.challenges
+---@param opts sim.Description of the search, which draws its own load and faults
+---@param without string[] faults
+---@return sim.Description
+local function describe(task, opts, without)
+  local asked = challenges.describe(task)
+  local faults = lists.filter(asked.nemesis, function(name)
+    return not lists.contains(without, name)
+  end)
+  local changes = { rate = asked.rate, ["time-limit"] = asked.time_limit,
+    nemesis = faults[1] and faults, converge = grade.compares_nodes(opts) }
+  for name in pairs(opts.given) do
+    changes[name] = nil
+  end
+  return description.vary(opts, changes)
+end
+
+-- The limits of a challenge hold only under its conditions.
+---@param task table
+---@param opts sim.Description
+---@return table task
+local function demanded(task, opts)
+  if challenges.find(opts.workload, opts) and not (sources.names(opts)[1] or opts.given.loss) then
+    return task
+  end
+  return setmetatable({ limits = false }, { __index = task })
+end
+
+---@param task table
+---@param line sim.CommandLine of the search
+---@param range sim.Range it runs no more seeds than that, and keeps its deadline
+---@param tick fun()
+---@return sim.Grade? grade nil if no run has ended in time
+return function(task, line, range, tick)
+  local opts = describe(task, line.run, line.without)
+  local sheet = { opts = opts, attempts = {},
+    entry = { task = demanded(task, opts), bin = opts.given.bin, args = opts.args, flags = {} } }
+  local function run(first, last)
+    local problem
+    sweep.run({ task = "sim.grade.task", runs = { opts }, seeds = last },
+      { first = first, count = last - first + 1, threads = range.threads,
+        deadline = range.deadline, is_eager = true },
+      function(_, attempt)
+        problem = problem or attempt.problem
+        lists.append(sheet.attempts, { attempt.verdict and attempt })
+      end, tick)
+    failure.need(not problem, problem)
+  end
+  run(1, 1)
+  if not sheet.attempts[1] then
+    return nil
+  end
+  local seeds = math.min(range.count, grade.seeds(sheet, false))
+  if seeds > 1 and grade.of(sheet).is_passed then
+    run(2, seeds)
+  end
+  return grade.of(sheet)
+end

@@ -1,0 +1,176 @@
+-- #slow
+-- A search judges all that a workload or a challenge promises, and its words show the mistake.
+
+local json = require "hearsay.json"
+local shell = dofile("tests/cli/shell.lua")
+
+-- Logs in lin-kv. The gaps: what a poll does first, and how an offset is committed and listed.
+local KAFKA = [[local node, kv = require "hearsay", require "hearsay.kv"
+  local own = {}
+  node.on("send", function(msg)
+    local log, err = kv.lin:update(msg.body.key, function(old)
+      local new = { table.unpack(old) }
+      table.insert(new, msg.body.msg)
+      return new
+    end, {})
+    return log and { type = "send_ok", offset = #log }, err
+  end)
+  node.on("poll", function(msg)
+    local msgs = {}
+    for key, from in pairs(msg.body.offsets) do
+      %s
+      for at, value in ipairs(assert(kv.lin:read(key, {}))) do
+        if at >= from then msgs[key] = msgs[key] or {} table.insert(msgs[key], { at, value }) end
+      end
+    end
+    return { type = "poll_ok", msgs = msgs }
+  end)
+  node.on("commit_offsets", function(msg)
+    for key, at in pairs(msg.body.offsets) do %s end
+    return { type = "commit_offsets_ok" }
+  end)
+  node.on("list_committed_offsets", function(msg)
+    local offsets = {}
+    for _, key in ipairs(msg.body.keys) do offsets[key] = %s or nil end
+    return { type = "list_committed_offsets_ok", offsets = offsets }
+  end)]]
+local COMMIT, LIST = 'kv.lin:write("c" .. key, at)', 'kv.lin:read("c" .. key, false)'
+
+describe("the judgement", function()
+  local sh = shell.open(teardown)
+
+  local function sim(command, script, options)
+    local path = script:find("\n") and sh:write("mine.lua", script) or sh.root .. "/" .. script
+    local ran = sh:run(("%s/sim %s %s %s"):format(shell.quote(sh.root), command, shell.quote(path),
+      options), { cwd = sh.folder })
+    return ran.out:gsub("%s+", " "), ran.status
+  end
+
+  local function explore(script, options)
+    return json.decode((sim("explore", script, "--json --no-shrink --threads 1 " .. options)))
+  end
+
+  describe("of kafka's commits", function()
+    local RUN = "--node-count 2 --time-limit 2 --rate 20 --load-style own-logs --strict --seed 1 "
+      .. "--no-report"
+
+    it("reads them back at every node, unless Maelstrom could make the run", function()
+      local script = KAFKA:format("", "own[key] = at", "own[key]")
+      assert.matches("n1 acknowledged the commit .* and n0 lists none",
+        (sim("test", script, RUN .. " --recovery 60")))
+      assert.equal(0, select(2, sim("test", script, RUN)))
+    end)
+
+    it("finds one that is dropped after an earlier one", function()
+      local script = KAFKA:format("", 'kv.lin:create("c" .. key, at)', LIST)
+      assert.matches("lack a committed offset", (sim("test", script, RUN .. " --recovery 60")))
+    end)
+
+    it("accepts the latest commit, also from a store with stale reads", function()
+      local script = KAFKA:format("", COMMIT:gsub("lin", "seq"), (LIST:gsub("lin", "seq")))
+      assert.equal(0, select(2, sim("test", script, RUN .. " --recovery 60")))
+    end)
+  end)
+
+  describe("of a slow poll #full", function()
+    local SLOW = KAFKA:format("for _ = 1, 30 do kv.lin:read(key) end", COMMIT, LIST)
+
+    it("is a doubt at a latency that the search chose", function()
+      local found = explore(SLOW, "--seeds 2")
+      assert.same({ 2, 0, "slow reply" },
+        { found.seeds, found["invalid-count"], found.doubts[1].kind })
+      assert.matches("the poll that n%d gets .* latency of 30 ms", found.doubts[1].text)
+    end)
+
+    it("is a failure at the user's latency", function()
+      assert.equal(1, explore(SLOW, "--seeds 2 --latency 30")["invalid-count"])
+    end)
+
+    it("hides no skipped offset", function()
+      local found = explore(SLOW:gsub("at >= from", "at >= from and at ~= 2"), "--seeds 2")
+      assert.matches("lost", found.failures[1].verdict)
+    end)
+
+    it("has that poll in its story, and the explanation of test", function()
+      local out = sim("shrink", SLOW, "--node-count 1 --time-limit 1 --latency 100 "
+        .. [=[--load '[[0,0,"send",{"key":"a","msg":1}]]']=])
+      assert.matches("n0 gets poll: timeout.*Never polled.*Ignored nodes: ", out)
+    end)
+  end)
+
+  describe("of transactions", function()
+    local APART = "tests/sim/broken/txn_alone.lua"
+
+    it("compares the replicas under a challenge", function()
+      local found = explore(APART, "--challenge 6c --seeds 1 --rate 20")
+      assert.same({ "DOUBT", "diverged", "challenge" },
+        { found["verdict-record"].mark, found.doubts[1].kind, found.doubts[2].kind })
+    end)
+
+    it("says so if it does not", function()
+      assert.matches("Not checked: whether the nodes agree in the end", (sim("explore", APART,
+        "-w txn-rw-register --consistency-models read-committed --seeds 1")))
+    end)
+
+    it("names the model that a stale read breaks", function()
+      local out = sim("test", APART, "-w txn-rw-register --node-count 2 --time-limit 1 --strict "
+        .. [=[--no-report --load '[[0,1,"txn",[["w",1,1]]],[0.2,0,"txn",[["w",1,2]]],]=]
+        .. [=[[0.5,1,"txn",[["r",1,null]]]]']=])
+      assert.matches("which strict%-serializable forbids", out)
+      assert.matches("Stale read.*%-%-challenge 6c", out)
+    end)
+  end)
+
+  it("of a challenge includes its limits #full", function()
+    local out, status = sim("explore", "challenges/broadcast_3e.lua", "--challenge 3d --seeds 1")
+    assert.equal(1, status)
+    assert.matches("the challenge fails: .* limit 400", out)
+  end)
+
+  it("of a cluster in which only one node serves is complete #full", function()
+    local found = explore([[local node, values = require "hearsay", {}
+      for _, f in ipairs({ "read", "write", "cas" }) do
+        node.on(f, function(msg)
+          local body, old = msg.body, values[msg.body.key]
+          local code = node.id ~= "n0" and 11 or f ~= "write" and not old and 20
+            or f == "cas" and old ~= body.from and 22
+          if code then return { type = "error", code = code } end
+          values[body.key] = body.value or body.to or old
+          return { type = f .. "_ok", value = f == "read" and old or nil }
+        end)
+      end]], "--seeds 35")
+    assert.equal("VALID", found["verdict-record"].mark)
+  end)
+
+  it("doubts a second reply to init", function()
+    assert.matches("answered again, with type init_ok", (sim("challenge 1", [[
+      local node = require "hearsay"
+      node.on_init(function() node.send("c0", { type = "init_ok", in_reply_to = 1 }) end)
+      node.on("echo", function(msg) return { type = "echo_ok", echo = msg.body.echo } end)]],
+      "--seeds 1")))
+  end)
+
+  it("names the partition and the silence before a late value", function()
+    local out = sim("test", [[local node, set = require "hearsay", require("hearsay.seen").new()
+      local function share() node.send(node.peers[1], { type = "all", values = set }) end
+      node.on("all", function(msg) set:merge(msg.body.values) end)
+      node.on("add", function(msg) set:add(msg.body.element) share() return { type = "add_ok" } end)
+      node.on("read", function() share() return { type = "read_ok", value = set } end)]],
+      "-w g-set --node-count 2 --time-limit 3 --rate 10 --faults partition:n0@1-3 --seed 1")
+    assert.matches("too late: .* partition from 1.000 s to 3.000 s, and then nobody did for 10",
+      out)
+  end)
+
+  it("shows a retry and its second answer in a story", function()
+    local out = sim("shrink", [[local node, votes = require "hearsay", 0
+      node.on("ask", function(msg) node.send(msg.src, { type = "vote" }) end)
+      node.on("vote", function() votes = votes + 1 end)
+      node.on("echo", function(msg)
+        votes = 0
+        repeat node.send("n1", { type = "ask" }) node.sleep(0.3) until votes > 0
+        return { type = "echo_ok", echo = msg.body.echo:rep(votes) }
+      end)]], "--node-count 2 --time-limit 2 --faults delay=vote:n1/n0@0.9-1.4 "
+        .. [=[--load '[[1,0,"echo","a"]]']=])
+    assert.matches("no answer after 0.300 s, and sends ask to n1 again.* a second time", out)
+  end)
+end)
