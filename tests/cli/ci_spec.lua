@@ -72,7 +72,7 @@ describe(".ci/run", function()
       end
     end)
 
-    it("fails if one of its steps cannot run, and does not count a skipped one as passed", function()
+    it("fails if its own step cannot run, and does not count a skipped one as passed", function()
       use([[
         fixed landing waits 1 given no-such-program make a
         other full waits 1 given no-such-program make b]])
