@@ -1,4 +1,4 @@
--- #slow
+-- #full
 -- Under the supervisor each node has its own files. A program that shares one is told so.
 
 local lab = dofile("tests/supervisor/native/lab.lua")
