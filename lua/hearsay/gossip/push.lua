@@ -18,9 +18,9 @@ local link = require "hearsay.gossip.link"
 local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local retry = require "hearsay.retry"
+local scope = require "hearsay.scope"
 local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
-local tasks = require "hearsay.tasks"
 
 local QUIET = 0.5 -- seconds from one look whether to greet the neighbours to the next
 
@@ -45,7 +45,7 @@ function push.start(options)
   options = take_options("gossip.start", OPTIONS, options)
   local self = setmetatable({
     options = options, values = seen.new(),
-    loops = {}, -- by neighbour: the lock of the loop that sends to it
+    loops = {}, -- by neighbour: a token of the loop that sends to it
   }, Push)
   self.links = link.all(self.values)
   link.on_own(self.links, "push", function() self:spread() end)
@@ -65,6 +65,11 @@ end
 
 -- Sends to a neighbour until it has everything.
 function Push:serve(peer, loop)
+  local _ <close> = scope.on_exit(function()
+    if self.loops[peer.id] == loop then
+      self.loops[peer.id] = nil
+    end
+  end)
   local timeout = self.options.timeout
   local backoff
   while peer:is_behind() and self.loops[peer.id] == loop do
@@ -83,10 +88,10 @@ end
 function Push:spread()
   for _, neighbour in ipairs(self.neighbours or node.peers) do
     local peer = self.links[neighbour]
-    if peer and peer:is_behind() then
-      local loop = self.loops[neighbour] or tasks.lock()
+    if peer and not self.loops[neighbour] and peer:is_behind() then
+      local loop = {}
+      node.spawn(self.serve, self, peer, loop)
       self.loops[neighbour] = loop
-      loop:spawn(self.serve, self, peer, loop)
     end
   end
 end
