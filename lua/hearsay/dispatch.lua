@@ -16,6 +16,7 @@ local dispatch = {
   handlers = {}, -- by message type
   types = {}, -- the same types, sorted
   on_init = {}, -- functions
+  last_on_init = nil, -- a function that runs after those
   give_way = {}, -- by type: a function that moves the library's handler, see hearsay.internal.own
   explain = nil, -- function(msg): logs why a message has no handler, and returns whether it knows
   all_started_at = math.huge, -- the time from which every node is known to run
@@ -165,6 +166,7 @@ end
 local function start(msg)
   local failure
   local guard = setmetatable({}, { __close = function(_, err) failure = failure or err end })
+  dispatch.on_init[#dispatch.on_init + 1] = dispatch.last_on_init
   for _, fn in ipairs(dispatch.on_init) do
     spawn_next(function()
       if not failure then

@@ -81,6 +81,10 @@
 -- node that runs out of memory in `apply` stops, even if a `pcall` catches that, and tries again
 -- from its last snapshot.
 --
+-- A durable node replays its log at init. If an entry that it had applied without a Lua error now
+-- raises one, as after a rollback of the script, the node does not start. So let `apply` raise a
+-- Lua error for an operation that it does not know.
+--
 -- Their comparison allows for `pairs`, so it ignores the order of keys, items and words (between
 -- spaces or `,;:|&=`). It misses an extra empty table, except as a map's value; and in a `state` of
 -- your own, values that are swapped between a list's rows or within a string. It cannot tell these
@@ -179,7 +183,17 @@ function raft.start(options)
   options = take_options("raft.start", OPTIONS, options)
   local self = setmetatable({ options = options, commit = 0 }, Server)
   check_state(self.options)
-  node.on_init(function() self:open() end)
+  local finish, is_last
+  node.on_init(function()
+    finish = self:open()
+    return is_last and finish and finish() -- the script's `load` has waited
+  end)
+  if options.durable then -- `apply` may need what the script's own on_init sets up
+    dispatch.last_on_init = function()
+      is_last = true
+      return finish and finish()
+    end
+  end
   return self
 end
 
@@ -250,8 +264,8 @@ function Server:is_leader()
 end
 
 --- Calls a function whenever `leader_id` has changed. Each call has its own coroutine, so it may
--- wait. The state may still be behind then: after a restart, the log is applied only once there is
--- a leader. So call `group:read()` until it succeeds, before you use the state.
+-- wait. The state may still be behind then: after a restart, the last entries need a leader first.
+-- So call `group:read()` until it succeeds, before you use the state.
 -- @tparam fun(leader:string?) fn gets the new leader's id, or nil if none is known
 function Server:on_leader(fn)
   if type(fn) ~= "function" then

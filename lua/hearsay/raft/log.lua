@@ -19,6 +19,8 @@
 --                                       replaces the entries up to `index` (section 7). Its text
 --                                       is in the same file: see hearsay.raft.snapshots
 --
+-- The same file has the records of hearsay.raft.history and hearsay.raft.membership.
+--
 -- Version 2 has the text in the record. Version 1 has no version record either, but one called
 -- "start". hearsay.compat.raft_state reads it.
 --
@@ -30,8 +32,10 @@ local clock = require "hearsay.raft.clock"
 local codec = require "hearsay.raft.codec"
 local dispatch = require "hearsay.dispatch"
 local flow = require "hearsay.flow"
+local history = require "hearsay.raft.history"
 local journals = require "hearsay.log"
 local json = require "hearsay.json"
+local membership = require "hearsay.raft.membership"
 local node = require "hearsay"
 local snapshots = require "hearsay.raft.snapshots"
 local text_parts = require "hearsay.internal.text_parts"
@@ -52,6 +56,8 @@ local SPARE_BYTES = 512 << 10
 ---@field snapshots raft.Snapshots The store of the snapshots' text.
 ---@field clock raft.Clock The group's time.
 ---@field journal? hearsay.log.log The file, if the server is durable.
+---@field history? raft.History Only a durable server has one.
+---@field membership? raft.Membership Only a durable server has one.
 ---@field failure string|false Why the journal cannot be written.
 local Log = {}
 Log.__index = Log
@@ -60,11 +66,12 @@ local log = { FILE = FILE }
 
 local replay = {}
 
-function replay.version(_, version)
+function replay.version(self, version)
   if version ~= VERSION and version ~= 2 then
     error(("raft: %s has state of version %s, and this release reads up to version %d")
       :format(FILE, version, VERSION), 0)
   end
+  self.version = version
 end
 
 function replay.term(self, term, vote)
@@ -167,7 +174,8 @@ end
 --- Reads what an earlier start of this server has written.
 -- @tparam boolean is_durable whether to use the disk
 -- @treturn log
--- @raise when there is no disk, or the file is damaged or of a newer version
+-- @raise when there is no disk, or the file is damaged or of a newer version; and as
+--   membership.read
 function log.open(is_durable)
   local self = setmetatable({
     term = 0, vote = false, vote_barrier = nil,
@@ -176,6 +184,8 @@ function log.open(is_durable)
     written = 0, -- the journal has the entries up to here
     snapshot = { index = 0, term = 0, time_us = 0, offset = 0, size = 0 },
     clock = clock.new(),
+    version = false, -- of the last records
+    records = 0, synced = -1, -- how many this run has written, and how many of them are durable
     is_rewriting = false,
     failure = false, -- why the journal cannot be written
   }, Log)
@@ -183,13 +193,16 @@ function log.open(is_durable)
     local journal = open_journal()
     read_records(self, journal)
     self.journal = journal
+    self.history, self.membership = history.read(journal, self.top), membership.read(self)
     if journal:last(OUTVOTED) then
       node.log("hearsay: warning raft: release 0.10.0 had stopped this node, since its state "
         .. "differed from a majority's. It serves again, and reports if the states still differ")
     end
   end
   self.snapshots = snapshots.new(self.journal or journals.new())
-  self:record("version", VERSION)
+  if self.version ~= VERSION then
+    self:record("version", VERSION)
+  end
   if self.vote_barrier == nil then -- an empty disk, or one of an earlier version
     self:set_vote_barrier((self.term > 0 or not is_durable or dispatch.keeps_disks)
       and { term = 0, index = 0 })
@@ -214,6 +227,7 @@ end
 function Log:write(kind, first)
   while self.journal and first <= self.top do
     local last = self:last_within(first, flow.limit(), self.top)
+    self.records = self.records + 1
     need(self, self.journal:append(KEY, json.array({ kind, first, self:slice(first, last) })))
     first, self.written = last + 1, math.max(self.written, last)
   end
@@ -223,19 +237,29 @@ end
 -- entry that the journal has refused must not be confirmed when the leader sends it again.
 function Log:record(kind, ...)
   self:write("entries", self.written + 1)
+  self.records = self.records + 1
   local place = self.journal and need(self, self.journal:append(KEY, json.array({ kind, ... })))
   replay[kind](self, ...)
   return place
 end
 
---- Waits until all changes so far are durable. Returns at once if there is no disk.
+--- Waits until all changes so far are durable. Returns at once if there is no disk. The history
+-- alone is not worth a sync.
 -- @raise when the disk fails: the server must not answer then
 function Log:sync()
   if self.journal then
     self:write("entries", self.written + 1)
-    need(self, self.journal:sync())
-    self.failure = false
+    local count = self.records + self.snapshots.pieces
+    if count ~= self.synced or self.failure then
+      need(self, self.journal:sync())
+      self.synced, self.failure = count, false
+    end
   end
+end
+
+--- Whether the entries that this server commits are final: see hearsay.raft.membership.
+function Log:is_final()
+  return not (self.membership and self.membership:may_return())
 end
 
 --- Begins a term.
@@ -384,6 +408,7 @@ function Log:compact(draft, oldest)
   self.snapshots:drop_before(oldest or draft)
   if place then
     self.journal:retain(KEY, place)
+    self.history:drop_to(draft.index)
     local _, bytes = self:last_within(draft.index + 1, math.huge, self.top)
     self:reclaim(bytes + draft.offset + draft.size - (oldest or draft).offset)
   end

@@ -30,6 +30,7 @@ local SMALL_SNAPSHOT = 65536 -- bytes
 local MAX_FIRST_STATE = 1 << 20 -- bytes of the state before any change, that are kept for a retry
 local ENTRY_OVERHEAD = 200 -- bytes of memory that an entry takes besides its text, roughly
 local USUAL_ENTRY = 1024 -- bytes; larger entries make a snapshot due sooner
+local MAX_ERROR = 500 -- bytes of an error that a message quotes
 local STEP_ENTRIES = 5000
 local MAX_DUE = 1000 -- scheduled operations at one entry. All servers must have the same limit
 local PAUSE = 0.001 -- seconds between two steps
@@ -66,6 +67,7 @@ function machine.new(server)
     schedule = schedule.new(),
     time_us = 0, -- of the entry that is being applied, or else of the last
     is_in_apply = false, -- whether the script's `apply` runs
+    raised = nil, last_error = nil, -- how many changes of this entry have raised, and the last one
     phase = "ready",
     applied = 0,
     first_state = nil, -- its lines before any change; false if there is no such copy
@@ -165,6 +167,7 @@ function Machine:run(operation)
   shortage.check(shortages, not errors.is(err) and err)
   if err ~= nil and not errors.is(err) then
     node.log("raft: a change could not be applied: %s", tostring(err))
+    self.raised, self.last_error = (self.raised or 0) + 1, describe(err):sub(1, MAX_ERROR)
     err = errors.new("crash", "the change could not be applied")
   end
   if result == nil and err == nil then
@@ -235,6 +238,8 @@ end
 
 function Machine:apply_step()
   local log, loads, changes = self.server.log, self.loads, 0
+  local history = log.history
+  self.raised = nil
   local last = math.min(self.server.commit, self.applied + self.step)
   local _ <close> = self.agreement and last > self.applied and self.agreement:watch()
   for index = self.applied + 1, last do
@@ -245,6 +250,10 @@ function Machine:apply_step()
     changes = changes + self:apply(index)
     if self.loads ~= loads or self.phase ~= "applying" then
       return -- `apply` has waited, although it must not
+    end
+    if history and (self.raised or history.errors[index]) then
+      history:note(index, self.raised, self.last_error)
+      self.raised = nil
     end
     self.applied, self.idle_polls = index, 0
     if changes >= self.step then
@@ -265,6 +274,7 @@ function Machine:is_snapshot_due()
     and (size <= SMALL_SNAPSHOT or self.applied_bytes >= size)
   local is_trial = self.agreement and self.agreement.tried > self.saved
   return (is_long or is_trial or node.now() >= self.save_retry_at) and self:can_read_state()
+    and self.server.log:is_final()
 end
 
 --- Has the next step run in some seconds, if there are entries to apply.
@@ -278,16 +288,47 @@ function Machine:plan_step(seconds)
   end
 end
 
---- Applies the committed entries (section 5.3), and begins a snapshot when one is due.
-function Machine:advance()
-  if not self:is_usable() then
-    return
-  end
-  local server = self.server
+-- Applies some entries, or stops the machine. Returns whether it has applied them.
+function Machine:try_step()
   self.phase, self.idle_polls = "applying", 0
   local ok, why = pcall(self.apply_step, self)
   if not ok then
-    return self:stop(why, math.max(self.failed_at, self.applied + 1))
+    self:stop(why, math.max(self.failed_at, self.applied + 1))
+  end
+  return ok
+end
+
+--- Whether an earlier run has applied entries that the snapshot lacks.
+function Machine:has_replay()
+  local log = self.server.log
+  return log.history ~= nil and log.history.applied > log.snapshot.index
+end
+
+--- Applies those entries again. It neither waits nor writes.
+-- @raise if one of them has a new error
+function Machine:replay()
+  local history = self.server.log.history
+  self.server.commit = history.applied
+  while self:is_usable() and self.applied < history.applied do
+    dispatch.next_slice()
+    self:try_step()
+    if history.regression then
+      error("raft: this node does not start, since it would lose a change: "
+        .. history.regression, 0)
+    end
+  end
+end
+
+--- Applies the committed entries (section 5.3), and begins a snapshot when one is due.
+function Machine:advance()
+  if not (self:is_usable() and self:try_step()) then
+    return
+  end
+  local server = self.server
+  local history = server.log.history
+  if history and (self.applied > history.applied or history.unsaved[1])
+    and server.log:is_final() then
+    pcall(history.save, history, self.applied)
   end
   server.requests:answer_reads()
   local compared = self.comparison
@@ -340,8 +381,9 @@ function Machine:read(load)
     return self.loads == load and self.phase == "loading"
   end
   if snapshot.index > 0 then
+    local may_wait = load > 1 or not self:has_replay() -- init must await the outcome of a replay
     self.first_state = false
-    head = snapshot_text.read(log.snapshots, snapshot, self.state, goes_on)
+    head = snapshot_text.read(log.snapshots, snapshot, self.state, may_wait and goes_on or nil)
   elseif self.first_state then
     self.state:restore(self.first_state)
   end

@@ -54,6 +54,8 @@
 -- 12. A server answers no client while its state is incomplete: while it loads a snapshot, and
 --     after `apply` has run out of memory.
 -- 13. A comparison of states stops no server and refuses no request, whatever it finds.
+-- 14. A server does not start if an entry that it has applied without a Lua error now raises one.
+-- 15. Entries that a server has appended without a majority of its group never reach that group.
 --
 -- The modules.
 --
@@ -63,6 +65,7 @@
 --     requests     the requests of this server's clients, bounded by admission and send_window
 --     rejoin       a joining server
 --     log          term, vote and entries, in memory and on disk; snapshots stores their pieces
+--     history      which entries were applied, and with errors; membership has the group's ids
 --     machine      applies the log to the state; sessions detects retries, and shortage low memory
 --     clock        the group's time; schedule has the operations that wait for it
 --     state        the script's state as text; snapshot_text writes and reads it in steps
@@ -125,7 +128,24 @@ Server.__index = Server
 
 local has_group = false
 
+-- Starts the parts that act by themselves, and so may write to the disk.
+---@param self raft.Server
+local function take_part(self)
+  if self.log.membership then
+    self.log.membership:save()
+  end
+  self.election = election.start(self)
+  self.follower = follower.start(self)
+  self.status:start()
+  node.every(POLL_INTERVAL, function()
+    dispatch.will_retry()
+    watchers.notify(self.leader)
+    self.machine:poll()
+  end)
+end
+
 --- Reads the log, and starts all parts. Call it at init.
+---@return function? finish replays the log and starts the rest, if there is anything to replay
 function Server:open()
   if has_group then
     error("raft.start was called twice, but a node can have only one group. Keep both states in "
@@ -142,17 +162,18 @@ function Server:open()
   self.machine = machine.new(self)
   self.requests = requests.start(self)
   self.rejoin = rejoin.start(self)
-  self.election = election.start(self)
-  self.follower = follower.start(self)
-  self.status = status.start(self)
-  node.every(POLL_INTERVAL, function()
-    dispatch.will_retry()
-    watchers.notify(self.leader)
-    self.machine:poll()
-  end)
+  self.status = status.new(self)
+  local has_replay = self.machine:has_replay()
+  if not has_replay then
+    take_part(self)
+  end
   if self.commit > 0 then
     self.machine:load()
   end
+  return has_replay and function()
+    self.machine:replay()
+    take_part(self)
+  end or nil
 end
 
 --- Waits until the log is on disk.

@@ -80,7 +80,7 @@ end
 ---@param snapshots raft.Snapshots
 ---@param snapshot raft.Snapshot
 ---@param state raft.State
----@param goes_on fun(): boolean is asked after each wait
+---@param goes_on? fun(): boolean is asked after each wait. Without it, nothing waits
 ---@return raft.SnapshotHead? head nil if it did not go on
 function snapshot_text.read(snapshots, snapshot, state, goes_on)
   local next_line, bytes = lines_of(snapshots, snapshot, state), 0
@@ -95,7 +95,7 @@ function snapshot_text.read(snapshots, snapshot, state, goes_on)
   for line in next_line do
     state:add(line)
     bytes = bytes + #line
-    if bytes >= STEP_BYTES then
+    if goes_on and bytes >= STEP_BYTES then
       bytes = 0
       node.sleep(PAUSE)
       if not goes_on() then

@@ -15,6 +15,7 @@ local KEY = "snapshots"
 
 ---@class raft.Snapshots
 ---@field journal hearsay.log.log
+---@field pieces integer This run has added so many.
 ---@field draft? raft.Snapshot
 local Snapshots = {}
 Snapshots.__index = Snapshots
@@ -24,7 +25,7 @@ local snapshots = {}
 ---@param journal hearsay.log.log
 ---@return raft.Snapshots
 function snapshots.new(journal)
-  return setmetatable({ journal = journal }, Snapshots)
+  return setmetatable({ journal = journal, pieces = 0 }, Snapshots)
 end
 
 --- Begins an empty draft, and abandons any other.
@@ -43,7 +44,7 @@ end
 function Snapshots:add(text)
   local draft = assert(self.draft)
   assert(self.journal:insert(KEY, draft.offset + draft.size + #text, text))
-  draft.size = draft.size + #text
+  draft.size, self.pieces = draft.size + #text, self.pieces + 1
 end
 
 --- Returns a snapshot's text from a position to the end of that piece.

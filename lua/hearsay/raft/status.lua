@@ -29,14 +29,11 @@ local status = {}
 
 ---@param server raft.Server
 ---@return raft.Status
-function status.start(server)
-  local self = setmetatable({ server = server, commit = 0, conditions = {}, refused = 0,
+function status.new(server)
+  return setmetatable({ server = server, commit = 0, conditions = {}, refused = 0,
     expired = 0, summed_at = -math.huge, logged_timeout = server.options.election,
     is_too_slow = false, has_large_part = false, led_at = node.now(), problem = "",
     shortages = 0 }, Status)
-  node.every(PERIOD, function() self:poll() end)
-  self:measure_role()
-  return self
 end
 
 function Status:measure_role()
@@ -163,6 +160,13 @@ local function check_health(self)
   if why then
     table.insert(problems, why)
   end
+  local log = self.server.log
+  if log.history and log.history.regression then
+    table.insert(problems, log.history.regression)
+  end
+  if log.membership and log.membership.warning then
+    table.insert(problems, log.membership.warning)
+  end
   local shortages = dispatch.shortages()
   if shortages > self.shortages and machine.applied < self.commit and not machine.failure then
     table.insert(problems, "this node lags at a limit; if this lasts, raise --max-memory")
@@ -173,6 +177,12 @@ local function check_health(self)
     dispatch.report_serving("raft health", problems[1] and "true raft: " .. problem or "true")
     self.problem = problem
   end
+end
+
+function Status:start()
+  node.every(PERIOD, function() self:poll() end)
+  self:measure_role()
+  check_health(self)
 end
 
 function Status:poll()

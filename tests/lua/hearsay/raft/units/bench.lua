@@ -38,6 +38,9 @@ function bench.start(options, setup)
   end
   host.server = host:require("hearsay.raft").start(options)
   host:call(host.init)
+  if host.dispatch.last_on_init then
+    host:call(host.dispatch.last_on_init)
+  end
   return host, host.server
 end
 

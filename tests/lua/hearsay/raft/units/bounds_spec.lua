@@ -157,8 +157,8 @@ describe("Raft's timeouts", function()
     local host, server = bench.follower({ durable = true })
     assert.is_nil(server.timing:median("n0"))
     host.disk.sync_seconds = 0.2
-    for _ = 1, 2 do
-      host:append({})
+    for last = 1, 2 do
+      host:append({ entries = bench.entries(1, 1, last) })
       host:run(0.21)
     end
     assert.near(0.8, server.timing.election_timeout, 1e-6)

@@ -37,7 +37,8 @@ end
 local function new_disk(host, stored)
   local disk = { stored = stored or journals.new(), failures = {}, unsynced = 0, compactions = 0,
     bytes = 0, sync_seconds = 0 }
-  for _, name in ipairs({ "append", "insert", "retain", "entries", "last" }) do
+  for _, name in ipairs({ "append", "insert", "retain", "entries", "last", "commit",
+    "committed" }) do
     disk[name] = function(_, ...)
       if disk.failures[name] then
         return nil, disk.failures[name]

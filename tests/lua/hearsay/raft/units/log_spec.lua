@@ -181,7 +181,7 @@ describe("Raft's log", function()
     local again, next_host = open(host.disk.stored)
     again:sync()
     assert.same({ 2, 3, "n1" }, { again.base, again:last(), again.vote })
-    assert.equal("version snapshot term promise kept version", kinds(next_host))
+    assert.equal("version snapshot term promise kept", kinds(next_host))
   end)
 
   it("drops all entries for a snapshot that disagrees", function()

@@ -188,9 +188,9 @@ describe("Raft's state machine", function()
     commit(host, entries(1, 1, 1))
     function host.dispatch.next_slice() slices = slices + 1 end
     assert.equal(3, slices_of(commit, host, entries(1, 2, 4)))
-    assert.equal(2, slices_of(host:require("hearsay.raft.log").open, true))
-    assert.equal(2, slices_of(host.part, host, 5, bench.snapshot_text({})))
-    assert.equal(2, slices_of(host.part, host, 6, '{"origins":{},"state":[]}\n'))
+    assert.equal(3, slices_of(host:require("hearsay.raft.log").open, true))
+    assert.equal(3, slices_of(host.part, host, 5, bench.snapshot_text({})))
+    assert.equal(3, slices_of(host.part, host, 6, '{"origins":{},"state":[]}\n'))
   end)
 
   it("also pauses between entries without a change", function()

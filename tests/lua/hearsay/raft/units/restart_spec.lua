@@ -1,0 +1,180 @@
+-- A durable server that restarts with another script, or with other ids.
+
+local bench = dofile("tests/lua/hearsay/raft/units/bench.lua")
+local errors = require "hearsay.errors"
+local json = require "hearsay.json"
+
+-- Starts a server on the disk of another. Its `apply` raises for the operations in `setup.unknown`.
+local function start(earlier, setup)
+  setup = setup or {}
+  return bench.start({ durable = true, snapshot = setup.snapshot }, { count = setup.count,
+    stored = earlier and earlier.disk.stored, before = function(host, options)
+      host.expects_errors, host.unknown = true, setup.unknown or {}
+      host.node.id, host.dispatch.keeps_disks = setup.id or "n0", not setup.is_new
+      function options.apply(value)
+        if host.unknown[value] then
+          error(host.unknown[value], 0)
+        end
+        table.insert(host.list, value)
+      end
+    end })
+end
+
+local function commit(host, last)
+  host:append({ entries = bench.entries(1, 1, last), commit = last })
+  return host
+end
+
+local function disk_of(host)
+  local stored, all = host.disk.stored, {}
+  for _, key in ipairs(stored:keys()) do
+    all[key] = { stored:entries(key), stored:committed(key) }
+  end
+  return json.encode(all, true)
+end
+
+local NO_2 = { unknown = { [2] = "till.lua:9: no refunds" } }
+
+describe("Raft's replay", function()
+  it("invariant 14: refuses a new error, and neither writes nor sends", function()
+    local first = commit(start(), 3)
+    local before = disk_of(first)
+    local host = start(first, NO_2)
+    host:run(5)
+    assert.matches("does not start.*entry 2 .*till.lua:9: no refunds. Run the script that wrote it",
+      host.errors[1])
+    assert.same({ before, {} }, { disk_of(host), host.sent })
+    host = start(host)
+    assert.same({ { 1, 2, 3 }, {} }, { host.list, host.errors })
+  end)
+
+  it("checks the entries after a large snapshot before it waits", function()
+    local first = start(nil, { snapshot = 1 })
+    first:append({ entries = { bench.entry(1, 1, ("x"):rep(600000)) }, commit = 1 })
+    first:run(0.1)
+    assert.equal(1, commit(first, 2).server.log.snapshot.index)
+    assert.matches("entry 2 ", start(first, NO_2).errors[1])
+  end)
+
+  it("accepts an error that the entry has always raised", function()
+    local host = start(commit(start(nil, NO_2), 3), NO_2)
+    host:run(1.1)
+    assert.same({ { 1, 3 }, {}, {} }, { host.list, host.errors, host.health })
+    assert.equal(1, host.disk.stored:count("applied"))
+  end)
+
+  it("takes a refusal for no Lua error", function()
+    local first = commit(start(nil, { unknown = { [2] = errors.new("abort", "no") } }), 3)
+    assert.matches("entry 2 ", start(first, NO_2).errors[1])
+  end)
+
+  it("refuses an old error once a better script has applied the entry", function()
+    local fixed = start(commit(start(nil, NO_2), 3))
+    fixed:run(1.1)
+    assert.matches("entry 2 ", start(fixed, NO_2).errors[1])
+  end)
+
+  it("only reports an error in an entry of which it has no record", function()
+    local first = start()
+    first:append({ entries = bench.entries(1, 1, 2) })
+    local host = commit(start(first, { unknown = { [2] = "old", [3] = "new" } }), 4)
+    assert.same({ { 1, 4 }, {} }, { host.list, host.errors })
+    assert.same({ 1, 1 }, { host:count("entry 2 raises"), host:count("no record") })
+  end)
+
+  it("does not record an entry as applied while it cannot record its error", function()
+    local host = start(nil, NO_2)
+    host:append({ entries = bench.entries(1, 1, 3) })
+    host.disk.failures.append = "full"
+    assert.is_nil(commit(host, 3).disk.stored:committed("applied"))
+    host.disk.failures.append = nil
+    host:run(1.1)
+    host = start(host, NO_2)
+    assert.same({ { 1, 3 }, {} }, { host.list, host.errors })
+  end)
+
+  it("only reports a new error while the server runs", function()
+    local host = commit(start(), 3)
+    host.unknown = NO_2.unknown
+    host.server.machine:stop("not enough memory", 3)
+    host:run(2.1)
+    assert.is_true(host.server.machine:is_usable())
+    assert.matches("^true raft: entry 2 was applied without an error", host.health[1])
+  end)
+
+  it("needs no sync of its own", function()
+    local host = start()
+    host:append({ entries = bench.entries(1, 1, 3) })
+    host.disk.sync_seconds = 1
+    assert.equal(3, host:append({ commit = 3 }).match)
+    assert.equal(3, host.disk.stored:committed("applied"))
+  end)
+
+  it("forgets the errors that a snapshot covers, and keeps the later ones", function()
+    local setup = { snapshot = 3, unknown = { [1] = "bad", [3] = "bad", [4] = "bad" } }
+    local host = commit(commit(start(nil, setup), 3), 4)
+    assert.same({ [4] = 1 }, host.server.log.history.errors)
+    host = start(host, setup)
+    assert.same({ { [4] = 1 }, {} }, { host.server.log.history.errors, host.errors })
+  end)
+end)
+
+describe("Raft's memory of its group", function()
+  local function alone(earlier, snapshot)
+    local host = start(earlier, { count = 1, snapshot = snapshot })
+    host:run(1.1)
+    return host
+  end
+
+  local function write(host)
+    local call = host:change(9)
+    host:run(0.1)
+    assert.is_true(call.result)
+    return host
+  end
+
+  it("warns at each start without a majority of the ids", function()
+    local host = alone(alone(commit(start(), 2)))
+    assert.equal(1, host:count("warning raft: this node runs without a majority of its group"))
+    assert.matches("^true raft: .*%(n1 n2 n0%)", host.health[1])
+    assert.equal(1, #start(start(nil, { count = 4 }), { count = 2 }).health)
+  end)
+
+  it("invariant 15: refuses to return after a write, also one in a snapshot", function()
+    for _, snapshot in ipairs({ 1, 1000 }) do
+      local apart = alone(write(alone(commit(start(), 2), snapshot)))
+      assert.equal(snapshot == 1, apart.server.log.snapshot.index > 0)
+      local before = disk_of(apart)
+      local host = start(apart)
+      assert.matches("n0 took writes.*Either discard.*Or discard", host.errors[1])
+      assert.equal(before, disk_of(host))
+    end
+  end)
+
+  it("invariant 15: drops its own entries and commits when it returns without a write", function()
+    local first = start()
+    first:append({ entries = bench.entries(1, 1, 3), commit = 2 })
+    local host, server = start(alone(alone(first, 1), 1))
+    assert.same({ 3, 2, {}, {} }, { server.log:last(), server.commit, host.errors, host.health })
+    assert.is_true(server.rejoin:has_recovered())
+    host:append({ term = 5, prev_index = 3, prev_term = 1, entries = bench.entries(5, 4, 4) })
+    assert.same({}, start(host).errors)
+  end)
+
+  it("still has to join if it had not before it ran alone", function()
+    local new = start(nil, { is_new = true })
+    assert.is_false(start(alone(alone(new))).server.log.vote_barrier)
+  end)
+
+  it("accepts the log of another server that took writes", function()
+    local host = start(write(alone(commit(start(), 2))), { id = "n1" })
+    assert.same({ { 1, 2, 9 }, {}, {} }, { host.list, host.errors, host.health })
+  end)
+
+  it("takes more ids for the new group", function()
+    local host = start(commit(start(), 2), { count = 5 })
+    assert.same({ {}, {} }, { host.errors, host.health })
+    assert.equal(1, #start(host, { count = 2 }).health)
+    assert.equal(1, host.disk.stored:count("group"))
+  end)
+end)
