@@ -22,7 +22,7 @@ local peers = {
 ---@field is_forgotten? boolean whether our data shows an earlier start, and the bucket does not
 ---@field earlier_member? string a node that greeted us with `is_forgotten` while we waited
 ---@field recorded_in? string the id of the bucket that is known to have `formed`
----@field is_looked_up? boolean whether we have read `formed` from the bucket
+---@field found_size? integer what peers.formed_size has returned, once it has succeeded
 ---@field greeted_in? integer the epoch in which we last greeted all hosts
 ---@field next_greeting number
 ---@field said? string the last line in the log about missing hosts
@@ -30,7 +30,8 @@ local Peers = {}
 Peers.__index = Peers
 
 --- The number of nodes with which the cluster has formed; 0 if it has not. Releases up to 0.8.0 did
--- not write `formed`. Their cluster has formed if each id has a claim.
+-- not write `formed`. Their cluster has formed if each id has a claim. A minority that was started
+--- by itself does not make the others wait for it.
 ---@param claim live.Claim
 ---@param count integer of nodes
 ---@return integer?
@@ -38,7 +39,15 @@ Peers.__index = Peers
 function peers.formed_size(claim, count)
   local text, why = claim.bucket:get("formed")
   if text then
-    return math.tointeger(tonumber(text)) or 0
+    local size = math.tointeger(tonumber(text)) or 0
+    if 2 * size > count then
+      return size
+    end
+    text, why = claim.bucket:get("left." .. count)
+    if why and not text then
+      return nil, why
+    end
+    return text and count or size
   elseif why then
     return nil, why
   end
@@ -123,7 +132,7 @@ end
 ---@param folder live.Folder
 function Peers:look_up(folder)
   local size = peers.formed_size(self.claim, #self.ids)
-  self.is_looked_up = size ~= nil
+  self.found_size = size
   if size == #self.ids or size == 0 and folder:has_data() then
     self.is_forgotten = size == 0 or nil
     self:form("the cluster has run before")
@@ -154,7 +163,7 @@ end
 ---@param epoch integer?
 ---@param folder live.Folder
 function Peers:tick(now, epoch, folder)
-  if not self.is_looked_up then
+  if not self.found_size then
     self:look_up(folder)
   end
   if not self.is_formed then
@@ -168,8 +177,11 @@ function Peers:tick(now, epoch, folder)
     end
   end
   local bucket = self.claim.bucket
-  if self.is_formed and self.recorded_in ~= bucket.id then
+  if self.is_formed and self.found_size and self.recorded_in ~= bucket.id then
     self.recorded_in = bucket.id -- no retry: the write blocks, and every host makes it
+    if 2 * #self.ids <= self.found_size then
+      bucket:put("left." .. self.found_size, "true")
+    end
     bucket:put("formed", tostring(#self.ids))
   end
 end
