@@ -119,6 +119,13 @@ function Claim:probe(name, seconds)
   return is_nobody and "gone" or "silent"
 end
 
+-- Whether somebody subscribes to all names, as with `hearsay.>`. Then a holder that is gone looks
+-- silent, and only the end of its lease frees its id.
+---@return boolean
+function Claim:is_watched()
+  return self:probe("nobody.here") == "silent"
+end
+
 ---@alias live.Outcome "ours"|"taken"|"draining"|"silent"|"failed"
 
 --- Takes an id, unless its holder is there.
@@ -131,7 +138,9 @@ end
 function Claim:take(id, holder, disk, may_evict)
   may_evict = may_evict and holder.disk ~= nil -- a holder of 0.8.0 or earlier has no lease
   local presence = self:probe(holder.name, may_evict and LEASE + 1 or nil)
-  if presence == "here" then
+  if presence == "silent" and not may_evict and holder.disk and self:is_watched() then
+    return self:take(id, holder, disk, true)
+  elseif presence == "here" then
     return "taken", holder.machine
   elseif presence == "draining" or presence == "silent" and not may_evict then
     return presence --[[@as live.Outcome]], holder.machine

@@ -40,7 +40,8 @@
 -- 1. If several hosts claim an id at the same time, only one succeeds, since a claim is written
 --    only if the record has not changed since it was read.
 -- 2. A host never takes an id from a holder that answers. It takes one from a silent holder only if
---    it has --id or the holder's disk id, and only after a timeout that is longer than the lease.
+--    it has --id or the holder's disk id, or if a wildcard subscriber hides who is gone; and only
+--    after a timeout that is longer than the lease.
 -- 3. A host carries its program's messages only while its lease is valid. The lease ends with the
 --    epoch, or 2 s after the host sent the last check or heartbeat that succeeded.
 -- 4. A host that has found a newer claim of another host on its id never gets a lease again.
