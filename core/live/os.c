@@ -1,10 +1,14 @@
-/*** What a host needs of its machine: signals, locks and names.
+/*** What a host needs of its machine: signals, locks, names and its log.
  * @module live.os */
+#include "base/system.h"
 #include "bind/bind.h"
 #include "live/live.h"
+#include "live/unblock.h"
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -110,6 +114,30 @@ static int whoami(lua_State *L)
   return 2;
 }
 
+/*** Writes to standard error, for as long as its reader keeps up. Other processes share that file,
+ * so it stays in blocking mode.
+ * @tparam string text
+ * @tparam number seconds the longest wait for room
+ * @treturn integer the bytes that were written */
+static int write_log(lua_State *L)
+{
+  const struct slice text = bind_check_slice(L, 1);
+  const int64_t patience_us = bind_check_duration_us(L, 2);
+  struct pollfd log = {.fd = STDERR_FILENO, .events = POLLOUT};
+  size_t done = 0;
+  while (done < text.length && system_poll(&log, 1, patience_us) > 0) {
+    const size_t rest = text.length - done;
+    unblock_at(system_clock_us(CLOCK_MONOTONIC) + patience_us, -1); /* others may take the room */
+    const ssize_t count = write(log.fd, text.data + done, rest < PIPE_BUF ? rest : PIPE_BUF);
+    unblock_never();
+    if (count <= 0)
+      break;
+    done += (size_t)count;
+  }
+  lua_pushinteger(L, (lua_Integer)done);
+  return 1;
+}
+
 void bind_os(lua_State *L)
 {
   static const luaL_Reg functions[] = {{"catch_signals", catch_signals},
@@ -117,6 +145,7 @@ void bind_os(lua_State *L)
                                        {"rewrite", rewrite},
                                        {"signals", signals},
                                        {"whoami", whoami},
+                                       {"write_log", write_log},
                                        {NULL, NULL}};
   luaL_setfuncs(L, functions, 0);
 }

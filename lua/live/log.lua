@@ -1,10 +1,15 @@
---- The log of a host, on standard error.
+--- The log of a host, on standard error. If its reader stalls, the host drops lines and goes on.
 -- @module live.log
 
+local live = require "live.core"
+
+local PATIENCE = 1 -- seconds for the reader; less than a lease
 local LINE_BYTES = 64 << 10 -- a host that writes megabytes carries no messages, and loses its lease
 
 ---@class live.Log
 ---@field id? string of the node, once it has one
+---@field dropped integer lines since the last whole one
+---@field is_cut boolean whether the last line lacks its end
 local Log = {}
 Log.__index = Log
 
@@ -13,17 +18,35 @@ local logs = {}
 ---@param id? string
 ---@return live.Log
 function logs.new(id)
-  return setmetatable({ id = id }, Log)
+  return setmetatable({ id = id, dropped = 0, is_cut = false }, Log)
 end
 
---- Prints a line with the time and the node. It cuts a very long one.
+---@param text string
+---@param seconds number the longest wait for the reader
+---@return boolean is_whole
+function Log:write(text, seconds)
+  local line = (self.is_cut and "\n" or "") .. os.date("%Y-%m-%d %H:%M:%S ")
+    .. (self.id and self.id .. " " or "") .. text .. "\n"
+  local count = live.write_log(line, seconds)
+  if count > 0 then
+    self.is_cut = count < #line
+  end
+  return count == #line
+end
+
+--- Prints a line with the date, the time and the node. It cuts a very long one.
 ---@param text string
 function Log:say(text)
   if #text > LINE_BYTES then
     text = ("%s.. and %d more bytes"):format(text:sub(1, LINE_BYTES), #text - LINE_BYTES)
   end
-  io.stderr:write(os.date("%H:%M:%S ") --[[@as string]], self.id and self.id .. " " or "", text,
-    "\n")
+  if self.dropped > 0
+    and self:write(("dropped %d lines, since nobody read this log"):format(self.dropped), 0) then
+    self.dropped = 0
+  end
+  if self.dropped > 0 or not self:write(text, PATIENCE) then
+    self.dropped = self.dropped + 1
+  end
 end
 
 return logs
