@@ -32,6 +32,8 @@ enum {
 };
 
 static const char HANG_UP[] = "Expected 'PONG', got ''"; /* the library has no status for it */
+static const char HUNG_UP[] = "the server hung up during the login. It may be at max_connections, "
+                              "or require a client certificate, which Hearsay does not support";
 
 static struct connection *check(lua_State *L)
 {
@@ -48,8 +50,7 @@ static const char *reason(natsStatus status)
   if (place != NULL)
     why = place + 3;
   if (last == status && why != NULL && strcmp(why, HANG_UP) == 0)
-    return "the server hung up during the login. It may be at max_connections, or require a "
-           "client certificate, which Hearsay does not support";
+    return HUNG_UP;
   return last == status && why != NULL && *why != '\0' ? why : natsStatus_GetText(status);
 }
 
@@ -321,6 +322,13 @@ static int close_connection(lua_State *L)
   return 0;
 }
 
+static const char *why_unreachable(const struct connection *c, natsStatus s)
+{
+  if (s == NATS_TIMEOUT && servers_require_tls(&c->servers))
+    return "Timeout. If the server has handshake_first: true, change that to auto";
+  return s == NATS_CONNECTION_CLOSED ? HUNG_UP : reason(s);
+}
+
 /*** Connects to NATS. The connection finds a server again when it loses one.
  * @tparam {string,...} urls of the servers
  * @tparam[opt] string creds file with credentials
@@ -366,7 +374,7 @@ static int connect_to(lua_State *L)
   lua_settop(L, 1);
   if (s == NATS_OK)
     return 1;
-  error_set(&e, "%s", c->trouble.text[0] != '\0' ? c->trouble.text : reason(s));
+  error_set(&e, "%s", c->trouble.text[0] != '\0' ? c->trouble.text : why_unreachable(c, s));
   (void)bind_push_result(L, -1, &e);
   close_halves(c);
   lua_pushboolean(L, may_retry);

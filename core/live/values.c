@@ -97,10 +97,11 @@ int values_get(lua_State *L)
  *
  * Replicated servers before 2.10 check the revision before consensus, so two puts at one revision
  * could both succeed. But they drop a second message with the same id. So the id contains the
- * revision.
+ * revision. Later servers must get no id: they remember that of a failed put, which blocks the key.
  * @tparam string key
  * @tparam string value
  * @tparam[opt] integer revision which the key must have; 0: none
+ * @tparam[opt] boolean needs_id whether a server may be older than 2.10
  * @treturn[1] integer the new revision
  * @treturn[2] boolean false the key has another revision
  * @treturn[3] nil
@@ -113,7 +114,7 @@ int values_put(lua_State *L)
   const char *key = luaL_checkstring(L, 2);
   struct slice value = bind_check_slice(L, 3);
   const lua_Integer revision = luaL_optinteger(L, 4, 0);
-  const int is_conditional = !lua_isnoneornil(L, 4);
+  const int is_conditional = !lua_isnoneornil(L, 4), needs_id = lua_toboolean(L, 5);
   const char *subject = push_subject(L, key);
   jsPubAck *done = NULL;
   jsPubOptions options;
@@ -121,7 +122,8 @@ int values_put(lua_State *L)
   (void)jsPubOptions_Init(&options);
   if (revision != 0) {
     options.ExpectLastSubjectSeq = (uint64_t)revision;
-    options.MsgId = lua_pushfstring(L, "%s:%I", key, (LUAI_UACINT)revision);
+    if (needs_id)
+      options.MsgId = lua_pushfstring(L, "%s:%I", key, (LUAI_UACINT)revision);
   } else {
     options.ExpectNoMessage = is_conditional;
   }

@@ -3,6 +3,7 @@
 --     format             {"format": 2, "id": ..}. The id differs in each new bucket
 --     seat.ID            the claim on a node's id; see live.claim
 --     formed             the number of nodes, once all have met; see live.peers
+--     left.N             there were N nodes before a minority of them formed a cluster
 --     SERVICE.HEX        a value as JSON; HEX is the JSON of its key
 --     SERVICE.long.HASH  where that subject would be too long: the key, a line feed, the value
 --     lin-tso.ts         empty; its revision is the timestamp
@@ -18,6 +19,7 @@
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
 local machine = require "hearsay.machine"
+local rules = require "live.stream_rules"
 local streams = require "live.stream"
 local token = require "live.token"
 
@@ -41,6 +43,7 @@ local RESERVES = { growth = 1, rewrite = 0.5, host = 0 }
 ---@field name string
 ---@field stream live.Stream
 ---@field info? table of the stream, when we last found it
+---@field needs_ids? boolean see connection:put. It stays, since an old server may lead again
 ---@field say fun(text: string)
 ---@field id? string of the bucket that we know
 ---@field reconnects? integer of the connection when we last checked the bucket; nil: check it
@@ -105,7 +108,7 @@ function Bucket:reach()
   if defect and not self.id then -- a process that runs already goes on, and `status` reports it
     return nil, defect, false
   end
-  self.info = info
+  self.info, self.needs_ids = info, self.needs_ids or rules.needs_message_ids(info)
   local revision, reason, is_full = self.stream:probe()
   if revision or is_full then
     return true
@@ -260,7 +263,8 @@ function Bucket:put(name, text, revision, old)
   elseif reason then
     return nil, reason
   end
-  local done, why, is_full, may_be_erased = self.connection:put(name, text, revision)
+  local done, why, is_full, may_be_erased = self.connection:put(name, text, revision,
+    self.needs_ids)
   if is_full then
     self:report_full(why)
   end

@@ -34,6 +34,13 @@ function rules.defect(config)
   return nil
 end
 
+--- Whether the stream's leader is older than NATS 2.10, which added the time to its answer.
+---@param info table
+---@return boolean
+function rules.needs_message_ids(info)
+  return info.ts == nil
+end
+
 --- Names the settings that work until something else goes wrong.
 ---@param info table
 ---@return string[]
@@ -45,6 +52,10 @@ function rules.risks(info)
   end
   if config.storage == "memory" then
     table.insert(risks, "storage memory, so a restart of NATS loses its values")
+  end
+  if config.persist_mode == "async" then
+    table.insert(risks, "persist_mode async, so a crash of NATS loses acknowledged writes, even "
+      .. "with sync_interval: always")
   end
   if config.sources then
     table.insert(risks, "sources, so other streams can overwrite its values")
