@@ -145,6 +145,8 @@ int bind_live(lua_State *L)
   lua_setfield(L, -2, "SUBJECT_BYTES");
   lua_pushliteral(L, MEASURES_VARIABLE);
   lua_setfield(L, -2, "MEASURES_VARIABLE");
+  lua_pushliteral(L, STATEMENT_SCRIPT_ERROR);
+  lua_setfield(L, -2, "SCRIPT_ERROR");
   bind_os(L);
   bind_processes(L);
   bind_connection(L);

@@ -29,6 +29,9 @@
 /* ./live sets this one. It reads only the measures and the readiness. */
 #define MEASURES_VARIABLE "HEARSAY_MEASURES"
 
+/* It also gets a "has" with this subject for each error that a script does not catch. */
+#define STATEMENT_SCRIPT_ERROR "a script error"
+
 enum statement_kind {
   STATEMENT_CLAIM,
   STATEMENT_ALWAYS,

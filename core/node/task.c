@@ -218,13 +218,28 @@ static int is_answer(lua_State *L, int index)
   return is_code && is_text;
 }
 
+static void monitor_error(const struct node *n, const char *text)
+{
+  const struct platform *p = &n->platform;
+  if (p->vtable->monitor == NULL)
+    return;
+  struct error start;
+  error_set(&start, "%s", text);
+  p->vtable->monitor(p->ctx, &(struct statement){.kind = STATEMENT_HAS,
+                                                 .subject = SLICE(STATEMENT_SCRIPT_ERROR),
+                                                 .value = slice_of(start.text),
+                                                 .file = SLICE("")});
+}
+
 int task_handle_error(lua_State *L)
 {
   watchdog_note_error();
   if (is_answer(L, 1))
     return 1;
   slips_explain(L);
-  luaL_traceback(L, L, state_error_text(L, LUA_ERRRUN), 1); // text traceback
+  const char *text = state_error_text(L, LUA_ERRRUN);
+  monitor_error(node_of(L), text);
+  luaL_traceback(L, L, text, 1); // text traceback
   node_log(node_of(L), slice_of(lua_tostring(L, -1)));
   lua_pop(L, 1);
   const struct platform *platform = &node_of(L)->platform;
@@ -240,8 +255,10 @@ int64_t task_error(lua_State *L, int status, struct slice *text)
   const int is_crash = !is_answer(L, lua_gettop(L));
   if (is_crash)
     *text = slice_of(state_error_text(L, status));
-  if (is_crash && status == LUA_ERRMEM) /* Lua has called no error handler, which would log it */
+  if (is_crash && status == LUA_ERRMEM) { /* Lua has called no error handler, which would log it */
     node_logf(n, "%s%s", place == NULL ? "" : place, text->data);
+    monitor_error(n, text->data);
+  }
   /* `require` and others pass a memory error on as an ordinary one, and a __close may replace it. */
   const int is_cut_short = status == LUA_ERRMEM || (is_crash && place != NULL) ||
                            watchdog_is_shortage_uncaught() || n->current->lacked_memory;

@@ -8,6 +8,7 @@ local live = require "live.core"
 local machine = require "hearsay.machine"
 local measures = require "live.measures"
 local proc = require "live.proc"
+local script_hash = require "live.script_hash"
 local sorted = require "hearsay.sorted"
 
 local INIT_TIMEOUT = 10 -- seconds. A script has none: it may load much data, and has a watchdog
@@ -27,6 +28,10 @@ local programs = { INIT = "live" } -- who sends init
 ---@field measures live.Measures of its current run
 ---@field outages table<string, string> why each part of its script does not serve
 ---@field problems table<string, string> what is wrong with each part that does serve
+---@field script? string the hash of this run's script
+---@field errors integer of the script in this run
+---@field last_error? {text: string, at: number}
+---@field refusal? string the error with which it last answered init, unless it has run since
 ---@field has_answered boolean whether this run has answered init
 ---@field has_run boolean whether any has
 ---@field unread integer bytes
@@ -44,7 +49,7 @@ function programs.new(command, claim, ids, log)
   return setmetatable({ id = claim.id, ids = ids, connection = claim.cluster.connection, log = log,
     child = children.new(command, { name = live.MEASURES_VARIABLE, value = "1" }),
     measures = measures.new(log), outages = {}, has_answered = false, has_run = false, unread = 0,
-    read = 0, read_at = 0, problems = {} }, Program)
+    read = 0, read_at = 0, problems = {}, errors = 0 }, Program)
 end
 
 ---@return boolean
@@ -68,6 +73,7 @@ end
 ---@return boolean? ok
 ---@return string? why
 function Program:start()
+  self.script, self.errors, self.last_error = script_hash(self.child.command), 0, nil
   local ok, why = self.child:start()
   if ok then
     self.has_answered, self.read_at, self.measures = false, machine.now(), measures.new(self.log)
@@ -97,16 +103,24 @@ function Program:why_not(is_from_client)
   return nil
 end
 
+---@param text string
+---@return string
+local function for_status(text)
+  return layout.cut(layout.clean(text), OUTAGE_COLUMNS)
+end
+
 --- Takes the reply to init.
 ---@param body string
 ---@return boolean? ok
 ---@return string? why
 function Program:take_answer(body)
-  if (json.decode(body, false, true) or {}).type ~= "init_ok" then
+  local answer = json.decode(body, false, true) or {}
+  if answer.type ~= "init_ok" then
+    self.refusal = for_status(type(answer.text) == "string" and answer.text or body)
     return nil, "did not answer init with init_ok: " .. body
   end
   self.log:say("runs")
-  self.has_answered, self.has_run = true, true
+  self.has_answered, self.has_run, self.refusal = true, true, nil
   return true
 end
 
@@ -117,6 +131,8 @@ function Program:take_diagnostics()
     if kind == "serving" then
       self.outages[subject] = value:match("^false ?(.*)")
       self.problems[subject] = value:match("^true (.+)")
+    elseif kind == "has" and subject == live.SCRIPT_ERROR and not text then
+      self.errors, self.last_error = self.errors + 1, { text = value, at = machine.now() }
     elseif not (kind == "measure" and self.measures:take(subject, value)) and text then
       self.log:say(text)
     end
@@ -130,7 +146,7 @@ local function joined(by_part)
   for i, part in ipairs(sorted.keys(by_part)) do
     reasons[i] = by_part[part]
   end
-  return reasons[1] and layout.cut(layout.clean(table.concat(reasons, "; ")), OUTAGE_COLUMNS)
+  return reasons[1] and for_status(table.concat(reasons, "; "))
 end
 
 --- Why the script does not serve, as it has told `node.set_serving`.
@@ -143,6 +159,13 @@ end
 ---@return string?
 function Program:problem()
   return joined(self.problems)
+end
+
+---@return {text: string, age_seconds: integer}?
+function Program:latest_error()
+  local last = self.last_error
+  return last and { text = for_status(last.text),
+    age_seconds = math.floor(machine.now() - last.at) }
 end
 
 --- Notes how far the running program has read.

@@ -28,7 +28,9 @@ local services = {
 -- As in Maelstrom, a request of an unknown type gets no reply.
 local function answer(bucket, name, body, is_too_much)
   local request = name ~= "lin-tso" and kv.parse(body)
-  if is_too_much and (request or name == "lin-tso") then
+  if body.type == "live_status" then -- see live.probes
+    return { type = "live_status_ok" }
+  elseif is_too_much and (request or name == "lin-tso") then
     return nil, errors.new("temporarily_unavailable", "too many requests wait for the services")
   elseif name == "lin-tso" then
     local ts, err = bucket:next_number(name)

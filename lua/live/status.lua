@@ -6,6 +6,7 @@ local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
 local machine = require "hearsay.machine"
 local peers = require "live.peers"
+local probes = require "live.probes"
 local releases = require "live.releases"
 local streams = require "live.stream"
 local token = require "live.token"
@@ -18,8 +19,9 @@ local status = {
   summary = "list the nodes, and check the cluster's health",
   usage = { "[OPTIONS]" },
   about = { "Shows each node's state, machine, release, uptime, restarts, traffic, drops and "
-    .. "memory, and the measures of its program. The cluster is healthy if all nodes are ready, "
-    .. "report no problem, and run one release or two consecutive ones." },
+    .. "memory, and its script's hash, errors and measures. The cluster is healthy if all nodes "
+    .. "are ready, report no problem, and run one release or two consecutive ones, and if "
+    .. "requests to `any` and to the services are answered." },
   examples = { { "how is the cluster?", "status" }, { "for Prometheus", "status --prometheus" } },
   options = clusters.with_options({
     { name = "json", help = "Print JSON" },
@@ -35,6 +37,7 @@ local status = {
 ---@field is_healthy boolean
 ---@field problems string[]
 ---@field upgrade? string which nodes run which release, if these differ and can mix
+---@field deployment? string which nodes run which script, if these differ
 ---@field nodes table[] see live.report
 
 ---@param text string
@@ -148,11 +151,13 @@ local function survey(cluster, seconds)
   if store_problem then
     table.insert(problems, store_problem)
   end
-  if count == 0 then
+  if count > 0 and not problems[1] then -- other problems explain lost requests better
+    problems = json.array(probes.problems(cluster, seconds))
+  elseif count == 0 then
     table.insert(problems, ("no node of the cluster %s answers"):format(cluster.name))
   end
   return { cluster = cluster.name, is_healthy = not problems[1], problems = problems,
-    upgrade = upgrade, nodes = nodes }
+    upgrade = upgrade, deployment = differences(nodes, "script"), nodes = nodes }
 end
 
 ---@param opts table

@@ -77,6 +77,25 @@ local function measures_of(node)
   return lines
 end
 
+---@param nodes table[]
+---@return string[] lines
+local function scripts_of(nodes)
+  local lines = {}
+  for _, node in ipairs(nodes) do
+    local count, latest = node.script_errors, node.latest_script_error
+    if count then
+      table.insert(lines, ("%s: script %s, %d %s%s"):format(node.node_id, node.script or "unknown",
+        count, count == 1 and "error" or "errors",
+        latest and (", the latest %s ago:"):format(duration(latest.age_seconds)) or ""))
+    end
+    local start = node.node_id .. ":   "
+    for _, line in ipairs(layout.wrap(latest and latest.text or "", WIDTH - #start)) do
+      table.insert(lines, start .. line)
+    end
+  end
+  return lines
+end
+
 ---@param survey live.Survey
 ---@return string
 function views.screen(survey)
@@ -84,11 +103,18 @@ function views.screen(survey)
   if lines[1] and layout.columns(lines[1]) > WIDTH then
     lines = table_of(survey.nodes, " ")
   end
+  local scripts = scripts_of(survey.nodes)
+  if scripts[1] then
+    lines[#lines + 1] = "\n" .. table.concat(scripts, "\n")
+  end
   local gap = "\n"
   for _, node in ipairs(survey.nodes) do
     for _, line in ipairs(measures_of(node)) do
       lines[#lines + 1], gap = gap .. line, ""
     end
+  end
+  if survey.deployment then
+    lines[#lines + 1] = "\na deployment is under way: " .. survey.deployment
   end
   if survey.upgrade then
     lines[#lines + 1] = "\nan upgrade is under way: " .. survey.upgrade
@@ -102,6 +128,7 @@ end
 local NODE_METRICS = {
   { "node_uptime_seconds", "uptime_seconds", "Time since the host started." },
   { "node_restarts_total", "restarts", "Restarts of the program." },
+  { "node_script_errors_total", "script_errors", "Errors that the script has not caught." },
   { "node_received_messages_total", "received", "Messages that the program got." },
   { "node_received_bytes_total", "received_bytes", "Bytes that the program got." },
   { "node_sent_messages_total", "sent", "Messages that the program sent." },
@@ -173,6 +200,9 @@ function views.prometheus(survey)
   of_nodes("node_info", "The node's state, machine and release.", function(node, add)
     add(label("state", node.state) .. label("machine", node.machine)
       .. label("release", node.release), 1)
+  end)
+  of_nodes("node_script_info", "The hash of the node's script.", function(node, add)
+    add(label("script", node.script), node.script and 1)
   end)
   for _, metric in ipairs(NODE_METRICS) do
     of_nodes(metric[1], metric[3], function(node, add) add("", node[metric[2]]) end)
