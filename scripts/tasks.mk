@@ -5,7 +5,7 @@
   fuzz-programs playground atlas published planted survive survive-long libraries planted-libraries endure \
   combinations canaries saboteurs typos crash soak hosts reboots twice valgrind test-arm64 test-ext4 \
   test-native test-suites releases upgrade bench bench-guard bench-steady bench-large dist rockspec cross site \
-  test-site test-dist test-debian survive-servers maelstrom
+  test-site test-dist test-debian test-nats survive-servers maelstrom
 
 # These store runs, and do not go through scripts/env, which says why this is set.
 test-page published planted planted-libraries typos: export HEARSAY_CHECK_STORE = 1
@@ -263,6 +263,14 @@ soak: ## feed gigabytes to a node: all answered, and memory stays the same (MB=2
 	@scripts/deps build
 	@$(MAKE) -s all
 	@trap '' PIPE; ./node --lua tests/soak/main.lua $(MB)
+
+test-nats: export LIVE_COMPILE = $(CC) $(ALL_CFLAGS) $(LDFLAGS) @$(BUILD)/lua.cflags
+test-nats: export LIVE_LIBRARIES = $(addprefix $(BUILD)/core/main/,live.o program.o not_embedded.o) \
+  $(LIBRARY) @$(BUILD)/lua.libs $(SYSTEM_LIBS)
+test-nats: ## run the specs of ./live with the servers and libnats of newer Debian releases (SUITE="trixie sid")
+	@scripts/deps build test live
+	@$(MAKE) -s all
+	@scripts/test-nats $(BUILD) $(or $(SUITE),trixie sid)
 
 reboots: ## reboot, stop, cut and replace the machines of live clusters: nothing is lost (SECONDS=60 SEED=1)
 	@scripts/deps build
