@@ -84,6 +84,10 @@
 ---node that runs out of memory in `apply` stops, even if a `pcall` catches that, and tries again
 ---from its last snapshot.
 ---
+---A durable node replays its log at init. If an entry that it had applied without a Lua error now
+---raises one, as after a rollback of the script, the node does not start. So let `apply` raise a
+---Lua error for an operation that it does not know.
+---
 ---Their comparison allows for `pairs`, so it ignores the order of keys, items and words (between
 ---spaces or `,;:|&=`). It misses an extra empty table, except as a map's value; and in a `state` of
 ---your own, values that are swapped between a list's rows or within a string. It cannot tell these
@@ -149,8 +153,8 @@ function a_server:leader_id() end
 function a_server:is_leader() end
 
 ---Calls a function whenever `leader_id` has changed. Each call has its own coroutine, so it may
----wait. The state may still be behind then: after a restart, the log is applied only once there is
----a leader. So call `group:read()` until it succeeds, before you use the state.
+---wait. The state may still be behind then: after a restart, the last entries need a leader first.
+---So call `group:read()` until it succeeds, before you use the state.
 ---@param fn fun(leader:string?) gets the new leader's id, or nil if none is known
 function a_server:on_leader(fn) end
 

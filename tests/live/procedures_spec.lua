@@ -1,0 +1,138 @@
+-- #slow
+-- The manual's procedures for Raft, on real hosts.
+
+local json = require "hearsay.json"
+local shell = dofile("tests/cli/shell.lua")
+
+describe("an operator of Raft", function()
+  if not os.execute("[ -x live ] && command -v nats-server >/dev/null") then
+    pending("skipped: there is no ./live or no nats-server")
+    return
+  end
+
+  local sh = shell.open(teardown)
+  local lab = dofile("tests/live/lab.lua")(sh)
+  local machines = dofile("tests/live/machines.lua")(sh, lab)
+  after_each(lab.close)
+
+  local IDS = { "n0", "n1", "n2" }
+  local PROGRAM = machines.NODE .. " --data {data} " .. sh:write("total.lua", [[
+    local node = require "hearsay"
+    local options = node.parameters({ applies = true, offers = true, snapshot = 1000 }, ...)
+    local total, operations = 0, {}
+    local group = require("hearsay.raft").start { durable = true, snapshot = options.snapshot,
+      apply = function(body) total = operations[body.type](body.n) end,
+      save = function() return total end, load = function(saved) total = saved end, deadline = 4 }
+    node.on_init(function() -- a replay must wait for this
+      function operations.add(n) return total + n end
+      operations.double = options.applies and function() return 2 * total end
+    end)
+    for _, name in ipairs({ "add", options.offers and "double" or nil }) do
+      node.on(name, function(msg)
+        local ok, err = group:change(msg.body)
+        return ok and { type = name .. "_ok" }, err
+      end)
+    end
+    node.on("read", function()
+      local ok, err = group:read()
+      return ok and { type = "read_ok", total = total }, err
+    end)]])
+
+  local cluster, hosts
+
+  local function boot(id, parameters, options)
+    cluster.program = PROGRAM .. " " .. (parameters or "")
+    hosts[id] = cluster:boot(id, ("--id %s %s"):format(id, options or ""))
+    return hosts[id]
+  end
+
+  local function stop(...)
+    for _, id in ipairs({ ... }) do
+      machines.stop({ hosts[id] }, "INT")
+    end
+  end
+
+  local function total_at(id)
+    return cluster:insist(id, { type = "read" }).total
+  end
+
+  local function await_status(pattern)
+    return lab.await(pattern, function() return cluster:live("status").out:match(pattern) end)
+  end
+
+  local function expect_everywhere(total)
+    for _, id in ipairs(IDS) do
+      assert.equal(total, total_at(id))
+    end
+    await_status("\nhealthy\n")
+  end
+
+  local function log_of(id)
+    return sh:path(("%s/%s/store/live/demo/%s/%s/raft.log"):format(cluster.name, id, id, id))
+  end
+
+  local function start(name)
+    cluster, hosts = machines.cluster(name, {}), {}
+    for _, id in ipairs(IDS) do
+      boot(id)
+    end
+    expect_everywhere(0)
+    cluster:insist("n0", { type = "add", n = 5 })
+    expect_everywhere(5)
+  end
+
+  it("rolls a script back, and retires an operation", function()
+    start("back")
+    cluster:insist("n0", { type = "double" })
+    assert.equal(13, cluster:ask("n0", { type = "add", n = "bad" }).code)
+    expect_everywhere(10)
+    local report = json.decode(cluster:live("status", "--json").out).nodes[2]
+    assert.equal(1, report.script_errors)
+    assert.matches("total.lua:8: ", report.latest_script_error.text)
+
+    stop("n0")
+    local before = shell.read(log_of("n0"))
+    boot("n0", "offers=false applies=false", "--restart")
+    await_status("n0 is down: .*entry %d+ .*total.lua:5: .*Run the script that wrote it")
+    local records = "raft%[.*[^\0]" -- opening a log syncs it, and notes that in its header
+    assert.equal(assert(before:match(records)), shell.read(log_of("n0")):match(records))
+
+    for _, parameters in ipairs({ "", "snapshot=1", "applies=false" }) do
+      for _, id in ipairs(IDS) do
+        stop(id)
+        boot(id, "offers=false " .. parameters)
+        assert.equal(10, total_at(id))
+        local screen = await_status(".*\nhealthy\n")
+        assert.equal(id ~= "n2", screen:find("a deployment is under way") ~= nil)
+      end
+    end
+    assert.equal(10, cluster:ask("n0", { type = "double" }).code)
+  end)
+
+  for kept, total in pairs({ group = 6, node = 10 }) do
+    it("keeps the data of the " .. kept .. " after a node has taken a write alone", function()
+      start(kept)
+      stop("n0", "n1", "n2")
+      boot("n0", "", "--nodes 1"):said("warning raft: this node runs without a majority")
+      assert.equal(5, total_at("n0"))
+      cluster:insist("n0", { type = "double" })
+      await_status("not healthy:\n  n0 reports: raft: this node runs without a majority")
+      stop("n0")
+      boot("n1")
+      boot("n2")
+      assert.equal(5, total_at("n1"))
+      cluster:insist("n1", { type = "add", n = 1 })
+      assert.equal(1, (boot("n0"):said("n0 took writes without a majority"):ended()))
+      if kept == "node" then
+        stop("n1", "n2")
+        for _, id in ipairs({ "n1", "n2" }) do
+          sh:run(("cp %s %s"):format(log_of("n0"), log_of(id)))
+          boot(id)
+        end
+      end
+      assert(os.remove(log_of("n0")))
+      boot("n0"):said("joins the group")
+      expect_everywhere(total)
+    end)
+  end
+end)
