@@ -25,7 +25,7 @@ local parameters = node.parameters({
 assert(parameters.timeout > 0 and parameters.cap >= 0, "timeout must be above 0, and cap from 0")
 
 local graph, values = gossip.graph(parameters.topology), seen.new()
-local links = link.all(values) -- by node id
+local links = link.all(values) -- by node id, or nil for an id outside the cluster
 
 -- Sends, waits for the confirmation, and retries, until a neighbour has everything.
 local function deliver(peer)
@@ -46,7 +46,7 @@ local function pass_on()
   for _, id in ipairs(graph.neighbours) do
     local peer = links[id]
     if peer and peer:is_behind() then
-      peer.lock = peer.lock or tasks.lock()
+      peer.lock = peer.lock or tasks.lock() -- a link may carry our own fields
       peer.lock:spawn(deliver, peer) -- unless that task runs already
     end
   end
@@ -64,10 +64,11 @@ link.on(links, "push", pass_on) -- from a neighbour: adds its values, and confir
 node.on("topology", function() return { type = "topology_ok" } end) -- `graph` has read it
 node.on("read", function() return { type = "read_ok", messages = values } end)
 
--- Greets the neighbours that it has not heard from, so that they notice a restart and resend.
+-- Each request names this life of the node, so a neighbour notices a restart and resends all. A
+-- greeting asks for a request even without values, unless that neighbour was heard from already.
 node.every(2, function()
   for _, id in ipairs(graph.neighbours) do
-    if links[id] and node.all_started() then
+    if links[id] and node.all_started() then -- Maelstrom forbids messages to a node before its init
       links[id]:greet()
     end
   end

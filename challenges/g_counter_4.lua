@@ -3,7 +3,7 @@
 --
 -- Once a window each node sends all counts that it knows to one other node. Only one node changes a
 -- count, and the count only grows. So the greater of two numbers is the later one, and lost, late
--- or duplicated messages do no harm (lua/hearsay/crdt/g_counter.lua).
+-- or duplicated messages do no harm. `hearsay new counter_plain` shows the merge and the sum.
 --
 -- No request waits, even in a partition: there is no key-value store, and adds and reads are
 -- answered at once. A read lags by a window or two on 3 nodes, and by up to ten on 25.

@@ -14,7 +14,7 @@ local synced_log = require "hearsay.synced_log"
 local parameters = node.parameters({
   most = 200, -- messages of a key in a poll
   durable = false, -- keeps the logs on disk; for ./node in the folder that --data gives
-  keep = math.huge, -- committed messages of a key that are kept
+  keep = math.huge, -- committed messages of a key to keep; polls skip the older ones
 }, ...)
 
 local file = parameters.durable and "kafka.log" or nil
@@ -22,6 +22,7 @@ local logs = synced_log.new { file = file, keep = parameters.keep }
 
 kafka.serve { -- checks the four requests, and replies with the results of these functions
   send = function(key, message) return logs:append(key, message) end,
+  -- `offsets` says where to begin in each log, and `keys` lists those logs in order.
   poll_all = function(offsets, keys) return kafka.read(logs, offsets, keys, parameters.most) end,
   commit = function(key, offset) logs:commit(key, offset) end,
   committed = function(key) return logs:committed(key) end,

@@ -32,13 +32,14 @@ local parameters = node.parameters({
 assert(parameters.block >= 1 and parameters.block % 1 == 0, "block must be 1, 2, ..")
 
 local HEAD, EMPTY = "kafka head", { base = 0, records = json.array(), last = {} }
-local store = kv.lin:with { deadline = 6, cap = 0.2 } -- longer than clients wait, which is 5 s
+local store = kv.lin:with { deadline = 6, cap = 0.2 } -- retries for 6 s, at most 0.2 s apart
 local logs, copying = log.new(), tasks.lock() -- this node's copy; one task at a time extends it
 local known, next_block, copied_at = 0, 0, -math.huge -- its length, the block to read next, a time
 
 local function slice(list, from, to) return json.array(table.move(list, from, to, 1, {})) end
 local function bytes(records) return records[1] and #json.encode(records) or 0 end
-local function room() return flow.capacity() - flow.limit() end -- bytes for records in one request
+-- The bytes for records in one request: the transport's max, less a margin for the other fields.
+local function room() return flow.capacity() - flow.limit() end
 
 -- Copies the new records. Each is {key, message}, or {{key = offset, ..}} for committed offsets.
 local function copy(base, records)
@@ -90,14 +91,14 @@ end
 
 -- Appends a batch. Returns the offsets of its records, or nil and an error.
 local function append_batch(batch)
-  local id = ids.counter()
+  local id = ids.counter() -- unique, also across restarts
   local function has_batch(head) return head.last[node.id] and head.last[node.id].id == id end
   local head, err = store:ensure(HEAD, function(head) -- repeats: read, this function, cas
     copying:run(catch_up, head)
     if has_batch(head) then
       return nil -- an earlier cas has worked, and only its reply was lost
     end
-    local fits = bytes(head.records) + bytes(batch) <= room() -- a cas also carries the old head
+    local fits = bytes(head.records) + bytes(batch) <= room() -- the cas carries the uncut head too
     local new, problem = make_room(head, batch)
     if new and fits then
       new.last[node.id] = { id = id, first = new.base + #new.records }
@@ -119,7 +120,8 @@ local function append_batch(batch)
 end
 
 local batches = tasks.group_commit {
-  window = parameters.window, max_bytes = function() return room() // 2 end, flush = append_batch,
+  window = parameters.window, flush = append_batch,
+  max_bytes = function() return room() // 2 end, -- a cas may carry two batches
 }
 
 -- Appends a record together with the others of its window. Returns its offset, or nil and an error.
@@ -135,7 +137,7 @@ kafka.serve {
   commit_all = function(offsets) return append({ offsets }) end,
   refresh = function() -- before each poll and each list of committed offsets
     if node.now() - copied_at >= parameters.refresh then
-      copying:run(catch_up, store:read(HEAD) or EMPTY)
+      copying:run(catch_up, store:read(HEAD) or EMPTY) -- if the read fails, the poll only lags
     end
   end,
   poll_all = function(offsets, keys) return kafka.read(logs, offsets, keys, parameters.most) end,

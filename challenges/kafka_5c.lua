@@ -11,6 +11,8 @@
 --     n2   . . 5 . . .  11 .  .     clock 3: its next offset may be 4 * 3 + 2 = 14
 --     polls show 3 4 5 6 7 11       and stop at the watermark, (3 + 1) * 3 = 12
 --
+-- Cost: n(n-1) messages a window, and none when nothing is new.
+--
 -- All nodes accept messages and answer at once, even when they cannot reach each other. Polls show
 -- the messages of both sides when a partition heals, or when a paused node is back. A node that is
 -- killed forgets its clock and would give out offsets a second time: variants/kafka_5c_durable.lua

@@ -28,16 +28,16 @@ local outbox = require "hearsay.outbox"
 local registers = require "hearsay.registers"
 local txn = require "hearsay.txn"
 
-local policy = node.parameters({
+local parameters = node.parameters({
   window = 0.1, -- seconds from message to message: longer is cheaper, and values arrive later
 }, ...)
 
-local values = registers.new()
+local values = registers.new() -- each write has a Lamport stamp, and the greater stamp wins
 local box
 
 box = outbox.start {
   name = "replicate",
-  window = policy.window,
+  window = parameters.window,
   receive = function(_, units)
     for _, unit in ipairs(units) do
       local news = values:merge(unit)
@@ -46,13 +46,14 @@ box = outbox.start {
       end
     end
   end,
-  snapshot = function() return { values:all() } end, -- one unit: sent in parts, merged whole
+  snapshot = function() return { values:all() } end, -- for a peer that has restarted: one unit
 }
 
 node.on("txn", { txn = "array" }, function(msg)
+  -- Runs its reads ("r") and collects its writes ("w"). It refuses any other operation.
   local done, writes = txn.run(msg.body.txn, function(key) return values:get(key) end, { "r", "w" })
   if writes[1] then
-    -- The stamp exceeds all that this node has seen, and the wall clock: so the later write wins.
+    -- Moves the Lamport clock up to the wall clock, so the later write also wins in a partition.
     values.clock:receive(math.max(math.floor(node.wall_time() * 1e5), 0)) -- 100,000 ticks a second
     box:add(values:write(writes))
   end

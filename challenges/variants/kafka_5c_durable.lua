@@ -1,15 +1,23 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
 --- Kafka as in challenge 5c, but with the logs on disk, so that nodes may be killed.
 --
--- Idea: as in kafka_5c.lua, node i of n gives out the offsets clock * n + i, and polls stop at the
--- watermark, below which nothing new can appear. New here: a node syncs a message or a clock before
--- anyone hears of it. So a kill takes back nothing that a client or a peer knows.
+-- Idea: as in kafka_5c.lua, a node counts messages with a Lamport clock. Node i of n, from 0, gives
+-- out the offsets clock * n + i. Polls stop at the watermark: below the lowest clock of any node,
+-- nothing new can appear. New here: a node syncs each entry before anyone hears of it. So a kill
+-- takes back nothing that a client or a peer knows.
 --
 --     client -- send --> n0: insert, sync -- message, clock --> n1: insert, sync
 --            <- offset -     with copies=2, only after <-- clocks --'
 --
+-- Nodes send each other three kinds of entries:
+--
+--     {key, offset, message, clock}   a new message; its sender's later ones have higher clocks
+--     {clock, clocks}                 that promise, and how far its disk has each node's messages
+--     {key, committed}                a committed offset
+--
 -- A node that starts asks its peers whether its disk is empty or old, and fetches what it has lost.
--- That part is the module hearsay.kafka.recovery.
+-- hearsay.kafka.recovery does that. Inserts and reads go through it too, since it tracks which
+-- messages are on all disks.
 --
 -- Cost: the messages of 5c, and a wait for the disk, which concurrent sends share.
 -- Survives the faults that 5c survives, and kills of any nodes. `copies=2` survives a lost disk.
@@ -30,7 +38,7 @@ local parameters = node.parameters({
 
 local DEADLINE = 4 -- seconds that a send waits for its copies; Maelstrom's clients wait 5
 
-local place, me = {}, nil -- by node id, its place in node.ids; and that of this node
+local place, me = {}, nil -- by node id, its place in node.ids, which is i + 1; and ours
 local clocks = {} -- by place: all messages of that node up to this clock are here
 local told_clocks -- `clocks` as the disk has them, and as the peers were told
 local copied, changed = {}, node.condition() -- by peer: its disk has our messages up to this clock
@@ -58,7 +66,7 @@ end
 
 -- Confirms the peers' messages. Our own clock promises that we add no message at or below it.
 local function announce()
-  local clock = recovery:may_announce() and replica.clock or 0
+  local clock = recovery:may_announce() and replica.clock or 0 -- 0 while it may lack own messages
   tell({ clock = clock, clocks = { table.unpack(clocks) } })
 end
 
@@ -95,7 +103,7 @@ replica.box = outbox.start {
     end
   end,
   snapshot = function() -- for a peer, when it or this node has started
-    local entries = recovery:snapshot(unsynced)
+    local entries = recovery:snapshot(unsynced) -- all that the peer may lack, except for these
     table.insert(entries, { clock = clocks[me], clocks = told_clocks })
     return entries
   end,
@@ -117,7 +125,7 @@ end)
 kafka.serve {
   send = function(key, message)
     local deadline = node.now() + DEADLINE
-    recovery:wait()
+    recovery:wait() -- refuses the request if the node is still catching up
     local clock = recovery:next_clock()
     local offset = clock * #node.ids + me - 1
     recovery:insert(key, offset, message)
@@ -143,7 +151,7 @@ kafka.serve {
 
   committed = function(key)
     local offset = replica.logs:committed(key)
-    assert(replica.logs:sync())
+    assert(replica.logs:sync()) -- another request may have just committed it
     return offset
   end,
 }
