@@ -10,6 +10,9 @@
 -- compare-and-set (cas) of the head, so every offset has its record. If the reply is lost, `last`
 -- in the head shows whether the batch was appended.
 --
+-- A cas carries the old head and the new one, so: head + head + batch. Each gets a third of the
+-- bytes of a request, and a longer head is emptied.
+--
 -- Cost: a read and a cas for each batch, again if another node was faster; a write for each block.
 -- Survives partitions, pauses, lost, repeated or reordered messages, and kills of all nodes.
 
@@ -26,7 +29,7 @@ local tasks = require "hearsay.tasks"
 local parameters = node.parameters({
   window = 0.0045, -- seconds in which records collect for a batch
   refresh = 0.05, -- seconds that polls may lag
-  block = 64, -- the head is full at this many records, or at flow.limit() bytes: 64 KiB
+  block = 64, -- records in a block; fewer if they are large
   most = 200, -- messages of a key in a poll
 }, ...)
 assert(parameters.block >= 1 and parameters.block % 1 == 0, "block must be 1, 2, ..")
@@ -71,10 +74,9 @@ local function catch_up(head)
   next_block, copied_at = math.max(next_block, head.base), node.now()
 end
 
--- Moves records to blocks until the head has room for a batch. Returns it, or nil and an error.
-local function make_room(head, batch)
-  while #head.records >= parameters.block
-    or head.records[1] and bytes(head.records) + bytes(batch) > flow.limit() do
+-- Moves records to blocks, until the head has fewer than `max`. Returns it, or nil and an error.
+local function cut_blocks(head, max)
+  while #head.records >= max do
     local key = "kafka block " .. head.base
     local block = slice(head.records, 1, math.min(#head.records, parameters.block))
     local _, err = store:create(key, block)
@@ -94,13 +96,15 @@ local function append_batch(batch)
   local id = ids.counter() -- unique, also across restarts
   local function has_batch(head) return head.last[node.id] and head.last[node.id].id == id end
   local head, err = store:ensure(HEAD, function(head) -- repeats: read, this function, cas
-    copying:run(catch_up, head)
     if has_batch(head) then
       return nil -- an earlier cas has worked, and only its reply was lost
+    elseif known >= head.base then
+      copy(head.base, head.records) -- saves reading them from a block later
     end
-    local fits = bytes(head.records) + bytes(batch) <= room() -- the cas carries the uncut head too
-    local new, problem = make_room(head, batch)
-    if new and fits then
+    local old, added = bytes(head.records), bytes(batch)
+    local is_long = old > room() // 3 or old + old + added > room()
+    local new, problem = cut_blocks(head, is_long and 1 or parameters.block)
+    if new and old + added <= room() then
       new.last[node.id] = { id = id, first = new.base + #new.records }
       table.move(batch, 1, #batch, #new.records + 1, new.records)
     end
@@ -109,7 +113,7 @@ local function append_batch(batch)
   if not head then
     return nil, err
   elseif not has_batch(head) then
-    return append_batch(batch) -- that cas has only made room
+    return append_batch(batch) -- a huge record left that cas only room to empty the head
   end
   copying:run(catch_up, head)
   local offsets = {}
@@ -120,8 +124,7 @@ local function append_batch(batch)
 end
 
 local batches = tasks.group_commit {
-  window = parameters.window, flush = append_batch,
-  max_bytes = function() return room() // 2 end, -- a cas may carry two batches
+  window = parameters.window, max_bytes = function() return room() // 3 end, flush = append_batch,
 }
 
 -- Appends a record together with the others of its window. Returns its offset, or nil and an error.
@@ -136,8 +139,12 @@ kafka.serve {
   send = function(key, message) return append({ key, message }) end,
   commit_all = function(offsets) return append({ offsets }) end,
   refresh = function() -- before each poll and each list of committed offsets
-    if node.now() - copied_at >= parameters.refresh then
-      copying:run(catch_up, store:read(HEAD) or EMPTY) -- if the read fails, the poll only lags
+    local head = node.now() - copied_at >= parameters.refresh and store:read(HEAD, EMPTY)
+    if head then
+      copying:run(catch_up, head)
+    end
+    if copied_at == -math.huge then -- a copy may lag, but this one was never complete
+      error(errors.new("temporarily_unavailable", "lin-kv does not answer"))
     end
   end,
   poll_all = function(offsets, keys) return kafka.read(logs, offsets, keys, parameters.most) end,

@@ -83,6 +83,20 @@ describe("kafka_5b", function()
       assert.same({ 200, 200, 200 }, { taken, count(nodes, "n0"), count(nodes, "n1") })
     end)
 
+    it("takes a large message while another node keeps taking small ones", function()
+      local nodes, reply = start(), nil
+      for i = 1, 200 do
+        nodes.cluster:client():request("n1", { type = "send", key = "k", msg = i }, 5,
+          function() end)
+        if i == 10 then
+          nodes.cluster:client():request("n0", { type = "send", key = "k", msg = ("x"):rep(60000) },
+            5, function(got) reply = got end)
+        end
+        nodes:run(0.005)
+      end
+      assert.truthy(reply)
+    end)
+
     it("refuses a message that cannot fit, without asking the store", function()
       local nodes = start()
       nodes:journal()
@@ -102,6 +116,15 @@ describe("kafka_5b", function()
         assert.equal(records + 1, count(nodes, "n1"))
       end
     end)
+  end)
+
+  it("refuses a poll after a restart, until it has read the store", function()
+    local nodes = testing.start(SCRIPT, { nodes = 1 })
+    kafka_lab.send(nodes, "n0", "k", { 1 })
+    nodes:restart("n0")
+    nodes:drop("n0", "lin-kv")
+    assert.equal(11, select(2, nodes:ask("n0", { type = "poll", offsets = { k = 0 } })).code)
+    assert.same({ 1 }, (kafka_lab.poll(nodes, "n0", "k")))
   end)
 
   it("appends messages that come together in one batch", function()
