@@ -20,7 +20,7 @@
 -- messages are on all disks.
 --
 -- Cost: the messages of 5c, and a wait for the disk, which concurrent sends share.
--- Survives the faults that 5c survives, and kills of any nodes. `copies=2` survives a lost disk.
+-- Survives what 5c survives, and kills of any nodes. With `copies=2`, messages survive a lost disk.
 -- Weakness: the logs only grow, and polls show nothing new while any node is down.
 
 local errors = require "hearsay.errors"
@@ -150,6 +150,7 @@ kafka.serve {
   end,
 
   committed = function(key)
+    recovery:wait()
     local offset = replica.logs:committed(key)
     assert(replica.logs:sync()) -- another request may have just committed it
     return offset

@@ -23,7 +23,8 @@ describe("a starting node of durable 5c", function()
   local function assert_refuses(why)
     nodes:run(10)
     for _, body in ipairs({ { type = "send", key = "k", msg = "refused" },
-      { type = "poll", offsets = { k = 0 } } }) do
+      { type = "poll", offsets = { k = 0 } },
+      { type = "list_committed_offsets", keys = { "k" } } }) do
       local _, err = nodes:ask("n0", body)
       assert.equal(11, err.code)
       assert.matches(why, err.text)
@@ -66,7 +67,7 @@ describe("a starting node of durable 5c", function()
   it("does not serve alone", function()
     nodes:isolate("n0")
     nodes:restart("n0")
-    assert_refuses("n1, n2, or from a majority")
+    assert_refuses("n1, n2, or a majority")
   end)
 
   it("catches up before its first send, if its disk is empty", function()

@@ -174,7 +174,7 @@ function Recovery:why_waiting()
     return ("%s is fetching its lost messages from %s"):format(node.id, self.source)
   end
   local text = self:is_behind() and "%s has an empty or old disk, and must first hear from %s"
-    or "%s has restarted, and must first hear from %s, or from a majority"
+    or "%s has restarted, and must first hear from %s" .. (node.ids[3] and ", or a majority" or "")
   return text:format(node.id, table.concat(self:unheard(), ", "))
 end
 
