@@ -93,6 +93,8 @@ int facts_take(struct facts *f, const struct statement *s, const char *node, int
   const uint64_t key = hash_of(s->subject, s->kind);
   struct fact *known = NULL;
   const int is_claim = s->kind == STATEMENT_CLAIM || s->kind == STATEMENT_REPLICA;
+  if (s->kind == STATEMENT_SERVING) /* only a live host uses it */
+    return 0;
   if (s->kind == STATEMENT_STORED)
     return copies_store(&f->copies, s, node);
   if (s->kind == STATEMENT_ALWAYS || s->kind == STATEMENT_COUNTED) {
