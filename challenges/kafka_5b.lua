@@ -102,9 +102,9 @@ local function append_batch(batch)
       copy(head.base, head.records) -- saves reading them from a block later
     end
     local old, added = bytes(head.records), bytes(batch)
-    local is_long = old > room() // 3 or old + old + added > room()
-    local new, problem = cut_blocks(head, is_long and 1 or parameters.block)
-    if new and old + added <= room() then
+    local must_empty = old > room() // 3 or old + old + added > room() -- see the header
+    local new, problem = cut_blocks(head, must_empty and 1 or parameters.block)
+    if new and old + added <= room() then -- false only with a record of over a third
       new.last[node.id] = { id = id, first = new.base + #new.records }
       table.move(batch, 1, #batch, #new.records + 1, new.records)
     end
@@ -113,7 +113,7 @@ local function append_batch(batch)
   if not head then
     return nil, err
   elseif not has_batch(head) then
-    return append_batch(batch) -- a huge record left that cas only room to empty the head
+    return append_batch(batch) -- that cas has only emptied the head
   end
   copying:run(catch_up, head)
   local offsets = {}

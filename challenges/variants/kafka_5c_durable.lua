@@ -39,7 +39,7 @@ local parameters = node.parameters({
 local DEADLINE = 4 -- seconds that a send waits for its copies; Maelstrom's clients wait 5
 
 local place, me = {}, nil -- by node id, its place in node.ids, which is i + 1; and ours
-local clocks = {} -- by place: all messages of that node up to this clock are here
+local clocks = {} -- by place: all messages of that node up to this clock are here; ours, synced
 local told_clocks -- `clocks` as the disk has them, and as the peers were told
 local copied, changed = {}, node.condition() -- by peer: its disk has our messages up to this clock
 local unsynced, told = {}, 0 -- entries for the peers that wait for the disk; how many went before
