@@ -193,6 +193,8 @@ end
 function Recovery:fill(by_peer)
   while next(by_peer) do
     local id, texts = next(by_peer)
+    ---@cast id string
+    ---@cast texts string[]
     self.source, by_peer[id] = id, nil
     self.gaps:fill(id, texts, self.stable_at_start)
   end
