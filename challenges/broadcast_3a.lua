@@ -1,5 +1,7 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
 --- Challenge 3a, broadcast on a single node: remember each value, and list them all on a read.
+--
+-- Cost: no messages between nodes. Survives pauses; a killed node loses its values.
 
 local node = require "hearsay"
 local seen = require "hearsay.seen"

@@ -3,6 +3,12 @@
 --
 -- A node passes each new value on to its neighbours; the seen-set ends the flood. There are no
 -- retries, so a lost message can lose a value. 3c fixes that.
+--
+--     n0 --7--> n1 --7--> n3      n3 gets 7 twice, and passes it on only the first time
+--      `---7--> n2 --7----^
+--
+-- Cost: one or two messages for each value and link.
+-- Survives pauses, and repeated or reordered messages.
 
 local gossip = require "hearsay.gossip"
 local node = require "hearsay"

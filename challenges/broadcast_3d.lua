@@ -12,6 +12,10 @@
 -- A value reaches everybody within the window and two hops. To read or edit the algorithm, see
 -- variants/broadcast_plain_rounds.lua, which `hearsay new plain_rounds` copies.
 --
+-- Cost: up to 2(n-1) messages a round.
+-- Survives partitions, pauses, and lost, repeated or reordered messages.
+-- Without `durable`, a killed node loses the values that only it had.
+--
 -- Edit one line to try `direct`. It has the lowest possible latency, one hop, and costs n-1
 -- messages a value. How they work: lua/hearsay/gossip/hub.lua and direct.lua.
 --

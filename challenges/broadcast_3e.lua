@@ -12,6 +12,9 @@
 -- A round costs 48 messages among 25 nodes however many values it carries, so a window five times
 -- as long needs a fifth of the messages. `hearsay new plain_rounds` has it in one file.
 --
+-- Survives partitions, pauses, and lost, repeated or reordered messages.
+-- Without `durable`, a killed node loses the values that only it had.
+--
 -- Change the word "star" to try another graph: "tree4", "grid", "ring", "random:4", a file such as
 -- "./links.txt", a table of neighbours, a function(ids), or "given" for the graph that Maelstrom
 -- sends. Only a star has a hub. On any other graph each node sends batches to its neighbours

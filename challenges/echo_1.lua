@@ -1,5 +1,7 @@
 #!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
 --- Challenge 1, echo: a node replies with the value that it received.
+--
+-- Cost: no messages between nodes. Survives every fault, since it keeps no state.
 
 local node = require "hearsay"
 

@@ -5,9 +5,13 @@
 -- count, and the count only grows. So the greater of two numbers is the later one, and lost, late
 -- or duplicated messages do no harm. `hearsay new counter_plain` shows the merge and the sum.
 --
+--     {n0 = 5, n1 = 2}  merged with  {n0 = 3, n1 = 4}  is  {n0 = 5, n1 = 4}, which reads as 9
+--
 -- No request waits, even in a partition: there is no key-value store, and adds and reads are
 -- answered at once. A read lags by a window or two on 3 nodes, and by up to ten on 25.
 --
+-- Cost: about n messages a window.
+-- Survives partitions, pauses, and lost, repeated or reordered messages.
 -- Without `durable`, a killed node loses the adds of its last window, which it had not sent yet.
 -- The others still have its old count. So the library gives each life of a node a new name.
 

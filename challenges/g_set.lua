@@ -5,6 +5,9 @@
 -- (lua/hearsay/crdt). Once a window each node sends its new elements to one other node: n messages
 -- a window, and none when all sets are equal. Adds are answered at once, even in a partition.
 --
+--     {a, b}  merged with  {b, c}  is  {a, b, c}
+--
+-- Survives partitions, pauses, and lost, repeated or reordered messages.
 -- Without `durable`, a killed node loses the elements that it had not sent yet. It gets the others
 -- back.
 

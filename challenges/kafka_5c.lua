@@ -12,6 +12,7 @@
 --     polls show 3 4 5 6 7 11       and stop at the watermark, (3 + 1) * 3 = 12
 --
 -- Cost: n(n-1) messages a window, and none when nothing is new.
+-- Survives partitions, pauses, and lost, repeated or reordered messages.
 --
 -- All nodes accept messages and answer at once, even when they cannot reach each other. Polls show
 -- the messages of both sides when a partition heals, or when a paused node is back. A node that is

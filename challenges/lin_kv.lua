@@ -10,6 +10,8 @@
 --                                      n0 --- append, every window ---> n1 n2 n3 n4
 --     client <- n3 <-- commit -------- n0, once a majority has the entry
 --
+-- Survives partitions, pauses, and lost, repeated or reordered messages.
+-- It serves while a majority of the nodes can reach each other.
 -- With `durable`, nodes may be killed and started again. Without it, a killed node forgets its
 -- votes and its log, and must not return. Nor may a node start from an old copy of its disk.
 

@@ -3,6 +3,10 @@
 --
 -- Each node has two counts, one of what it added and one of what it took away. Both only grow, so
 -- everything that g_counter_4.lua says about its counts also holds here.
+--
+--     added {n0 = 5, n1 = 4}, taken away {n0 = 1, n1 = 2}  reads as  9 - 3 = 6
+--
+-- It has the same cost, and survives the same faults.
 
 local durable = require "hearsay.durable"
 local gossip = require "hearsay.crdt.gossip"

@@ -6,6 +6,8 @@
 --
 -- txn.run checks all operations before anything is written, so a transaction is never half done.
 -- The script works for both workloads, txn-rw-register and txn-list-append.
+--
+-- Cost: no messages between nodes. Survives pauses; a killed node loses its data.
 
 local node = require "hearsay"
 local txn = require "hearsay.txn"

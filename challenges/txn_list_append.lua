@@ -7,6 +7,11 @@
 -- nothing to lock and nothing to abort. A transaction that only reads needs no entry: its node
 -- catches up with all acknowledged changes, and then reads its own lists. See lua/hearsay/raft.
 --
+--     the log:  1 append x 5    2 read x, append y 6      at every node, entry 2 reads [5]
+--
+-- Cost: a round trip from the leader to each other node, for all transactions of a window.
+-- Survives partitions, pauses, and lost, repeated or reordered messages.
+-- It serves while a majority of the nodes can reach each other.
 -- With `durable`, nodes may be killed and started again. Without it, a killed node must not return.
 -- Nor may a node start from an old copy of its disk.
 -- variants/txn_root_pointer.lua does the same with the service lin-kv.
