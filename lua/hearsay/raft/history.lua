@@ -83,7 +83,7 @@ function History:save(applied)
     end
     self.unsaved = {}
   end
-  self.applied = assert(self.journal:commit(KEY, applied))
+  self.applied = self.journal:commit(KEY, applied)
 end
 
 --- Forgets the entries that a snapshot has replaced.

@@ -56,7 +56,7 @@ local SPARE_BYTES = 512 << 10
 ---@field snapshots raft.Snapshots The store of the snapshots' text.
 ---@field clock raft.Clock The group's time.
 ---@field journal? hearsay.log.log The file, if the server is durable.
----@field history? raft.History Only a durable server has one.
+---@field history raft.History|false Only a durable server has one.
 ---@field membership? raft.Membership Only a durable server has one.
 ---@field failure string|false Why the journal cannot be written.
 local Log = {}
@@ -184,6 +184,7 @@ function log.open(is_durable)
     written = 0, -- the journal has the entries up to here
     snapshot = { index = 0, term = 0, time_us = 0, offset = 0, size = 0 },
     clock = clock.new(),
+    history = false,
     version = false, -- of the last records
     records = 0, synced = -1, -- how many this run has written, and how many of them are durable
     is_rewriting = false,

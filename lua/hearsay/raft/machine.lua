@@ -67,7 +67,7 @@ function machine.new(server)
     schedule = schedule.new(),
     time_us = 0, -- of the entry that is being applied, or else of the last
     is_in_apply = false, -- whether the script's `apply` runs
-    raised = nil, last_error = nil, -- how many changes of this entry have raised, and the last one
+    raised = false, last_error = false, -- how many changes of this entry have raised, and the last
     phase = "ready",
     applied = 0,
     first_state = nil, -- its lines before any change; false if there is no such copy
@@ -93,7 +93,7 @@ end
 function Machine:stop(why, index)
   local snapshots = self.server.log.snapshots
   self.phase, self.failure, self.failed_at = "stopped", why or "an error", index
-  self.is_in_apply = false
+  self.is_in_apply, self.raised = false, false
   self.retry_at = node.now() + self.retry_after
   self.retry_after = math.min(2 * self.retry_after, MAX_RETRY)
   if snapshots.draft == self.draft then
@@ -239,7 +239,6 @@ end
 function Machine:apply_step()
   local log, loads, changes = self.server.log, self.loads, 0
   local history = log.history
-  self.raised = nil
   local last = math.min(self.server.commit, self.applied + self.step)
   local _ <close> = self.agreement and last > self.applied and self.agreement:watch()
   for index = self.applied + 1, last do
@@ -252,8 +251,8 @@ function Machine:apply_step()
       return -- `apply` has waited, although it must not
     end
     if history and (self.raised or history.errors[index]) then
-      history:note(index, self.raised, self.last_error)
-      self.raised = nil
+      history:note(index, self.raised or nil, self.last_error)
+      self.raised = false
     end
     self.applied, self.idle_polls = index, 0
     if changes >= self.step then
@@ -289,7 +288,7 @@ function Machine:plan_step(seconds)
 end
 
 -- Applies some entries, or stops the machine. Returns whether it has applied them.
-function Machine:try_step()
+local function try_step(self)
   self.phase, self.idle_polls = "applying", 0
   local ok, why = pcall(self.apply_step, self)
   if not ok then
@@ -301,7 +300,7 @@ end
 --- Whether an earlier run has applied entries that the snapshot lacks.
 function Machine:has_replay()
   local log = self.server.log
-  return log.history ~= nil and log.history.applied > log.snapshot.index
+  return log.history and log.history.applied > log.snapshot.index
 end
 
 --- Applies those entries again. It neither waits nor writes.
@@ -311,7 +310,7 @@ function Machine:replay()
   self.server.commit = history.applied
   while self:is_usable() and self.applied < history.applied do
     dispatch.next_slice()
-    self:try_step()
+    try_step(self)
     if history.regression then
       error("raft: this node does not start, since it would lose a change: "
         .. history.regression, 0)
@@ -321,13 +320,13 @@ end
 
 --- Applies the committed entries (section 5.3), and begins a snapshot when one is due.
 function Machine:advance()
-  if not (self:is_usable() and self:try_step()) then
+  if self.phase ~= "ready" or not try_step(self) then
     return
   end
   local server = self.server
   local history = server.log.history
   if history and (self.applied > history.applied or history.unsaved[1])
-    and server.log:is_final() then
+    and (not server.log.membership.left_in or server.log:is_final()) then
     pcall(history.save, history, self.applied)
   end
   server.requests:answer_reads()

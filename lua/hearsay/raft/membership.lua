@@ -23,7 +23,7 @@ local KEY = "group"
 ---@class raft.Membership
 ---@field log raft.Log
 ---@field stored? raft.GroupRecord Releases up to 0.11.0 wrote none.
----@field left_in? integer As in the record; nil unless this server runs apart.
+---@field left_in integer|false As in the record; false unless this server runs apart.
 ---@field warning? string Says that it does.
 ---@field has_diverged boolean It is known to have entries that it cannot drop.
 local Membership = {}
@@ -65,7 +65,8 @@ function membership.read(log)
   local journal = assert(log.journal)
   local last = journal:last(KEY)
   local stored = last and journal:entries(KEY, last, 1)[1][2]
-  local self = setmetatable({ log = log, stored = stored, has_diverged = false }, Membership)
+  local self = setmetatable({ log = log, stored = stored, left_in = false, has_diverged = false },
+    Membership)
   if stored and not has_majority_of(stored.ids) then
     self.left_in = stored.left_in or log.term
     self.warning = ("this node runs without a majority of its group (%s), so it may lack changes. "
