@@ -68,6 +68,7 @@ function machine.new(server)
     time_us = 0, -- of the entry that is being applied, or else of the last
     is_in_apply = false, -- whether the script's `apply` runs
     raised = false, last_error = false, -- how many changes of this entry have raised, and the last
+    refused_at = 0, -- the last entry for which `apply` gave an error of hearsay.errors
     phase = "ready",
     applied = 0,
     first_state = nil, -- its lines before any change; false if there is no such copy
@@ -165,7 +166,9 @@ function Machine:run(operation)
     result, err = nil, result
   end
   shortage.check(shortages, not errors.is(err) and err)
-  if err ~= nil and not errors.is(err) then
+  if err ~= nil and errors.is(err) then
+    self.refused_at = self.applied + 1
+  elseif err ~= nil then
     node.log("raft: a change could not be applied: %s", tostring(err))
     self.raised, self.last_error = (self.raised or 0) + 1, describe(err):sub(1, MAX_ERROR)
     err = errors.new("crash", "the change could not be applied")
@@ -250,7 +253,8 @@ function Machine:apply_step()
     if self.loads ~= loads or self.phase ~= "applying" then
       return -- `apply` has waited, although it must not
     end
-    if history and (self.raised or history.errors[index]) then
+    -- A refusal in place of a Lua error changes nothing, so the old script may come back.
+    if history and (self.raised or history.errors[index] and self.refused_at ~= index) then
       history:note(index, self.raised or nil, self.last_error)
       self.raised = false
     end

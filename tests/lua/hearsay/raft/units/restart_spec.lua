@@ -74,6 +74,12 @@ describe("Raft's replay", function()
     assert.matches("entry 2 ", start(fixed, NO_2).errors[1])
   end)
 
+  it("accepts an old error if another script has only refused the entry", function()
+    local strict = start(commit(start(nil, NO_2), 3), { unknown = { [2] = errors.new("abort") } })
+    strict:run(1.1)
+    assert.same({}, start(strict, NO_2).errors)
+  end)
+
   it("only reports an error in an entry of which it has no record", function()
     local first = start()
     first:append({ entries = bench.entries(1, 1, 2) })
