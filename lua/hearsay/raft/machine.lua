@@ -375,6 +375,17 @@ function Machine:save()
   self:end_save()
 end
 
+-- A script that was rolled back may not know all of its snapshot. A newer one may drop or rename a
+-- field on purpose, so this only reports. The simulator has its own check.
+function Machine:report_dropped_fields()
+  local ok, names = pcall(self.state.dropped_fields, self.state)
+  if ok and names[1] then
+    xpcall(error, dispatch.report_error, ("raft: `save` lacks these fields of the snapshot, so the "
+      .. "next one loses them: %s. If that is not intended, run the script that wrote them")
+      :format(table.concat(names, ", ")), 0)
+  end
+end
+
 -- Replaces the state by the snapshot of the log. Gives way to a later load.
 function Machine:read(load)
   local log, head = self.server.log, { ties = "name" }
@@ -396,6 +407,8 @@ function Machine:read(load)
     self.time_us = snapshot.time_us
     if self.agreement then
       self.agreement:loaded()
+    elseif load == 1 then
+      self:report_dropped_fields()
     end
     self.applied, self.saved, self.applied_bytes = snapshot.index, snapshot.index, 0
     self.phase = "ready"

@@ -108,6 +108,23 @@ describe("Raft's replay", function()
     assert.matches("^true raft: entry 2 was applied without an error", host.health[1])
   end)
 
+  it("reports the fields of a snapshot that the script no longer saves", function()
+    local function saving(state, earlier)
+      return bench.start({ durable = true, snapshot = 1, save = function() return state end,
+        load = function() end }, { stored = earlier and earlier.disk.stored })
+    end
+    local state = { sum = 1, tips = { 2 }, fee = 3, notes = {}, ["7"] = 1 }
+    local first = commit(saving(state), 1)
+    assert.same({}, saving(state, first).reported)
+    assert.same({}, saving("another form", first).reported)
+    assert.matches("loses them: fee, tips%.", saving({ sum = 1, [7] = 1 }, first).reported[1])
+    assert.same({}, saving({}, commit(saving({ 1, 2 }), 1)).reported)
+    for i = 1, 100 do
+      state["key" .. i] = i
+    end
+    assert.same({}, saving({}, commit(saving(state), 1)).reported)
+  end)
+
   it("needs no sync of its own", function()
     local host = start()
     host:append({ entries = bench.entries(1, 1, 3) })
