@@ -21,6 +21,18 @@ describe("a claim of live", function()
     assert.same({ "n2", "f2" }, { claim.id, claim.disk })
   end)
 
+  it("invariant 2: under a watcher, takes a silent holder's id after its lease", function()
+    world.presence["nobody.here"] = "silent"
+    world:hold("n0", nil, "silent")
+    assert.equal("silent", (take(false)))
+    world:hold("n0", "d1", "ready")
+    local began = world.now
+    assert.same({ "taken", began }, { take(false), world.now })
+    world:hold("n0", "d1", "silent")
+    assert.equal("ours", take(false))
+    assert.is_true(world.now - began > 2)
+  end)
+
   it("invariant 1: of two hosts that claim an id at the same time, one succeeds", function()
     local first, second = world:claim(), world:claim()
     local holder = first:holder("n0")

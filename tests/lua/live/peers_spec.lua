@@ -107,6 +107,30 @@ describe("the peers of live", function()
     assert.is_false(peers.is_formed)
   end)
 
+  it("invariant 7: do not wait for a minority that has run by itself", function()
+    local function size(count)
+      return world:require("live.peers").formed_size(peers.claim, count)
+    end
+    world:put("formed", "6")
+    world.failures["get formed"] = "timeout"
+    receive("n1", { formed = 3 })
+    tick(0)
+    world.failures = {}
+    tick(0)
+    assert.same({ 3, 6, 3 }, { size(3), size(6), size(7) })
+    world.failures["get left.6"] = "timeout"
+    assert.same({ nil, "timeout" }, { size(6) })
+    world:put("formed", "4")
+    assert.equal(4, size(6))
+  end)
+
+  it("forget the earlier size if a majority has formed the cluster", function()
+    world:put("formed", "5")
+    receive("n1", { formed = 3 })
+    tick(0)
+    assert.same({ "3" }, { world.values.formed, world.values["left.5"] })
+  end)
+
   it("read `formed` until one read succeeds", function()
     world:put("formed", "3")
     world.failures["get formed"] = "timeout"
