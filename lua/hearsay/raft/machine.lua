@@ -311,9 +311,9 @@ end
 -- @raise if one of them has a new error
 function Machine:replay()
   local history = self.server.log.history
-  self.server.commit = history.applied
   while self:is_usable() and self.applied < history.applied do
     dispatch.next_slice()
+    self.server.commit = self.applied + 1
     try_step(self)
     if history.regression then
       error("raft: this node does not start, since it would lose a change: "

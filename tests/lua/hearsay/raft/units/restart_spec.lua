@@ -43,7 +43,7 @@ describe("Raft's replay", function()
     host:run(5)
     assert.matches("does not start.*entry 2 .*till.lua:9: no refunds. Run the script that wrote it",
       host.errors[1])
-    assert.same({ before, {} }, { disk_of(host), host.sent })
+    assert.same({ before, {}, { 1 } }, { disk_of(host), host.sent, host.list })
     host = start(host)
     assert.same({ { 1, 2, 3 }, {} }, { host.list, host.errors })
   end)
