@@ -180,6 +180,8 @@ function Peers:tick(now, epoch, folder)
   if self.is_formed and self.found_size and self.recorded_in ~= bucket.id then
     self.recorded_in = bucket.id -- no retry: the write blocks, and every host makes it
     if 2 * #self.ids <= self.found_size then
+      self.log:say(("warning: the cluster had %d nodes, and --nodes %d is no majority of them")
+        :format(self.found_size, #self.ids))
       bucket:put("left." .. self.found_size, "true")
     end
     bucket:put("formed", tostring(#self.ids))

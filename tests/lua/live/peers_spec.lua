@@ -117,6 +117,7 @@ describe("the peers of live", function()
     tick(0)
     world.failures = {}
     tick(0)
+    assert.matches("warning: the cluster had 6 nodes", world.said[2])
     assert.same({ 3, 6, 3 }, { size(3), size(6), size(7) })
     world.failures["get left.6"] = "timeout"
     assert.same({ nil, "timeout" }, { size(6) })
