@@ -50,7 +50,7 @@ end
 function Stream:call(request, body, seconds)
   local text, why, is_nobody, is_denied = self.cluster.connection:ask("$JS.API." .. request,
     body and json.encode(body) or "", seconds or TIMEOUT)
-  local answer = text and json.decode(text)
+  local answer = text and json.decode(text, false, true) -- 2.10 may reserve 2^64 - 1 bytes
   if is_denied then
     return nil, why, nil, true
   elseif type(answer) ~= "table" then
