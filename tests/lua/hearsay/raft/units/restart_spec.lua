@@ -71,6 +71,9 @@ describe("Raft's replay", function()
   it("refuses an old error once a better script has applied the entry", function()
     local fixed = start(commit(start(nil, NO_2), 3))
     fixed:run(1.1)
+    fixed:run(1.1)
+    assert.equal(2, fixed.disk.stored:count("applied"))
+    assert.same({}, fixed:require("hearsay.raft.history").read(fixed.disk, 3).errors)
     assert.matches("entry 2 ", start(fixed, NO_2).errors[1])
   end)
 
@@ -125,6 +128,66 @@ describe("Raft's replay", function()
     assert.same({}, saving({}, commit(saving(state), 1)).reported)
   end)
 
+  it("starts if memory runs out, and applies the rest later", function()
+    local host = bench.start({ durable = true }, { stored = commit(start(), 3).disk.stored,
+      before = function(new, options)
+        function options.apply(value)
+          table.insert(new.list, value)
+          if value == 2 and new.shortages == 0 then
+            new.shortages = 1
+            error("not enough memory")
+          end
+        end
+      end })
+    assert.is_false(host.server.machine:is_usable())
+    commit(host, 3):run(2.1)
+    assert.same({ 1, 2, 3 }, host.list)
+  end)
+
+  it("follows a `load` that waits", function()
+    for last = 3, 4 do
+      local first = commit(commit(start(nil, { snapshot = 3 }), 3), last)
+      local host, server = bench.start({ durable = true }, { stored = first.disk.stored,
+        before = function(new, options)
+          function options.load() new.node.sleep(0.1) end
+        end })
+      assert.equal(last == 3, server.follower ~= nil)
+      host:run(0.2)
+      assert.equal(last, server.machine.applied)
+    end
+  end)
+
+  it("ends with the log", function()
+    local first = commit(start(), 3)
+    first.disk.stored:commit("applied", 9)
+    assert.equal(3, start(first).server.commit)
+  end)
+
+  it("restarts the watchdog for each entry and record", function()
+    local first, slices = start(), 0
+    local function count() slices = slices + 1 end
+    first:append({ entries = { { 1, false }, { 1, false }, { 1, false } }, commit = 3 })
+    local host, server = start(first, { count = 1 })
+    host.dispatch.next_slice = count
+    server.log.history:note(9, 1, "bad")
+    server.log.history:save(3)
+    server.machine.applied = 0
+    server.machine:replay()
+    server.log:append({ 2, false }, 1)
+    server.log:is_final()
+    assert.equal(1 + 3 + 1, slices)
+  end)
+
+  it("leaves the syncs of snapshots and after failures in place", function()
+    local host, server = start()
+    commit(host, 1)
+    server.log.snapshots:begin(1, 1, 0)
+    server.log.snapshots:add("piece")
+    assert.equal(0, commit(host, 1).disk.unsynced)
+    server.log.failure = "full"
+    assert.is_false(commit(host, 1).server.log.failure)
+  end)
+
   it("needs no sync of its own", function()
     local host = start()
     host:append({ entries = bench.entries(1, 1, 3) })
@@ -136,6 +199,7 @@ describe("Raft's replay", function()
   it("forgets the errors that a snapshot covers, and keeps the later ones", function()
     local setup = { snapshot = 3, unknown = { [1] = "bad", [3] = "bad", [4] = "bad" } }
     local host = commit(commit(start(nil, setup), 3), 4)
+    host.server.log.history:drop_to(3)
     assert.same({ [4] = 1 }, host.server.log.history.errors)
     host = start(host, setup)
     assert.same({ { [4] = 1 }, {} }, { host.server.log.history.errors, host.errors })
@@ -199,5 +263,6 @@ describe("Raft's memory of its group", function()
     assert.same({ {}, {} }, { host.errors, host.health })
     assert.equal(1, #start(host, { count = 2 }).health)
     assert.equal(1, host.disk.stored:count("group"))
+    assert.equal(disk_of(host), disk_of(start(host, { count = 2 })))
   end)
 end)
