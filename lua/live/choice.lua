@@ -161,11 +161,16 @@ end
 
 -- Explains why there is no free id.
 ---@param vacant string[] the ids that --id could take
+---@param formed_size integer
 ---@return live.Refusal
-function Choice:no_free_id(vacant)
+function Choice:no_free_id(vacant, formed_size)
   local name = self.claim.cluster.name
   if not vacant[1] then
     return { text = ("the cluster %s has its %d nodes"):format(name, #self.ids) }
+  elseif formed_size > #self.ids then
+    return { text = ("the cluster %s has %d nodes, and %s has no folder of the first %d. Give "
+      .. "--nodes %d. With --id this node would start empty; if most machines are lost, see "
+      .. "hearsay help live"):format(name, formed_size, self.root.path, #self.ids, formed_size) }
   end
   return { text = ("the cluster %s has run before, and there is no folder of it in %s. "
     .. "Start in the directory that has it; or, to replace a machine and its data, give --id "
@@ -197,7 +202,7 @@ function Choice:take_free(formed_size)
       temporary = refusal
     end
   end
-  return nil, temporary or self:no_free_id(vacant)
+  return nil, temporary or self:no_free_id(vacant, formed_size)
 end
 
 ---@param wanted string?

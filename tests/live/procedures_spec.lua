@@ -109,6 +109,18 @@ describe("an operator of Raft", function()
     assert.equal(10, cluster:ask("n0", { type = "double" }).code)
   end)
 
+  it("keeps n0 alone for good, and is not told to start another machine as n0", function()
+    start("single")
+    stop("n0", "n1", "n2")
+    assert.matches("Give %-%-nodes 3", (select(2, cluster:boot("n1", "--nodes 1"):ended())))
+    cluster.program = machines.NODE .. " --data {data} "
+      .. sh:write("regroup.lua", shell.read("lua/live/README.md"):match("```lua\n(.-)```"))
+    machines.stop({ cluster:boot("n0", "--nodes 1"):said("the group is now n0") }, "INT")
+    boot("n0", "", "--nodes 1")
+    assert.equal(5, total_at("n0"))
+    await_status("\nhealthy\n")
+  end)
+
   for kept, total in pairs({ group = 6, node = 10 }) do
     it("keeps the data of the " .. kept .. " after a node has taken a write alone", function()
       start(kept)

@@ -77,6 +77,8 @@ describe("the choice of an id in live", function()
     world:hold("n0", "d0", "ready")
     world:hold("n1", "d1")
     assert.matches("^the cluster demo has run before, .* in store%. .* one of: n1$", choose())
+    world:put("formed", "5")
+    assert.matches("has 5 nodes, .* Give %-%-nodes 5", choose())
     keeps_data = false
     assert.equal("n1", choose())
     assert.is_false(folder.is_provisional)
