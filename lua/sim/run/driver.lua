@@ -32,6 +32,7 @@ Driver.__index = Driver
 
 local driver = {}
 
+local LONG_WAIT_US = 60000000
 local LAST_REPLIES = 4 -- time-outs; an operation may take several requests
 
 ---@param fields table those of the record that are known at the start
@@ -72,10 +73,13 @@ function Driver:time_us()
   return self.world:now_us() - self.start_us
 end
 
---- Records that a check has waited for the nodes until now. The run keeps the longest such wait.
+--- Records that a check has waited for the nodes until now. The run keeps the first long wait,
+--- since later checks may only wait for their own changes; or else the longest.
 ---@param from_us integer since the load began
 function Driver:note_wait(from_us)
-  if not self.waited or self:time_us() - from_us > self.waited.to_us - self.waited.from_us then
+  local kept_us = self.waited and self.waited.to_us - self.waited.from_us or -1
+  if kept_us < math.min(LONG_WAIT_US, self:time_us() - from_us) or self.waited.from_us == from_us
+  then
     self.waited = { from_us = from_us, to_us = self:time_us() }
   end
 end

@@ -85,7 +85,7 @@
 ---@field reloads sim.Reload[]
 ---@field interrupted boolean? the verdict is then unknown, since the nodes might have recovered
 ---@field judged_probes sim.Operation[]? not in the history, though the checker has accepted them
----@field waited {from_us: integer, to_us: integer}? the longest wait for nodes after the faults
+---@field waited {from_us: integer, to_us: integer}? for nodes after the faults, see sim.run.driver
 ---@field has_recovered true? no kind of operation has to succeed in the load, see sim.run.settle
 ---@field has_no_read_back true? no node answered the last reads of --read-back
 ---@field contents sim.Contents[]? with --converge

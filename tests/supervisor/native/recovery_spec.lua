@@ -250,6 +250,12 @@ describe("a service", function()
         { status, totals.failures[1].style, totals.failures[1]["verdict-record"].kind })
     end)
 
+    it("has no loss if a reaper brings its values after 120 s", function()
+      local totals, status = explore("mode=reaper --seeds 1")
+      assert.same({ 0, "late" }, { status, totals.doubts[1].kind })
+      assert.matches("about 1%d%d s after the load, which had an outage", totals.doubts[1].text)
+    end)
+
     it("gets a long outage of one role", function()
       local totals = explore("worker=gives-up --seeds 12 --without "
         .. "power,reset,term,pause,partition")

@@ -67,7 +67,7 @@ class Handler(BaseHTTPRequestHandler):
             return self.answer(500, None)
         if mode in ("segv", "exit") and adds == 5 and not is_restart:
             os.kill(os.getpid(), 11) if mode == "segv" else os._exit(3)
-        wait = {"late": 30, "deaf": 1e9}.get(mode, 0) if is_restart else 0
+        wait = {"late": 30, "reaper": 120, "deaf": 1e9}.get(mode, 0) if is_restart else 0
         os.write(log, f"{self.path[1:]} {time.time() + wait if wait else 0}\n".encode())
         os.fsync(log)
         self.answer(200, None)
@@ -87,4 +87,6 @@ class Handler(BaseHTTPRequestHandler):
         self.wfile.write(json.dumps({"value": value}).encode())
 
 
+if mode == "reaper":
+    threading.Timer(120, int).start()
 ThreadingHTTPServer((address, 8000), Handler).serve_forever()
