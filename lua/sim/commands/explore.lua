@@ -173,7 +173,7 @@ local function print_tried(totals, verdict, look)
     print_wrapped(("The longest outage lasted %d s."):format(totals["longest-outage"]), look)
   end
   if totals["challenge-seeds"] then
-    print_wrapped(("The challenge also ran with its own options, in %s."):format(
+    print_wrapped(("The challenge also ran in %s, with its options and yours."):format(
       format.count(totals["challenge-seeds"], "seed")), look)
   end
   for _, line in ipairs(totals["checker-error"] and {} or tried.lines(totals.tried)) do

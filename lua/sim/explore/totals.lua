@@ -256,6 +256,10 @@ function totals.add_grade(self, graded)
   end
   local verdict, shown, doubt = graded.verdict, graded.shown, graded.doubts[1]
   self["challenge-seeds"] = #graded.attempts
+  if graded.task.limits == false then
+    table.insert(self.tried["checks-off"], { name = "the limits of " .. graded.task.name,
+      why = "your options change its conditions" })
+  end
   if verdict.valid == false then
     verdict = shown.verdict.valid == false and shown.verdict or verdict
     table.insert(self.failures, { seed = shown.seed, style = "challenge", command = shown.command,

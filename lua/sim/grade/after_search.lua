@@ -32,7 +32,8 @@ end
 ---@param opts sim.Description
 ---@return table task
 local function demanded(task, opts)
-  if challenges.find(opts.workload, opts) and not (sources.names(opts)[1] or opts.given.loss) then
+  if not task.limits
+    or challenges.find(opts.workload, opts) and not (sources.names(opts)[1] or opts.given.loss) then
     return task
   end
   return setmetatable({ limits = false }, { __index = task })
