@@ -31,6 +31,7 @@ local BRIEF = 20 -- seconds of Maelstrom's longest partition
 local MINUTE = 60
 local PRECISION = 1.05 -- of a delay that takes several runs to measure
 local ASKING = 15 -- seconds between two probes or final reads, at most
+local ROUNDS = 30 -- of a quick timer, which gossip to random peers may need
 local TRAVEL = 2 -- seconds from a timer to the effect of its messages
 
 -- The defects that only say what a node lacks in the end.
@@ -172,7 +173,8 @@ local function wait_longer(run, changes, rerun)
   end
   local end_us = run.start_us + run.opts.time_limit * 1e6
   local timer = waits.longest(seen, end_us + (from - TRAVEL) * 1e6, end_us + (to + TRAVEL) * 1e6)
-  local can_explain = timer and timer.seconds * math.max(scales.FIRINGS, #run.opts.nodes) >= from
+  local firings = from < MINUTE and ROUNDS or scales.FIRINGS
+  local can_explain = timer and timer.seconds * math.max(firings, #run.opts.nodes) >= from
   return outcome, { seconds = to, timer = can_explain and timer or nil,
     is_of_values = changes["quiet-time"] ~= nil or patient.history[#patient.history].round ~= nil }
 end
@@ -201,8 +203,8 @@ local function mark_late(outcome, mark, text, changes)
   verdict.faults, verdict["checks-off"] = before.faults, before["checks-off"]
   verdict.policy, verdict.findings = before.policy, before.findings
   verdict.rows[1] = { label = "If intended", severity = "remark", about = "options",
-    text = ("%sIf that is soon enough, add %s."):format(
-      mark == "INVALID" and ("Maelstrom waits only %d s. "):format(QUIET) or "",
+    text = ("%sIf that is soon enough, add %s to explore."):format(
+      mark == "INVALID" and ("Maelstrom waits %d s. "):format(QUIET) or "",
       as_options(changes)) }
   outcome.verdict, outcome.doubt = verdict, mark == "DOUBT" and text or nil
 end
