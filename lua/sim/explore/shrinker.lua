@@ -20,6 +20,7 @@ local run_passes = require "sim.explore.passes"
 local runner = require "sim.run.runner"
 local scenario = require "sim.explore.scenario"
 local story = require "sim.show.story"
+local timeline = require "sim.record.timeline"
 local trials_of = require "sim.explore.trials"
 local verdicts = require "sim.show.verdict"
 
@@ -60,6 +61,7 @@ local verdicts = require "sim.show.verdict"
 local shrinker = {}
 
 local APART_US = 2000000 -- operations that do not overlap
+local MAX_PARTITION = 20 -- seconds, under Maelstrom
 local TELLING, TELLING_OF_SERVERS = 1, 30 -- seconds
 
 local function keep_journal(world)
@@ -205,6 +207,9 @@ function shrinker.run(opts, limits, shown)
   found = found or ablation.unknown(run)
   if needs_reloads then
     table.insert(found.beyond, reloads.NAME)
+  end
+  if not found.beyond[1] and timeline.longest(run.faults) > MAX_PARTITION then
+    table.insert(found.beyond, "outage that long by default")
   end
   local verdict = verdicts.plain(verdicts.of(run))
   local notices = verdicts.limits(verdict)
