@@ -61,6 +61,14 @@ describe("the judgement", function()
       assert.equal(0, select(2, sim("test", script, RUN)))
     end)
 
+    it("tells the commit and the list that lacks it", function()
+      local out = sim("shrink", KAFKA:format("", "own[key] = at", "own[key]"),
+        "--node-count 2 --time-limit 1 --recovery 60 --strict --load "
+        .. [=['[[0,0,"send",{"key":"a","msg":1}],[0.1,0,"assign",{"keys":["a"]}],]=]
+        .. [=[[0.2,0,"poll"]]']=])
+      assert.matches("and commit_offsets .* n1 gets list_committed_offsets", out)
+    end)
+
     it("finds one that is dropped after an earlier one", function()
       local script = KAFKA:format("", 'kv.lin:create("c" .. key, at)', LIST)
       assert.matches("lack a committed offset", (sim("test", script, RUN .. " --recovery 60")))
@@ -125,6 +133,8 @@ describe("the judgement", function()
     local out, status = sim("explore", "challenges/broadcast_3e.lua", "--challenge 3d --seeds 1")
     assert.equal(1, status)
     assert.matches("the challenge fails: .* limit 400", out)
+    assert.matches("Not checked: the limits of 3d",
+      (sim("explore", "challenges/broadcast_3e.lua", "--challenge 3d --seeds 1 --node-count 2")))
   end)
 
   it("of a cluster in which only one node serves is complete #full", function()

@@ -128,7 +128,7 @@ end
 
 local function case_of(key, writer, list)
   local function event(op, time_us)
-    return { process = op.process, node = op.node, time = time_us * 1000 }
+    return { process = op.process, node = op.node, time = time_us * 1000, index = op.invoke_index }
   end
   return { key = key, offset = writer.commit[key], listed = list.result[key],
     writer = event(writer, writer.complete_us), op = event(list, list.invoke_us) }

@@ -160,6 +160,9 @@ local function outcome_of(op)
   end
   local outcome = op.error and (op.error.name or "error") or op.result == true and "ok"
     or "ok" .. quote(op.result)
+  if op.commit and not op.error then
+    outcome = ("%s, and commit_offsets%s: ok"):format(outcome, quote(op.commit))
+  end
   local is_late = op.complete_us - op.invoke_us >= 1000
   return outcome .. (is_late and " at " .. format.seconds(op.complete_us * 1000) or "")
 end
@@ -236,8 +239,9 @@ local function witness_of(run, evidence)
   local is_whole = found.case.witness
     or places[2] and (not run.rules.final or run.history[places[#places]].final)
   if not is_whole then
-    local final = places[2] and lists.find(run.history, function(op) return op.final end)
-    found.end_us, found.final_us = nil, final and final.invoke_us - 1
+    local final = places[1] and not run.history[places[#places]].final
+      and lists.find(run.history, function(op) return op.final end)
+    found.end_us, found.final_us = nil, final and final.invoke_us - 1 or nil
   end
   return found
 end
@@ -265,8 +269,10 @@ local function tell_operations(run, proof, add)
       .. ", not shown")
   end
   for _, op in ipairs(shown) do
+    local operation = run.rules.operations[op.f]
+    local name = operation.is_local and not operation.is_local(op) and operation.message or op.f
     add(op.invoke_us, "operation", ("%s gets %s%s: %s"):format(roles.name(run.opts.roles, op.node),
-      op.f, quote(op.value), outcome_of(op)), op.node)
+      name, quote(op.value), outcome_of(op)), op.node)
   end
   return about
 end
@@ -425,7 +431,7 @@ local function tell_messages(run, teller, anchors, proof, passing)
   local is_stuck = problem and problem.rule == "stuck"
   if is_stuck or not anchors[1] or not problem and run.rules.final then -- the end shows the failure
     reached = lists.map(run.opts.nodes, function(id)
-      return { node = id, time_us = proof.end_us or run.duration_us }
+      return { node = id, time_us = proof.end_us or proof.final_us or run.duration_us }
     end)
   end
   for _, anchor in ipairs(reached) do
@@ -440,7 +446,7 @@ local function tell_messages(run, teller, anchors, proof, passing)
   if is_stuck then
     teller:stuck(problem.node, run.duration_us)
   else
-    teller:services(proof.case.key, math.min(end_us, proof.final_us or end_us), run)
+    teller:services(proof.case.key, end_us, run)
     teller:causes(anchors, run)
   end
   fates.tell_lost(teller, run, end_us)
