@@ -32,8 +32,9 @@ enum {
 };
 
 static const char HANG_UP[] = "Expected 'PONG', got ''"; /* the library has no status for it */
-static const char HUNG_UP[] = "the server hung up during the login. It may be at max_connections, "
-                              "or require a client certificate, which Hearsay does not support";
+static const char HUNG_UP[] =
+  "the server hung up during the login. It may be at max_connections, "
+  "or require a client certificate or handshake_first: true, which Hearsay does not support";
 
 static struct connection *check(lua_State *L)
 {

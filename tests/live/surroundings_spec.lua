@@ -126,8 +126,10 @@ describe("the surroundings of a host:", function()
     end
     sh:run(("cd %s && openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN=localhost "
       .. "-keyout key.pem -out cert.pem"):format(sh.folder))
-    for value, text in pairs({ ["true"] = "handshake_first: true", auto = "there is no n0" }) do
-      local server = lab.serve(value, "-c " .. sh:write("tls.conf",
+    for value, text in pairs({ ["true, timeout: 30"] = "Timeout.*handshake_first: true",
+      ["true, timeout: 0.3"] = "handshake_first: true", -- the server gives up before we do
+      ["auto, timeout: 30"] = "there is no n0" }) do
+      local server = lab.serve("first", "-c " .. sh:write("tls.conf",
         ("tls { cert_file: %q, key_file: %q, handshake_first: %s }"):format(sh:path("cert.pem"),
           sh:path("key.pem"), value)))
       assert.matches(text, sh:run(("./live ask n0 '{}' --nats tls://localhost:%s --ca %s")
