@@ -15,13 +15,13 @@ local verdicts = require "sim.show.verdict"
 local waits = require "sim.explore.waits"
 
 --- Repeats a run with other options. Returns nothing if that could not run to its end.
----@alias sim.Rerun fun(run: sim.Run, changes: sim.Changes, on_start: function?): sim.Outcome?,
----  sim.Run?
+---@alias sim.Rerun fun(opts: sim.Description, changes: sim.Changes,
+---  on_start: function?): sim.Outcome?, sim.Run?
 
 ---@class sim.Delay
 ---@field seconds number from the end of the load until the values or answers had come
 ---@field is_of_values boolean
----@field timer sim.Wait? that has brought them
+---@field timer sim.SeenWait? that has brought them
 
 local lateness = {}
 
@@ -141,7 +141,7 @@ local function bisect_quiet(run, changes, rerun)
   local low, high, allowed = run.opts.quiet_time or QUIET, changes["quiet-time"], allowance(run)
   while high > math.max(allowed, low + 2, low * PRECISION) do
     local middle = low < allowed and allowed or math.ceil(math.sqrt(math.max(1, low) * high))
-    local outcome = rerun(run, { recovery = changes.recovery, ["quiet-time"] = middle })
+    local outcome = rerun(run.opts, { recovery = changes.recovery, ["quiet-time"] = middle })
     if not outcome then
       break
     elseif outcome.verdict.valid == true then
@@ -161,7 +161,7 @@ end
 ---@return sim.Delay?
 local function wait_longer(run, changes, rerun)
   local seen = {}
-  local outcome, patient = rerun(run, changes, run.opts.engine.is_script and function(world)
+  local outcome, patient = rerun(run.opts, changes, run.opts.engine.is_script and function(world)
     seen = waits.watch(world, run.opts.nodes)
   end or nil)
   if not (outcome and patient) or outcome.verdict.valid ~= true then

@@ -53,7 +53,7 @@ function slow_replies.review(run, outcome, plan, rerun)
     or not lists.find(ops, function(op) return op.error and op.error.name == "timeout" end) then
     return
   end
-  local other, patient = rerun(run, {}, function(world, _, get_run)
+  local other, patient = rerun(run.opts, {}, function(world, _, get_run)
     world:after((run.start_us + ops[1].invoke_us - 1 - world:now_us()) / 1e6, function()
       get_run().timeout = PATIENCE
     end)

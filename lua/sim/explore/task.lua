@@ -108,8 +108,8 @@ local function check_that_it_repeats(run, outcome)
 end
 
 ---@type sim.Rerun
-local function outcome_with(run, changes, on_start)
-  local other = failure.catch(runner.run, description.vary(run.opts, changes), on_start, true)
+local function outcome_with(opts, changes, on_start)
+  local other = failure.catch(runner.run, description.vary(opts, changes), on_start, true)
   local _ <close> = other and other.world
   if not other or other.interrupted then
     return nil
@@ -124,7 +124,7 @@ end
 ---@param outcome sim.Outcome
 ---@return sim.Outcome?
 local function same_without_faults(run, outcome)
-  local calm = outcome_with(run, sources.none({ ["nemesis-interval"] = false }))
+  local calm = outcome_with(run.opts, sources.none({ ["nemesis-interval"] = false }))
   if calm and calm.verdict.mark == outcome.verdict.mark
     and calm.verdict.kind == outcome.verdict.kind then
     return calm
@@ -164,7 +164,7 @@ end
 ---@return sim.Verdict?
 local function late_verdict(opts, plan)
   search, style = plan, nil
-  local outcome, run = outcome_with({ opts = opts } --[[@as sim.Run]], {})
+  local outcome, run = outcome_with(opts, {})
   if outcome and run and outcome.more_time then
     lateness.review_failed(run, outcome, plan, outcome_with)
   end

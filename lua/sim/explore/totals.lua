@@ -254,7 +254,7 @@ function totals.add_grade(self, graded)
     self.doubt = self.doubt or "the time ended before a run with the challenge's own options"
     return nil
   end
-  local verdict, shown, doubt = graded.verdict, graded.shown, graded.doubts[1]
+  local verdict, shown, doubt = graded.verdict, assert(graded.shown), graded.doubts[1]
   self["challenge-seeds"] = #graded.attempts
   if graded.task.limits == false then
     table.insert(self.tried["checks-off"], { name = "the limits of " .. graded.task.name,

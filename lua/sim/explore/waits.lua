@@ -4,7 +4,7 @@ local facts = require "sim.diagnosis.facts"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 
----@class sim.Wait all that were seen at one line
+---@class sim.SeenWait all that were seen at one line
 ---@field place string file and line
 ---@field seconds number the period, or else the longest
 ---@field ends_us table<integer, true> by the clock of the world
@@ -28,7 +28,7 @@ end
 --- Watches a run from its start, without changing it.
 ---@param world table
 ---@param ids string[]
----@return table<string, sim.Wait> seen by place; it grows while the run goes on
+---@return table<string, sim.SeenWait> seen by place; it grows while the run goes on
 function waits.watch(world, ids)
   local seen = {}
   local function look()
@@ -47,10 +47,10 @@ function waits.watch(world, ids)
 end
 
 --- The longest wait that has ended between two times.
----@param seen table<string, sim.Wait>
+---@param seen table<string, sim.SeenWait>
 ---@param from_us number
 ---@param to_us number
----@return sim.Wait?
+---@return sim.SeenWait?
 function waits.longest(seen, from_us, to_us)
   local found
   for _, place in ipairs(sorted.keys(seen)) do
