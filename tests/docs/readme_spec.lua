@@ -28,6 +28,7 @@ describe("the README", function()
         assert(utf8.len(line) <= 80, line)
       end
     end
-    assert.equal(9, #shell.lines(sh:read("compare"))) -- a heading, five rows, the policy, the best
+    local result = sh:read("compare"):gsub("%d+ of %d+ runs[^\n]*\n", "") -- a slow run's progress
+    assert.equal(9, #shell.lines(result)) -- a heading, five rows, the policy, the best
   end)
 end)
