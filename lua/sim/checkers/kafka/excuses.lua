@@ -38,6 +38,8 @@ local function final_readers(history)
         end
       end
       reader.has_crashed = op.outcome == "info"
+    elseif op.final and op.f == "poll" and op.outcome == "fail" then
+      reader.has_news = false -- a node that refuses polls is not merely slow
     end
   end
   return readers
