@@ -78,6 +78,7 @@ local function files_of(name)
     return { "lua/sim/base/schema.lua" }
   elseif name == "world" then
     return { "core/sim/bind/world.c", "core/sim/bind/world_control.c",
+      "core/sim/bind/world_evidence.c",
       "core/sim/bind/world_measures.c", "core/sim/bind/world_network.c",
       "core/sim/bind/world_search.c", "core/sim/bind/world_servers.c",
       "core/sim/bind/world_disks.c", "core/sim/bind/world_dump.c" }

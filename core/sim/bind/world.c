@@ -482,6 +482,8 @@ int bind_world(lua_State *L)
   lua_pushvalue(L, -2);
   luaL_setfuncs(L, world_dump_methods, 1);
   lua_pushvalue(L, -2);
+  luaL_setfuncs(L, world_evidence_methods, 1);
+  lua_pushvalue(L, -2);
   luaL_setfuncs(L, world_measures_methods, 1);
   lua_pushvalue(L, -2);
   luaL_setfuncs(L, world_network_methods, 1);

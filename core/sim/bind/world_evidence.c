@@ -1,0 +1,481 @@
+/*** The methods of hearsay.world that return what happened.
+ * @module hearsay.world */
+#include "bind/bind.h"
+#include "node/task.h"
+#include "node/timer.h"
+#include "script/frames.h"
+#include "sim/bind/world_box.h"
+#include "sim/members/disk.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+/* Sets a field of the table at the top. */
+static void set_integer(lua_State *L, const char *field, uint64_t value)
+{
+  lua_pushinteger(L, (lua_Integer)value);
+  lua_setfield(L, -2, field);
+}
+
+static void set_counts(lua_State *L, const char *field, const struct network_counts *c)
+{
+  lua_createtable(L, 0, 2);
+  set_integer(L, "sent", c->sent);
+  set_integer(L, "received", c->received);
+  lua_setfield(L, -2, field);
+}
+
+static void set_name(lua_State *L, const char *field, const struct endpoint *e)
+{
+  lua_pushlstring(L, e->name.data, e->name.length);
+  lua_setfield(L, -2, field);
+}
+
+/*** Messages so far. `longest` is there when servers have sent any between them.
+ * `journal_full_us` is the time when the journal reached its limit of 40 MiB; nil before that.
+ * If scripts have sent a chain of 32 messages or more, each while handling the one before,
+ * `chain_hops` is the length of the latest such chain, and `chain_us` the time of its last message.
+ * @treturn table {clients = {sent, received}, servers = {sent, received}, longest = {bytes, src,
+ *   dest}, journal_full_us, chain_hops, chain_us} */
+static int counts(lua_State *L)
+{
+  const struct network *n = &world_check(L)->world->network;
+  lua_createtable(L, 0, 2);
+  set_counts(L, "clients", &n->clients);
+  set_counts(L, "servers", &n->servers);
+  if (n->journal_full_us != 0)
+    set_integer(L, "journal_full_us", (uint64_t)n->journal_full_us);
+  if (n->chain_hops != 0) {
+    set_integer(L, "chain_hops", n->chain_hops);
+    set_integer(L, "chain_us", (uint64_t)n->chain_us);
+  }
+  if (n->longest.src == NULL)
+    return 1;
+  lua_createtable(L, 0, 3);
+  set_integer(L, "bytes", n->longest.length);
+  set_name(L, "src", n->longest.src);
+  set_name(L, "dest", n->longest.dest);
+  lua_setfield(L, -2, "longest");
+  return 1;
+}
+
+/*** A hash of all messages and their times. Equal runs have equal fingerprints.
+ * @treturn string 16 hexadecimal digits */
+static int fingerprint(lua_State *L)
+{
+  char text[17];
+  (void)snprintf(text, sizeof text, "%016" PRIx64, world_check(L)->world->network.fingerprint);
+  lua_pushstring(L, text);
+  return 1;
+}
+
+/*** The message journal since the last call: a line of JSON for each message sent or
+ * received. The first call turns it on.
+ * @treturn string */
+static int journal(lua_State *L)
+{
+  struct box *b = world_check(L);
+  b->world->network.journal = &b->journal;
+  lua_pushlstring(L, b->journal.data == NULL ? "" : b->journal.data, b->journal.length);
+  bytes_free(&b->journal);
+  return 1;
+}
+
+/*** The diagnostics of a node so far.
+ * @tparam string id
+ * @tparam[opt=0] integer skipped bytes at the beginning to leave out
+ * @treturn string */
+static int log_of(lua_State *L)
+{
+  const struct bytes *log = &world_check_node(L)->log;
+  const size_t head = world_check_node(L)->log_head;
+  lua_Integer skipped = luaL_optinteger(L, 3, 0);
+  if (log->length > head && skipped > (lua_Integer)log->length) /* its middle was dropped since */
+    skipped = (lua_Integer)log->length;
+  luaL_argcheck(L, skipped >= 0 && (size_t)skipped <= log->length, 3, "beyond the log");
+  lua_pushlstring(L, log->data == NULL ? "" : log->data + skipped, log->length - (size_t)skipped);
+  return 1;
+}
+
+/*** The lines that a node has logged while there was a journal.
+ * @tparam string id
+ * @treturn table array of `{time_us, text}` */
+static int timed_log(lua_State *L)
+{
+  const struct member *m = world_check_node(L);
+  struct log_mark mark;
+  lua_newtable(L); // list
+  for (size_t i = 0; i < m->log_marks.length / sizeof mark; i++) {
+    memcpy(&mark, m->log_marks.data + i * sizeof mark, sizeof mark);
+    lua_createtable(L, 0, 2); // list line
+    lua_pushinteger(L, mark.time_us);
+    lua_setfield(L, -2, "time_us");
+    lua_pushlstring(L, m->log.data + mark.start, mark.length);
+    lua_setfield(L, -2, "text");
+    lua_rawseti(L, -2, (lua_Integer)i + 1);
+  }
+  return 1;
+}
+
+/*** The first fault of a node, if it did not end the run.
+ * @tparam string id
+ * @treturn[1] string
+ * @treturn[1] integer when, as `now_us` has it
+ * @treturn[1] boolean whether the world stopped reading the node for it
+ * @treturn[1] boolean whether it is about a message to a node that had not had its init
+ * @treturn[1] boolean whether it is about a client that had left
+ * @treturn[2] nil when there is none */
+static int warning(lua_State *L)
+{
+  const struct member *m = world_check_node(L);
+  if (m->warning.text[0] == '\0')
+    return 0;
+  lua_pushstring(L, m->warning.text);
+  lua_pushinteger(L, m->warned_us);
+  lua_pushboolean(L, m->warning_kind == WARNING_MUTED || m->warning_kind == WARNING_LATE);
+  lua_pushboolean(L, m->warning_kind == WARNING_EARLY);
+  lua_pushboolean(L, m->warning_kind == WARNING_LATE);
+  return 5;
+}
+
+static const char *name_of_note(enum turn_note kind)
+{
+  switch (kind) {
+  case TURN_NOTE_REFUSAL:
+    return "refusal";
+  case TURN_NOTE_UNREACHABLE:
+    return "unreachable";
+  case TURN_NOTE_EXIT:
+    return "exit";
+  case TURN_NOTE_CRASH:
+    return "crash";
+  case TURN_NOTE_DAEMON:
+    return "daemon";
+  case TURN_NOTE_DISK:
+    return "disk failed";
+  case TURN_NOTE_SHUT_DOWN:
+    return "shut down";
+  case TURN_NOTE_RESET:
+    return "reset";
+  case TURN_NOTE_TIMER:
+    return "timer";
+  case TURN_NOTE_BUSY:
+    return "busy";
+  case TURN_NOTE_CORE:
+    return "core";
+  case TURN_NOTE_DUMP_FAILED:
+    return "dump failed";
+  case TURN_NOTE_LISTENS:
+    return "listens";
+  case TURN_NOTE_LISTENS_LOCALLY:
+    return "listens locally";
+  case TURN_NOTE_PROGRAM:
+    return "program";
+  case TURN_NOTE_INPUT:
+    return "input";
+  case TURN_NOTE_BYTECODE:
+    return "bytecode";
+  case TURN_NOTE_WROTE:
+    return "wrote";
+  case TURN_NOTE_SOUGHT:
+    return "sought";
+  case TURN_NOTE_READ_BACK:
+    return "read back";
+  case TURN_NOTE_LOCKED:
+    return "locked";
+  case TURN_NOTE_LOST_WRITES:
+    return "lost writes";
+  case TURN_NOTE_LOST_NAME:
+    return "lost name";
+  case TURN_NOTE_LOST_REMOVAL:
+    return "lost removal";
+  default:
+    return "";
+  }
+}
+
+/*** What the engine of a program has noted about it, newest first.
+ * @tparam string id
+ * @tparam string kind "refusal", of a call; "unreachable", an address; "exit", how a
+ *   program ended; "crash", of a child; "disk failed"; "daemon"; "shut down"; "reset"; "core"; "dump failed";
+ *   "busy", for the last second; "timer", the seconds of a long wait;
+ *   "listens" or "listens locally", a port; "input", of `prepare`; or
+ *   for the paths of files "program", "wrote", "sought", "locked", "bytecode"
+ *   or "read back", and after a power failure "lost writes", "lost name" or "lost removal"
+ * @treturn table array of `{text, time_us, log_bytes}`; the last is the size of its log then */
+static int notes(lua_State *L)
+{
+  const struct member_note *note = world_check_node(L)->notes;
+  const char *kind = luaL_checkstring(L, 3);
+  lua_newtable(L); // list
+  for (lua_Integer count = 0; note != NULL; note = note->older)
+    if (strcmp(name_of_note(note->kind), kind) == 0) {
+      lua_createtable(L, 0, 2); // list note
+      lua_pushstring(L, note->text);
+      lua_setfield(L, -2, "text");
+      set_integer(L, "time_us", (uint64_t)note->time_us);
+      set_integer(L, "log_bytes", note->log_bytes);
+      lua_rawseti(L, -2, ++count);
+    }
+  return 1;
+}
+
+/*** Counts what a node has done so far.
+ * @tparam string id
+ * @treturn table `syncs` of its disk, `stalls` of its threads, and `turns` of its program */
+static int activity(lua_State *L)
+{
+  struct member *m = world_check_node(L);
+  const struct disk *d = member_disk(m);
+  lua_createtable(L, 0, 3);
+  set_integer(L, "turns", m->turn_count);
+  set_integer(L, "syncs", d != NULL ? d->syncs : m->sync_count);
+  set_integer(L, "stalls", m->stall_count);
+  return 1;
+}
+
+struct timer_list {
+  lua_State *L;
+  int64_t now_us;
+};
+
+static void append_timer(void *ctx, struct timer_view timer)
+{
+  const struct timer_list *list = ctx;
+  const int64_t us = timer.period_us != 0 ? timer.period_us : timer.due_us - list->now_us;
+  lua_pushnumber(list->L, (lua_Number)us / 1e6);
+  lua_rawseti(list->L, -2, (lua_Integer)lua_rawlen(list->L, -2) + 1);
+}
+
+/* Leaves the new record at the top of the stack. */
+static void append_wait(const struct timer_list *list, const char *file, int line, int64_t due_us)
+{
+  lua_newtable(list->L);
+  lua_pushstring(list->L, file);
+  lua_setfield(list->L, -2, "file");
+  set_integer(list->L, "line", line > 0 ? (uint64_t)line : 0);
+  if (due_us > list->now_us)
+    set_integer(list->L, "left_us", (uint64_t)(due_us - list->now_us));
+  lua_pushvalue(list->L, -1);
+  lua_rawseti(list->L, -3, (lua_Integer)lua_rawlen(list->L, -3) + 1);
+}
+
+static void append_timer_wait(void *ctx, struct timer_view timer)
+{
+  const struct timer_list *list = ctx;
+  append_wait(list, timer.file, timer.line, timer.due_us);
+  if (timer.period_us != 0)
+    set_integer(list->L, "period_us", (uint64_t)timer.period_us);
+  lua_pop(list->L, 1);
+}
+
+static void append_task_wait(void *ctx, const struct task *t)
+{
+  const struct timer_list *list = ctx;
+  const lua_Debug frame = frames_script_line(t->co);
+  if (frame.currentline < 0)
+    return;
+  append_wait(list, frame.short_src, frame.currentline, t->waiter.item.deadline_us);
+  lua_pop(list->L, 1);
+}
+
+/*** The pending timers of a script.
+ * @tparam string id
+ * @treturn {number,...} the seconds of each one's period, or else until it fires
+ * @treturn {number,...} the seconds of its long timers, sleeps and time-outs since its start
+ * @treturn {table,...} for each timer and waiting task, its `file` and `line`, and if it has them
+ *   `left_us` and `period_us` */
+static int timers(lua_State *L)
+{
+  struct node *n = member_node(world_check_node(L));
+  lua_newtable(L);
+  if (n != NULL)
+    timer_each(n, append_timer, &(struct timer_list){L, n->now_us});
+  lua_newtable(L);
+  for (int group = 0; n != NULL && group < LONG_WAITS_GROUPS; group++) {
+    if (n->long_waits.seconds[group] != 0) {
+      lua_pushinteger(L, n->long_waits.seconds[group]);
+      lua_rawseti(L, -2, (lua_Integer)lua_rawlen(L, -2) + 1);
+    }
+  }
+  lua_newtable(L);
+  if (n != NULL) {
+    struct timer_list list = {L, n->platform.vtable->monotonic_us(n->platform.ctx)};
+    timer_each(n, append_timer_wait, &list);
+    task_each_waiting(n, append_task_wait, &list);
+  }
+  return 3;
+}
+
+/*** The memory that a script needs: its Lua state with its sets and logs, and its messages that have
+ * not arrived yet. This collects its garbage, which a script that looks at addresses can notice.
+ * @tparam string id
+ * @treturn ?integer bytes; nil if the node is no script, or does not run */
+static int memory(lua_State *L)
+{
+  const struct member *m = world_check_node(L);
+  const struct node *n = member_node(m);
+  if (n == NULL)
+    return 0;
+  const size_t bytes = state_live_bytes(n->L) + m->endpoint->pending_bytes;
+  lua_pushinteger(L, (lua_Integer)bytes);
+  return 1;
+}
+
+static void set_unless_empty(lua_State *L, const char *field, const struct bytes *b)
+{
+  if (b->length == 0)
+    return;
+  lua_pushlstring(L, b->data, b->length);
+  lua_setfield(L, -2, field);
+}
+
+/*** Evidence for why a node does not reply. Each field may be missing.
+ * @tparam string id
+ * @treturn table `wrote_us`, when it last sent a message; `unfinished`, the first bytes of output
+ *   that no newline has ended; `to_itself`, the first message that it addressed to itself;
+ *   `unread_bytes` of the input of a process, and its `pid`; `early_to`, the first node that it
+ *   wrote to before that one had its init */
+static int output(lua_State *L)
+{
+  struct member *m = world_check_node(L);
+  const size_t unread_bytes = member_unread(m);
+  lua_newtable(L);
+  if (unread_bytes != 0)
+    set_integer(L, "unread_bytes", unread_bytes);
+  if (member_pid(m) != 0)
+    set_integer(L, "pid", (uint64_t)member_pid(m));
+  if (m->wrote_us != 0)
+    set_integer(L, "wrote_us", (uint64_t)m->wrote_us);
+  set_unless_empty(L, "unfinished", &m->unfinished);
+  set_unless_empty(L, "to_itself", &m->to_itself);
+  lua_pushstring(L, m->early_to);
+  lua_setfield(L, -2, "early_to");
+  return 1;
+}
+
+/*** A sample of the latest few thousand messages that nodes have sent to servers.
+ * @treturn {string,...} the beginnings of their lines */
+static int samples(lua_State *L)
+{
+  const struct samples *s = &world_check(L)->world->samples;
+  lua_newtable(L);
+  for (int i = 0; i < SAMPLES_KEPT && s->lines[i][0] != '\0'; i++) {
+    lua_pushstring(L, s->lines[i]);
+    lua_rawseti(L, -2, i + 1);
+  }
+  return 1;
+}
+
+static const char *name_of_ending(enum ending code)
+{
+  switch (code) {
+  case ENDING_INTERRUPTED:
+    return "interrupted";
+  case ENDING_EXITED:
+    return "exited";
+  case ENDING_ENDLESS_LOOP:
+    return "endless loop";
+  case ENDING_LONG_LINE:
+    return "long line";
+  case ENDING_BROKEN_FACT:
+    return "broken fact";
+  case ENDING_STORM:
+    return "storm";
+  case ENDING_STANDSTILL:
+    return "standstill";
+  case ENDING_NOT_STARTED:
+    return "not started";
+  case ENDING_BLOCKED_CALL:
+    return "blocked call";
+  case ENDING_BUSY_THREAD:
+    return "busy thread";
+  case ENDING_ENGINE:
+    return "engine";
+  case ENDING_NO_MEMORY:
+    return "no memory";
+  case ENDING_NONE:
+    break;
+  }
+  return NULL;
+}
+
+/*** Who ended the run and why, after world:run has failed.
+ * @treturn ?string the id of the node at fault, if there is one
+ * @treturn boolean whether it was an interrupt (^C)
+ * @treturn table empty while the run goes on. `code` is "interrupted"; for a fault of the program
+ *   "exited", "endless loop", "long line", "broken fact", "storm" or "standstill"; and for a limit of
+ *   the simulator or the machine "not started", "blocked call", "busy thread", "engine" or "no
+ *   memory". `reason` is the sentence that follows the id. `example` is a message of a storm */
+static int ending(lua_State *L)
+{
+  const struct world *w = world_check(L)->world;
+  lua_pushstring(L, w->culprit);
+  lua_pushboolean(L, w->ending == ENDING_INTERRUPTED);
+  lua_newtable(L);
+  lua_pushstring(L, name_of_ending(w->ending));
+  lua_setfield(L, -2, "code");
+  lua_pushstring(L, w->ending != ENDING_NONE ? w->reason.text : NULL);
+  lua_setfield(L, -2, "reason");
+  lua_pushstring(L, w->ending == ENDING_STORM ? w->example.text : NULL);
+  lua_setfield(L, -2, "example");
+  return 3;
+}
+
+/*** Lets a run go on that an interrupt has ended. */
+static int forget_interrupt(lua_State *L)
+{
+  struct world *w = world_check(L)->world;
+  if (w->ending == ENDING_INTERRUPTED)
+    w->ending = ENDING_NONE;
+  return 0;
+}
+
+static void append_text(void *ctx, struct slice type)
+{
+  lua_State *L = ctx;
+  lua_pushlstring(L, type.data, type.length);
+  lua_rawseti(L, -2, (lua_Integer)lua_rawlen(L, -2) + 1);
+}
+
+/*** The message types that a node handles, in byte order.
+ * @tparam string id
+ * @treturn {string,...} */
+static int types(lua_State *L)
+{
+  struct node *n = member_node(world_check_node(L));
+  luaL_argcheck(L, n != NULL, 2, "expected a simulated node that runs");
+  lua_newtable(L);
+  node_each_type(n, append_text, L);
+  return 1;
+}
+
+/*** The Lua files that nodes have required.
+ * @treturn {string,...} paths */
+static int sources(lua_State *L)
+{
+  const struct chunk *c = world_check(L)->world->chunks;
+  lua_newtable(L);
+  for (; c != NULL; c = c->next)
+    append_text(L, slice_of(c->path));
+  return 1;
+}
+
+const luaL_Reg world_evidence_methods[] = {{"activity", activity},
+                                           {"memory", memory},
+                                           {"timers", timers},
+                                           {"counts", counts},
+                                           {"ending", ending},
+                                           {"forget_interrupt", forget_interrupt},
+                                           {"fingerprint", fingerprint},
+                                           {"journal", journal},
+                                           {"samples", samples},
+                                           {"log", log_of},
+                                           {"timed_log", timed_log},
+                                           {"notes", notes},
+                                           {"output", output},
+                                           {"sources", sources},
+                                           {"types", types},
+                                           {"warning", warning},
+                                           {NULL, NULL}};
