@@ -6,7 +6,7 @@
 #include "node/node.h"
 #include "node/task.h"
 #include "node/timer.h"
-#include "script/sandbox.h"
+#include "script/require.h"
 #include "script/shared.h"
 #include "script/watchdog.h"
 
@@ -65,7 +65,7 @@ static int has_opened_log(lua_State *L)
 /* load_file(path): the function of a Lua file, or nothing if there is none. */
 static int load_file(lua_State *L)
 {
-  return sandbox_load_file(L, luaL_checkstring(L, 1));
+  return require_load_file(L, luaL_checkstring(L, 1));
 }
 
 /* shortages(): how often the node has lacked memory, a coroutine, a timer or instructions. */

@@ -5,7 +5,7 @@
 #include "node/profile.h"
 #include "node/task.h"
 #include "script/globals.h"
-#include "script/sandbox.h"
+#include "script/require.h"
 #include "script/slips.h"
 #include "script/watchdog.h"
 #include "wire/envelope.h"
@@ -91,7 +91,7 @@ static int run_script(lua_State *L)
   state_require(L, "hearsay"); /* answers init, even if the script does not require it */
   lua_pushlstring(L, s->path, slash == NULL ? 0 : (size_t)(slash - s->path));
   const char *folder = slash == NULL ? "." : lua_tostring(L, -1);
-  sandbox_add_folder(L, folder);
+  require_add_folder(L, folder);
   if (state_load_file(L, s->path, &e) != 0)
     return luaL_error(L, "%s", e.text);
   state_push_arguments(L, s->path, s->word_count, s->words);

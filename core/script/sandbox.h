@@ -15,13 +15,4 @@ void sandbox_close(lua_State *L);
  * Raises. */
 void sandbox_remove_surprises(lua_State *L);
 
-/* Makes require search a folder after the library, and before the installed modules. It warns when
- * a file there hides an installed one. Raises. */
-void sandbox_add_folder(lua_State *L, const char *folder);
-
-/* Loads the source of a file whose name ends with .lua. Pushes its function and returns 1, or
- * returns 0 if there is no such file. Raises on a syntax error; and in the sandbox unless the file
- * is below the script's folder or the working folder. */
-int sandbox_load_file(lua_State *L, const char *path);
-
 #endif

@@ -1,7 +1,7 @@
 #include "unit.h"
 
 #include "script/chunks.h"
-#include "script/sandbox.h"
+#include "script/require.h"
 #include "script/state_data.h"
 #include "script_helpers.h"
 
@@ -96,7 +96,7 @@ TEST(require_looks_into_the_library_then_beside_the_script)
   assert_run_has(L, "require 'c.d'", "no file 'lua/c/d.lua'\n\tno file 'lua/c/d/init.lua'");
   assert_null(strstr(run(L, "require 'c.d'"), root));
   lua_settop(L, 0);
-  sandbox_add_folder(L, path_of(root, "/beside"));
+  require_add_folder(L, path_of(root, "/beside"));
   assert_int_equal(lua_gettop(L), 0);
   assert_run(L, "return require 'a' .. require 'b' .. require 'c'", "library alibrary bbeside c");
   assert_run(L, "return debug.getinfo(require('e').f, 'S').source", "@lua/e.lua");
@@ -110,7 +110,7 @@ TEST(require_looks_into_the_library_then_beside_the_script)
   assert_null(c);
   state_close(L);
   L = make_state(&(struct state_options){.root = root}); /* the same without a sandbox */
-  sandbox_add_folder(L, path_of(root, "/beside"));
+  require_add_folder(L, path_of(root, "/beside"));
   assert_run(L, "return require 'a' .. require 'b' .. require 'c'", "library alibrary bbeside c");
   state_close(L);
   remove_files(root);

@@ -1,0 +1,234 @@
+/* Library files have relative names, such as lua/hearsay/kv.lua. The root's path must stay out of
+ * Lua's memory, because its length would shift all later addresses. */
+#include "script/require.h"
+
+#include "script/chunks.h"
+#include "script/globals.h"
+#include "script/state_data.h"
+
+#include <lauxlib.h>
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+enum { MAX_MISSING = 100 }; /* names in the record; a script may make up any number */
+
+void require_push(lua_State *L, const char *name)
+{
+  lua_getglobal(L, "require");
+  lua_pushstring(L, name);
+  lua_call(L, 1, 1);
+}
+
+/* Loads a module's file, whose name for Lua is at the top. Returns 1 with its function and its name
+ * pushed, or 0 if there is no such file. */
+static int load_module(lua_State *L, const char *path)
+{
+  const char *name = lua_tostring(L, -1);
+  const int status = chunks_load(state_data(L)->chunks, L, path, name); // name function
+  if (status == -1)
+    return 0;
+  if (status == LUA_ERRMEM)
+    return lua_error(L);
+  if (status != LUA_OK)
+    return luaL_error(L, "error loading module '%s' from file '%s':\n\t%s", lua_tostring(L, 1),
+                      name + 1, lua_tostring(L, -1));
+  lua_pushstring(L, name + 1); // name function file
+  return 1;
+}
+
+/* Searches a folder, which the script sees as `shown`. Returns as load_module, and adds the tried
+ * names to the string at the top. */
+static int search_folder(lua_State *L, const char *folder, const char *shown, const char *place)
+{
+  static const char *const ends[] = {".lua", "/init.lua"};
+  char path[PATH_MAX];
+  for (size_t i = 0; i < sizeof ends / sizeof *ends; i++) {
+    int length = snprintf(path, sizeof path, "%s/%s%s", folder, place, ends[i]);
+    const char *name = lua_pushfstring(L, "@%s/%s%s", shown, place, ends[i]); // tried name
+    if (length < (int)sizeof path && load_module(L, path))
+      return 1;
+    lua_pushfstring(L, "%s\n\tno file '%s'", lua_tostring(L, -2), name + 1);
+    lua_replace(L, -3);
+    lua_pop(L, 1); // tried
+  }
+  return 0;
+}
+
+/* Writes a template of package.path to `path` (PATH_MAX bytes), with `place` for each '?'. Returns
+ * whether that is a file. */
+static int find_file(struct slice pattern, const char *place, char *path)
+{
+  struct stat status;
+  size_t length = 0;
+  for (size_t i = 0; i < pattern.length; i++) {
+    const struct slice part =
+      pattern.data[i] == '?' ? slice_of(place) : (struct slice){pattern.data + i, 1};
+    if (length + part.length >= PATH_MAX)
+      return 0;
+    memcpy(path + length, part.data, part.length);
+    length += part.length;
+  }
+  path[length] = '\0';
+  return stat(path, &status) == 0 && S_ISREG(status.st_mode);
+}
+
+/* Returns as load_module. The places in which it fails stay out of Lua's memory, since they differ
+ * between machines. */
+static int search_installed(lua_State *L, const char *templates, const char *place)
+{
+  char path[PATH_MAX];
+  while (*place != '/' && *templates != '\0') {
+    const struct slice pattern = {templates, strcspn(templates, ";")};
+    templates += pattern.length + (templates[pattern.length] == ';');
+    if (!find_file(pattern, place, path))
+      continue;
+    lua_pushfstring(L, "@%s", path);
+    if (load_module(L, path))
+      return 1;
+    lua_pop(L, 1);
+  }
+  return 0;
+}
+
+/* Warns if the user's file for a module hides an installed one. */
+static void warn_of_hidden(lua_State *L, const char *own, const char *templates, const char *place)
+{
+  char path[PATH_MAX];
+  struct stat found, other;
+  if (stat(own, &found) != 0)
+    return;
+  while (*place != '/' && *templates != '\0') {
+    const struct slice pattern = {templates, strcspn(templates, ";")};
+    templates += pattern.length + (templates[pattern.length] == ';');
+    if (!find_file(pattern, place, path) || stat(path, &other) != 0 ||
+        (other.st_dev == found.st_dev && other.st_ino == found.st_ino))
+      continue;
+    require_push(L, "hearsay"); // node
+    lua_getfield(L, -1, "log");
+    lua_pushfstring(L, "hearsay: warning %s hides the installed %s; rename it if you need both",
+                    own, path);
+    lua_call(L, 1, 0);
+    lua_pop(L, 1);
+    return;
+  }
+}
+
+int require_search(lua_State *L)
+{
+  const char *name = luaL_checkstring(L, 1);
+  char library[PATH_MAX];
+  if (strchr(name, '/') != NULL) {
+    lua_pushliteral(L, "the name of a module has no '/'");
+    return 1;
+  }
+  const char *place = luaL_gsub(L, name, ".", "/");
+  (void)snprintf(library, sizeof library, "%s/lua", state_data(L)->root);
+  lua_pushliteral(L, "");
+  if (search_folder(L, library, "lua", place))
+    return 2;
+  const struct bytes *folders = &state_data(L)->folders;
+  struct state_modules *modules = state_data(L)->modules;
+  int is_found = 0;
+  for (size_t at = 0; !is_found && at < folders->length; at += strlen(folders->data + at) + 1)
+    is_found = search_folder(L, folders->data + at, folders->data + at, place);
+  if (modules == NULL)
+    return is_found ? 2 : 1;
+  if (is_found)
+    warn_of_hidden(L, lua_tostring(L, -1), modules->path.data, place);
+  if (is_found || search_installed(L, modules->path.data, place)) {
+    tally_add(&modules->loaded, slice_of(lua_tostring(L, -1)), 0, 1);
+    return 2;
+  }
+  if (modules->missing.rows.count < MAX_MISSING && strlen(name) < PATH_MAX)
+    tally_add(&modules->missing, slice_of(name), 0, 1);
+  lua_pushfstring(L, "no such Lua module is installed or in LUA_PATH%s", lua_tostring(L, -1));
+  return 1;
+}
+
+/* Wraps Lua's own searcher outside the sandbox. The upvalues are that searcher, the script's folder
+ * and the path of the installed modules. */
+static int search_and_warn(lua_State *L)
+{
+  const char *place = luaL_gsub(L, luaL_checkstring(L, 1), ".", "/");
+  const char *folder = lua_tostring(L, lua_upvalueindex(2));
+  const char *own = lua_pushfstring(L, "%s/%s", folder, place);
+  lua_pushvalue(L, lua_upvalueindex(1));
+  lua_pushvalue(L, 1);
+  lua_call(L, 1, 2); // function file, or: tried nil
+  const char *file = lua_tostring(L, -1);
+  if (file != NULL && strncmp(file, own, strlen(own)) == 0)
+    warn_of_hidden(L, file, lua_tostring(L, lua_upvalueindex(3)), place);
+  return 2;
+}
+
+/* Gives a process the sandbox's order: the library, the folder, and then the installed modules. */
+static void insert_folder(lua_State *L, const char *folder)
+{
+  enum { C_SEARCHERS = 2 }; /* they follow the one for Lua files */
+  const char *root = state_data(L)->root;
+  lua_getglobal(L, "package"); // package
+  const int package = lua_gettop(L);
+  lua_getfield(L, package, "path");
+  const char *installed = lua_tostring(L, -1);
+  const char *library = lua_pushfstring(L, "%s/lua/?.lua;%s/lua/?/init.lua;", root, root);
+  if (strncmp(installed, library, strlen(library)) != 0) /* it is inside the executable */
+    library = "";
+  installed += strlen(library);
+  lua_pushfstring(L, "%s%s/?.lua;%s/?/init.lua;%s", library, folder, folder, installed);
+  lua_setfield(L, package, "path");
+  lua_getfield(L, package, "cpath");
+  lua_pushfstring(L, "%s;%s/?.so", lua_tostring(L, -1), folder);
+  lua_setfield(L, package, "cpath");
+  lua_getfield(L, package, "searchers"); // .. searchers
+  const lua_Integer at = luaL_len(L, -1) - C_SEARCHERS;
+  lua_rawgeti(L, -1, at);
+  lua_pushstring(L, folder);
+  lua_pushstring(L, installed);
+  lua_pushcclosure(L, search_and_warn, 3);
+  lua_rawseti(L, -2, at);
+  lua_settop(L, package - 1);
+}
+
+void require_add_folder(lua_State *L, const char *folder)
+{
+  if (!state_data(L)->is_sandboxed)
+    insert_folder(L, folder);
+  else if (bytes_append(&state_data(L)->folders, folder, strlen(folder) + 1) != 0)
+    luaL_error(L, "out of memory");
+}
+
+/* Whether a path without links lies below a folder. */
+static int is_below(const char *real_path, const char *folder)
+{
+  char real_folder[PATH_MAX];
+  if (realpath(folder, real_folder) == NULL)
+    return 0;
+  const size_t length = strlen(real_folder);
+  return strncmp(real_path, real_folder, length) == 0 && (length == 1 || real_path[length] == '/');
+}
+
+int require_load_file(lua_State *L, const char *path)
+{
+  const struct state_data *d = state_data(L);
+  const char *extension = strrchr(path, '.');
+  char real_path[PATH_MAX];
+  if (extension == NULL || strcmp(extension, ".lua") != 0 || realpath(path, real_path) == NULL)
+    return 0;
+  globals_guard_file(L, path);
+  if (!d->is_sandboxed)
+    return luaL_loadfilex(L, path, "t") == LUA_OK ? 1 : lua_error(L);
+  if (!is_below(real_path, ".") &&
+      !(d->folders.length > 0 && is_below(real_path, d->folders.data))) {
+    lua_pushfstring(
+      L, "%s: a sandboxed script loads only files below its own folder or the working folder",
+      path);
+    return lua_error(L);
+  }
+  const int status = chunks_load(d->chunks, L, path, lua_pushfstring(L, "@%s", path));
+  if (status == -1)
+    return 0;
+  return status == LUA_OK ? 1 : lua_error(L);
+}
