@@ -83,24 +83,17 @@ local map_delta = require "hearsay.crdt.map.delta"
 local map_store = require "hearsay.crdt.map.store"
 local nesting = require "hearsay.nesting"
 local replica = require "hearsay.crdt.replica"
+local slots = require "hearsay.crdt.map.slots"
 local sorted = require "hearsay.sorted"
 local take_options = require "hearsay.take_options"
+local updates = require "hearsay.crdt.map.updates"
 
+local change, now, refresh = updates.change, updates.now, updates.refresh
 local VALUE, COUNTER, SET = map_store.VALUE, map_store.COUNTER, map_store.SET
 local KIND_NAMES = { "a value", "a counter", "a set" }
 local MAX_COUNT = 1 << 53
 local MAX_TTL = 1e9 -- seconds
-local BETWEEN = "\xff" -- a key and an element; no UTF-8 has this byte
 local MAX_WARNINGS = 10
-local EXPIRY_PERIOD = 0.05 -- seconds from one look for expired entries to the next
-
---- A change that an error may have interrupted.
----@class hearsay.crdt.map.Pending
----@field delta any[]
----@field origin number
----@field chunks? hearsay.crdt.map.delta.Chunks
----@field life? hearsay.crdt.map.store.Life of a local change, unless it is that life's first
----@field size? integer of that life before it, if it only adds a cell
 
 ---@class hearsay.crdt.map.Map
 ---@field store hearsay.crdt.map.store.Store
@@ -135,103 +128,6 @@ function map.new(options)
   end
   return setmetatable({ store = store, node = node, _replica = options.replica, touched = {},
     olds = {} }, Map)
-end
-
----@param self hearsay.crdt.map.Map
----@return number
-local function now(self)
-  return self.node and self.node.now() or os.time()
-end
-
--- Callbacks follow *slots*: the key of a value or a counter, or a key and an element of its set.
----@param slot string
----@return string key
----@return string? element
-local function split(slot)
-  local at = slot:find(BETWEEN, 1, true)
-  if at then
-    return slot:sub(1, at - 1), slot:sub(at + 1)
-  end
-  return slot
-end
-
----@param store hearsay.crdt.map.store.Store
----@param slot string
----@return string?
-local function text_in(store, slot)
-  local key, element = split(slot)
-  local elements = store.kinds[SET][key]
-  if element then
-    return elements and elements[element] and element
-  end
-  return not elements and store:text_of(key) or nil
-end
-
-local refresh
-
--- Ends a change: reports it, and sees to it that entries expire without a read.
----@param self hearsay.crdt.map.Map
-local function finish(self)
-  if self.node and not self.timer and self.store.deadlines.live > 0 then
-    local seen = 0
-    self.timer = self.node.every(EXPIRY_PERIOD, function()
-      local shortages = require("hearsay.dispatch").shortages()
-      if shortages ~= seen then
-        seen = shortages
-        map_store.grow_stack()
-        self.store.deadlines:purge()
-      end
-      refresh(self)
-    end)
-  end
-  if self.changes and self.touched[1] then
-    local touched, olds = self.touched, self.olds
-    self.touched, self.olds = {}, {}
-    for _, slot in ipairs(touched) do
-      self.changes:note(slot, text_in(self.store, slot), olds[slot] or nil)
-    end
-    self.changes:deliver()
-  end
-end
-
--- Applies the pending change. If memory runs out, the next use of the map completes it.
----@param self hearsay.crdt.map.Map
----@return boolean # whether anything was new
-local function complete(self)
-  local pending = assert(self.pending)
-  local is_changed = map_delta.apply(self.store, pending.delta, pending.origin, now(self),
-    pending.chunks)
-  self.pending = nil
-  finish(self)
-  return is_changed
-end
-
--- Ends an interrupted change. One of this node must not wait for a large table to double, since it
--- would block the removals that free the memory.
----@param self hearsay.crdt.map.Map
----@param pending hearsay.crdt.map.Pending
-local function resume(self, pending)
-  if pending.life and pending.size == pending.life.size then -- nothing of it was applied
-    self.pending = nil
-    return
-  elseif pending.life then
-    self.store:drop_removals(pending.life, math.max(pending.life.count, pending.life.floor))
-  end
-  complete(self)
-end
-
----@param self hearsay.crdt.map.Map
-function refresh(self)
-  if self.pending then
-    resume(self, self.pending)
-  end
-  if self.store.deadlines.live > 0 or self.store.markers > 0 then
-    self.store:expire(now(self))
-    finish(self)
-  elseif self.timer then
-    self.timer:cancel()
-    self.timer = nil
-  end
 end
 
 -- Begins a method that has a key. This and the next checks raise at the script's line.
@@ -306,46 +202,6 @@ local function check_kind(self, method, key, kind)
   if found and found ~= kind then
     error(errors.new("precondition_failed", ("map.%s: the key %s holds %s, not %s; remove it first")
       :format(method, brief(key), KIND_NAMES[found], KIND_NAMES[kind])), 0)
-  end
-end
-
---- New cells of one key.
----@alias hearsay.crdt.map.Write
----| { kind: integer, texts: string[], ms: number|false, time?: integer }
-
--- Makes one change, as a delta: it removes some cells and those that the key's kind hides, and
--- perhaps writes new ones.
----@param self hearsay.crdt.map.Map
----@param name string of the writer
----@param key string
----@param old hearsay.crdt.map.store.Cell[]
----@param write? hearsay.crdt.map.Write
-local function change(self, name, key, old, write)
-  local store, cells, removals = self.store, {}, {}
-  for hidden = VALUE, (store:kind_of(key) or VALUE) - 1 do
-    store:collect(old, key, hidden)
-  end
-  local life = store.lives[name]
-  local from = life and life.count or 0
-  local to = from
-  for i, cell in ipairs(old) do
-    to = to + 1
-    removals[3 * i - 2], removals[3 * i - 1], removals[3 * i] = to, cell.life.name, cell.number
-  end
-  if write then
-    for _, text in ipairs(write.texts) do
-      to = to + 1
-      if life then
-        life.cells[to] = false -- makes room, while a failure still changes nothing
-      end
-      local items = { to, key, write.kind, text, write.time or 0, write.ms }
-      table.move(items, 1, #items, #cells + 1, cells)
-    end
-  end
-  if to > from then
-    self.pending = { delta = { false, { name, from, to, cells, removals } }, origin = now(self),
-      life = life, size = life and not old[1] and life.size or nil }
-    complete(self)
   end
 end
 
@@ -533,20 +389,9 @@ end
 function Map:on_change(fn)
   begin(self, "on_change", "")
   self.changes = changes.listen(self.changes, fn, function(slot, new, old)
-    return split(slot), decode(new), decode(old)
+    return slots.split(slot), decode(new), decode(old)
   end)
-  local function touch(slot)
-    if self.olds[slot] == nil then
-      self.olds[slot] = text_in(self.store, slot) or false
-      table.insert(self.touched, slot)
-    end
-  end
-  function self.store.before_change(cell)
-    touch(cell.key) -- also for a set, which may hide a value
-    if cell.kind == SET then
-      touch(cell.key .. BETWEEN .. cell.text)
-    end
-  end
+  slots.watch(self)
 end
 
 --- Returns everything, with the time that each entry has left.
@@ -564,32 +409,13 @@ end
 function Map:apply(delta, origin, chunks)
   refresh(self)
   self.pending = { delta = delta, origin = origin, chunks = chunks }
-  return complete(self)
-end
-
--- One cell for each slot that shows something, in the order of the writes of each life.
----@param store hearsay.crdt.map.store.Store
----@return { key: string, text: string }[]
-local function shown_cells(store)
-  local shown = {}
-  for _, name in ipairs(sorted.keys(store.lives)) do
-    local cells = store:life(name).cells
-    for _, number in ipairs(sorted.keys(cells)) do
-      local cell = cells[number]
-      if type(cell) == "table"
-        and store:collect({}, cell.key, assert(store:kind_of(cell.key)), cell.text)[1] == cell then
-        local is_joined = cell.next and cell.kind ~= SET
-        shown[#shown + 1] = is_joined and { key = cell.key, text = store:text_of(cell.key) } or cell
-      end
-    end
-  end
-  return shown
+  return updates.complete(self)
 end
 
 -- The log calls this after the load. A queue of changes would take more memory than the map.
 function Map:_report_loaded()
   if self.changes then
-    local shown, place = shown_cells(self.store), 0
+    local shown, place = slots.shown_cells(self.store), 0
     function self.changes.backlog()
       place = place + 1
       local cell = shown[place]
@@ -599,7 +425,7 @@ function Map:_report_loaded()
     end
     self.changes:deliver()
   end
-  finish(self)
+  updates.finish(self)
 end
 
 -- The map's messages and its log call this before they read the store.

@@ -1,0 +1,69 @@
+-- What the callbacks of a map follow. A *slot* is the key of a value or a counter, or a key and one
+-- element of its set.
+
+local map_store = require "hearsay.crdt.map.store"
+local sorted = require "hearsay.sorted"
+
+local SET = map_store.SET
+local BETWEEN = "\xff" -- a key and an element; no UTF-8 has this byte
+
+---@param slot string
+---@return string key
+---@return string? element
+local function split(slot)
+  local at = slot:find(BETWEEN, 1, true)
+  if at then
+    return slot:sub(1, at - 1), slot:sub(at + 1)
+  end
+  return slot
+end
+
+---@param store hearsay.crdt.map.store.Store
+---@param slot string
+---@return string?
+local function text_in(store, slot)
+  local key, element = split(slot)
+  local elements = store.kinds[SET][key]
+  if element then
+    return elements and elements[element] and element
+  end
+  return not elements and store:text_of(key) or nil
+end
+
+-- Makes the store note each slot that a change touches, with its text before the change.
+---@param self hearsay.crdt.map.Map
+local function watch(self)
+  local function touch(slot)
+    if self.olds[slot] == nil then
+      self.olds[slot] = text_in(self.store, slot) or false
+      table.insert(self.touched, slot)
+    end
+  end
+  function self.store.before_change(cell)
+    touch(cell.key) -- also for a set, which may hide a value
+    if cell.kind == SET then
+      touch(cell.key .. BETWEEN .. cell.text)
+    end
+  end
+end
+
+-- One cell for each slot that shows something, in the order of the writes of each life.
+---@param store hearsay.crdt.map.store.Store
+---@return { key: string, text: string }[]
+local function shown_cells(store)
+  local shown = {}
+  for _, name in ipairs(sorted.keys(store.lives)) do
+    local cells = store:life(name).cells
+    for _, number in ipairs(sorted.keys(cells)) do
+      local cell = cells[number]
+      if type(cell) == "table"
+        and store:collect({}, cell.key, assert(store:kind_of(cell.key)), cell.text)[1] == cell then
+        local is_joined = cell.next and cell.kind ~= SET
+        shown[#shown + 1] = is_joined and { key = cell.key, text = store:text_of(cell.key) } or cell
+      end
+    end
+  end
+  return shown
+end
+
+return { split = split, text_in = text_in, watch = watch, shown_cells = shown_cells }

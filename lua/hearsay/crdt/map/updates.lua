@@ -1,0 +1,132 @@
+-- Brings changes and expiries into the store of a map, and reports them to its callbacks. A change
+-- that an error interrupts is completed before the map is used again.
+
+local map_delta = require "hearsay.crdt.map.delta"
+local map_store = require "hearsay.crdt.map.store"
+local slots = require "hearsay.crdt.map.slots"
+
+local VALUE = map_store.VALUE
+local EXPIRY_PERIOD = 0.05 -- seconds from one look for expired entries to the next
+
+--- A change that an error may have interrupted.
+---@class hearsay.crdt.map.Pending
+---@field delta any[]
+---@field origin number
+---@field chunks? hearsay.crdt.map.delta.Chunks
+---@field life? hearsay.crdt.map.store.Life of a local change, unless it is that life's first
+---@field size? integer of that life before it, if it only adds a cell
+
+---@param self hearsay.crdt.map.Map
+---@return number
+local function now(self)
+  return self.node and self.node.now() or os.time()
+end
+
+local refresh
+
+-- Ends a change: reports it, and sees to it that entries expire without a read.
+---@param self hearsay.crdt.map.Map
+local function finish(self)
+  if self.node and not self.timer and self.store.deadlines.live > 0 then
+    local seen = 0
+    self.timer = self.node.every(EXPIRY_PERIOD, function()
+      local shortages = require("hearsay.dispatch").shortages()
+      if shortages ~= seen then
+        seen = shortages
+        map_store.grow_stack()
+        self.store.deadlines:purge()
+      end
+      refresh(self)
+    end)
+  end
+  if self.changes and self.touched[1] then
+    local touched, olds = self.touched, self.olds
+    self.touched, self.olds = {}, {}
+    for _, slot in ipairs(touched) do
+      self.changes:note(slot, slots.text_in(self.store, slot), olds[slot] or nil)
+    end
+    self.changes:deliver()
+  end
+end
+
+-- Applies the pending change. If memory runs out, the next use of the map completes it.
+---@param self hearsay.crdt.map.Map
+---@return boolean # whether anything was new
+local function complete(self)
+  local pending = assert(self.pending)
+  local is_changed = map_delta.apply(self.store, pending.delta, pending.origin, now(self),
+    pending.chunks)
+  self.pending = nil
+  finish(self)
+  return is_changed
+end
+
+-- Ends an interrupted change. One of this node must not wait for a large table to double, since it
+-- would block the removals that free the memory.
+---@param self hearsay.crdt.map.Map
+---@param pending hearsay.crdt.map.Pending
+local function resume(self, pending)
+  if pending.life and pending.size == pending.life.size then -- nothing of it was applied
+    self.pending = nil
+    return
+  elseif pending.life then
+    self.store:drop_removals(pending.life, math.max(pending.life.count, pending.life.floor))
+  end
+  complete(self)
+end
+
+---@param self hearsay.crdt.map.Map
+function refresh(self)
+  if self.pending then
+    resume(self, self.pending)
+  end
+  if self.store.deadlines.live > 0 or self.store.markers > 0 then
+    self.store:expire(now(self))
+    finish(self)
+  elseif self.timer then
+    self.timer:cancel()
+    self.timer = nil
+  end
+end
+
+--- New cells of one key.
+---@alias hearsay.crdt.map.Write
+---| { kind: integer, texts: string[], ms: number|false, time?: integer }
+
+-- Makes one change, as a delta: it removes some cells and those that the key's kind hides, and
+-- perhaps writes new ones.
+---@param self hearsay.crdt.map.Map
+---@param name string of the writer
+---@param key string
+---@param old hearsay.crdt.map.store.Cell[]
+---@param write? hearsay.crdt.map.Write
+local function change(self, name, key, old, write)
+  local store, cells, removals = self.store, {}, {}
+  for hidden = VALUE, (store:kind_of(key) or VALUE) - 1 do
+    store:collect(old, key, hidden)
+  end
+  local life = store.lives[name]
+  local from = life and life.count or 0
+  local to = from
+  for i, cell in ipairs(old) do
+    to = to + 1
+    removals[3 * i - 2], removals[3 * i - 1], removals[3 * i] = to, cell.life.name, cell.number
+  end
+  if write then
+    for _, text in ipairs(write.texts) do
+      to = to + 1
+      if life then
+        life.cells[to] = false -- makes room, while a failure still changes nothing
+      end
+      local items = { to, key, write.kind, text, write.time or 0, write.ms }
+      table.move(items, 1, #items, #cells + 1, cells)
+    end
+  end
+  if to > from then
+    self.pending = { delta = { false, { name, from, to, cells, removals } }, origin = now(self),
+      life = life, size = life and not old[1] and life.size or nil }
+    complete(self)
+  end
+end
+
+return { now = now, finish = finish, complete = complete, refresh = refresh, change = change }
