@@ -110,7 +110,7 @@ static void warn_once(lua_State *L)
 {
   struct node *n = node_of(L);
   if (!n->has_warned_of_print)
-    node_log(n, SLICE("hearsay: warning a printed line looks like a measure, but is only text: the "
+    node_log(n, SLICE("hearsay: warning a printed line looks like a metric, but is only text: the "
                       "code does not spell it out. If you mean it, call node.measure"));
   n->has_warned_of_print = 1;
 }

@@ -66,7 +66,7 @@ describe("./sim challenge", function()
         return { type = "echo_ok", echo = msg.body.echo }
       end)
     ]])
-    assert.matches("^ ! 1  Echo %(passed, with doubts%)\n +10 of 10 seeds passed.*\n +Doubt: "
+    assert.matches("^ ! 1  Echo %(passed, with warnings%)\n +10 of 10 seeds passed.*\n +Warning: "
       .. "Script errors: %d+, first: n0: late.lua:3: too late\n", challenge("1 late.lua").out)
   end)
 
@@ -123,7 +123,7 @@ describe("./sim challenge", function()
     local result, status = graded("1 lazy.lua --seeds 1")
     assert.same({ 0, "only 2 of 4 operations ok" }, { status, result.doubts[1].text })
     assert.matches("2 of 4 operations ok", again(result.doubts[1].command).out)
-    assert.matches("^ 1 +Echo +passed, with doubts, by lazy.lua\n", challenge("").out)
+    assert.matches("^ 1 +Echo +passed, with warnings, by lazy.lua\n", challenge("").out)
   end)
 
   it("doubts a pass in which the nodes never replicate", function()

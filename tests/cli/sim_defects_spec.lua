@@ -57,7 +57,7 @@ describe("a node whose final read lacks values", function()
 
   it("is a doubt in challenge", function()
     local ran = at:run("./sim challenge 3b --seeds 1 " .. WRONG)
-    assert.matches("! 3b .*passed, with doubts.*" .. LACKS, ran.text)
+    assert.matches("! 3b .*passed, with warnings.*" .. LACKS, ran.text)
     assert.not_matches("agree", ran.text)
   end)
 

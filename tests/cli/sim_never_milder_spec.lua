@@ -21,7 +21,7 @@ describe("explore --challenge is no milder than challenge", function()
         if ran.status ~= 1 then
           local graded = sh:run("./sim challenge " .. rest)
           assert.not_equal(1, graded.status, graded.out)
-          assert.is_true(found.doubt ~= nil or not graded.out:find("Doubt"), graded.out)
+          assert.is_true(found.doubt ~= nil or not graded.out:find("Warning: "), graded.out)
         end
       end)
     end

@@ -51,7 +51,7 @@ describe("./sim compare", function()
   it("shows intervals and measures in its tables and in CSV, and why a row is invalid", function()
     local text = compare("share=0.5,1 --seeds 3")
     assert.matches("Means of 3 seeds, with 95%% confidence intervals\n.-share=0.5 +[%d.]+ ", text)
-    assert.matches("Measure: told\n", text)
+    assert.matches("Metric: told\n", text)
     assert.matches("INVALID [^\n]*share=0.5 on varies, given grid: without faults, in 3 of 3 "
       .. "seeds; seed 1", text)
     local heading = shell.lines((compare("--seeds 2 --csv")))[1]
@@ -77,7 +77,7 @@ describe("./sim compare", function()
   it("names a measure that no run has", function()
     local _, ran = compare("--limits tolt=3")
     assert.equal(254, ran.status)
-    assert.matches("no run has a figure or measure tolt.*told", ran.err)
+    assert.matches("no run has a figure or metric tolt.*told", ran.err)
   end)
 
   it("compares each share of --mix with the cluster without it", function()

@@ -175,7 +175,7 @@ describe("what was tried", function()
     at.sh:write("unknown.json", json.encode(totals))
     local merged = sim("explore --merge unknown.json --markdown m.md")
     assert.matches("! No failure, but 2 of 3 seeds could not be judged", merged.text)
-    assert.matches("! passed, with doubts", at.sh:read("m.md"))
+    assert.matches("! passed, with warnings", at.sh:read("m.md"))
   end)
 
   it("merges a part that stands before --merge, whatever files the parts wrote", function()

@@ -73,13 +73,13 @@ describe("measures", function()
   it("of Raft have their maxima in compare, and what --limits names", function()
     local out = sh:run("./sim compare challenges/lin_kv.lua election=0.3,0.4 --node-count 3 "
       .. "--time-limit 2 --seeds 1 --limits 'raft commit:p99<1000'").out
-    assert.matches("Raft's measures\n.*raft commit, p99.*raft term, max\n[^\n]* 1\n", out)
+    assert.matches("Raft's metrics\n.*raft commit, p99.*raft term, max\n[^\n]* 1\n", out)
   end)
 
   it("of Raft do not pass a new leader's whole log off as a lag", function()
     local ran = sh:run("./sim test challenges/lin_kv.lua --node-count 3 --time-limit 8 --faults "
       .. "partition:n0@2-5 --store " .. sh:path("lag"))
-    assert.matches("\n Measures +last sample .*\n raft lag of n0 +0\n", ran.out)
+    assert.matches("\n Metrics +last sample .*\n raft lag of n0 +0\n", ran.out)
     assert.equal("238 not acknowledged to this leader",
       require("sim.show.measures").last("raft lag of n0", { last = { n1 = 238 } }))
   end)

@@ -3,8 +3,8 @@
 local escape = require "sim.base.escape"
 local lists = require "sim.base.lists"
 
-local BY_MARK = { VALID = "✔ passed", DOUBT = "! passed, with doubts",
-  DEFECT = "! passed, with doubts", INVALID = "✘ failed", UNKNOWN = "? cannot judge" }
+local BY_MARK = { VALID = "✔ passed", DOUBT = "! passed, with warnings",
+  DEFECT = "! passed, with warnings", INVALID = "✘ failed", UNKNOWN = "? cannot judge" }
 local BY_KIND = { ["could not run"] = "✘ could not run", ["not run"] = "– not run" }
 
 local markdown = {}

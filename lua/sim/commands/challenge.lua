@@ -33,13 +33,13 @@ local challenge = {
     "Runs a challenge with the options of its page at https://fly.io/dist-sys, and compares your "
       .. "figures with its limits, with our solution and with published ones. NAME is 3d, or 3 for "
       .. "3a to 3e, or a workload such as lin-kv, or all for every challenge that the program "
-      .. "handles. PROGRAM may be a repository: then each challenge gets the program that a "
-      .. "maelstrom test line there names for it, or else the one that is named after it. "
-      .. "NAME is all by default, and PROGRAM the current folder.",
-    "It runs three seeds of each cheap challenge and one of each heavy one, and then more while "
-      .. "time remains; all must pass. Ctrl-C "
-      .. "prints what is known. A pass is marked with ! if many operations failed, if the nodes "
-      .. "differ in the end, or if there are defects or warnings.",
+      .. "handles. PROGRAM may be a repository. Each challenge then uses the program from the "
+      .. "repository's maelstrom test command, or else the program named after the challenge. NAME "
+      .. "is all by default, and PROGRAM the current folder.",
+    "It runs at least three seeds of each challenge, or one if the challenge is slow to run, and "
+      .. "more while time remains. All must pass. Ctrl-C prints the results so far. A pass is "
+      .. "marked with ! if many operations failed, if the nodes differ in the end, or if a run has "
+      .. "a warning or a bug that Maelstrom overlooks.",
     "Without a name it lists the challenges, and the program that you last tried with each.",
   },
   examples = {
@@ -58,10 +58,10 @@ local challenge = {
       shown = "up to 10, fewer for large runs, 1 in real time", help = "Number of seeds" },
     { name = "for", takes = "S", parse = kinds.seconds, key = "duration",
       shown = "60, or no limit with --seeds",
-      help = "Stop the later seeds after this many seconds. The first ones always finish" },
+      help = "Stop after this many seconds, but always finish the minimum number of seeds" },
     { name = "threads", takes = "N", parse = kinds.integer(1, 1024), shown = "one a processor",
       help = "Threads that run the tests" },
-    { name = "build", help = "First run the build of the project in the folder, such as make" },
+    { name = "build", help = "First build the project in the folder, for example with make" },
     { name = "real-time", help = "Run the program as processes in real time" },
     { name = "virtual-time", help = "Run it in virtual time, and never fall back to real time" },
     { name = "no-sandbox", help = "Run a Lua script as a process, so that it can load C modules" },
@@ -130,7 +130,7 @@ local function list()
     if type(last) == "table" and type(last.program) == "string" then
       line = format.pad(line, 43) .. (last["cannot-judge"] and "cannot judge "
         or not last.passed and "not passed by "
-        or last.doubts and "passed, with doubts, by " or "passed by ") .. last.program
+        or last.doubts and "passed, with warnings, by " or "passed by ") .. last.program
     end
     io.stdout:write(task == challenges.others[1] and "\nMaelstrom's other workloads:\n" or "", line,
       "\n")
@@ -149,7 +149,7 @@ local function summarize(graded, failed, missing)
   local unjudged = #lists.filter(graded, function(result) return result.cannot_judge end)
   if #graded > 1 then
     io.stdout:write(("%d of %d passed%s%s.\n"):format(#graded - #failed, #graded,
-      doubted > 0 and (", %d with doubts"):format(doubted) or "",
+      doubted > 0 and (", %d with warnings"):format(doubted) or "",
       unjudged > 0 and ("; %d could not be judged"):format(unjudged) or ""))
   end
   if missing and missing[1] then

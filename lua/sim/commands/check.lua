@@ -21,8 +21,8 @@ local check = {
     "Judges a run again from its files in DIR (default: store/latest), and compares the "
       .. "verdict with results.json. It also takes histories that you have edited, that another "
       .. "program wrote, or that an older version judged.",
-    "FILE is a history alone: that of Maelstrom or Jepsen, in EDN or JSON, or our history.jsonl. "
-      .. "DIR may also be their folder.",
+    "FILE holds only a history: Maelstrom's or Jepsen's, in EDN or JSON, or Hearsay's "
+      .. "history.jsonl. DIR may also be the folder of a Maelstrom or Jepsen run.",
   },
   examples = {
     { "the last run", "check" },
@@ -33,10 +33,10 @@ local check = {
   options = {
     { name = "workload", short = "w", takes = "NAME", values = workloads.names,
       load = workloads.load, shown = "what its operations show",
-      help = "The workload of a history alone" },
+      help = "The workload of the history in FILE" },
     { name = "consistency-models", takes = "LIST", values = models.names, many = true,
       shown = "those of the run, or strict-serializable", help = "Consistency of transactions" },
-    { name = "strict", help = "Also fail for a defect that the checker overlooks" },
+    { name = "strict", help = "Also fail for bugs that Maelstrom's checker overlooks" },
   },
   status = "0 valid, 1 invalid, 2 too little to judge, 254 bad options, 255 could not read it",
 }

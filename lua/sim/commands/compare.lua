@@ -39,10 +39,10 @@ local compare = {
       .. "--faults (default: partition). --bin may be given several times, and --topology a list. "
       .. "Prints a table, the cheapest script first. With several seeds it shows the worst of each "
       .. "figure, and below that the means with their 95% confidence intervals.",
-    "A parameter with a range or a list has a row for each value, and several have one for each "
-      .. "combination. --node-count, --rate, --latency, --loss and the share of --mix can be swept "
-      .. "too, and --mix adds a row without it. With --challenge or --limits it marks the cheapest "
-      .. "row that stays within the limits on all seeds.",
+    "Give a parameter a range or a list to get a row for each value, or for each combination of "
+      .. "values. You can also sweep --node-count, --rate, --latency, --loss and the percentage in "
+      .. "--mix. With --mix, an extra row shows the unmixed cluster. With --challenge or --limits "
+      .. "it marks the cheapest row that stays within the limits on all seeds.",
   },
   examples = {
     { "two scripts, two topologies", "compare challenges/broadcast_3b.lua "
@@ -71,11 +71,11 @@ local compare = {
       help = "Take the options and the limits of a challenge" },
     { name = "limits", key = "bounds", takes = "LIST", parse = limits.kind, shown = "none",
       is_neutral = true,
-      help = "Limits such as messages=20,reached=99%, for your measures and the figures "
+      help = "Limits such as messages=20,reached=99%. You can limit your own metrics, and "
         .. table.concat(figures.names, ", ") },
     { name = "cost", takes = "FIGURE", values = figures.names, parse = kinds.any_text,
       shown = "messages, or bytes with --payload", is_neutral = true,
-      help = "The figure or measure by which a row is cheap" },
+      help = "The figure or metric to minimise" },
     { name = "csv", is_neutral = true, help = "Print the table as CSV" },
     { name = "wide", is_neutral = true,
       help = "In a terminal: add the delivery figures, and those under faults. With --csv: add the "
@@ -196,14 +196,14 @@ local function why_unknown(rows, goal)
   for i, figure in ipairs(named_figures(goal)) do
     local option = i == 1 and "--cost" or "--limits"
     if figure.measure and not lists.contains(names, figure.measure) then
-      local why = ("%s: no run has a figure or measure %s; %s"):format(option, figure.measure,
+      local why = ("%s: no run has a figure or metric %s; %s"):format(option, figure.measure,
         kinds.suggest(figure.measure, lists.append(lists.append({}, names), figures.names)))
       if figure.key ~= "count" and figure.key ~= "sum" then
         return format.clean(why)
       end
       say("warning: " .. why)
     elseif not figure.measure and lists.contains(names, figure.name) then
-      say(("%s is our figure; write %s:mean for your measure"):format(figure.name, figure.name))
+      say(("%s is our figure; write %s:mean for your metric"):format(figure.name, figure.name))
     end
   end
 end

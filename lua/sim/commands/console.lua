@@ -44,9 +44,9 @@ local console = {
   summary = "talk to a simulated cluster at a Lua prompt",
   usage = { "SCRIPT [NAME=VALUE..] [OPTIONS]" },
   about = {
-    "Starts the nodes, and reads Lua from the terminal or a pipe. The variable nodes is the "
-      .. "cluster of hearsay.testing. After each step it prints the messages between nodes, their "
-      .. "log lines, and the step's values.",
+    "Starts the nodes, and reads Lua from the terminal or a pipe. The variable nodes holds the "
+      .. "cluster, with the methods of hearsay.testing. After each step it prints the messages "
+      .. "between nodes, their log lines, and the step's values.",
     "nodes:describe(ID) says what a node waits for. save(PATH) writes the steps as a busted spec, "
       .. "with their values as assertions. nodes = start() begins again, and reads the script "
       .. "again.",

@@ -53,11 +53,10 @@ local explore = {
   summary = "search many seeds for a bug, and tell its story",
   usage = { "SCRIPT [OPTIONS] [-- ARGUMENTS]", "--merge FILE .." },
   about = {
-    "Runs a test with many seeds, on all processors. The first seeds are a checklist: each role "
-      .. "gets each everyday fault alone. Later seeds choose nodes, load, network and faults, "
-      .. "except for those that you give. A run fails when the history is invalid or proves a "
-      .. "defect, or when a node breaks a fact that the script states, raises an error, or stays "
-      .. "stuck after the faults.",
+    "Runs a test with many seeds, on all processors. The first seeds try each common fault on each "
+      .. "kind of node. Later seeds vary the nodes, load, network and faults, unless your options "
+      .. "fix them. A run fails when clients see a wrong result, or when a node breaks an "
+      .. "invariant, raises an error, or stays stuck after the faults.",
     "The first failure is shrunk to the few events that matter, and printed with the command that "
       .. "repeats it.",
     "Nodes are killed only if they use a disk, since a kill clears their memory. Messages to and "
@@ -95,7 +94,7 @@ local explore = {
     shrunk.option,
     { name = "json", is_neutral = true, help = "Print the results as JSON and nothing else" },
     ci.junit, ci.markdown,
-    { name = "merge", is_neutral = true, help = "Add up the --json files of several machines" },
+    { name = "merge", is_neutral = true, help = "Combine the --json files of several machines" },
   },
   status = "0 no run failed, 1 one did, 2 interrupted, no run could be judged, the checker "
     .. "failed or a simulator limit ended one, 254 bad options, 255 could not run",

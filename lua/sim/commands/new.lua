@@ -70,12 +70,13 @@ local new = {
   about = {
     "Writes a script for a Gossip Glomers challenge, with the task, the messages and the next "
       .. "command in its header. A variant is another way to solve a challenge. For a server, such "
-      .. "as etcd, it writes the file that starts it and talks to it. For policy it writes a "
-      .. "gossip policy, or a copy of the built-in one NAME, and a node that runs it. Without "
-      .. "arguments it lists them all.",
-    "It never overwrites a file. Unless the script's folder has a .luarc.json, it gets one, and "
-      .. "the types in " .. TYPES .. ", for completion in editors with the Lua language server. "
-      .. "It also gets a .busted, so that plain busted runs your specs.",
+      .. "as etcd, it writes the file that starts it and talks to it. With the word policy, it "
+      .. "writes a gossip policy and a node that runs it; add NAME to copy a built-in policy. "
+      .. "Without arguments it lists everything that it can write.",
+    "It never overwrites a file. If the script's folder has no .luarc.json, the command adds that "
+      .. "file and the types "
+      .. "in " .. TYPES .. ", for completion in editors with the Lua language server. It also adds "
+      .. "a .busted file, so that plain busted runs your specs.",
   },
   examples = {
     { "start on 3b", "new 3b" },

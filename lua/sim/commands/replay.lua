@@ -32,10 +32,11 @@ local replay = {
       .. "each, with the time in seconds since the load began. -> is a message sent, <- one that "
       .. "arrived, and -x one that got lost. An answer of seq-kv from an old state is marked as "
       .. "stale.",
-    "It also takes the folder of a stored run, or what explore --json or shrink --json found in a "
-      .. "native program or a server. If the run then differs, it names the programs and the "
-      .. "search paths that have changed.",
-    "With --dump it writes the nodes as they are at the failure: their files, their calls to the "
+    "You can also replay a stored run from its folder. For a native program or a server, you can "
+      .. "replay a failure from the output of explore --json or shrink --json. If the replay "
+      .. "differs from the original, it lists the programs and search paths that have changed "
+      .. "since.",
+    "With --dump it saves the state of the nodes at the failure: their files, their calls to the "
       .. "disk, core files or Lua stacks, and the packets of servers. That does not change the "
       .. "run.",
   },
@@ -52,7 +53,7 @@ local replay = {
     { name = "until", key = "until_s", takes = "SECONDS", parse = kinds.number(0, 1000000),
       help = "Stop at this time since the load began" },
     { name = "dump", takes = "DIR",
-      help = "Write the nodes into this new folder, at the failure or at --until" },
+      help = "Save the nodes' state in this new folder, at the failure or at --until" },
   },
   status = "0 it ran, 2 interrupted, 254 bad options, 255 could not run or write",
 }

@@ -17,8 +17,9 @@ local shrink = {
   summary = "find the smallest run that still fails",
   usage = { "SCRIPT [OPTIONS] [-- ARGUMENTS]" },
   about = {
-    "Takes the options of a run that fails, finds the fewest nodes, faults and operations with "
-      .. "which it still fails, tells the story of that run, and prints its command.",
+    "Takes the options of a failing run, and finds the fewest nodes, faults and operations with "
+      .. "which it still fails. Prints the events that lead to the failure, and the command that "
+      .. "repeats the smaller run.",
   },
   examples = {
     { "why it loses values", "shrink challenges/broadcast_3b.lua --node-count 5 "

@@ -50,7 +50,7 @@ local topology = {
     { name = "seed", takes = "N", parse = kinds.integer(0, math.maxinteger), default = 1,
       help = "The seed of a random graph, as in a run" },
     { name = "network", takes = "NAME", parse = network.kind, shown = "none",
-      help = "The network whose regions a Lua file gets, and the drawing shows" },
+      help = "Take regions from this network, for a Lua graph file and for the drawing" },
     { name = "dot", help = "Print the graph in the DOT language and nothing else" },
     { name = "json", help = "Print the figures as JSON and nothing else" },
   },

@@ -154,7 +154,7 @@ local function measure_table(main, rows, names, style)
         text = function(line) return column.text({ sample = line.row[side.key].stats }) end }
     end
   end
-  return titled("Measure: " .. name,
+  return titled("Metric: " .. name,
     lists.map(rows, function(row) return { name = names[row], row = row } end), list, style)
 end
 
@@ -223,7 +223,7 @@ function means.text(all, style, goal)
       lines_of(side), all_columns(column_of, figures.all, {}, style), style)
   end
   for _, side in ipairs(SIDES) do
-    texts[#texts + 1] = titled("Raft's measures" .. side.title, lines_of(side),
+    texts[#texts + 1] = titled("Raft's metrics" .. side.title, lines_of(side),
       all_columns(column_of, {}, gauge_figures(rows, goal), style), style)
   end
   for _, main in ipairs(means.main_figures(statistics.of_rows(rows))) do

@@ -179,7 +179,7 @@ local function warn_of_missing_statistics(list)
   local without = lists.filter(list, function(part) return not part.data.stats end)
   if without[1] and #without < #list then
     io.stderr:write(format.clean(("hearsay: warning: %s is from an earlier release and has only "
-      .. "the worst figures, so its rows have no means and no measures"):format(without[1].path)),
+      .. "the worst figures, so its rows have no means and no metrics"):format(without[1].path)),
       "\n")
   end
 end

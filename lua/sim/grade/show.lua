@@ -11,7 +11,7 @@ local verdicts = require "sim.show.verdict"
 local WIDTH, INDENT = 80, 5 -- columns
 local LABEL, CELL = 28, 11
 local HEAD, TAIL = 10, 2 -- lines of a long problem
-local REMARKS = { DOUBT = " (passed, with doubts)", UNKNOWN = " (cannot judge)" } -- by mark
+local REMARKS = { DOUBT = " (passed, with warnings)", UNKNOWN = " (cannot judge)" } -- by mark
 
 local show = {}
 
@@ -127,7 +127,7 @@ local function details(result, style)
     say(hint)
   end
   for i, doubt in ipairs(result.doubts) do
-    say("Doubt: " .. doubt.text)
+    say("Warning: " .. doubt.text)
     if doubt.command ~= (result.doubts[i + 1] or {}).command then
       lists.append(lines, show.command(doubt.command, width - INDENT))
     end

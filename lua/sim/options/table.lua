@@ -63,8 +63,9 @@ local RUN = {
     help = "A file with a node id on each line" },
   { name = "live", takes = "PLACE", parse = live.find, hide = urls.hide,
     format = function(cluster) return cluster.place end, shown = "a simulated cluster",
-    help = "Judge a cluster of real machines, which " .. program.live .. " node runs. PLACE has "
-      .. "the NATS servers and the cluster's name, as in nats://10.0.0.1:4222/demo" },
+    help = "Test a cluster on real machines that you started "
+      .. "with " .. program.live .. " node. PLACE names the NATS servers and the cluster, as in "
+      .. "nats://10.0.0.1:4222/demo" },
   { name = "real-time",
     help = "Run Lua scripts as processes in real time, like other programs" },
   { name = "no-sandbox", key = "sandbox", default = true,
@@ -78,7 +79,7 @@ local RUN = {
   { name = "wasm",
     help = "Build Go, Rust or C for WebAssembly, which runs in virtual time on any machine" },
   { name = "build", is_neutral = true,
-    help = "First run the build of the project in the program's folder, such as make" },
+    help = "First build the project in the program's folder, for example with make" },
   { name = "topology", takes = "NAME", values = graph.names, parse = graph.kind, load = true,
     default = "grid", help = "Neighbours of each node in broadcast: "
       .. table.concat(graph.names, ", ") .. "; or your own Lua file or edge list" },
@@ -87,16 +88,17 @@ local RUN = {
   { name = "rate", takes = "HZ", parse = kinds.rate, default = 5,
     help = "Operations per second of all clients together; 0 for none" },
   { name = "time-limit", takes = "S", parse = kinds.seconds, default = 60,
-    help = "Seconds that the load lasts" },
+    help = "How long clients send requests, in seconds" },
   { name = "warm-up", takes = "S", parse = kinds.number(0, 1000000), default = 0,
     help = "Seconds before the load begins, in which nodes can find their neighbours" },
   { name = "fast-start", is_for_search = true,
-    help = "Servers start without latency, loss or slow disks. That is the default, except for a "
-      .. "file without roles when --seed, -w and the nodes are all given" },
+    help = "Turn off latency, loss and slow disks while servers start. This is the default, with "
+      .. "one exception that lets old commands repeat their runs: the server file has no roles, "
+      .. "and you give --seed, -w and the nodes" },
   { name = "quiet-time", takes = "S", parse = kinds.number(0, 1000000), shown = "10",
-    help = "Seconds between the end of the load and its faults, and the final reads" },
+    help = "Seconds to wait before the final reads, once the load and the faults have ended" },
   { name = "payload", takes = "BYTES", parse = network.payload, shown = "none",
-    help = "The size of each value of broadcast and sets between nodes, such as 100kB" },
+    help = "Count each broadcast or set value as this many bytes on the network, such as 100kB" },
   { name = "concurrency", takes = "N", parse = kinds.concurrency, format = kinds.concurrency_text,
     default = { count = 1, per_node = true }, shown = "1n",
     help = "Number of clients; 2n means two for each node" },
@@ -107,23 +109,27 @@ local RUN = {
   { name = "max-writes-per-key", takes = "N", parse = kinds.integer(1, math.maxinteger),
     default = 16, help = "Writes to a key before a new key replaces it, for transactions" },
   { name = "load-style", takes = "NAME", shown = "Maelstrom's",
-    help = "A load that makes damage easier to see, such as writes-only for lin-kv" },
+    help = "A pattern of requests that exposes lost or reordered writes, such as writes-only for "
+      .. "lin-kv" },
   { name = "leave-out", takes = "OPERATION", shown = "none",
-    help = "An optional operation that the load leaves out, such as cas for lin-kv" },
+    help = "Never request this optional operation, such as cas for lin-kv" },
   { name = "contention", takes = "SHARE", parse = kinds.share, shown = "none",
-    help = "Share of the operations that race with another one, at another node if there is one" },
+    help = "Fraction of operations that race with a conflicting operation, which goes to another "
+      .. "node if possible" },
   { name = "idle", takes = "TIMES", parse = idle.parse, format = idle.format, shown = "never",
-    is_for_search = true, help = "Seconds in which a drawn load rests, as in 2-7,10-25" },
+    is_for_search = true, help = "Periods in which the random load sends nothing, in seconds, such "
+      .. "as 2-7,10-25" },
   { name = "read-back", takes = "SHARE", parse = kinds.share, shown = "never",
-    help = "Read at every node after this share of the changes and faults, and in the end" },
+    help = "Follow this fraction of the writes and faults with a read at every node. Also read all "
+      .. "writes back at the end" },
   { name = "load", takes = "JSON", parse = load.parse, format = load.format,
     shown = "chosen at random",
     help = 'The operations, each [seconds, client, name, value], as in [[0.5,0,"broadcast",7]]' },
 
   { title = "Network and faults" },
   { name = "latency", takes = "MS", parse = kinds.number(0, 1000000), default = 0,
-    help = "Mean latency of messages between nodes, in milliseconds. With 0 a message still "
-      .. "takes 0.2 on average" },
+    help = "Mean latency of messages between nodes, in milliseconds. With 0 a message still takes "
+      .. "0.2 ms on average" },
   { name = "latency-dist", takes = "NAME",
     values = { "constant", "uniform", "exponential", "exact" }, default = "constant",
     help = "Distribution of latencies: constant, uniform, exponential; or exact, which is "
@@ -134,7 +140,8 @@ local RUN = {
     shown = "Maelstrom's", help = "Regions, latencies, jitter, loss and bandwidth: "
       .. table.concat(network.names, ", ") .. "; or your own file" },
   { name = "loss", takes = "SHARE", parse = kinds.share, shown = "none",
-    help = "Share of the messages between servers that are lost in the whole run, such as 5%" },
+    help = "Fraction of the messages between nodes or with services that are lost throughout the "
+      .. "run, such as 5%" },
   { name = "no-head-of-line", key = "head_of_line", default = true,
     help = "Deliver requests of clients at once. In Maelstrom they wait behind earlier messages "
       .. "to the same node" },
@@ -143,8 +150,8 @@ local RUN = {
   { name = "sync-time", takes = "MS", parse = kinds.number(0, 1000000), default = 1,
     help = "Time that a disk takes for a sync, in milliseconds" },
   { name = "batch-time", takes = "MS", parse = kinds.number(0, 1000000), default = 0,
-    help = "A busy machine: a script may go on taking messages for up to MS milliseconds before "
-      .. "its spawned tasks and timers run" },
+    help = "Simulate a busy machine: a script may keep handling messages for up to MS milliseconds "
+      .. "before its spawned tasks and timers run" },
   { name = "nemesis", takes = "FAULTS", values = faults.all, many = true,
     load = faults.load, default = {}, shown = "none",
     help = "Faults: " .. table.concat(faults.all, ", ") .. "; or your own Lua files" },
@@ -161,7 +168,7 @@ local RUN = {
       .. table.concat(ambush.names, ", ") },
   { name = "adversary", takes = "FAULTS", values = adversary.names, many = true,
     load = adversary.load, default = {}, shown = "none", is_for_search = true,
-    help = "Decide the fate of each message, with these faults: "
+    help = "Decide for each message whether to deliver it or to inject one of these faults: "
       .. table.concat(adversary.names, ", ") },
   { name = "fault-scale", takes = "X", parse = kinds.number(0.001, 1000), default = 1,
     is_for_search = true,
@@ -169,16 +176,17 @@ local RUN = {
 
   { title = "Verdict" },
   { name = "strict",
-    help = "A defect that Maelstrom overlooks, such as a broken fact or a script error, makes the "
-      .. "run invalid" },
+    help = "Also fail for bugs that Maelstrom overlooks, such as a broken invariant or a script "
+      .. "error" },
   { name = "recovery", takes = "S", parse = kinds.seconds, shown = "not checked",
-    help = "After the faults, live nodes must answer each kind of operation within this time" },
+    help = "After the faults, running nodes must answer each kind of operation within this time" },
   { name = "may-refuse", is_for_search = true,
     help = "With --recovery: a node may refuse an operation that another node answers" },
   { name = "outlast-timers", is_for_search = true,
-    help = "With --recovery: go on for three of the nodes' longest timers, and probe them again" },
+    help = "With --recovery: wait three times as long as the nodes' longest timer, then check "
+      .. "again that they answer" },
   { name = "availability", takes = "PART", parse = kinds.availability, shown = "any",
-    help = "Share of operations that must succeed: a number from 0 to 1, or total" },
+    help = "Fraction of operations that must succeed: a number from 0 to 1, or total" },
   { name = "consistency-models", takes = "LIST", values = models.names, many = true,
     default = { "strict-serializable" }, shown = "strict-serializable",
     help = "Consistency of transactions: read-committed, snapshot-isolation, serializable, .." },
@@ -191,7 +199,7 @@ local RUN = {
     help = "The same seed gives the same run, to the last message" },
   { name = "fault-windows", takes = "LIST", parse = kinds.number_set,
     format = kinds.number_set_text, shown = "all", is_for_search = true,
-    help = "Keep only the faults with these numbers" },
+    help = "Inject only some of the run's faults, chosen by their numbers" },
   { name = "operations", takes = "N", parse = kinds.integer(1, 1000000000), shown = "no limit",
     help = "End the load after this many operations" },
   { name = "color", takes = "WHEN", values = { "auto", "always", "never" }, default = "auto",

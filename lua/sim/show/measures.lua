@@ -41,7 +41,7 @@ function shown.add(page, measures)
   if not measures then
     return
   end
-  local rows, states = { { "Measures", table.unpack(KEYS) } }, {}
+  local rows, states = { { "Metrics", table.unpack(KEYS) } }, {}
   for _, name in ipairs(sorted.keys(measures)) do
     local row, measure = { name }, measures[name]
     local is_event = measure.min == 1 and measure.max == 1
@@ -58,7 +58,7 @@ function shown.add(page, measures)
     page:cells(rows)
   end
   if states[1] then
-    page:row("Measures", "last sample (nodes take one each second)")
+    page:row("Metrics", "last sample (nodes take one each second)")
     for _, name in ipairs(states) do
       page:row(name, shown.last(name, measures[name]))
     end

@@ -10,7 +10,8 @@ local verdicts = require "sim.show.verdict"
 local shrunk = {
   --- The option of the commands that print a story.
   option = { name = "all-messages", is_neutral = true,
-    help = "In the story, also show the messages and claims of the library's protocols" },
+    help = "When explaining a failure, also show the messages and claims of library protocols such "
+      .. "as Raft" },
 }
 
 local COLORS = { fault = "yellow", operation = "bold", difference = "yellow", broken = "red" }

@@ -99,10 +99,10 @@ end
 finding.CODES = {
   entry("interrupted", "limit", "Ctrl-C or a deadline ended the run"),
   entry("cannot judge", "limit", "a simulator limit; it counts only if it explains a failure"),
-  entry("broken fact", "violation", "a node broke a fact that the program states"),
+  entry("broken fact", "violation", "a node broke an invariant that the program states"),
   entry("endless loop", "crash", "a handler or timer never returned"),
-  entry("exited", "crash", "a node ended by itself; with `restart`, only by a segmentation fault, "
-    .. "or by an error without a fault"),
+  entry("exited", "crash", "a node exited by itself. With `restart`, this counts only for a "
+    .. "segmentation fault, or for an error exit that no fault explains"),
   entry("long line", "crash", "a node wrote a line that is too long"),
   entry("storm", "crash", "a storm of messages ended the run"),
   entry("standstill", "crash", "time stood still"),
@@ -112,7 +112,7 @@ finding.CODES = {
     .. "than without the faults"),
   entry("history", "violation", "the checker refutes the history"),
   entry("diverged", "violation", "the nodes differ under `--converge`"),
-  entry("defect", "violation", "the run proves a defect that the checker overlooks"),
+  entry("defect", "violation", "the run proves a bug that the checker overlooks"),
   entry("inconclusive", "gap", "the checker found errors that the client may have caused"),
   entry("availability", "hang", "fewer operations succeeded than `--availability` asks for"),
   entry("no success", "gap", "no operation of some kind succeeded"),
@@ -126,18 +126,19 @@ finding.CODES = {
   entry("graph fails", "violation", "a script's graph file runs in the simulator, but not on a "
     .. "real node"),
   entry("no handler", "violation", "a script had no handler for a message of a node"),
-  entry("bad field", "violation", "such a message lacked a field that its handler declares"),
+  entry("bad field", "violation", "a message from a node lacked a field that its handler declares"),
   entry("endless retries", "hang", "a node repeats a failing request without a pause"),
   entry("hung", "hang", "a node answered at first, and then never again"),
   entry("ignored", "hang", "a node is no longer read, after a line that could not be delivered"),
-  entry("mostly fails", "hang", "most requests, or most of one kind, failed in a run without "
-    .. "faults, in all or from some time on"),
+  entry("mostly fails", "hang", "without any fault, most requests failed, or most of one kind, in "
+    .. "the whole run or from some time on"),
   entry("restarted", "crash",
-    "a server's program exited after a fault, and `restart` covered that"),
+    "a server's program exited after a fault, and `restart` started it again"),
   entry("unclean shutdown", "crash", "a server's program aborted after SIGTERM"),
   entry("crashed child", "crash", "a child process of a program died of a signal such as SIGSEGV"),
-  entry("degraded", "hang", "after `--recovery`, nodes are slower than without the faults, or "
-    .. "still improving; or some requests fail, and the run without faults fails or decays"),
+  entry("degraded", "hang", "after `--recovery`, nodes are slower than in a control run without "
+    .. "faults, or are still improving. Or some requests fail, but the control run also fails or "
+    .. "gets worse over time"),
   entry("unread node", "gap", "a node accepted changes, and never answered a read"),
   entry("few answers", "gap", "under faults, fewer than 10 of 200 or more planned operations were "
     .. "answered"),

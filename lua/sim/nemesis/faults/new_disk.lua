@@ -30,8 +30,8 @@ end
 
 ---@type sim.Fault
 return {
-  help = "a node restarts on an empty disk, up to three times. Messages of its earlier life come "
-    .. "late, or again",
+  help = "a node restarts on an empty disk, up to three times. Messages from before the restart "
+    .. "arrive late, or twice",
   strikes = "disks", takes_nodes = true, is_special = true, engines = { "lua" },
   stopped = "killed", erases_memory = true, copies_messages = true,
   effect = { verb = "replaced", noun = "disk",

@@ -312,7 +312,7 @@
         body.replaceChildren();
         const shown = [];
         /** @type {[string, Figure[], boolean][]} */
-        const parts = [["Your measures", study.measures, false],
+        const parts = [["Your metrics", study.measures, false],
           ["Delivery figures", ours.filter((figure) => figure.is_true), false],
           ["By group", [...study.ofGroup, ...study.measures], true],
           ["Maelstrom's figures", ours.filter((figure) => !figure.is_true), false]];

@@ -110,7 +110,7 @@ hearsay.panel({
     root.append(h("details", {}, h("summary", {}, "Raft's term, commit index and lags at each node"),
       h("p", { class: "muted" }, "Nodes take a sample each second. A new leader counts all "
         + "committed entries as a node's lag, until that node answers."),
-      table(["measure", "last sample"],
+      table(["metric", "last sample"],
         data.gauges.map((gauge) => [gauge.name, gauge.last]), "Raft", [0, 1]),
       grid));
     for (const gauge of data.gauges.filter((g) => g.name !== ROLE_GAUGE || g.dots)) {

@@ -83,16 +83,16 @@ const MEASURE_KEYS = ["count", "mean", "min", "median", "p95", "p99", "max"];
 const isEvent = ({ min, max }) => min === 1 && max === 1;
 
 hearsay.panel({
-  name: "measures", title: "Measures",
+  name: "measures", title: "Metrics",
   when: (/** @type {any} */ data) => data.measures.length > 0,
   /** @param {HTMLElement} root @param {any} data @param {any} shared */
   draw(root, data, shared) {
     const { h, table, number, responsive } = shared;
     /** @type {{name: string, measure: any, picture: any}[]} */
     const measures = data.measures;
-    root.append(table(["measure", ...MEASURE_KEYS], measures.map(({ name, measure }) =>
+    root.append(table(["metric", ...MEASURE_KEYS], measures.map(({ name, measure }) =>
       [name, ...MEASURE_KEYS.map((key) => key !== "count" && isEvent(measure) ? ""
-        : number(measure[key]))]), "Measures"));
+        : number(measure[key]))]), "Metrics"));
     const grid = root.appendChild(h("div", { class: "plots two" }));
     for (const { name, measure, picture } of measures) {
       if (!picture || measure.count < 2 && !picture.dots) continue;

@@ -24,7 +24,7 @@ hearsay.panel({
     const { h, table, choice, count, ratio, milliseconds, themeButton } = hearsay;
     const VERDICTS = { VALID: ["good", "✔ Valid"], INVALID: ["bad", "✘ Invalid"],
       UNKNOWN: ["unknown", "? Unknown"], DEFECT: ["unknown", "! Defect"],
-      DOUBT: ["unknown", "! Doubt"] };
+      DOUBT: ["unknown", "! Warning"] };
 
     /** @param {ListedRun} run */
     function cells(run) {

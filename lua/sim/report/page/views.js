@@ -30,7 +30,7 @@ function drawViews(rows, data, shared, width) {
   const lane = Math.min(6, 48 / ids.length), row = Math.max(18, lane * ids.length) + 8;
   const f = frame({ width, height: rows.size * row + 32, margin: [8, 12, 24, 48],
     x: { domain: [0, end], format: shared.onAxis },
-    label: `Who holds whom dead. In the end ${describeViews(rows, end).join("; ")}.` });
+    label: `Who considers whom dead. In the end ${describeViews(rows, end).join("; ")}.` });
   shade(f, data.faults);
   [...rows].forEach(([subject, beliefs], i) => {
     const top = f.top + i * row, first = top + (row - lane * ids.length) / 2;
@@ -47,7 +47,7 @@ function drawViews(rows, data, shared, width) {
   });
   cursor({ step: end / 100, range: [0, end],
     describe: (/** @type {number} */ us) => [seconds(us, 1), ...describeViews(rows, us)] })(f);
-  return figure([h("b", {}, "Who holds whom dead"), h("i", { class: "stroke held-dead" }), "dead",
+  return figure([h("b", {}, "Who considers whom dead"), h("i", { class: "stroke held-dead" }), "dead",
     h("i", { class: "stroke held-suspect" }), "suspect",
     data.faults.length > 0 && [h("i", { class: "key shaded" }), "faults"]], f.svg);
 }

@@ -148,7 +148,7 @@ describe("with real clients, a printed measure", function()
       "local state = { last = text }; (function() print(state.last) end)()" }) do
       local said = stderr_of(code)
       assert.not_matches(RECORD, said)
-      assert.matches("looks like a measure, but is only text", said)
+      assert.matches("looks like a metric, but is only text", said)
     end
   end)
 
