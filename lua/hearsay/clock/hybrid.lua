@@ -72,7 +72,7 @@ function Hybrid:advance(physical, time, counter)
 end
 
 --- Returns a stamp for an event of this node, such as sending a message.
----@param id? string by default a name for this life of the node
+---@param id? string by default a name that is new at each start of the node
 ---@return table # the array [microseconds, counter, id]
 function Hybrid:stamp(id)
   id = id or replica.or_life(id)

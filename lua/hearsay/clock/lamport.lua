@@ -10,7 +10,7 @@
 -- of two concurrent events may have the smaller stamp. Version vectors can detect concurrency.
 --
 -- A stamp is [time, id]. No node uses a time twice, so all stamps differ. A restarted node has
--- forgotten its time, so by default the id names this life of the node. All nodes order two stamps
+-- forgotten its time, so by default the id is new at each start. All nodes order two stamps
 -- alike.
 --
 -- Source: L. Lamport, Time, Clocks, and the Ordering of Events in a Distributed System, CACM 21(7),
@@ -50,7 +50,7 @@ function Lamport:tick()
 end
 
 --- Counts an event of this node, and returns its stamp.
--- @tparam[opt] string id by default a name for this life of the node
+-- @tparam[opt] string id by default a name that is new at each start of the node
 -- @treturn table the array [time, id]
 function Lamport:stamp(id)
   id = id or replica.or_life(id)

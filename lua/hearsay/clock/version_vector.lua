@@ -76,7 +76,7 @@ function Vector:get(id)
 end
 
 --- Raises the count of a replica. Only that replica may do so.
----@param id? string by default a name for this life of the node, since a restart forgets the count
+---@param id? string by default a name that is new at each start, since a restart forgets the count
 ---@param by? integer (default 1) from 0
 ---@return integer? # the new count; or nil, and nothing is changed
 ---@return hearsay.errors.err? # abort if the count would not fit 64 bits

@@ -15,10 +15,10 @@
 --   - `merge(state)` adds the state of another replica, and returns whether that changed anything.
 --     It returns nil and a malformed_request error if the state has the wrong form
 --
--- A change is made by a *replica*. The library names it after the node and this life of it, such as
--- "n1@5c1e07a9b2d4", so a restart loses nothing that another node has heard of. Each life that
--- changed an object leaves its name and one number in the state. Except in a map, you may name the
--- replica yourself, in front of the other argument. Such a name must be new after a restart, unless
+-- A change is made by a *replica*. The library gives a node a new replica name at each start, such
+-- as "n1@5c1e07a9b2d4", so a restart loses nothing that another node has heard of. Each replica
+-- that changed an object leaves its name and one number in the state. Except in a map, you may pass
+-- a replica name yourself, as the first argument. Such a name must be new after a restart, unless
 -- hearsay.durable stores the object.
 --
 -- All objects of a node have the same name. So a merge of two that it has changed separately loses

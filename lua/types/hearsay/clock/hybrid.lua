@@ -47,7 +47,7 @@ function hybrid.compare(a, b) end
 local a_hybrid = {}
 
 ---Returns a stamp for an event of this node, such as sending a message.
----@param id? string by default a name for this life of the node
+---@param id? string by default a name that is new at each start of the node
 ---@return table # the array [microseconds, counter, id]
 function a_hybrid:stamp(id) end
 

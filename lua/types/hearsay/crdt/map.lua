@@ -32,31 +32,41 @@
 ---    two kinds            a set hides a counter, and both hide a value; each node logs a warning.
 ---                         The next write drops what is hidden
 ---
+---A counter is the sum of one *share* for each incarnation of a node. An *incarnation* lasts from
+---one start of the node to the next. So if n0 adds 2, restarts, and adds 3, there are two shares.
+---
 ---**Time to live.** A write with `ttl` expires after that many seconds. Write it again or `renew`
----it to keep it. Nodes send the time that is left, so no clocks need to agree, and a copy lasts
----longer by its message's delay. A durable node measures its downtime by its wall clock. The median
----of all clocks then gives time back, up to what was stored, but takes more only if that clock went
----back by a minute. In doubt an entry lives longer: by the difference of two tied clocks, or by the
----downtime, if a life that heard no peer wrote it on a clock that had gone back by 10 s. Otherwise
----such a life's lag counts as downtime for its writes. After 16 MiB of them its expiries are final.
+---it to keep it. Nodes send the time that is left, so no clocks need to agree. A copy at another
+---node lasts longer by the delay of its message.
+---
+---A durable node that restarts subtracts its downtime, which it measures by its wall clock. Once it
+---hears from its peers, it corrects that by the median of all wall clocks:
+---
+---  - If it has subtracted too much, entries get the time back, up to what they had on disk.
+---  - If it has subtracted too little, it corrects that only if its clock went back by a minute.
+---  - With an even number of nodes there are two medians. It takes the one that keeps entries.
+---  - Writes that it stored before it heard any peer carry its uncorrected time. If its clock was
+---    behind, they expire that much earlier after the next restart. But if the clock had stepped
+---    back by 10 s or more, no downtime is subtracted from them.
+---  - After 16 MiB of writes without a peer, entries that have expired no longer come back.
 ---
 ---**Messages.** Each node sends its changes to every other node, so the map suits tens of nodes.
 ---Nodes also compare a hash every 5 s. If it differs, a node sends its version vector to one peer
 ---at a time, and gets what it lacks. hearsay.flow bounds all messages, also with large values.
 ---
----**Memory and disk** follow the live entries. Beside them there remain:
+---**Memory and disk** grow and shrink with the live entries. A node also keeps:
 ---
 ---  - the latest removals: at most 256, and one more for every two values, shares or elements
----  - a counter's share of each life of a node that has changed it, until the key is removed
+---  - a counter's share for each incarnation that has changed it, until the key is removed
 ---  - a value that has lost against a concurrent one, until the next write to its key
 ---  - a number for each expired write, for as long again as it has lived; after a restart, for up
 ---    to the longest time to live in the map
----  - a name and a number for each life that wrote something which is still there. Other lives are
----    forgotten once all nodes have been up and in contact for about a minute.
+---  - a name and a number for each incarnation that wrote something which is still there. The
+---    others are forgotten once all nodes have been up and in contact for about a minute.
 ---
 ---**An old copy of a disk** is repaired by the other nodes, and the node logs a warning if it can
----tell. But the copy brings back, on all nodes, the removed entries of lives that were forgotten
----since it was made. An empty disk never does.
+---tell. But the copy brings back, on all nodes, removed entries whose writers have been forgotten
+---since the copy was made. An empty disk never brings an entry back.
 ---
 ---**Invariants:**
 ---
@@ -66,10 +76,10 @@
 ---4. One wrong wall clock hides entries only at its node until it hears the rest, except as above.
 ---5. Apart from that, a write that has expired at a running node does not return there.
 ---6. Nodes that can talk agree in the end, also if one starts from an old copy.
----7. A life is forgotten only once no node has its writes or lacks its removals.
+---7. An incarnation is forgotten only once no node has its writes or lacks its removals.
 ---8. A node serves its whole stored map or none, whatever its size.
 ---9. A change costs each peer about the same, however many nodes there are, unless links fail.
----10. Memory, disk and time follow the live entries, also inside a set.
+---10. Memory, disk and time are proportional to the live entries, also inside a set.
 ---
 ---Sources: P. S. Almeida, A. Shoker, C. Baquero, Delta State Replicated Data Types, JPDC 111, 2018,
 ---for dot stores, causal contexts and delta intervals. V. Enes, C. Baquero, P. S. Almeida,
@@ -107,11 +117,11 @@ function a_map:has(key, element) end
 ---@param options? { ttl: number? } `ttl` is the seconds until it expires; by default it stays
 function a_map:put(key, value, options) end
 
----Changes a counter, which begins at 0. Its value is the sum of a share for each life of a node.
+---Changes a counter, which begins at 0. Its value is the sum of a share for each incarnation.
 ---Raises error 14 (abort) if it would leave the range of ±2^53.
 ---@param key string
 ---@param amount? integer (default 1) may be negative
----@param options? { ttl: number? } `ttl` is the seconds until the share of this life expires
+---@param options? { ttl: number? } `ttl` is the seconds until this incarnation's share expires
 ---@return integer # the new value
 function a_map:increment(key, amount, options) end
 

@@ -16,7 +16,7 @@
 ---one state only, it is new if the other vector has not got that far, and removed if it has. So a
 ---state has the present elements, and one number for each replica.
 ---
----Each life of a node is a replica, also with hearsay.durable, since its disk may be an old copy.
+---A node is a new replica at each start, also with hearsay.durable: its disk may be an old copy.
 ---So each restart that is followed by an add makes the state about 20 bytes longer, for good.
 ---
 ---Source: A. Bieniusa, M. Zawirski, N. Preguica, M. Shapiro, C. Baquero, V. Balegas, S. Duarte, An
@@ -34,7 +34,7 @@ function or_set.new(...) end
 local a_or_set = {}
 
 ---Adds an element. If the set has it already, the add still wins over concurrent removes.
----@param ... any the element, which is any JSON value; 1, 1.0 and "1" are different. The name of a replica may come first. node.id there stands for this life of the node
+---@param ... any the element, which is any JSON value; 1, 1.0 and "1" are different. The name of a replica may come first. node.id there stands for the node's current replica name
 ---@return boolean? # whether it is new
 ---@return hearsay.errors.err? # abort if the numbers of this replica do not fit 64 bits
 function a_or_set:add(...) end

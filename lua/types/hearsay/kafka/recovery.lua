@@ -7,7 +7,7 @@
 ---A node that starts cannot tell whether its disk is an old copy. If it is, the node would give out
 ---offsets a second time. So it first gets a snapshot from its peers, with a summary of each key:
 ---
----- It waits for each peer that shows a sign of life. Once the others have been silent for 3 s, a
+---- It waits for each peer that it has heard from. Once the others have been silent for 3 s, a
 ---  majority that includes itself is enough. So one dead machine does not block a restart.
 ---- Its disk is *behind* if it is empty, or if a peer has a message or a clock that this node once
 ---  had and now lacks. Then it waits for all peers: n0 may have sent its last message only to n2,
