@@ -53,6 +53,7 @@ topics.MOVED = {
 
 -- The sections whose address an earlier release printed, and their address now.
 local RENAMED = {
+  ["challenges#doubts"] = "challenges#a-pass-with-warnings",
   ["contributing#adding-a-c-function"] = "core#a-c-function",
   ["core#the-core"] = "core#the-host",
   ["install#try-it"] = "challenges#from-a-starter-to-a-pass",
