@@ -109,6 +109,47 @@ describe("an operator of Raft", function()
     assert.equal(10, cluster:ask("n0", { type = "double" }).code)
   end)
 
+  it("gets back a field that a rollback has dropped from the snapshot", function()
+    cluster = machines.cluster("rescue", { nodes = 1 })
+    local script = sh:write("tags.lua", [[
+      local json, node = require "hearsay.json", require "hearsay"
+      local options = node.parameters({ has_tags = true }, ...)
+      local tags = {}
+      local group = require("hearsay.raft").start { durable = true, snapshot = 1, deadline = 4,
+        apply = function(op) tags = op.tags or tags end,
+        save = function() return { shop = { tags = options.has_tags and tags or nil } } end,
+        load = function(saved) tags = saved.shop.tags or {} end }
+      node.on("change", function(msg)
+        local ok, err = group:change(msg.body)
+        return ok and { type = "change_ok", tags = tags }, err
+      end)
+      node.on("rescue", function(msg)
+        local file <close> = assert(require("hearsay.log").open("raft.rescue"))
+        local pieces = {}
+        for i, entry in ipairs(file:entries(tostring(msg.body.snapshot))) do
+          pieces[i] = entry[2]
+        end
+        return { type = "rescue_ok", state = json.decode(table.concat(pieces):match("\n(.*)")) }
+      end)]])
+    hosts = {}
+    local function deploy(parameters)
+      machines.stop({ hosts.n0 }, "INT")
+      cluster.program = ("%s --data {data} %s %s"):format(machines.NODE, script, parameters)
+      hosts.n0 = cluster:boot("n0")
+      return cluster:insist("n0", { type = "change" }).tags
+    end
+    deploy("")
+    cluster:insist("n0", { type = "change", tags = { a = "red" } })
+    deploy("has_tags=false")
+    assert.same({}, deploy(""))
+    local index = await_status("not healthy:.*snapshot (%d+) %(state.shop.tags%).*help live")
+    local saved = cluster:insist("n0", { type = "rescue", snapshot = index }).state
+    cluster:insist("n0", { type = "change", tags = saved.shop.tags })
+    assert(os.remove((log_of("n0"):gsub("log$", "rescue"))))
+    assert.same({ a = "red" }, deploy(""))
+    await_status("\nhealthy\n")
+  end)
+
   it("keeps n0 alone for good, and is not told to start another machine as n0", function()
     start("single")
     stop("n0", "n1", "n2")

@@ -19,7 +19,7 @@
 --                                       replaces the entries up to `index` (section 7). Its text
 --                                       is in the same file: see hearsay.raft.snapshots
 --
--- The same file has the records of hearsay.raft.history and hearsay.raft.membership.
+-- The same file has the records of hearsay.raft.history, membership and rescue.
 --
 -- Version 2 has the text in the record. Version 1 has no version record either, but one called
 -- "start". hearsay.compat.raft_state reads it.
@@ -37,6 +37,7 @@ local journals = require "hearsay.log"
 local json = require "hearsay.json"
 local membership = require "hearsay.raft.membership"
 local node = require "hearsay"
+local rescue = require "hearsay.raft.rescue"
 local snapshots = require "hearsay.raft.snapshots"
 local text_parts = require "hearsay.internal.text_parts"
 
@@ -58,6 +59,7 @@ local SPARE_BYTES = 512 << 10
 ---@field journal? hearsay.log.log The file, if the server is durable.
 ---@field history raft.History|false Only a durable server has one.
 ---@field membership? raft.Membership Only a durable server has one.
+---@field rescue? raft.Rescue Only a durable server has one.
 ---@field failure string|false Why the journal cannot be written.
 local Log = {}
 Log.__index = Log
@@ -195,6 +197,7 @@ function log.open(is_durable)
     read_records(self, journal)
     self.journal = journal
     self.history, self.membership = history.read(journal, self.top), membership.read(self)
+    self.rescue = rescue.read(self)
     if journal:last(OUTVOTED) then
       node.log("hearsay: warning raft: release 0.10.0 had stopped this node, since its state "
         .. "differed from a majority's. It serves again, and reports if the states still differ")

@@ -375,15 +375,12 @@ function Machine:save()
   self:end_save()
 end
 
--- A script that was rolled back may not know all of its snapshot. A newer one may drop or rename a
--- field on purpose, so this only reports. The simulator has its own check.
-function Machine:report_dropped_fields()
-  local ok, names = pcall(self.state.dropped_fields, self.state)
-  if ok and names[1] then
-    xpcall(error, dispatch.report_error, ("raft: `save` lacks these fields of the snapshot, so the "
-      .. "next one loses them: %s. If that is not intended, run the script that wrote them")
-      :format(table.concat(names, ", ")), 0)
-  end
+-- Whether to look for data that the script has dropped from the snapshot. The simulator has its own
+-- check, version 2 has its state in the head, and a script's own `state` allows only one reader.
+local function should_check(self, head)
+  local log = self.server.log
+  return log.rescue and log.snapshot.index > self.applied and not self.agreement
+    and not head.origins and (self.state.has_one_part or not self.reader)
 end
 
 -- Replaces the state by the snapshot of the log. Gives way to a later load.
@@ -398,6 +395,9 @@ function Machine:read(load)
     local may_wait = load > 1 or not self:has_replay() -- init must await the outcome of a replay
     self.first_state = false
     head = snapshot_text.read(log.snapshots, snapshot, self.state, may_wait and goes_on or nil)
+    if head and goes_on() and should_check(self, head) then
+      log.rescue:check(self.state, may_wait and goes_on or nil)
+    end
   elseif self.first_state then
     self.state:restore(self.first_state)
   end
@@ -407,8 +407,6 @@ function Machine:read(load)
     self.time_us = snapshot.time_us
     if self.agreement then
       self.agreement:loaded()
-    elseif load == 1 then
-      self:report_dropped_fields()
     end
     self.applied, self.saved, self.applied_bytes = snapshot.index, snapshot.index, 0
     self.phase = "ready"

@@ -66,6 +66,7 @@
 --     rejoin       a joining server
 --     log          term, vote and entries, in memory and on disk; snapshots stores their pieces
 --     history      which entries were applied, and with errors; membership has the group's ids
+--     rescue       copies a snapshot whose data the script drops; dropped finds that data
 --     machine      applies the log to the state; sessions detects retries, and shortage low memory
 --     clock        the group's time; schedule has the operations that wait for it
 --     state        the script's state as text; snapshot_text writes and reads it in steps
@@ -142,6 +143,9 @@ local function take_part(self)
     watchers.notify(self.leader)
     self.machine:poll()
   end)
+  if self.log.rescue then
+    self.log.rescue:start(function() self.status:check_health() end)
+  end
 end
 
 --- Reads the log, and starts all parts. Call it at init.

@@ -9,7 +9,6 @@ local map = require "hearsay.raft.map"
 local shortage = require "hearsay.raft.shortage"
 
 local ONE_PART = 64 << 10 -- bytes; a map of this size has one part, whatever the order of its keys
-local MAX_FIELDS = 64 -- a table with more keys is a collection, and not a record
 local MAX_DEPTH = 3 -- of the tables that `save` makes around those of the state
 
 ---@class raft.State
@@ -17,7 +16,6 @@ local MAX_DEPTH = 3 -- of the tables that `save` makes around those of the state
 ---@field load function The script's function that takes a part.
 ---@field has_one_part boolean The script gave `save` and `load`, and no `state`.
 ---@field is_map boolean The script's state is a hearsay.raft.map.
----@field fields? string[] The last value that `load` got had data in these fields.
 local State = {}
 State.__index = State
 
@@ -135,42 +133,11 @@ function State:clear(has_parts)
   end
 end
 
----@param part any
----@return string[]
-local function fields_of(part)
-  local names = {}
-  for name, value in pairs(type(part) == "table" and part or {}) do
-    if type(name) ~= "string" or #names == MAX_FIELDS then
-      return {}
-    elseif type(value) ~= "table" or next(value) then
-      table.insert(names, name)
-    end
-  end
-  table.sort(names)
-  return names
-end
-
---- The fields that `load` has just got, and that `save` does not return.
----@return string[]
-function State:dropped_fields()
-  local dropped = {}
-  local saved = self.fields and self.fields[1] and call(self.own.parts)()
-  for _, name in ipairs(self.fields or {}) do
-    if type(saved) == "table" and saved[name] == nil and saved[tonumber(name) or name] == nil then
-      table.insert(dropped, name)
-    end
-  end
-  return dropped
-end
-
 ---@param line string
 ---@param watch? fun(part: any): any its result is closed once the script has taken the part
 function State:add(line, watch)
   local part, why = json.decode(line)
   assert(part ~= nil, why)
-  if self.has_one_part then
-    self.fields = fields_of(part)
-  end
   local _ <close> = watch and watch(part)
   call(self.own.add, self.own, part)
 end

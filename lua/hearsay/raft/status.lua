@@ -152,9 +152,8 @@ function Status:check_service()
   node.set_serving(not why, why and "raft: " .. why or nil, "raft")
 end
 
--- Tells the host of the problems in spite of which this server serves.
----@param self raft.Status
-local function check_health(self)
+--- Tells the host of the problems in spite of which this server serves.
+function Status:check_health()
   local machine = self.server.machine
   local problems, why = { machine.comparison.difference }, machine:why_unsaved()
   if why then
@@ -166,6 +165,10 @@ local function check_health(self)
   end
   if log.membership and log.membership.warning then
     table.insert(problems, log.membership.warning)
+  end
+  local loss = log.rescue and log.rescue:warning()
+  if loss then
+    table.insert(problems, loss)
   end
   local shortages = dispatch.shortages()
   if shortages > self.shortages and machine.applied < self.commit and not machine.failure then
@@ -182,7 +185,7 @@ end
 function Status:start()
   node.every(PERIOD, function() self:poll() end)
   self:measure_role()
-  check_health(self)
+  self:check_health()
 end
 
 function Status:poll()
@@ -201,7 +204,7 @@ function Status:poll()
   for _, peer in ipairs(server.replication and server.replication.peers or {}) do
     check_peer(self, peer)
   end
-  check_health(self)
+  self:check_health()
   check_timing(self)
   sum_up(self)
   self.commit = commit
