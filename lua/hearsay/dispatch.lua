@@ -22,6 +22,7 @@ local dispatch = {
   all_started_at = math.huge, -- the time from which every node is known to run
   keeps_disks = false, -- whether the host never replaces a disk. Only Maelstrom is known not to
   skips_reloads = nil, -- from init: no trial of `save` and `load`, see sim.diagnosis.reloads
+  earlier_count = nil, -- from init: the cluster's last size, if today's nodes are no majority of it
   graphs = nil, -- from init: this node's part of each graph file, see sim.graph.declared
   max_line = node.max_line, -- bytes of the longest message: --max-line, or less if init says so
   load_file = node.load_file,
@@ -194,7 +195,7 @@ local function init(msg)
   node.id, node.ids, node.peers = id, ids, peers
   set_id(id, place - 1, #ids, ids)
   active, dispatch.graphs = until_first_message, msg.body.graphs
-  dispatch.skips_reloads = msg.body.skips_reloads
+  dispatch.skips_reloads, dispatch.earlier_count = msg.body.skips_reloads, msg.body.earlier_count
   if type(msg.body.all_started_in) == "number" then
     dispatch.all_started_at = node.now() + msg.body.all_started_in
   else

@@ -153,7 +153,7 @@ function Host:tend_program(now)
     why = program:watch(now)
   elseif self.peers.is_formed and self.lease.is_valid and not self.drain
     and program.child:is_due(now) then
-    why = select(2, program:start())
+    why = select(2, program:start(self.peers:earlier_count()))
   end
   if why then
     self:lose_program(why)

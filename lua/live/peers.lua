@@ -139,6 +139,12 @@ function Peers:look_up(folder)
   end
 end
 
+--- The number of nodes with which the cluster last ran, if today's are no majority of them.
+---@return integer?
+function Peers:earlier_count()
+  return 2 * #self.ids <= (self.found_size or 0) and self.found_size or nil
+end
+
 -- Greets the missing hosts, or forms the cluster if none is missing.
 ---@param now number
 function Peers:gather(now)
@@ -179,7 +185,7 @@ function Peers:tick(now, epoch, folder)
   local bucket = self.claim.bucket
   if self.is_formed and self.found_size and self.recorded_in ~= bucket.id then
     self.recorded_in = bucket.id -- no retry: the write blocks, and every host makes it
-    if 2 * #self.ids <= self.found_size then
+    if self:earlier_count() then
       self.log:say(("warning: the cluster had %d nodes, and --nodes %d is no majority of them")
         :format(self.found_size, #self.ids))
       bucket:put("left." .. self.found_size, "true")

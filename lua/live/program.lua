@@ -70,9 +70,10 @@ function Program:max_line()
 end
 
 --- Starts the program and sends it init.
+---@param earlier_count? integer as from Peers:earlier_count
 ---@return boolean? ok
 ---@return string? why
-function Program:start()
+function Program:start(earlier_count)
   self.script, self.errors, self.last_error = script_hash(self.child.command), 0, nil
   local ok, why = self.child:start()
   if ok then
@@ -80,6 +81,7 @@ function Program:start()
     self.outages, self.problems = {}, {}
     self:feed(json.encode({ src = programs.INIT, dest = self.id, body = { type = "init", msg_id = 1,
       node_id = self.id, node_ids = self.ids, max_line = self:max_line(),
+      earlier_count = self:is_script() and earlier_count or nil,
       all_started_in = self:max_line() and 0 } })) -- NATS does not mind a node that is not there
   end
   return ok, why

@@ -162,6 +162,23 @@ describe("an operator of Raft", function()
     await_status("\nhealthy\n")
   end)
 
+  it("cannot bring the log of another machine that ran alone as n0 into the group", function()
+    start("other")
+    stop("n0", "n1", "n2")
+    local alone = cluster:boot("n1", "--nodes 1 --id n0")
+    assert.equal(0, total_at("n0"))
+    cluster:insist("n0", { type = "add", n = 1 })
+    await_status("not healthy:\n  n0 reports: raft: this node runs without a majority")
+    machines.stop({ alone }, "INT")
+    assert.equal(1, (cluster:boot("n1"):said("n0 took writes without a majority"):ended()))
+    sh:run(("cd %s && rm -r n1/store/live/demo/n0* n0/store/live/demo/n0.claim")
+      :format(sh:path("other")))
+    for _, id in ipairs(IDS) do
+      boot(id)
+    end
+    expect_everywhere(5)
+  end)
+
   for kept, total in pairs({ group = 6, node = 10 }) do
     it("keeps the data of the " .. kept .. " after a node has taken a write alone", function()
       start(kept)

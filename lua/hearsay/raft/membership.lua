@@ -5,7 +5,8 @@
 -- them when it returns. Otherwise it refuses to return. An operator who prefers its log gives that
 -- file to the other servers, which accept it since it names another owner.
 --
--- The last record under the journal's key "group" is a raft.GroupRecord.
+-- The last record under the journal's key "group" is a raft.GroupRecord. An empty disk has none,
+-- nor has one of 0.11.0. The server then relies on `hearsay live node`, which knows the last size.
 
 local codec = require "hearsay.raft.codec"
 local dispatch = require "hearsay.dispatch"
@@ -22,7 +23,7 @@ local KEY = "group"
 
 ---@class raft.Membership
 ---@field log raft.Log
----@field stored? raft.GroupRecord Releases up to 0.11.0 wrote none.
+---@field stored? raft.GroupRecord It is nil if neither the disk nor the host knows the group.
 ---@field left_in integer|false As in the record; false unless this server runs apart.
 ---@field warning? string Says that it does.
 ---@field has_diverged boolean It is known to have entries that it cannot drop.
@@ -57,6 +58,17 @@ local function last_shared(log, term)
   return index
 end
 
+---@return raft.GroupRecord?
+local function group_from_host()
+  if math.type(dispatch.earlier_count) == "integer" then
+    local ids = {}
+    for i = 1, dispatch.earlier_count do
+      ids[i] = "n" .. i - 1
+    end
+    return { ids = ids }
+  end
+end
+
 --- Compares the ids of init with the stored ones, and writes nothing. Raises if this server must
 --- not return to its group.
 ---@param log raft.Log
@@ -64,7 +76,7 @@ end
 function membership.read(log)
   local journal = assert(log.journal)
   local last = journal:last(KEY)
-  local stored = last and journal:entries(KEY, last, 1)[1][2]
+  local stored = last and journal:entries(KEY, last, 1)[1][2] or group_from_host()
   local self = setmetatable({ log = log, stored = stored, left_in = false, has_diverged = false },
     Membership)
   if stored and not has_majority_of(stored.ids) then

@@ -11,6 +11,7 @@ local function start(earlier, setup)
     stored = earlier and earlier.disk.stored, before = function(host, options)
       host.expects_errors, host.unknown = true, setup.unknown or {}
       host.node.id, host.dispatch.keeps_disks = setup.id or "n0", not setup.is_new
+      host.dispatch.earlier_count = setup.earlier_count
       function options.apply(value)
         if host.unknown[value] then
           error(host.unknown[value], 0)
@@ -352,6 +353,18 @@ describe("Raft's memory of its group", function()
     assert.is_true(server.rejoin:has_recovered())
     host:append({ term = 5, prev_index = 3, prev_term = 1, entries = bench.entries(5, 4, 4) })
     assert.same({}, start(host).errors)
+  end)
+
+  it("takes the group from the host if its log is of 0.11.0, and only then", function()
+    local old = bench.host()
+    local log = old:require("hearsay.raft.log").open(true)
+    log:set_term(1, false)
+    log:merge(0, bench.entries(1, 1, 2))
+    local host = start(old, { count = 1, earlier_count = 3 })
+    host:run(1.1)
+    assert.matches("without a majority of its group %(n0 n1 n2%)", host.health[1])
+    assert.matches("n0 took writes", start(write(host)).errors[1])
+    assert.same({}, start(alone(), { count = 1, earlier_count = 3 }).health)
   end)
 
   it("still has to join if it had not before it ran alone", function()
