@@ -1,8 +1,11 @@
 -- #slow
 -- A search judges all that a workload or a challenge promises, and its words show the mistake.
 
+local bench = dofile("tests/sim/bench.lua")
 local json = require "hearsay.json"
+local lists = require "sim.base.lists"
 local shell = dofile("tests/cli/shell.lua")
+local story = require "sim.show.story"
 
 -- Logs in lin-kv. The gaps: what a poll does first, and how an offset is committed and listed.
 local KAFKA = [[local node, kv = require "hearsay", require "hearsay.kv"
@@ -169,6 +172,82 @@ describe("the judgement", function()
       "-w g-set --node-count 2 --time-limit 3 --rate 10 --faults partition:n0@1-3 --seed 1")
     assert.matches("too late: .* partition from 1.000 s to 3.000 s, and then nobody did for 10",
       out)
+  end)
+
+  describe("of a request that times out", function()
+    -- It counts its requests in lin-kv. The gap: what it does after a cas has failed.
+    local COUNTER = [[local node, kv = require "hearsay", require "hearsay.kv"
+      node.on("echo", function(msg)
+        while true do
+          local old = kv.lin:read("count", 0)
+          if kv.lin:cas("count", old, old + 1, true) then
+            return { type = "echo_ok", echo = msg.body.echo:rep(old + 1) }
+          end
+          %s
+        end
+      end)]]
+    local LOAD = [=[--time-limit 4 --latency 100 --load '[[1,0,"echo","a"]]']=]
+
+    -- The story of exactly this run, which shrinking would change.
+    local function story_of(script, options)
+      local run = bench.run(sh:write("mine.lua", script), LOAD .. " --seed 1 " .. options,
+        function(world) world:journal() end)
+      return table.concat(lists.map(story.tell(run, false), function(event)
+        return event.text
+      end), "\n")
+    end
+
+    local LATE = "--node-count 1 --faults delay=cas_ok:lin-kv/n0@1.2-2.3"
+
+    it("tells the time-out, and then a retry with other messages", function()
+      assert.matches("n0 times out: .* lin%-kv to its cas .* after 1.000 s.*sends read.*to=2",
+        story_of(COUNTER:format(""), LATE))
+    end)
+
+    it("tells it if the answer comes during a back-off", function()
+      assert.matches("n0 has probably timed out: lin%-kv's answer to its cas .*to=2",
+        story_of(COUNTER:format("node.sleep(0.2)"), LATE))
+    end)
+
+    it("tells it after a pause only if the timer has fired before the answer came", function()
+      local script = COUNTER:format(""):gsub("while true do", [[node.spawn(function()
+        node.sleep(0.18) kv.lin:read("other") kv.lin:read("other") end) %0]])
+      local seen = {}
+      for seed = 1, 12 do
+        local text = story_of(script, "--node-count 1 --faults pause:n0@1.35-3 --seed " .. seed)
+        local has_retried = text:find("to=2") ~= nil
+        assert.equal(has_retried, text:find("times out") ~= nil, text)
+        seen[has_retried] = true
+      end
+      assert.same({ [true] = true, [false] = true }, seen)
+    end)
+
+    it("tells none for a late answer that the node has used", function()
+      local patient = COUNTER:format(""):gsub("kv.lin:cas", "kv.lin:with({ timeout = 4 }):cas")
+      assert.not_matches("time[sd] out", story_of(patient:gsub("rep%(old", "rep(1"), LATE))
+    end)
+
+    it("tells none for heartbeats that overlap", function()
+      assert.not_matches("time[sd] out", story_of([[local node, beats = require "hearsay", 0
+        node.on("beat", function() return { type = "beat_ok" } end)
+        node.every(0.07, function()
+          beats = beats + 1
+          node.spawn(node.rpc, node.peers[1], { type = "beat", number = beats })
+        end)
+        node.on("echo", function() node.sleep(0.5) return { type = "echo_ok", echo = "" } end)]],
+        "--node-count 2"))
+    end)
+
+    it("tells it at a node to which the operation was forwarded", function()
+      assert.matches("n1 times out: .* from n2 to its ask after 1.000 s", story_of([[
+        local node = require "hearsay"
+        node.on("ask", function() return { type = "ask_ok" } end)
+        node.on("echo", function(msg)
+          local reply = node.id == "n0" and node.rpc("n1", { type = "echo", echo = "a" }, 3)
+            or node.rpc("n2", { type = "ask" }) and msg.body or { echo = "a guess" }
+          return { type = "echo_ok", echo = reply.echo }
+        end)]], "--node-count 3 --faults partition:n2@0.5-3"))
+    end)
   end)
 
   it("shows a retry and its second answer in a story", function()

@@ -26,12 +26,17 @@ local QUORUM = 4 -- answers
 ---@param anchor sim.Anchor
 ---@return integer
 local function last_before(arrivals, anchor)
-  local place = #arrivals
-  while place > 0 and (arrivals[place].time_us > anchor.time_us
-    or arrivals[place].at > (anchor.before or math.huge)) do
-    place = place - 1
+  local low, high = 0, #arrivals
+  while low < high do
+    local middle = (low + high + 1) // 2
+    local arrival = arrivals[middle]
+    if arrival.time_us > anchor.time_us or arrival.at > (anchor.before or math.huge) then
+      high = middle - 1
+    else
+      low = middle
+    end
   end
-  return place
+  return low
 end
 
 -- Whether two messages answer the same broadcast, or look as if they did.
@@ -125,6 +130,18 @@ end
 function lineage.triggers(journal, message, run)
   return message.request and not message.is_clients and { message.request } or triggers(journal,
     { node = message.src, time_us = message.sent_us, before = message.sent_at }, moment_of(run))
+end
+
+--- What a node has received last before it sent a message, if that was only a moment earlier.
+---@param journal sim.Journal
+---@param message sim.Message
+---@param run sim.Run
+---@return sim.Arrival?
+function lineage.arrival_before(journal, message, run)
+  local arrivals = journal.arrivals[message.src] or {}
+  local last = arrivals[last_before(arrivals,
+    { node = message.src, time_us = message.sent_us, before = message.sent_at })]
+  return last and last.time_us >= message.sent_us - moment_of(run) and last or nil
 end
 
 --- The set of all messages that happened before some events, by Lamport's relation.

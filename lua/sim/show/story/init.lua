@@ -20,6 +20,7 @@ local replicas = require "sim.diagnosis.replicas"
 local roles = require "sim.server.roles"
 local servers = require "sim.show.story.servers"
 local sockets = require "sim.show.story.sockets"
+local timeouts = require "sim.show.story.timeouts"
 local value = require "sim.base.value"
 local verdicts = require "sim.show.verdict"
 local witness = require "sim.diagnosis.witness"
@@ -503,14 +504,20 @@ function story.tell(run, is_open, passing, fails_without_reloads)
       faults.get(window.fault).adversary)
   end
   tell_recovery(run, add)
+  local around_timeouts = {}
   if not segments then
     local failed = lists.filter(run.history, function(op) return proof.has[op] end)
-    teller:retries(lists.append(failed, lists.filter(last_of(operations, MAX_ANCHORS), function(op)
+    lists.append(failed, lists.filter(last_of(operations, MAX_ANCHORS), function(op)
       return not proof.has[op]
-    end)), run)
+    end))
+    teller:retries(failed, run)
+    around_timeouts = timeouts.tell(teller, failed, run)
   end
   if not run.opts.roles then -- or else their requests say more
     tell_messages(run, teller, anchors_of(run, operations), proof, compared)
+  end
+  for _, message in ipairs(around_timeouts) do
+    teller:exchange(message, run)
   end
   tell_claims(run, is_open and run.world:facts("claim") or {}, add)
   tell_reloads(run, end_us, fails_without_reloads, add)

@@ -169,8 +169,7 @@ local function fate_of(message, last, run)
   return last ~= message and not last.received_us and run.faults[1] and "; that never arrives" or ""
 end
 
--- Tells a message with its reply, unless it is told already. A reply is told with its request.
----@private
+--- Tells a message with its reply, unless it is told already. A reply is told with its request.
 ---@param found sim.Message
 ---@param run sim.Run
 ---@return boolean is_new
@@ -283,7 +282,9 @@ function Teller:services(key, end_us, run)
   local all = lists.filter(self.journal.messages, function(message)
     return lists.contains(services.names, message.dest) and message.sent_us <= end_us
   end)
-  local word = key ~= nil and "%f[%w]" .. tostring(key):gsub("%p", "%%%0") .. "%f[%W]"
+  local border = tostring(key):find("^%d+$") and "%d" or "%w" -- key 7 may be stored as "log7"
+  local word = key ~= nil
+    and ("%%f[%s]%s%%f[^%s]"):format(border, (tostring(key):gsub("%p", "%%%0")), border)
   local about = lists.filter(all, function(message)
     return word and message.body.key ~= nil and value.text(message.body.key):find(word)
   end)
@@ -356,7 +357,7 @@ function Teller:repeated_during(op, run)
   return found
 end
 
---- Tells the time-outs and retries of some operations, and the answers that came more than once.
+--- Tells the messages that some operations have repeated, and the answers that came more than once.
 ---@param ops sim.Operation[] the most important first
 ---@param run sim.Run
 function Teller:retries(ops, run)
