@@ -250,6 +250,34 @@ describe("the judgement", function()
     end)
   end)
 
+  it("names a quick timer that makes values late", function()
+    local found = explore([[local node, values = require "hearsay", require("hearsay.seen").new()
+      local shown, rounds = values:since(0), 0
+      node.every(1, function()
+        rounds = rounds + 1
+        if rounds % 25 == 0 then shown = values:since(0) end
+      end)
+      node.on("add", function(msg) values:add(msg.body.element) return { type = "add_ok" } end)
+      node.on("read", function() return { type = "read_ok", value = shown } end)]],
+      "-w g-set --node-count 1 --seeds 1")
+    assert.matches("late.* timer of 1 s at .*mine.lua:3", found.failures[1].verdict)
+  end)
+
+  it("says that Maelstrom could produce a short outage, but not a long one", function()
+    for tries, words in pairs({ [3] = "Maelstrom could produce", [100] = "no outage that long" }) do
+      assert.matches(words, (sim("shrink", ([[local node = require "hearsay"
+        node.on("ping", function() return { type = "pong" } end)
+        node.on("echo", function(msg)
+          node.spawn(function()
+            for _ = 1, %d do if node.rpc(node.peers[1], { type = "ping" }) then return end end
+            node.always(false, "the peer answers")
+          end)
+          return { type = "echo_ok", echo = msg.body.echo }
+        end)]]):format(tries), ("--node-count 2 --time-limit %d --faults partition:n0@0.5-%d "
+          .. [=[--strict --load '[[1,0,"echo","a"]]']=]):format(6 * tries, 6 * tries))))
+    end
+  end)
+
   it("shows a retry and its second answer in a story", function()
     local out = sim("shrink", [[local node, votes = require "hearsay", 0
       node.on("ask", function(msg) node.send(msg.src, { type = "vote" }) end)
