@@ -9,6 +9,7 @@ local histories = require "sim.record.history"
 local lists = require "sim.base.lists"
 local scales = require "sim.explore.scales"
 local sorted = require "hearsay.sorted"
+local sources = require "sim.nemesis.sources"
 local timeline = require "sim.record.timeline"
 local timers = require "sim.run.settle.timers"
 local verdicts = require "sim.show.verdict"
@@ -234,6 +235,16 @@ function lateness.review_failed(run, outcome, plan, rerun)
   end
 end
 
+-- Whether the first final reads also lack values in the same run without faults.
+---@param run sim.Run
+---@param rerun sim.Rerun
+---@return boolean
+local function is_late_anyway(run, rerun)
+  local _, calm = rerun(run.opts, sources.none({ ["nemesis-interval"] = false }))
+  local last = calm and calm.history[#calm.history]
+  return calm and last and (last.round ~= nil or lacks_values(calm)) or false
+end
+
 --- Doubts a valid run whose values have come only in repeated final reads. Servers may take the
 --- whole --recovery, as a queue does.
 ---@param run sim.Run
@@ -248,7 +259,12 @@ function lateness.review_passed(run, outcome, plan, rerun)
   end
   local _, delay = wait_longer(run, {}, rerun)
   if delay then
-    mark_late(outcome, "DOUBT", describe(run, delay), { recovery = run.opts.recovery })
+    local text = describe(run, delay)
+    if not timeline.is_calm(run) and is_late_anyway(run, rerun) then
+      assert(outcome.aftermath).needs_no_fault = true
+      text = text .. ". Without the faults they do not arrive in time either"
+    end
+    mark_late(outcome, "DOUBT", text, { recovery = run.opts.recovery })
   end
 end
 

@@ -3,8 +3,11 @@
 
 local bench = dofile("tests/sim/bench.lua")
 local cells = require "sim.verdict.cells"
+local description = require "sim.options.description"
+local lateness = require "sim.explore.lateness"
 local options = require "sim.options"
 local plans = require "sim.explore.plan"
+local runner = require "sim.run.runner"
 local sweep = require "sim.batch.sweep"
 local task = require "sim.explore.task"
 local traits = require "sim.explore.traits"
@@ -65,6 +68,24 @@ describe("explore", function()
       local outcome, mark = outcome_of("n == 99 and error('a mistake')", "pause")
       assert.same({ "INVALID", "unknown", {} }, { outcome.verdict.mark, mark, outcome.suspects })
       assert.equal("failed", select(2, outcome_of("false", "kill")))
+    end)
+
+    it("for values that are late without it too", function()
+      bench.with_script([[local node, values = require "hearsay", require("hearsay.seen").new()
+        local shown = values:since(0)
+        node.every(40, function() shown = values:since(0) end)
+        node.on("add", function(msg) values:add(msg.body.element) return { type = "add_ok" } end)
+        node.on("read", function() return { type = "read_ok", value = shown } end)]], function(path)
+        local run = bench.run(path, "-w g-set --node-count 1 --time-limit 5 --recovery 60 "
+          .. "--faults pause:n0@1-2")
+        local outcome = task.summarize(run)
+        lateness.review_passed(run, outcome, { traits = {}, fixed = {} }, function(opts, changes)
+          local other = assert(runner.run(description.vary(opts, changes)))
+          return task.summarize(other), other
+        end)
+        assert.matches("late.* Without the faults", outcome.doubt)
+        assert.equal("unknown", cells.mark_of(outcome.verdict, outcome.aftermath, "pause"))
+      end)
     end)
 
     it("for a decay, and leaves it out of the command", function()
