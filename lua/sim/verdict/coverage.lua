@@ -68,7 +68,8 @@ function coverage.of(search)
   end))
   for _, suspect in ipairs(search.suspects) do
     local cell, run = place_of(cells, suspect)
-    if cell and run and (cell.mark == "passed" or cell.mark == "partial") then
+    if cell and run and (cell.mark == "passed" or cell.mark == "partial"
+      or cell.mark == "untried" and run.mark == "passed") then
       cell.mark, run.mark, run.seed = "failed", "failed", suspect.seed
     end
   end

@@ -98,6 +98,11 @@ describe("a cell", function()
     end
   end)
 
+  it("shows a failure of its fault before all its runs were tried", function()
+    assert.same({ "failed" }, marks_of({ suspects = { { role = "db", fault = "kill" } },
+      cells = { cell("x", kill("passed"), kill("untried", true)) } }))
+  end)
+
   it("loses a partial pass too", function()
     assert.same({ "failed" }, marks_of({ suspects = { { role = "db", fault = "kill" } },
       cells = { cell("x", kill("idle"), kill("passed", true)) } }))
