@@ -206,7 +206,8 @@ function plan.new(opts, wanted, challenge)
   if opts.given.nemesis then
     wishes.only, wishes.why_no_others = opts.nemesis, "--nemesis does not name them"
   elseif challenge then
-    wishes.only, wishes.why_no_others = challenge.nemesis, "the challenge has none; add --also"
+    wishes.only = challenge.nemesis
+    wishes.why_no_others = "the challenge has none; to try one, add an option such as --also pause"
   end
   self.faults, self.why_no_others = plan_faults(opts, wishes), wishes.why_no_others
   local asked = lists.map(self.faults, function(fault)

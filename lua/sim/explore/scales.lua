@@ -104,7 +104,7 @@ function scales.unplanned(self, run)
     return nil
   end
   return { name = ("loads and outages at a timer of over %d s"):format(known),
-    why = "the nodes did not set it during the survey" }
+    why = "the nodes did not set it in the first runs, from which the search was planned" }
 end
 
 return scales

@@ -136,7 +136,7 @@ local function fault_lines(self)
     or idle[1] and not stops[1] and "No fault had an effect." or nil }
   lists.append(lines, stops)
   if idle[1] then
-    table.insert(lines, "Idle or never tried: " .. table.concat(idle, ", ") .. ".")
+    table.insert(lines, "No effect, or not tried: " .. table.concat(idle, ", ") .. ".")
   end
   return lines
 end

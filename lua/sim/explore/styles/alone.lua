@@ -6,7 +6,8 @@ local swarm = require "sim.explore.styles.swarm"
 return {
   name = "one node alone",
   noun = "run on one node alone",
-  help = "a swarm on one node. The search prints such a failure, and goes on with larger clusters",
+  help = "the faults of the style swarm, on a single node. If that fails, the search prints the "
+    .. "failure and goes on with larger clusters",
   needs = "any number of nodes",
   weight = { cheap = 2, moderate = 2, costly = 1 }, is_late = true,
   conflicts = swarm.conflicts, suits_challenge = true,

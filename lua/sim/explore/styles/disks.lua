@@ -36,8 +36,8 @@ end
 ---@type sim.Style
 return {
   name = "disk faults",
-  help = "six [faults of disks](faults.md#disks-that-fail) in a row; in every other seed only "
-    .. "those of `--also`",
+  help = "six [disk faults](faults.md#disks-that-fail) in a row. Every second seed uses only "
+    .. "those that `--also` names",
   needs = "a disk; for scripts, `--also`",
   weight = { cheap = 12, moderate = 8, costly = 4 },
   is_scheduled = true,

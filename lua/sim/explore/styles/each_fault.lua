@@ -33,7 +33,8 @@ end
 return {
   name = "each fault",
   noun = "run for each fault",
-  help = "each fault of `--also` alone, and then four at a time of those that the checklist lacks",
+  help = "each fault that `--also` names is tried alone. Then the faults that are not on the "
+    .. "checklist are tried, four in each run",
   opening = function(plan) return #groups_of(plan) end,
   weight = {},
   is_scheduled = true, suits_challenge = true,

@@ -61,7 +61,8 @@ end
 ---@type sim.Style
 return {
   name = "overlapping faults",
-  help = "three faults last and overlap, until each pair has met on three nodes and on five",
+  help = "three faults overlap. The seeds go through all pairs of faults, on three nodes and on "
+    .. "five",
   weight = { cheap = 8, moderate = 8, costly = 1 },
   conflicts = { "nemesis", "adversary" },
   faults = mixes.faults,

@@ -38,8 +38,9 @@ end
 ---@type sim.Style
 return {
   name = "slow timers", noun = "run around slow timers",
-  help = "a load meets [each slow timer](#slow-timers), without faults and in an outage of each "
-    .. "role. A script also gets an outage for hundreds of retries",
+  help = "requests arrive while [each slow timer](#slow-timers) fires, first without faults and "
+    .. "then during an outage of each role. A script also gets an outage that is long enough "
+    .. "for hundreds of retries",
   needs = "virtual time",
   opening = function(plan) return #runs_of(plan) end,
   weight = {}, is_extra = true, may_be_late = true,

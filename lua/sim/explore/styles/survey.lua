@@ -7,8 +7,8 @@ local plans = require "sim.explore.plan"
 ---@type sim.Style
 return {
   name = "survey",
-  help = "the first seed repeats a run of the survey",
-  needs = "a failure in it",
+  help = "the first seed repeats the [calibration run](explore.md#calibration) that failed",
+  needs = "a failed calibration run",
   opening = function() return 1 end,
   weight = {},
   suits_challenge = true, opens_any_search = true,
