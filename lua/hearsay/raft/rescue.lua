@@ -16,6 +16,7 @@ local node = require "hearsay"
 
 local FILE, KEY = "raft.rescue", "dropped"
 local MAX_COPIES = 4
+local MAX_SEARCH = 1 << 20 -- bytes of a snapshot; a search of that many takes about a second
 local STEP_BYTES = 512 << 10 -- as in a snapshot
 local PAUSE = 0.001 -- seconds between two steps
 
@@ -146,7 +147,8 @@ local function in_steps(next_line, goes_on)
   end
 end
 
--- Returns as dropped.find. The usual case, in which nothing differs, needs only two hashes.
+-- Returns as dropped.find. The usual case, in which nothing differs, needs only two hashes. If a
+-- search would take too long or too much memory, the sizes decide.
 ---@param log raft.Log
 ---@param state raft.State
 ---@param goes_on? fun(): boolean
@@ -160,20 +162,23 @@ local function find_dropped(log, state, goes_on)
   local function saved()
     return in_steps(state:lines(), goes_on)
   end
-  local function hash(line) -- State:hash alone overlooks a field that has only empty tables
-    return state:hash(line) + (state.has_one_part and #line or 0)
-  end
-  local difference = 0
+  local difference, lost_bytes = 0, 0
   for line in snapshot() do
-    difference = difference + hash(line)
+    difference, lost_bytes = difference + state:hash(line), lost_bytes + #line
   end
   for line in saved() do
-    difference = difference - hash(line)
+    difference, lost_bytes = difference - state:hash(line), lost_bytes - #line
   end
-  if difference ~= 0 then
+  -- The hash overlooks a field that has only empty tables. The size of parts depends on the split.
+  if difference == 0 and (lost_bytes == 0 or not state.has_one_part) then
+    return nil
+  elseif log.snapshot.size <= MAX_SEARCH then
     local ok, paths = pcall(require("hearsay.raft.dropped").find, snapshot, saved)
-    return not ok and "perhaps: it differs, and is too large to search" or paths
+    if ok then
+      return paths
+    end
   end
+  return lost_bytes > 0 and "it saves fewer bytes" or nil
 end
 
 --- Compares the log's snapshot with the state that has just loaded it. It waits if it makes a copy.

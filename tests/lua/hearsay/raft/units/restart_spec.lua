@@ -257,6 +257,17 @@ describe("A script that drops data of its Raft snapshot", function()
     assert.equal("state.all.b", paths_at(in_parts(first, { all = { a = 1 } })))
   end)
 
+  it("is reported by its size if the snapshot is large #slow", function()
+    local text = ("x"):rep(1 << 20)
+    local host = commit(saving({ text, NEW }), 1)
+    host:run(0.1)
+    for _, state in ipairs({ { text, NEW, OLD }, { text, OLD } }) do
+      host = saving(state, host)
+      host:run(0.1)
+      assert.equal(not state[3] and "it saves fewer bytes" or nil, paths_at(host))
+    end
+  end)
+
   it("is reported for a snapshot of the leader", function()
     local host = saving(OLD)
     host:part(5, bench.snapshot_text(NEW))
