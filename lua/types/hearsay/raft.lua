@@ -28,12 +28,15 @@
 ---      return { type = "read_ok", value = values[tostring(msg.body.key)] }
 ---    end)
 ---
----Any node takes changes and reads, and forwards them to the leader. They are linearizable: once a
----change is answered, every later read at any node sees it. Changes go through a log, which a
----majority must have first. Reads need no entry in the log.
+---The nodes form a group, and elect a leader. Any node accepts changes and reads, and forwards them
+---to the leader. Both are linearizable: once a change is answered, every later read at any node
+---sees it. Each change becomes an entry in a replicated log, and is applied once a majority of the
+---nodes has stored that entry. Reads need no entry. Now and then a node saves its state as a
+---snapshot, which replaces the older entries.
 ---
----Each entry carries the group's time. `apply` reads it with `group:time()`, and can have an
----operation applied later with `group:schedule`. This ends a lease that nobody renews:
+---The leader puts a timestamp, the group's time, on each entry. `apply` reads it with
+---`group:time()`, and can schedule an operation for later with `group:schedule`. This example
+---releases a lock unless its owner renews it within 10 s:
 ---
 ---    local raft = require "hearsay.raft"
 ---
@@ -59,69 +62,85 @@
 ---      return owner and { type = "lock_ok", owner = owner }, err
 ---    end)
 ---
----The group's time never goes back, and uses no wall clock. The leader advances it by its
----`node.now()`, and a new leader counts on from when it got its last entry. So a lease never ends
----early because clocks are set differently, or jump. A clock that runs 1% fast shortens it by up to
----1%. A lease can end late, since its end needs a leader. And if a majority restarts at once, the
----time since the last entry may not count. While operations are scheduled, there is an entry at
----least every 10 s.
+---**Time.** The group's time never goes back, and uses no wall clock. The leader advances it with
+---its own `node.now()`. A new leader continues from the timestamp of its last entry, plus the time
+---since it received that entry. So a lease never ends early because clocks are set differently, or
+---jump. A clock that runs 1% fast shortens a lease by up to 1%. A lease can end late, since only a
+---leader can end it. If a majority restarts at once, the group's time may also miss the interval
+---since the last entry. To keep that short, the leader adds an entry at least every 10 s while
+---operations are scheduled.
 ---
----Cost: with n nodes, 2(n-1) messages for all requests of a `window`; and for each request at a
----follower one message to the leader and at most one back.
+---**Cost.** The leader sends all requests of one `window` as a batch, which takes 2(n-1) messages
+---with n nodes. A request at a follower adds one message to the leader, and at most one back.
 ---
----Survives loss, duplication, reordering, pauses, wrong clocks, and partitions: a majority that can
----reach each other continues within about two election time-outs. With `durable` it also survives
----crashes of any nodes, and new disks in less than half of them: see "Raft on real machines" in the
----manual of `hearsay live`. Without `durable`, a killed node must not return.
+---**Faults.** The group survives lost, duplicated and reordered messages, pauses, wrong clocks and
+---partitions. If a majority of the nodes can reach each other, they resume within about two
+---election timeouts. With `durable`, the group also survives crashes of any number of nodes, and
+---the loss of less than half of the disks: see `hearsay help live`. Without `durable`, never
+---restart a killed node, since it has forgotten its votes and entries.
 ---
----Under overload, the requests that could not finish in time are refused at once. Slow syncs and
----long round trips lengthen `election` and `deadline`, up to 10 s. The log of a node says when it
----leads, lags, catches up or refuses. Role, term, commit and lags are measures (node.measure).
+---**Overload.** A node at once refuses a request that could not finish within `deadline`. If disk
+---syncs or round trips are slow, it raises `election` and `deadline` by itself, up to 10 s. A node
+---logs when it becomes the leader, lags, catches up or refuses requests. It publishes its role,
+---term, commit index and its followers' lag as metrics (node.measure).
 ---
----Replicas must not differ. The simulator compares their results and states, and tries `save`,
----`load` and snapshots early; a Lua error in `apply` is a script error, and its client gets error
----13. Real nodes compare their whole states now and then, report a difference, and go on serving. A
----node that runs out of memory in `apply` stops, even if a `pcall` catches that, and tries again
----from its last snapshot.
+---**Errors in `apply`.** A Lua error is reported as a script error, and the client gets error 13.
+---If `apply` runs out of memory, the node stops serving, even if a `pcall` catches the error. It
+---then loads its last snapshot, and applies the later entries again.
 ---
----A durable node replays its log at init. If an entry that it had applied without a Lua error now
----raises one, as after a rollback of the script, the node does not start. So let `apply` raise a
----Lua error for an operation that it does not know.
+---**Changing the script.** A durable node replays its log when it starts. If an entry that it had
+---applied without a Lua error now raises one, as after a rollback of the script, the node does not
+---start. So let `apply` raise a Lua error for an operation that it does not know.
 ---
----Their comparison allows for `pairs`, so it ignores the order of keys, items and words (between
----spaces or `,;:|&=`). It misses an extra empty table, except as a map's value; and in a `state` of
----your own, values that are swapped between a list's rows or within a string. It cannot tell these
----from damage: rows that `save` numbers, joins or cuts in that order, and a tag that each part
----repeats. Sort first, or write parts as `{ users = { alice = 100 } }`.
+---After a real durable node has loaded a snapshot, it calls `save` to check that the script has
+---kept all the data. If some is missing, the node still serves, but copies the snapshot to the file
+---`raft.rescue`, and reports that it is not healthy. If you meant to drop that data, delete the
+---file and restart the node. Otherwise see `hearsay help live`.
 ---
----`save` stops the node while its state is encoded. If that takes half of `election`, the state
----is compared only once per snapshot. For more than a few megabytes, give a `state`, such as a
----hearsay.raft.map. Yours needs the same methods `parts`, `clear` and `add`. If it replaces `save`
----and `load`, then `add` gets a snapshot of theirs as one part.
+---**Comparing replicas.** All nodes must compute the same state. The simulator compares their
+---results and states. It also calls `save` and `load` and takes snapshots early in a run, so that a
+---short test finds bugs in them. Real nodes compare their whole states periodically. They report a
+---difference, and keep serving.
 ---
----The group has the nodes of init and never changes. `lua/hearsay/raft/server.lua` explains the
----protocol. It is that of D. Ongaro and J. Ousterhout, In Search of an Understandable Consensus
----Algorithm (extended version), 2014.
+---Since `pairs` has no fixed order, real nodes ignore the order of keys, of list items, and of the
+---words in a string (separated by spaces or `,;:|&=`). They do not notice an extra empty table,
+---unless it is a value in a hearsay.raft.map. With a custom `state`, they also miss values that are
+---swapped between the rows of a list, or within a string.
+---
+---Two styles of saving cause false reports. One is a `save` that numbers, concatenates or truncates
+---rows in the order of `pairs`: sort the rows first. The other is a custom `state` that repeats a
+---label such as `kind = "users"` in each part: make the label a key, as in `{ users = { alice = 100
+---} }`.
+---
+---**Large states.** A node handles no messages while it encodes the result of `save`. If that takes
+---over half of `election`, it compares its state only once per snapshot. For more than a few
+---megabytes, pass a `state`, which is saved in small parts. Use a hearsay.raft.map, or a custom
+---object with the same methods `parts`, `clear` and `add`. If you switch a script from `save` and
+---`load` to a `state`, `add` receives the old snapshot as a single part.
+---
+---The group consists of the nodes that `init` lists, and cannot change while it runs.
+---`lua/hearsay/raft/server.lua` explains the protocol, which follows D. Ongaro and J. Ousterhout,
+---In Search of an Understandable Consensus Algorithm (extended version), 2014.
 ---@class hearsay.raft
 local raft = {}
 
 ---@class hearsay.raft.start.options
----@field apply fun(operation:any):any,any makes a change. Returns its result; or nil and an error of hearsay.errors, or raises one. It must depend only on the operation, the state and `group:time()`, and must not wait. It may keep and change its operation, which is a copy
+---@field apply fun(operation:any):any,any applies an operation to the state, and returns the result. To reject the operation, it returns nil and an error of hearsay.errors, or raises that error. It must depend only on the operation, the state and `group:time()`, and must not wait. The operation is a copy, so `apply` may keep or modify it
 ---@field save? fun():any returns the state, which must be JSON
 ---@field load? fun(saved:any) replaces the state by a saved one
 ---@field state? table in place of `save` and `load`: a state that is saved in parts
 ---@field durable? boolean (default false) keeps the log on this node's disk
----@field window? number (default 0.03) seconds from a request to the round in which the leader sends it: a longer window is cheaper and slower
----@field election? number (default 0.5) seconds without a leader until there is an election, at least. Should be ten round trips or more.
----@field heartbeat? number seconds between a leader's messages when there are no requests; default: a fifth of `election`, or more if rounds are slow
----@field gather? number (default 0) seconds in which a follower collects requests for one message to the leader: worth it where many clients ask one node
----@field limit? integer (default 32000) bytes of entries, or of a snapshot, in one message; `flow.limit()` applies if that is less
----@field retry? number (default 0.25) seconds until a request is first forwarded again
----@field deadline? number (default 0.9) seconds until a request is given up, at least
----@field backlog? integer (default 8388608) the max bytes of uncommitted entries, and of the requests that wait at a node. Each counts 512 bytes more than its text
----@field snapshot? integer (default 1000) entries after which a snapshot replaces them, or as many KiB of entries. A state of more than 64 KiB also waits until the entries are as large as its last snapshot
+---@field window? number (default 0.03) seconds for which the leader collects requests into one batch. A longer window saves messages and adds latency
+---@field election? number (default 0.5) the minimum election timeout: seconds that a node waits for a silent leader before it starts an election. Allow ten round trips or more
+---@field heartbeat? number seconds between a leader's messages when there are no requests; default: a fifth of `election`, or more if round trips are slow
+---@field gather? number (default 0) seconds for which a follower collects requests into one message to the leader. It helps when many clients use the same node
+---@field limit? integer (default 32000) the max bytes of entries, or of a snapshot, in one message; `flow.limit()` applies if that is less
+---@field retry? number (default 0.25) seconds until a follower first resends an unanswered request to the leader
+---@field deadline? number (default 0.9) the minimum request timeout, in seconds
+---@field backlog? integer (default 8388608) the max bytes of uncommitted entries, and of the requests that wait at a node. An entry or request counts as its JSON text plus 512 bytes
+---@field snapshot? integer (default 1000) a node takes a snapshot after this many entries, or this many KiB of entries. If its last snapshot is over 64 KiB, it also waits until the new entries are as large as that snapshot
 
----Starts this node's server of the group. Call it once, in the script's main part.
+---Makes this node a member of the group. Call it once, at the top level of the script.
 ---
 ---Raises on invalid options
 ---@param options hearsay.raft.start.options
@@ -131,50 +150,51 @@ function raft.start(options) end
 ---@class hearsay.raft.Server
 local a_server = {}
 
----Makes a change once, and waits for its result. Call it in a handler or another coroutine.
+---Submits an operation, and waits for its result. The group applies it at most once, even if
+---messages are resent. Call it in a handler or another coroutine.
 ---@param operation any what `apply` gets: any JSON value, but not nil
 ---@return any|any # what `apply` returned, or true if that was nothing; or nil
 ---@return hearsay.errors.err|nil # the error of `apply`; temporarily_unavailable if the change will never be made, as under overload; timeout if it may still be made; or malformed_request if no message can carry the operation
 function a_server:change(operation) end
 
----Waits until the state here has every change that any node had answered before the call. Then
----read the state, before the handler waits again.
+---Waits until this node's state has every change that any node had answered before the call. Read
+---the state right afterwards, before the handler waits for anything else.
 ---@return boolean|nil # true
 ---@return hearsay.errors.err|nil # temporarily_unavailable
 function a_server:read() end
 
----The leader, as far as this node knows. Use it for hints and chores, and not for safety: a leader
----that is cut off steps down only after an election time-out.
+---The leader, as far as this node knows. Use it for hints or background jobs, never for
+---correctness: a leader that is cut off steps down only after an election timeout.
 ---@return string? # its id; nil if no leader is known
 function a_server:leader_id() end
 
----Whether this node leads, with the same limit as `leader_id`.
+---Whether this node is the leader. As with `leader_id`, the answer may be out of date.
 ---@return boolean
 function a_server:is_leader() end
 
 ---Calls a function whenever `leader_id` has changed. Each call has its own coroutine, so it may
----wait. The state may still be behind then: after a restart, the last entries need a leader first.
----So call `group:read()` until it succeeds, before you use the state.
+---wait. This node's state may still lack recent changes at that moment, for example after a
+---restart. So call `group:read()` until it succeeds, before you use the state.
 ---@param fn fun(leader:string?) gets the new leader's id, or nil if none is known
 function a_server:on_leader(fn) end
 
----The time of the entry that `apply` is working on, which is the same at all nodes. Elsewhere it
----is that of the last entry that this node has applied.
----@return number # seconds since the group began. It is no date: put that into the operation
+---The group's time. In `apply` it is the timestamp of the current entry, and so the same at all
+---nodes. Elsewhere it is the timestamp of the last entry that this node has applied.
+---@return number # seconds since the group began. If `apply` needs a date, put one into the operation
 function a_server:time() end
 
----Has `apply` called with an operation once some seconds of the group's time have passed. Call it
----in `apply`. The schedule is a part of the replicated state: each node applies the operation once,
----at the same entry, also after restarts and snapshots. Its result is dropped.
+---Schedules an operation, which `apply` receives after a delay in the group's time. Call it in
+---`apply`. The schedule is part of the replicated state: each node applies the operation once, at
+---the same entry, also after restarts and snapshots. Its result is discarded.
 ---
----Operations that are due come before the change of an entry, in the order of their times. Those
----for the same time come in the order of the changes that scheduled them, and within one change in
----the byte order of their names. If more than 1,000 are due at once, the others wait for the next
----entries.
+---At each entry, a node first applies the operations that are due, earliest first, and then the
+---entry's own change. Operations with the same due time run in the order of the changes that
+---scheduled them. If one change scheduled several, they run in the byte order of their names. At
+---most 1,000 run at one entry, and the rest wait for the next entries.
 ---
 ---Raises outside `apply`, and on invalid arguments
 ---@param name string replaces the operation that was scheduled under this name, if there is one
----@param seconds number from `group:time()`
+---@param seconds number the delay, counted from `group:time()`
 ---@param operation any what `apply` gets: any JSON value, but not nil
 function a_server:schedule(name, seconds, operation) end
 
