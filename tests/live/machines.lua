@@ -66,8 +66,8 @@ return function(sh, lab)
       echo $! >>%s
       echo "pid $!"
       wait $!
-      printf '\nstatus %%d\n' $?]]):format(folder, folder, self.server.url, self.prefix, sh.root,
-      self.nodes, options or "", self.program, sh:path("started"))), file)
+      printf '\nstatus %%d\n' $?]]):format(folder, folder, self.server.url, self.prefix,
+      self.tree or sh.root, self.nodes, options or "", self.program, sh:path("started"))), file)
     local host = setmetatable({ file = file }, Host)
     host.pid = lab.await("a start", function() return host:log():match("pid (%d+)\n") end)
     return host

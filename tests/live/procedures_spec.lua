@@ -155,7 +155,7 @@ describe("an operator of Raft", function()
     stop("n0", "n1", "n2")
     assert.matches("Give %-%-nodes 3", (select(2, cluster:boot("n1", "--nodes 1"):ended())))
     cluster.program = machines.NODE .. " --data {data} "
-      .. sh:write("regroup.lua", shell.read("lua/live/README.md"):match("```lua\n(.-)```"))
+      .. sh:write("regroup.lua", shell.read("lua/docs/operations.md"):match("```lua\n(.-)```"))
     machines.stop({ cluster:boot("n0", "--nodes 1"):said("the group is now n0") }, "INT")
     boot("n0", "", "--nodes 1")
     assert.equal(5, total_at("n0"))

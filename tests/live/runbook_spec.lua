@@ -1,0 +1,58 @@
+-- #slow
+-- The commands of lua/docs/operations.md keep every acknowledged write.
+
+local shell = dofile("tests/cli/shell.lua")
+local start = dofile("tests/live/operator.lua")
+
+local PAGE, ALL = "operations.md", "n0 n1 n2"
+
+describe("an operator who types the manual's commands", function()
+  if not os.execute("[ -x live ] && [ $(uname) = Linux ] && command -v nats-server >/dev/null") then
+    pending("skipped: it needs Linux, ./live and nats-server")
+    return
+  end
+
+  local sh = shell.open(teardown)
+  local lab = dofile("tests/live/lab.lua")(sh)
+  after_each(lab.close)
+
+  it("deploys a script, and rolls it back", function()
+    local operator = start(sh, lab, "deploy", { is_rolling = true })
+    for _, case in ipairs({ { "Deploy a script", 2 }, { "Roll a script back", 1 } }) do
+      for id in ALL:gmatch("%S+") do
+        operator:follow(PAGE, case[1], id)
+        local status = operator.cluster:live("status").out
+        assert.equal(id ~= "n2", status:find("a deployment is under way") ~= nil)
+      end
+      operator:check(assert, case[2])
+    end
+  end)
+
+  it("replaces a machine, and the old one cannot return", function()
+    local operator = start(sh, lab, "replace", { is_rolling = true })
+    operator:install("new")
+    operator:follow(PAGE, "Replace a machine", { "n2", "new", "new", "new" })
+    local status, why = operator:start("n2"):ended()
+    assert.not_equal(0, status)
+    assert.matches("n2", why)
+    operator:check(assert, 1)
+  end)
+
+  it("backs up, and restores onto two old machines and a new one", function()
+    local operator = start(sh, lab, "backup", {})
+    local cluster = operator.cluster
+    cluster:insist("lin-kv", { type = "write", key = 1, value = "kept" })
+    operator:follow(PAGE, "Back up", { ALL, ALL, "nats", ALL, "n0" })
+    operator:check(assert, 1)
+
+    cluster:insist("n0", { type = "add", item = "later" })
+    cluster:insist("lin-kv", { type = "write", key = 1, value = "later" })
+    operator:install("new")
+    local archive = "var/backups/hearsay.tar"
+    assert(os.rename(operator:path("n2", archive), operator:path("new", archive)))
+    operator:follow(PAGE, "Restore", { ALL, "nats", "n0 n1 new", "n0" })
+    operator:write("n2")
+    operator:check(assert, 1)
+    assert.equal("kept", cluster:insist("lin-kv", { type = "read", key = 1 }).value)
+  end)
+end)
