@@ -198,7 +198,7 @@ describe("help", function()
       hearsay("help sigterm").out)
     assert.matches("help application#fix%-it\n", topics.look_up("idempotency keys"))
     assert.matches("seccomp=unconfined", topics.look_up("docker"))
-    assert.not_matches("Mentioned in", topics.look_up("survey"))
+    assert.not_matches("Mentioned in", topics.look_up("calibration"))
   end)
 
   it("lists only sections that it can open", function()
