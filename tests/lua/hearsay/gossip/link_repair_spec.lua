@@ -66,8 +66,23 @@ describe("a repair", function()
   it("begins one attempt for two acks in one turn", function()
     lab.recover(lab.texts(30))
     local offer = lab.send()[1]
+    local try, attempts = peer.repair.try, 0
+    function peer.repair.try(...)
+      attempts = attempts + 1
+      return try(...)
+    end
+    peer.repair:begin(0)
     peer.repair:begin(0)
     assert.equal(1, #lab.ack(offer))
+    assert.equal(1, attempts)
+  end)
+
+  it("does not begin for an ack that came before its offer", function()
+    lab.recover(lab.texts(30))
+    peer.repair:begin(0)
+    peer.repair:offer()
+    lab.run(0)
+    assert.equal("offered", peer.repair.state)
   end)
 
   it("is offered again after an error in an attempt", function()
