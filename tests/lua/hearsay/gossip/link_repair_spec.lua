@@ -78,6 +78,7 @@ describe("a repair", function()
   end)
 
   it("does not begin for an ack that came before its offer", function()
+    lab.send()
     lab.recover(lab.texts(30))
     peer.repair:begin(0)
     peer.repair:offer()
