@@ -396,6 +396,7 @@ function Machine:read(load)
     self.first_state = false
     head = snapshot_text.read(log.snapshots, snapshot, self.state, may_wait and goes_on or nil)
     if head and goes_on() and should_check(self, head) then
+      self.time_us = snapshot.time_us -- `save` may read it
       log.rescue:check(self.state, may_wait and goes_on or nil)
     end
   elseif self.first_state then

@@ -15,6 +15,7 @@ local json = require "hearsay.json"
 local node = require "hearsay"
 
 local FILE, KEY = "raft.rescue", "dropped"
+local FEWER_BYTES = "it saves fewer bytes"
 local MAX_COPIES = 4
 local MAX_SEARCH = 1 << 20 -- bytes of a snapshot; a search of that many takes about a second
 local STEP_BYTES = 512 << 10 -- as in a snapshot
@@ -96,6 +97,7 @@ local function save(self)
   self.report()
   local loss = self.losses[#self.losses]
   if loss and loss.index == self.log.snapshot.index and not loss.has_copy then
+    ---@type boolean, any
     local ok, why = false, ("%s has %d already"):format(FILE, MAX_COPIES)
     if #self.losses <= MAX_COPIES then
       ok, why = pcall(copy, self.log)
@@ -162,9 +164,13 @@ local function find_dropped(log, state, goes_on)
   local function saved()
     return in_steps(state:lines(), goes_on)
   end
-  local difference, lost_bytes = 0, 0
+  local difference, lost_bytes = 0, log.snapshot.size - #log.snapshots:lines(log.snapshot)()
+  if log.snapshot.size > MAX_SEARCH and state.has_one_part then -- so the size is exact
+    collectgarbage() -- of the load, which is as large as that of `save`
+    return #(saved()() or "") < lost_bytes and FEWER_BYTES or nil
+  end
   for line in snapshot() do
-    difference, lost_bytes = difference + state:hash(line), lost_bytes + #line
+    difference = difference + state:hash(line)
   end
   for line in saved() do
     difference, lost_bytes = difference - state:hash(line), lost_bytes - #line
@@ -178,7 +184,7 @@ local function find_dropped(log, state, goes_on)
       return paths
     end
   end
-  return lost_bytes > 0 and "it saves fewer bytes" or nil
+  return lost_bytes > 0 and FEWER_BYTES or nil
 end
 
 --- Compares the log's snapshot with the state that has just loaded it. It waits if it makes a copy.

@@ -274,6 +274,15 @@ describe("A script that drops data of its Raft snapshot", function()
     assert.equal("state.tips", paths_at(host))
   end)
 
+  it("is not reported if `save` depends on the group's time", function()
+    local host
+    host = saving(nil, nil, { save = function()
+      return host and host.server.machine.time_us > 0 and NEW or OLD
+    end })
+    host:part(5, bench.snapshot_text(NEW))
+    assert.same({ 5, {} }, { host.server.machine.applied, host.health })
+  end)
+
   it("leaves a copy and a report that outlast later snapshots and scripts", function()
     local host = saving(NEW, commit(saving(OLD, commit(saving(NEW), 1)), 2))
     assert.same({ 2, "state.tips" }, { host.server.log.snapshot.index, paths_at(host) })
