@@ -36,8 +36,9 @@ local challenge = {
       .. "handles. PROGRAM may be a repository. Each challenge then uses the program from the "
       .. "repository's maelstrom test command, or else the program named after the challenge. NAME "
       .. "is all by default, and PROGRAM the current folder.",
-    "It runs at least three seeds of each challenge, or one if the challenge is slow to run, and "
-      .. "more while time remains. All must pass. Ctrl-C prints the results so far. A pass is "
+    "Each challenge gets at least three seeds; a slow one gets at least one. More seeds follow "
+      .. "until the time limit of --for is reached. "
+      .. "Every seed must pass. Ctrl-C prints the results so far. A pass is "
       .. "marked with ! if many operations failed, if the nodes differ in the end, or if a run has "
       .. "a warning or a bug that Maelstrom overlooks.",
     "Without a name it lists the challenges, and the program that you last tried with each.",

@@ -35,8 +35,9 @@ local compare = {
     '--bin "SCRIPT ARGUMENTS" --bin .. [OPTIONS]',
     "--merge FILE .. [--csv | --json]" },
   about = {
-    "Runs each script with each --topology, without faults and then with those of --nemesis and "
-      .. "--faults (default: partition). --bin may be given several times, and --topology a list. "
+    "Runs each script with each --topology, first without faults and then with partitions. "
+      .. "--nemesis and --faults choose other faults. You can repeat --bin, and give --topology a "
+      .. "list. "
       .. "Prints a table, the cheapest script first. With several seeds it shows the worst of each "
       .. "figure, and below that the means with their 95% confidence intervals.",
     "Give a parameter a range or a list to get a row for each value, or for each combination of "

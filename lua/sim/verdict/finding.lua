@@ -105,7 +105,7 @@ finding.CODES = {
     .. "segmentation fault, or for an error exit that no fault explains"),
   entry("long line", "crash", "a node wrote a line that is too long"),
   entry("storm", "crash", "a storm of messages ended the run"),
-  entry("standstill", "crash", "time stood still"),
+  entry("standstill", "crash", "nodes kept working, but virtual time did not advance"),
   entry("no answer", "hang", "a node did not answer at its start"),
   entry("script error", "crash", "a node logged an uncaught error; a server's log does not count"),
   entry("stuck", "hang", "a node did not serve within `--recovery`, or nodes fail more requests "
@@ -129,7 +129,7 @@ finding.CODES = {
   entry("bad field", "violation", "a message from a node lacked a field that its handler declares"),
   entry("endless retries", "hang", "a node repeats a failing request without a pause"),
   entry("hung", "hang", "a node answered at first, and then never again"),
-  entry("ignored", "hang", "a node is no longer read, after a line that could not be delivered"),
+  entry("ignored", "hang", "a node wrote an undeliverable line, so its later output is ignored"),
   entry("mostly fails", "hang", "without any fault, most requests failed, or most of one kind, in "
     .. "the whole run or from some time on"),
   entry("restarted", "crash",

@@ -35,7 +35,7 @@ end
 
 ---@type sim.Fault
 return {
-  help = "nodes cannot reach each other, in four shapes",
+  help = "some nodes cannot reach each other, as in Maelstrom",
   strikes = "links", takes_nodes = true, maelstrom = "nemesis", engines = record.ALL,
   effect = partition.EFFECT,
   begin = function(cluster, random, nodes)

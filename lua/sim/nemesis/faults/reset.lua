@@ -34,7 +34,7 @@ end
 
 ---@type sim.Fault
 return {
-  help = "a server's TCP connections are reset in place of a reply; idle ones when the fault ends",
+  help = "a TCP reset replaces a server's reply. Idle connections are reset when the fault ends",
   strikes = "nodes", takes_nodes = true, is_special = true,
   engines = { "supervised" }, needs_servers = true,
   effect = { verb = "reset", noun = "connection", idle = "it met no connection" },
