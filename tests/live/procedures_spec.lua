@@ -142,7 +142,7 @@ describe("an operator of Raft", function()
     cluster:insist("n0", { type = "change", tags = { a = "red" } })
     deploy("has_tags=false")
     assert.same({}, deploy(""))
-    local index = await_status("not healthy:.*snapshot (%d+) %(state.shop.tags%).*help live")
+    local index = await_status("not healthy:.*snapshot (%d+) %(state.shop.tags%).*operations")
     local saved = cluster:insist("n0", { type = "rescue", snapshot = index }).state
     cluster:insist("n0", { type = "change", tags = saved.shop.tags })
     assert(os.remove((log_of("n0"):gsub("log$", "rescue"))))

@@ -82,7 +82,8 @@ function membership.read(log)
   if stored and not has_majority_of(stored.ids) then
     self.left_in = stored.left_in or log.term
     self.warning = ("this node runs without a majority of its group (%s), so it may lack changes. "
-      .. "After a write it cannot rejoin them"):format(table.concat(stored.ids, " "))
+      .. "After a write it cannot rejoin them: see hearsay help operations")
+      :format(table.concat(stored.ids, " "))
   elseif stored and stored.owner == node.id and not last_shared(log, stored.left_in) then
     error(("raft: %s took writes without a majority of its group (%s), so it cannot rejoin. Either "
       .. "discard those writes: move its raft.log away. Or discard what only the others have: stop "

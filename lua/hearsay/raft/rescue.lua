@@ -53,7 +53,7 @@ end
 local function describe(loss)
   local remedy = loss.failure and "It has no copy: " .. loss.failure
     or ("%s has a copy. If you meant that, delete it and restart"):format(FILE)
-  return ("a script dropped data of snapshot %d (%s). %s. See hearsay help live")
+  return ("a script dropped data of snapshot %d (%s). %s. See hearsay help operations")
     :format(loss.index, loss.paths, remedy)
 end
 
