@@ -87,6 +87,21 @@ function bench.snapshot_text(list)
   return '{"sessions":[]}\n' .. json.encode(list) .. "\n"
 end
 
+-- The leader sends and commits the changes up to a number.
+function bench.commit(host, last)
+  host:append({ entries = bench.entries(1, 1, last), commit = last })
+  return host
+end
+
+-- All that a host has stored, as text.
+function bench.disk_of(host)
+  local stored, all = host.disk.stored, {}
+  for _, key in ipairs(stored:keys()) do
+    all[key] = { stored:entries(key), stored:committed(key) }
+  end
+  return json.encode(all, true)
+end
+
 -- Waits for the next messages of a type, and takes them.
 function methods.await(host, name)
   for _ = 1, 400 do

@@ -2,7 +2,8 @@
 
 local bench = dofile("tests/lua/hearsay/raft/units/bench.lua")
 local errors = require "hearsay.errors"
-local json = require "hearsay.json"
+
+local commit, disk_of = bench.commit, bench.disk_of
 
 -- Starts a server on the disk of another. Its `apply` raises for the operations in `setup.unknown`.
 local function start(earlier, setup)
@@ -19,19 +20,6 @@ local function start(earlier, setup)
         table.insert(host.list, value)
       end
     end })
-end
-
-local function commit(host, last)
-  host:append({ entries = bench.entries(1, 1, last), commit = last })
-  return host
-end
-
-local function disk_of(host)
-  local stored, all = host.disk.stored, {}
-  for _, key in ipairs(stored:keys()) do
-    all[key] = { stored:entries(key), stored:committed(key) }
-  end
-  return json.encode(all, true)
 end
 
 local NO_2 = { unknown = { [2] = "till.lua:9: no refunds" } }
@@ -187,149 +175,6 @@ describe("Raft's replay", function()
     assert.same({ [4] = 1 }, host.server.log.history.errors)
     host = start(host, setup)
     assert.same({ { [4] = 1 }, {} }, { host.server.log.history.errors, host.errors })
-  end)
-end)
-
-describe("A script that drops data of its Raft snapshot", function()
-  -- Starts a server that always saves `state`. `host.copies` is its raft.rescue.
-  local function saving(state, earlier, options)
-    options = options or {}
-    options.durable, options.snapshot = true, options.snapshot or 1
-    if not options.state then
-      options.save, options.load = options.save or function() return state end, function() end
-    end
-    return (bench.start(options, { stored = earlier and earlier.disk.stored, before = function(host)
-      local logs = host.modules["hearsay.log"]
-      host.copies, host.expects_errors = earlier and earlier.copies or logs.new(), options.apply
-      function logs.open(name)
-        if name == "raft.log" then
-          return host.disk
-        end
-        return not (earlier and earlier.is_full) and setmetatable({}, { __close = function() end,
-          __index = function(_, method)
-            return function(_, ...) return host.copies[method](host.copies, ...) end
-          end }) or nil, "the disk is full"
-      end
-    end }))
-  end
-
-  local function paths_at(host)
-    return (host.health[#host.health] or ""):match("dropped data of snapshot %d+ %((.-)%)")
-  end
-
-  local function dropped(before, after)
-    return paths_at(saving(after, commit(saving(before), 1)))
-  end
-
-  local NEW, OLD = { sum = 1, tips = { 2 } }, { sum = 1 }
-
-  it("is reported at any depth", function()
-    assert.equal("state.fee, state.tips", dropped({ sum = 1, tips = { 2 }, fee = 1 }, OLD))
-    assert.equal("state.a.b.tips", dropped({ a = { b = NEW } }, { a = { b = OLD } }))
-    assert.equal("state[].tips", dropped({ NEW, OLD, NEW }, { OLD, OLD, OLD }))
-    assert.equal("state[][]", dropped({ { "a", 1, false } }, { { "a", 1 } }))
-    assert.equal("state.tips", dropped(json.encode(NEW), json.encode(OLD)))
-    assert.equal("state.total", dropped({ total = 5 }, { sum = 0 }))
-    assert.equal("state.rooms", dropped({ sum = 1, rooms = { a = {} } }, OLD))
-    assert.equal("state.a, state.b, state.c", dropped({ a = 1, b = json.null, c = 3, d = 4 }, {}))
-  end)
-
-  it("is not reported for data that is new, renamed, converted, reordered or empty", function()
-    for _, after in ipairs({ NEW, { sum = 1, tips = { 2 }, fee = 0 }, { version = 2, till = NEW },
-      { total = 1, extras = { 2 } }, { sum = 100, tips = { 200 } } }) do
-      assert.is_nil(dropped(NEW, after))
-    end
-    assert.is_nil(dropped({ NEW, OLD }, { OLD, NEW, OLD }))
-    assert.is_nil(dropped({ sum = 1, tips = {} }, OLD))
-  end)
-
-  it("is reported for a state in parts, however they are split", function()
-    local function in_parts(earlier, ...)
-      local parts = { ... }
-      return saving(nil, earlier, { state = { clear = function() end, add = function() end,
-        parts = function()
-          local rest = { table.unpack(parts) }
-          return function() return table.remove(rest) end
-        end } })
-    end
-    local first = commit(in_parts(nil, { all = { a = 1 } }, { all = { b = 2 } }), 1)
-    assert.is_nil(paths_at(in_parts(first, { all = { a = 1, b = 2, c = 3 } })))
-    assert.equal("state.all.b", paths_at(in_parts(first, { all = { a = 1 } })))
-  end)
-
-  it("is reported by its size if the snapshot is large #slow", function()
-    local text = ("x"):rep(1 << 20)
-    local host = commit(saving({ text, NEW }), 1)
-    host:run(0.1)
-    for _, state in ipairs({ { text, NEW, OLD }, { text, OLD } }) do
-      host = saving(state, host)
-      host:run(0.1)
-      assert.equal(not state[3] and "it saves fewer bytes" or nil, paths_at(host))
-    end
-  end)
-
-  it("is reported for a snapshot of the leader", function()
-    local host = saving(OLD)
-    host:part(5, bench.snapshot_text(NEW))
-    assert.equal("state.tips", paths_at(host))
-  end)
-
-  it("is not reported if `save` depends on the group's time", function()
-    local host
-    host = saving(nil, nil, { save = function()
-      return host and host.server.machine.time_us > 0 and NEW or OLD
-    end })
-    host:part(5, bench.snapshot_text(NEW))
-    assert.same({ 5, {} }, { host.server.machine.applied, host.health })
-  end)
-
-  it("leaves a copy and a report that outlast later snapshots and scripts", function()
-    local host = saving(NEW, commit(saving(OLD, commit(saving(NEW), 1)), 2))
-    assert.same({ 2, "state.tips" }, { host.server.log.snapshot.index, paths_at(host) })
-    assert.same(NEW, json.decode(host.copies:entries("1")[1][2]:match("\n(.*)")))
-  end)
-
-  it("is forgotten if a script loads all of the same snapshot", function()
-    local host = saving(NEW, saving(OLD, commit(saving(NEW), 1)))
-    assert.is_nil(paths_at(host))
-    assert.same({}, saving(NEW, commit(host, 2)).health)
-  end)
-
-  it("is accepted once the copy is deleted, but a further loss is not", function()
-    local host = saving(OLD, commit(saving(NEW), 1))
-    host.copies = nil
-    host = saving(OLD, host)
-    assert.is_nil(paths_at(host))
-    assert.same({ {}, 0 }, { saving(OLD, host).health, #host.copies })
-    assert.equal("state.sum, state.tips", paths_at(saving({}, host)))
-  end)
-
-  it("gets at most four copies", function()
-    local host
-    for index = 1, 7 do
-      host = commit(saving({ ["field" .. index] = index }, host), index)
-    end
-    assert.same({ "1", "2", "3", "4" }, host.copies:keys())
-    assert.equal(1, host:count("raft.rescue has 4 already"))
-  end)
-
-  it("still starts if the copy or the check fails, and says so", function()
-    local first = commit(saving(NEW), 1)
-    first.is_full = true
-    local host = saving(OLD, first)
-    host:run(1.1)
-    assert.matches("It has no copy: .*the disk is full", host.health[#host.health])
-    assert.equal(1, #saving(OLD, host).copies)
-    host = saving(nil, host, { save = error })
-    assert.same({ 1, true }, { host:count("cannot check"), host.server.machine:is_usable() })
-  end)
-
-  it("writes nothing if the replay refuses the start", function()
-    local first = commit(commit(saving(NEW, nil, { snapshot = 2 }), 2), 3)
-    local before, host = disk_of(first), saving(OLD, first, { apply = error })
-    assert.matches("does not start", host.errors[1])
-    assert.same({ before, 0 }, { disk_of(host), #host.copies })
-    assert.equal(1, #saving(OLD, host).copies)
   end)
 end)
 
