@@ -62,6 +62,21 @@ local function flat(body)
   return all
 end
 
+-- Whether it helps to say that a body lacks a flat field of its twin. It does not if the body has
+-- that field as an object, or if the inner object is empty or a message of another type.
+---@param name string
+---@param body table
+---@param twin table
+---@return boolean
+local function is_missed(name, body, twin)
+  local outer = name:match("^(.-)%.")
+  local own, other = body[outer], twin[outer]
+  if type(own) == "table" and type(other) == "table" then
+    return next(own) ~= nil and own.type == other.type
+  end
+  return body[name] == nil
+end
+
 --- A text that is the same for two messages if they have the same kind and fields.
 ---@param message sim.Message
 ---@return string
@@ -113,7 +128,8 @@ function fields.describer(messages)
       end
     end
     for _, name in ipairs(twin and twin.kind == message.kind and sorted.keys(other) or {}) do
-      if body[name] == nil and #parts < MAX_FIELDS then
+      if body[name] == nil and is_missed(name, message.body, twin and twin.body or {})
+        and #parts < MAX_FIELDS then
         table.insert(parts, "no " .. name)
       end
     end
