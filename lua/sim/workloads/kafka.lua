@@ -405,7 +405,7 @@ kafka.words = {
         format.count(result["unrecorded-poll-count"], "poll"))
     end
     return result["empty-key"] and "polls name keys without messages, on which Jepsen's checker "
-      .. "fails" or "no message was both acknowledged and polled"
+      .. "fails; leave such keys out of poll_ok" or "no message was both acknowledged and polled"
   end,
   bad = count_errors,
   known = function(result, wrong)
