@@ -9,15 +9,21 @@ local timeouts_of = require "sim.diagnosis.timeouts"
 local timeouts = {}
 
 local MAX_TIMEOUTS, MAX_RETRIES = 3, 3
+local BRIEF_US = 500000 -- a node that replies sooner may have slept, and never waited for an answer
 
 ---@param teller sim.MessageTeller
 ---@param found sim.TimedOut
 local function tell(teller, found)
   local request, ignored = found.request, found.ignored
   local time_us = ignored and ignored.time_us or found.next.sent_us
+  local is_retry = found.next.kind == request.kind and found.next.dest == request.dest
   local text = ignored
     and "%s has probably timed out: %s's answer to its %s comes after %s, and it does not react"
-    or "%s times out: it has no answer from %s to its %s after %s, and goes on without one"
+    or "%s times out: it has no answer from %s to its %s after %s, and "
+      .. (is_retry and "tries again" or "goes on without one")
+  if not ignored and found.next.request and time_us - request.sent_us < BRIEF_US then
+    text = "%s has no answer from %s to its %s after %s, and replies without one"
+  end
   teller.add(time_us, "message", text:format(request.src, request.dest, teller:words(request),
     format.seconds((time_us - request.sent_us) * 1000)), request.src)
 end
