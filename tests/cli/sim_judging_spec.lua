@@ -238,6 +238,57 @@ describe("the judgement", function()
         "--node-count 2"))
     end)
 
+    it("says that a node tries again if it only changes a field", function()
+      assert.matches("ask {try=1} after 1.000 s, and tries again", story_of([[
+        local node = require "hearsay"
+        node.on("echo", function()
+          for try = 1, 2 do node.rpc("n1", { type = "ask", try = try }) end
+          return { type = "echo_ok", echo = "" }
+        end)]], "--node-count 2 --faults partition:n1@0.5-4"))
+    end)
+
+    it("does not call a short sleep before the reply a time-out", function()
+      local text = story_of([[local node = require "hearsay"
+        node.on("echo", function()
+          node.spawn(node.rpc, "n1", { type = "ask" }, 100)
+          node.sleep(0.05)
+          return { type = "echo_ok", echo = "" }
+        end)]], "--node-count 2 --faults partition:n1@0.5-4")
+      assert.matches("to its ask after 0.050 s, and replies without one", text)
+      assert.not_matches("times out", text)
+    end)
+
+    describe("after the reply to the client", function()
+      -- It never counts. The gap: what it does in the background after an add.
+      local function background(work, fault)
+        return story_of(([[local node = require "hearsay"
+          node.on("share", function(msg) return msg.body.msg_id and { type = "share_ok" } end)
+          node.on("read", function() return { type = "read_ok", value = 0 } end)
+          node.on("add", function(msg)
+            local share = { type = "share", delta = msg.body.delta }
+            node.spawn(function() %s end)
+            return { type = "add_ok" }
+          end)]]):format(work), [=[-w g-counter --node-count 2 --latency 0 ]=]
+          .. [=[--load '[[0.8,0,"add",2],[1.6,0,"add",4]]' --faults ]=] .. fault)
+      end
+      local RETRY = 'repeat until node.rpc("n1", share)'
+
+      it("tells an old retry that arrives after a newer one", function()
+        assert.matches("{delta=2} to n1 again, which is lost; 3 times.*{delta=4} to n1 again\n"
+          .. ".*{delta=2} to n1, which answers", background(RETRY, "partition:n1@0.6-2.1"))
+      end)
+
+      it("tells the second answer to a message that a timer has sent", function()
+        assert.matches("n1 answers n0 a second time, with share_ok",
+          background("node.sleep(0.5) " .. RETRY, "pause:n1@0.6-2.5"))
+      end)
+
+      it("does not take gossip for a retry", function()
+        assert.not_matches("no answer", background(
+          'for _ = 1, 5 do node.send("n1", share) node.sleep(0.5) end', "partition:n1@0.6-2.1"))
+      end)
+    end)
+
     it("tells it at a node to which the operation was forwarded", function()
       assert.matches("n1 times out: .* from n2 to its ask after 1.000 s", story_of([[
         local node = require "hearsay"
@@ -248,6 +299,11 @@ describe("the judgement", function()
           return { type = "echo_ok", echo = reply.echo }
         end)]], "--node-count 3 --faults partition:n2@0.5-3"))
     end)
+  end)
+
+  it("says what to do about polls that the checker cannot judge", function()
+    assert.matches("leave such keys out of poll_ok",
+      require("sim.workloads.kafka").words.unknown({ ["empty-key"] = {} }))
   end)
 
   it("names a quick timer that makes values late", function()

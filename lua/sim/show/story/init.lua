@@ -17,6 +17,7 @@ local messages_of = require "sim.show.story.messages"
 local mixed = require "sim.show.groups"
 local reloads = require "sim.diagnosis.reloads"
 local replicas = require "sim.diagnosis.replicas"
+local retries = require "sim.show.story.retries"
 local roles = require "sim.server.roles"
 local servers = require "sim.show.story.servers"
 local sockets = require "sim.show.story.sockets"
@@ -510,7 +511,7 @@ function story.tell(run, is_open, passing, fails_without_reloads)
     lists.append(failed, lists.filter(last_of(operations, MAX_ANCHORS), function(op)
       return not proof.has[op]
     end))
-    teller:retries(failed, run)
+    retries.tell(teller, failed, run)
     around_timeouts = timeouts.tell(teller, failed, run)
   end
   if not run.opts.roles then -- or else their requests say more

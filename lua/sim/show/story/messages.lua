@@ -36,10 +36,8 @@ local messages = {}
 
 local MAX_EXCHANGES, MAX_REPEATS = 10, 3
 local FIRST_DIFFERENCES, LAST_DIFFERENCES = 5, 7 -- lines
-local MAX_RETRIES = 3 -- messages whose repetitions are told
 local MAX_SERVICE_REQUESTS = 16
 local BROADCAST_US = 1000 -- equal messages that a node sends within this time share a line
-local HEARTBEAT_US = 1000000 -- a message that a node also sent so shortly before is no retry
 local LATE_US = 50000 -- a story says when a message has arrived that took longer than the others
 
 ---@param message sim.Message
@@ -318,8 +316,7 @@ function Teller:causes(anchors, run)
   end
 end
 
--- What the receiver of a message has sent back at once, perhaps without `in_reply_to`.
----@private
+--- What the receiver of a message has sent back at once, perhaps without `in_reply_to`.
 ---@param message sim.Message
 ---@return sim.Message?
 function Teller:sent_back(message)
@@ -327,72 +324,6 @@ function Teller:sent_back(message)
     return back.src == message.dest and back.dest == message.src and back.sent_at > message.sent_at
       and back.sent_us >= message.received_us and back.sent_us <= message.received_us + LATE_US
   end)[1]
-end
-
--- The messages that a node has first sent during an operation, and then again to the same node
--- without having an answer. Each list has all copies to one node.
----@private
----@param op sim.Operation
----@param run sim.Run
----@return sim.Message[][]
-function Teller:repeated_during(op, run)
-  local by_text, found = {}, {}
-  for _, message in ipairs(self.journal.messages) do
-    if message.sent_us > (op.complete_us or run.duration_us) then
-      break
-    elseif message.src == op.node and message.sent_us >= op.invoke_us - HEARTBEAT_US
-      and not (message.is_clients or message.request or library.folds(run, message)) then
-      local text = message.dest .. " " .. fields.substance(message)
-      lists.add(by_text, text, message)
-      local first = by_text[text][1]
-      if #by_text[text] == 2 and first.sent_us >= op.invoke_us
-        and message.sent_us > first.sent_us + BROADCAST_US then
-        local answer = self:sent_back(first)
-        if not (answer and answer.received_us and answer.received_us <= message.sent_us) then
-          table.insert(found, by_text[text])
-        end
-      end
-    end
-  end
-  return found
-end
-
---- Tells the messages that some operations have repeated, and the answers that came more than once.
----@param ops sim.Operation[] the most important first
----@param run sim.Run
-function Teller:retries(ops, run)
-  local answered, unanswered = {}, {}
-  for _, op in ipairs(ops) do
-    for _, copies in ipairs(self:repeated_during(op, run)) do
-      local answers = {}
-      for _, copy in ipairs(copies) do
-        local answer = self:sent_back(copy)
-        if answer and answer.received_us and not lists.contains(answers, answer) then
-          table.insert(answers, answer)
-        end
-      end
-      table.insert(answers[1] and answered or unanswered, { copies = copies, answers = answers })
-    end
-  end
-  for _, retry in ipairs({ table.unpack(answered[1] and answered or unanswered, 1, MAX_RETRIES) })
-  do
-    local first, again, second = retry.copies[1], retry.copies[2], retry.answers[2]
-    self.is_told[again] = true
-    self.add(again.sent_us, "message", ("%s has no answer after %s, and sends %s to %s again%s%s")
-      :format(again.src, format.seconds((again.sent_us - first.sent_us) * 1000), self:words(again),
-        again.dest, again.received_us and "" or ", which is lost",
-        retry.copies[3] and ("; %d times in all"):format(#retry.copies) or ""),
-      again.src, { arrow_of(again) })
-    if second then
-      self.is_told[second] = true
-      self.add(second.sent_us, "message", ("%s answers %s a second time, with %s; that arrives at "
-        .. "%s"):format(second.src, second.dest, self:words(second),
-        format.seconds(second.received_us * 1000)), second.src, { arrow_of(second) })
-    end
-    if retry.answers[1] then
-      self:exchange(retry.answers[1], run)
-    end
-  end
 end
 
 --- Tells what goes on while a node is stuck.
