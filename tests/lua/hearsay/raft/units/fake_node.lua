@@ -89,7 +89,7 @@ local function add_tasks(host, node)
     return {
       wait = function(_, seconds)
         local task = coroutine.running()
-        local timer = host:at(seconds, function() host:resume(task, false) end)
+        local timer = host:at(seconds or math.huge, function() host:resume(task, false) end)
         table.insert(waiting, function()
           if timer.is_pending then
             timer:cancel()
