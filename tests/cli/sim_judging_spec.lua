@@ -258,6 +258,11 @@ describe("the judgement", function()
       assert.not_matches("times out", text)
     end)
 
+    it("does not take the equal request of another operation for a retry", function()
+      assert.not_matches("no answer", story_of(COUNTER:format(""),
+        [=[--node-count 1 --concurrency 2 --load '[[1,0,"echo","a"],[1.02,1,"echo","b"]]']=]))
+    end)
+
     describe("after the reply to the client", function()
       -- It never counts. The gap: what it does in the background after an add.
       local function background(work, fault)

@@ -42,6 +42,8 @@ local function is_sent_by_timer(journal, message, run)
   end) ~= nil
 end
 
+timeouts.is_sent_by_timer = is_sent_by_timer
+
 -- Whether a message carries on the work of a request: it is about the same key, asks another node
 -- the same, or answers somebody who was already waiting.
 ---@param request sim.Message

@@ -6,6 +6,7 @@ local format = require "sim.base.format"
 local library = require "sim.show.story.library"
 local lists = require "sim.base.lists"
 local messages = require "sim.show.story.messages"
+local timeouts = require "sim.diagnosis.timeouts"
 
 ---@class sim.Retry
 ---@field copies sim.Message[] equal messages to one node, until an answer has arrived
@@ -30,15 +31,20 @@ local function begun_by(journal, op, run)
     if message.src == op.node and message.sent_us >= op.invoke_us - HEARTBEAT_US
       and not (message.is_clients or message.request or library.folds(run, message)) then
       local text = message.dest .. " " .. fields.substance(message)
-      lists.add(by_text, text, message)
-      local first_us = by_text[text][1].sent_us
-      if #by_text[text] == 2 and first_us >= op.invoke_us and message.sent_us > first_us + MOMENT_US
-        and first_us <= (op.complete_us or run.duration_us) + BATCH_US then
-        table.insert(found, by_text[text])
+      local equal = by_text[text]
+      if not equal then
+        by_text[text] = { message }
+      elseif message.sent_us > equal[1].sent_us + MOMENT_US
+        and timeouts.is_sent_by_timer(journal, message, run) then -- or it serves another request
+        table.insert(equal, message)
+        found[#found + 1] = #equal == 2 and equal or nil
       end
     end
   end
-  return found
+  return lists.filter(found, function(equal)
+    return equal[1].sent_us >= op.invoke_us
+      and equal[1].sent_us <= (op.complete_us or run.duration_us) + BATCH_US
+  end)
 end
 
 -- Whether a message asks for an answer, which periodic gossip does not.
