@@ -204,7 +204,7 @@ local function mark_late(outcome, mark, text, changes)
   verdict.faults, verdict["checks-off"] = before.faults, before["checks-off"]
   verdict.policy, verdict.findings = before.policy, before.findings
   verdict.rows[1] = { label = "If intended", severity = "remark", about = "options",
-    text = ("%sIf that is soon enough, add %s to explore."):format(
+    text = ("%sTo allow this delay, add %s to explore."):format(
       mark == "INVALID" and ("Maelstrom waits %d s. "):format(QUIET) or "",
       as_options(changes)) }
   outcome.verdict, outcome.doubt = verdict, mark == "DOUBT" and text or nil
