@@ -107,7 +107,8 @@ function Choice:try(id, is_named)
   if keeps_data and is_locked == nil then -- the folder may be a volume in a read-only directory
     unwritable = folder:why_unwritable()
   end
-  local decision = id_rules.decide(self:observe(id), { keeps_data = keeps_data,
+  local facts = self:observe(id)
+  local decision = id_rules.decide(facts, { keeps_data = keeps_data,
     is_named = is_named, is_busy = is_locked == false, is_unwritable = unwritable ~= nil })
   if decision.action == "unwritable" then
     return nil, { text = unwritable, is_fatal = true }
@@ -116,6 +117,9 @@ function Choice:try(id, is_named)
   elseif decision.action == "out_of_date" then
     folder:unlock()
     return nil, out_of_date(folder, self.holders[id])
+  end
+  if keeps_data and not facts.exists then
+    folder.replaces = facts.holder.machine
   end
   return self:acquire(folder, decision)
 end

@@ -23,6 +23,7 @@ local system = require "sim.base.system"
 ---@field disk? string
 ---@field bucket? string
 ---@field is_provisional? boolean whether a program that keeps data got this id as a free one
+---@field replaces? string the machine that had this id, if the folder is new here
 ---@field file? file* the claim file, while we have its lock
 local Folder = {}
 Folder.__index = Folder

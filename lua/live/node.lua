@@ -81,6 +81,10 @@ function node.main(opts)
     return not why and 0 or nil, why
   end
   log.id = folder.id
+  if opts.id and folder.replaces and not folder:may_have_data() then
+    say(("%s last ran on %s, and none of its data is in %s. It starts empty, as a replacement")
+      :format(folder.id, folder.replaces, folder.data_path))
+  end
   for i, word in ipairs(opts.args) do
     command[i] = word:gsub("{data}", folder.path)
   end

@@ -39,6 +39,18 @@ describe("the choice of an id in live", function()
     assert.equal("n1", choose("n1"))
   end)
 
+  for _, case in ipairs({ "a new folder", "its folder", "no disk" }) do
+    it("notes whether it replaces the data of another machine, with " .. case, function()
+      keeps_data = case ~= "no disk"
+      if case == "its folder" then
+        world:folder("n1", { disk = "d1", data = true })
+      end
+      world:hold("n1", "d1")
+      assert.equal("n1", choose("n1"))
+      assert.equal(case == "a new folder", folder.replaces ~= nil)
+    end)
+  end
+
   it("invariant 5: refuses a replaced folder, and takes no free id instead", function()
     world:folder("n0", { disk = "d0", data = true })
     world:hold("n0", "d1")
