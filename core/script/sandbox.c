@@ -17,7 +17,8 @@
 static const struct {
   const char *name, *advice;
 } advices[] = {
-  {"math.randomseed", "the host seeds math.random; in the simulator: --seed"},
+  {"math.randomseed", "the host seeds math.random; in the simulator: --seed. For a graph that all "
+                      "nodes share, use the `random` of function(ids, random)"},
   {"os.setlocale", "numbers on the wire must not depend on it"},
   {"os.getenv", "pass settings as arguments, and read them with node.parameters"},
   {"os.exit", "a node runs until it is killed; raise an error to fail one request"},

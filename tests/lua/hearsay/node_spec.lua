@@ -372,7 +372,8 @@ describe("a script", function()
       ["os.clock()"] = "use node.now", ["os.execute('true')"] = "there are no processes",
       ["io.open('x')"] = "a sandboxed script has no files; node.log writes diagnostics",
       ["io.write('x')"] = "a sandboxed script has no files",
-      ["math.randomseed(1)"] = "the host seeds math.random; in the simulator: %-%-seed",
+      ["math.randomseed(1)"] = "the host seeds math.random; in the simulator: %-%-seed"
+        .. ".*function%(ids, random%)",
       ["package.loadlib('x', 'y')"] = "loads no C modules",
     }) do
       assert.matches("^[^\n]*:2: .*" .. expected, load_error(call))
