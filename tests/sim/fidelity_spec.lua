@@ -68,6 +68,19 @@ describe("graph code #slow", function()
     assert.same({ 1, "different graphs" }, { #run.warnings, run.warnings[1].kind })
   end)
 
+  it("casts doubt if a file differs only now and then, the same in each run", function()
+    local script = with_file(
+      ring_with("math.random() < 0.01 and (i + 2) % #ids + 1 or i % #ids + 1"))
+    assert.same(DIFFERENT, outcome(script))
+    assert.equal(bench.run(script, SHORT).fingerprint, bench.run(script, SHORT).fingerprint)
+  end)
+
+  it("gets a note if it calls math.random, and no seed shows a difference", function()
+    local script = with_file(ring_with("math.random() < 1e-12 and 1 or i % #ids + 1"))
+    assert.same({ "VALID" }, outcome(script))
+    assert.matches("graph.lua calls math.random", (sim("test node.lua " .. SHORT)))
+  end)
+
   it("is named if each node takes itself for the hub", function()
     with_file('function(ids) '
       .. 'return require("hearsay.topology").star(ids, require("hearsay").id) end')

@@ -41,6 +41,18 @@ table.insert(package.searchers, 1, function(name)
   end
 end)
 
+local own_random, draws_random = math.random, false -- whether the file takes this node's numbers
+
+---@param ... integer
+---@return number
+local function watched_random(...)
+  draws_random = true
+  return own_random(...)
+end
+
+rawset(math, "random", watched_random)
+rawset(node, "random", watched_random)
+
 local padding = {}
 
 -- Gives `os` this node's clocks, and moves its tables to other addresses than those of the others.
@@ -58,14 +70,14 @@ end
 
 -- The reply leaves out a graph whose hash the simulator knows.
 node.on("build", function(msg)
-  relative_path = nil -- init has read the script
+  relative_path, draws_random = nil, false -- init has read the script
   set_apart(assert(dispatch.place_of(node.id)))
   local reply, why = failure.catch(function()
     local built, warning = graphs.for_script(path, node.ids,
       { read = files.read, run = dofile, regions = msg.body.regions })
     local hash = digest.value(built.neighbours)
     return { type = "build_ok", hash = hash, warning = warning, relative_path = relative_path,
-      neighbours = hash ~= msg.body.known and built.neighbours or nil }
+      draws_random = draws_random, neighbours = hash ~= msg.body.known and built.neighbours or nil }
   end)
   return reply or { type = "build_failed", text = require("cli.layout").clean(why) }
 end)

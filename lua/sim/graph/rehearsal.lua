@@ -3,7 +3,8 @@
 --- stays as it is.
 ---
 --- A build costs as much as the graph is large. So a few nodes go first, and the others follow only
---- if one of those differs from the simulator's own build.
+--- if one of those differs from the simulator's own build. A file that calls math.random may differ
+--- only now and then, so it gets further seeds.
 
 local bundle = require "hearsay.bundle"
 local digest = require "hearsay.digest"
@@ -25,6 +26,7 @@ local worlds = require "hearsay.world"
 ---@field hash integer
 ---@field warning string?
 ---@field relative_path string?
+---@field draws_random boolean
 
 --- It is empty if real nodes get the simulator's own graph.
 ---@class sim.graph.Rehearsal
@@ -34,26 +36,30 @@ local worlds = require "hearsay.world"
 ---@field needs_regions boolean? the graph is another one without them
 ---@field is_slow boolean? it meets the instruction limit, so only a small cluster was compared
 ---@field relative_path string? of a file that it reads from the working folder
+---@field draws_random boolean? it calls math.random or node.random
 
 local BUILDER = bundle.root .. "/lua/sim/graph/builder.lua"
 local FIRST_BUILDS, FIRST_ENTRIES = 25, 20000 -- at most; but two nodes always build
 local MAX_NODES = 300
+local SEED_EFFORT = 8 -- all seeds together get so many times the first builds
 local START_GAP = 61.0137 -- seconds; uneven, so that the times differ in each unit and remainder
 
--- Results without builds, for the further seeds of a search. They count until files are read anew.
----@type table<table, table<integer, sim.graph.Rehearsal?>?>
+-- Results for the further runs of a search; of one with builds, only its seed. They count until
+-- files are read anew.
+---@type table<table, table<integer, {found: sim.graph.Rehearsal?, seed: integer}?>?>
 local caches = setmetatable({}, { __mode = "k" })
 
 ---@param stage sim.graph.Stage
+---@param seed integer
 ---@param place integer of the node
 ---@param known {hash: integer?, neighbours: sim.graph.Neighbours?}
 ---@param regions? table<string, string>
 ---@return sim.graph.Build? build
 ---@return string? why there is none
 ---@return boolean? is_slow the instruction limit has ended it
-local function build_at(stage, place, known, regions)
+local function build_at(stage, seed, place, known, regions)
   local id = stage.ids[place]
-  local world <close> = worlds.new({ seed = 1, limits = stage.limits, no_sandbox = true })
+  local world <close> = worlds.new({ seed = seed, limits = stage.limits, no_sandbox = true })
   local client, reply = "c-" .. id, {}
   world:add(client, "client", function(body) reply = body end)
   local is_done, why = world:add_node(id, { BUILDER, stage.path, table.unpack(stage.command) })
@@ -68,7 +74,7 @@ local function build_at(stage, place, known, regions)
       select(3, world:ending()).code == "endless loop"
   end
   return { id = id, hash = reply.hash, warning = reply.warning, relative_path = reply.relative_path,
-    neighbours = reply.neighbours or known.neighbours }
+    draws_random = reply.draws_random, neighbours = reply.neighbours or known.neighbours }
 end
 
 ---@param ids string[]
@@ -84,27 +90,29 @@ end
 
 ---@param stage sim.graph.Stage
 ---@param known {hash: integer?, neighbours: sim.graph.Neighbours?}
+---@param seed integer
 ---@return sim.graph.Rehearsal
-local function rehearse(stage, known)
+local function rehearse(stage, known, seed)
   local ids, builds, differs = stage.ids, {}, false
   local first = count_first(ids, known.neighbours)
   for place, id in ipairs(ids) do
     if place > first and not (differs and #ids <= MAX_NODES) then
       break
     end
-    local build, why, is_slow = build_at(stage, place, known, stage.regions)
+    local build, why, is_slow = build_at(stage, seed, place, known, stage.regions)
     if is_slow and known.hash then -- a real node counts instructions only after a second
       local few = { path = stage.path, command = stage.command, regions = stage.regions,
         limits = stage.limits, ids = { table.unpack(ids, 1, FIRST_BUILDS) } }
-      return { is_slow = true, disagreement = rehearse(few, {}).disagreement }
+      return { is_slow = true, disagreement = rehearse(few, {}, seed).disagreement }
     elseif not build then
       return { error = { node = id, text = why } }
     end
     builds[place], differs = build, differs or build.hash ~= known.hash
   end
-  local found = { builds = differs and builds or nil, relative_path = builds[1].relative_path }
+  local found = { builds = differs and builds or nil, relative_path = builds[1].relative_path,
+    draws_random = builds[1].draws_random or nil }
   if next(stage.regions or {}) then
-    local plain, why = build_at(stage, 1, known)
+    local plain, why = build_at(stage, seed, 1, known)
     found.needs_regions = not plain or plain.hash ~= builds[1].hash
     found.error = why and { node = ids[1], text = why }
   end
@@ -118,6 +126,23 @@ local function rehearse(stage, known)
   return found
 end
 
+-- Tries seeds until the nodes disagree, or the effort is spent.
+---@param stage sim.graph.Stage
+---@param known {hash: integer?, neighbours: sim.graph.Neighbours?}
+---@return sim.graph.Rehearsal
+---@return integer seed
+local function search_seeds(stage, known)
+  local first, seed = count_first(stage.ids, known.neighbours), 0
+  local left = SEED_EFFORT * first
+  local found
+  repeat
+    seed = seed + 1
+    found = rehearse(stage, known, seed)
+    left = left - (found.builds and #found.builds or math.min(first, #stage.ids))
+  until not found.draws_random or found.disagreement or found.error or left <= 0
+  return found, seed
+end
+
 ---@param stage sim.graph.Stage
 ---@param own sim.graph.Neighbours? the simulator's build, if that has worked
 ---@return sim.graph.Rehearsal
@@ -129,11 +154,17 @@ return function(stage, own)
   local known = { neighbours = own, hash = own and digest.value(own) }
   local cache = caches[sources.all()] or {}
   local key = digest.value({ stage, digest.bytes(text), known.hash })
-  local found = cache[key] or rehearse(stage, known)
+  local cached = cache[key] or {}
+  local seed = cached.seed
+  local found = cached.found or seed and rehearse(stage, known, seed)
+  if not found then
+    found, seed = search_seeds(stage, known)
+  end
   if not machine.wait(0) then -- an interrupt is no fault of the file
     return {}
-  elseif key and not (found.builds or found.error) then
-    caches[sources.all()], cache[key] = cache, found
+  elseif key and not found.error then
+    caches[sources.all()] = cache
+    cache[key] = { found = not found.builds and found or nil, seed = seed }
   end
   return found
 end

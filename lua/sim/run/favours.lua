@@ -49,6 +49,10 @@ return function(run)
     if file.rehearsal.needs_regions then
       table.insert(notes, file.name .. " uses the regions of --network; real nodes get none")
     end
+    if file.rehearsal.draws_random and not file.rehearsal.disagreement then
+      table.insert(notes, file.name .. " calls math.random or node.random. The nodes agreed on its "
+        .. "links here, but real nodes get other numbers")
+    end
     if file.rehearsal.is_slow then
       table.insert(notes, file.name .. " is too slow to compare between nodes at this size; real "
         .. "nodes may need a higher --max-instructions")
