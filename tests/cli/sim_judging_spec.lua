@@ -227,6 +227,26 @@ describe("the judgement", function()
       assert.not_matches("time[sd] out", story_of(patient:gsub("rep%(old", "rep(1"), LATE))
     end)
 
+    it("tells none if another task wakes up while the node awaits a prompt answer", function()
+      assert.not_matches("time[sd] out", story_of([[local node = require "hearsay"
+        node.on("echo", function()
+          node.after(0.03, function() node.rpc("lin-kv", { type = "read", key = "k" }) end)
+          node.rpc("lin-kv", { type = "write", key = "k", value = 1 })
+          return { type = "echo_ok", echo = "" }
+        end)]], "--node-count 1"))
+    end)
+
+    it("tells none if the handler of another client ends its back-off", function()
+      assert.not_matches("time[sd] out", story_of([[local node = require "hearsay"
+        node.on("echo", function(msg)
+          if msg.body.echo == "b" then node.sleep(0.03) end
+          node.rpc("lin-kv", { type = "write", key = "k", value = msg.body.echo })
+          node.sleep(0.1)
+          return { type = "echo_ok", echo = "" }
+        end)]],
+        [=[--node-count 1 --concurrency 2 --load '[[1,0,"echo","a"],[1,1,"echo","b"]]']=]))
+    end)
+
     it("tells none for heartbeats that overlap", function()
       assert.not_matches("time[sd] out", story_of([[local node, beats = require "hearsay", 0
         node.on("beat", function() return { type = "beat_ok" } end)

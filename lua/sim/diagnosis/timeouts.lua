@@ -57,6 +57,24 @@ local function continues(request, message)
     or message.kind == request.kind and message.body.key == request.body.key
 end
 
+-- Whether a timer before this answer may belong to another task than the one that awaits it: the
+-- node reacts to the answer, or it was serving several clients.
+---@param journal sim.Journal
+---@param answer sim.Arrival
+---@param later sim.Message[]
+---@param run sim.Run
+---@return boolean
+local function has_other_task(journal, answer, later, run)
+  local request = assert(answer.message.request)
+  local served = lists.filter(run.history, function(op)
+    return op.node == request.src and op.invoke_us <= answer.time_us
+      and (op.complete_us or run.duration_us) >= request.sent_us
+  end)
+  return #served > 1 or lists.find(later, function(message)
+    return lineage.arrival_before(journal, message, run) == answer
+  end) ~= nil
+end
+
 ---@param journal sim.Journal
 ---@param request sim.Message
 ---@param later sim.Message[] what its sender sends until the operation ends
@@ -68,6 +86,9 @@ local function time_out_of(journal, request, later, run)
   end)
   local is_slow = answer
     and answer.time_us - request.sent_us > SLOW_ANSWER_US + 2000 * run.layout.max_latency
+  if answer and not is_slow and has_other_task(journal, answer, later, run) then
+    return nil
+  end
   for at, message in ipairs(later) do
     local ignored = answer and answer.at < message.sent_at and answer or nil
     if message.kind == "init_ok" or ignored
