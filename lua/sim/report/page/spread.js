@@ -57,7 +57,8 @@ hearsay.panel({
         .join(" and ")} only. ` : `over ${SHAPES[layout.shape]}`
         + `${layout.hubs.length ? " around " : ""}${layout.hubs.map(name).join(" and ")}. `,
       hasValues && "A node learned a value when the first message that carried it arrived, or when "
-        + "a read shows it. ",
+        + "a read shows it. The times here count from the client's request; the figures below "
+        + "count from the first node that had the value. ",
       types.length > 0 && ["Values came in ",
         types.flatMap((type, i) => [i ? ", " : "", h("code", {}, type)]), "."]);
 
