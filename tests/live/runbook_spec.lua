@@ -18,7 +18,7 @@ describe("an operator who types the manual's commands", function()
 
   it("deploys a script, and rolls it back", function()
     local operator = start(sh, lab, "deploy", { is_rolling = true })
-    for _, case in ipairs({ { "Deploy a script", 2 }, { "Roll a script back", 1 } }) do
+    for _, case in ipairs({ { "Deploy a script", 2 }, { "Roll back", 1 } }) do
       for id in ALL:gmatch("%S+") do
         operator:follow(PAGE, case[1], id)
         local status = operator.cluster:live("status").out
