@@ -4,6 +4,9 @@
 -- order does not count. A value is dropped if the saved state has fewer values at its path, and
 -- also fewer equal values anywhere. So a field that was only renamed, or only converted, is not.
 -- All tables count as equal here, and empty ones are never reported.
+--
+-- A migration, such as from a list of tags to a set, also has data at a new path. A script that was
+-- rolled back has at most a default there, such as 0.
 
 local digest = require "hearsay.digest"
 local dispatch = require "hearsay.dispatch"
@@ -14,6 +17,7 @@ local text_parts = require "hearsay.internal.text_parts"
 
 local MAX_NAMES, MAX_KEY = 3, 24 -- paths in a report, and bytes of each key in them
 local ROOT, ITEM = 1, 2 -- hashes of the steps of a path that have no key
+local IS_DEFAULT = { [0] = true, [""] = true, [false] = true, [json.null] = true }
 
 ---@alias raft.Lines fun(): (fun(): string?) Returns a new iterator over a state's lines of JSON.
 
@@ -24,6 +28,13 @@ local dropped = {}
 ---@return any
 local function unpacked(value)
   return type(value) == "string" and value:find("^[[{]") and json.decode(value) or value
+end
+
+---@param path integer
+---@param key string|integer
+---@return integer
+local function path_to(path, key)
+  return hashes.pair(path, type(key) == "string" and digest.bytes(key) or ITEM)
 end
 
 -- Adds `step` to the counts of a value and of all that it contains. Two states may be split into
@@ -43,16 +54,35 @@ local function count(paths, values, step, path, value)
   end
   if is_table then
     for key, member in pairs(value) do
-      local last = type(key) == "string" and digest.bytes(key) or ITEM
-      count(paths, values, step, hashes.pair(path, last), member)
+      count(paths, values, step, path_to(path, key), member)
     end
   end
+end
+
+-- Whether a saved value has data at a path where the snapshot has less.
+---@param paths table<integer, integer> counts by hash
+---@param path integer
+---@param value any
+---@return boolean
+local function has_new_data(paths, path, value)
+  dispatch.next_slice()
+  value = unpacked(value)
+  if type(value) ~= "table" then
+    return (paths[path] or 0) > 0 and not IS_DEFAULT[value]
+  end
+  for key, member in pairs(value) do
+    if has_new_data(paths, path_to(path, key), member) then
+      return true
+    end
+  end
+  return false
 end
 
 --- Compares a snapshot with the state that the script saves. It needs memory for each value.
 ---@param snapshot raft.Lines
 ---@param saved raft.Lines
 ---@return string? paths the first few that were dropped; nil if none was
+---@return boolean? is_migration
 function dropped.find(snapshot, saved)
   local paths, values, names, room = {}, {}, {}, MAX_NAMES
   for line in saved() do
@@ -85,7 +115,14 @@ function dropped.find(snapshot, saved)
   for line in snapshot() do
     search(ROOT, "state", (json.decode(line)))
   end
-  return next(names) and table.concat(sorted.keys(names), ", ")
+  if not next(names) then
+    return nil
+  end
+  local is_migration = false
+  for line in saved() do
+    is_migration = is_migration or has_new_data(paths, ROOT, (json.decode(line)))
+  end
+  return table.concat(sorted.keys(names), ", "), is_migration
 end
 
 return dropped

@@ -92,7 +92,8 @@
 -- After a real durable node has loaded a snapshot, it calls `save` to check that the script has
 -- kept all the data. If some is missing, the node still serves, but copies the snapshot to the file
 -- `raft.rescue`, and reports that it is not healthy. If you meant to drop that data, delete the
--- file and restart the node. Otherwise see `hearsay help operations`.
+-- file and restart the node. Otherwise see `hearsay help operations`. A migration, which puts new
+-- data in place of the old, only causes a warning in the log.
 --
 -- **Comparing replicas.** All nodes must compute the same state. The simulator compares their
 -- results and states. It also calls `save` and `load` and takes snapshots early in a run, so that a

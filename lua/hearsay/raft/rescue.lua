@@ -8,6 +8,9 @@
 -- The copies are in a hearsay.log of their own. A key is a snapshot's index, and its entries are
 -- the pieces of the text (hearsay.raft.snapshot_text). In the server's journal, the last record
 -- under the key "dropped" lists the losses. Earlier releases ignore it.
+--
+-- A script that puts new data in place of the old has most likely migrated it. That needs no
+-- operator, so it only gets a warning in the log, and a copy under the key "migrated".
 
 local dispatch = require "hearsay.dispatch"
 local journals = require "hearsay.log"
@@ -32,6 +35,7 @@ local PAUSE = 0.001 -- seconds between two steps
 ---@field log raft.Log
 ---@field losses raft.Loss[] The oldest comes first.
 ---@field stored string The journal's record of them, as JSON.
+---@field migrated? string Names the data that the last load has replaced.
 ---@field checked? integer The index of the last snapshot that this run has checked.
 ---@field report? fun() Updates the node's status. Nothing is written until `start` sets it.
 local Rescue = {}
@@ -78,9 +82,10 @@ end
 
 -- Copies the log's snapshot. It waits only after it has read all of that.
 ---@param log raft.Log
-local function copy(log)
+---@param key string
+local function copy(log, key)
   local file <close> = assert(journals.open(FILE))
-  local key, position = tostring(log.snapshot.index), 0
+  local position = 0
   file:retain(key, (file:last(key) or -1) + 1) -- a crash may have left a part
   while position < log.snapshot.size do
     dispatch.next_slice()
@@ -95,12 +100,18 @@ end
 ---@param self raft.Rescue
 local function save(self)
   self.report()
+  if self.migrated then
+    local paths = self.migrated
+    local ok, why = pcall(copy, self.log, "migrated")
+    node.log("hearsay: warning raft: `load` replaced data of the snapshot (%s), as a migration "
+      .. "does. %s", paths, ok and FILE .. " has a copy" or "It has no copy: " .. tostring(why))
+  end
   local loss = self.losses[#self.losses]
   if loss and loss.index == self.log.snapshot.index and not loss.has_copy then
     ---@type boolean, any
     local ok, why = false, ("%s has %d already"):format(FILE, MAX_COPIES)
     if #self.losses <= MAX_COPIES then
-      ok, why = pcall(copy, self.log)
+      ok, why = pcall(copy, self.log, tostring(loss.index))
     end
     loss.has_copy, loss.failure = ok, not ok and tostring(why) or nil
   end
@@ -155,6 +166,7 @@ end
 ---@param state raft.State
 ---@param goes_on? fun(): boolean
 ---@return string?
+---@return boolean?
 local function find_dropped(log, state, goes_on)
   local function snapshot()
     local next_line = log.snapshots:lines(log.snapshot)
@@ -179,9 +191,9 @@ local function find_dropped(log, state, goes_on)
   if difference == 0 and (lost_bytes == 0 or not state.has_one_part) then
     return nil
   elseif log.snapshot.size <= MAX_SEARCH then
-    local ok, paths = pcall(require("hearsay.raft.dropped").find, snapshot, saved)
+    local ok, paths, is_migration = pcall(require("hearsay.raft.dropped").find, snapshot, saved)
     if ok then
-      return paths
+      return paths, is_migration
     end
   end
   return lost_bytes > 0 and FEWER_BYTES or nil
@@ -191,13 +203,18 @@ end
 ---@param state raft.State
 ---@param goes_on? fun(): boolean as for snapshot_text.read
 function Rescue:check(state, goes_on)
-  local index, ok, paths = self.log.snapshot.index, true, nil
+  local index, ok, paths, is_migration = self.log.snapshot.index, true, nil, nil
   if not state.is_map then -- a map keeps all that it loads
-    ok, paths = pcall(find_dropped, self.log, state, goes_on)
+    ok, paths, is_migration = pcall(find_dropped, self.log, state, goes_on)
   end
   if goes_on and not goes_on() then
     return
-  elseif ok then
+  end
+  self.migrated = nil
+  if is_migration then
+    self.migrated, paths = paths, nil
+  end
+  if ok then
     local losses, found = json.array(), paths and { index = index, paths = paths }
     for _, loss in ipairs(self.losses) do
       if loss.index == index and loss.paths == paths then

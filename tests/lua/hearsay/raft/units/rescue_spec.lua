@@ -40,7 +40,9 @@ describe("A script that drops data of its Raft snapshot", function()
   end
 
   local function dropped(before, after)
-    return paths_at(saving(after, commit(saving(before), 1)))
+    local host = saving(after, commit(saving(before), 1))
+    assert.equal(0, host:count("as a migration"))
+    return paths_at(host)
   end
 
   local NEW, OLD = { sum = 1, tips = { 2 } }, { sum = 1 }
@@ -63,6 +65,29 @@ describe("A script that drops data of its Raft snapshot", function()
     end
     assert.is_nil(dropped({ NEW, OLD }, { OLD, NEW, OLD }))
     assert.is_nil(dropped({ sum = 1, tips = {} }, OLD))
+  end)
+
+  it("stays healthy after a migration, with a warning and a copy", function()
+    for _, after in ipairs({ { sum = 1, cents = 200 }, { sum = 1, tips = { two = true } },
+      json.encode({ sum = 1, cents = 200 }) }) do
+      local host = saving(after, commit(saving(NEW), 1))
+      assert.same({ {}, 1 }, { host.health, host:count("as a migration does. raft.rescue has a") })
+      assert.same(NEW, json.decode(host.copies:entries("migrated")[1][2]:match("\n(.*)")))
+      host:part(5, bench.snapshot_text(after))
+      assert.equal(1, host:count("as a migration"))
+    end
+  end)
+
+  it("takes no default at a new path for a migration", function()
+    for _, default in ipairs({ 0, "", false, json.null, {} }) do
+      assert.equal("state.total", dropped({ id = 1, total = 5 }, { id = 1, sum = default }))
+    end
+  end)
+
+  it("says so if it cannot copy the snapshot of a migration", function()
+    local first = commit(saving(NEW), 1)
+    first.is_full = true
+    assert.equal(1, saving({ cents = 200 }, first):count("does. It has no copy"))
   end)
 
   it("is reported for a state in parts, however they are split", function()
@@ -129,7 +154,7 @@ describe("A script that drops data of its Raft snapshot", function()
   it("gets at most four copies", function()
     local host
     for index = 1, 7 do
-      host = commit(saving({ ["field" .. index] = index }, host), index)
+      host = commit(saving({ table.unpack({ 1, 2, 3, 4, 5, 6, 7 }, index) }, host), index)
     end
     assert.same({ "1", "2", "3", "4" }, host.copies:keys())
     assert.equal(1, host:count("raft.rescue has 4 already"))
@@ -155,7 +180,7 @@ describe("A script that drops data of its Raft snapshot", function()
   end)
 
   it("tells a string of digits from a number, and lets items become tables", function()
-    assert.equal("state.pin", dropped({ pin = "1" }, { version = 1 }))
+    assert.equal("state.pin", dropped({ pin = "0" }, { version = 0 }))
     assert.is_nil(dropped({ 1, 2 }, { { cents = 100 }, { cents = 200 } }))
   end)
 
@@ -185,7 +210,7 @@ describe("A script that drops data of its Raft snapshot", function()
   end)
 
   it("is reported while the server writes a snapshot of its own", function()
-    local host = commit(saving({ sum = 1, text = ("x"):rep(600000) }), 1)
+    local host = commit(saving({ sum = ("x"):rep(600000) }), 1)
     assert.is_true(host.server.machine.reader)
     host:part(5, bench.snapshot_text(NEW))
     host:run(0.1)
@@ -356,5 +381,8 @@ describe("Raft's search for dropped data", function()
     end
     host:require("hearsay.raft.dropped").find(lines, lines)
     assert.same({ 3 * 2, 1 }, { host:count("short", slices), host:count("long", slices) })
+    slices = {}
+    host:require("hearsay.raft.dropped").find(lines, each_of({ '{"b":2}' }))
+    assert.equal(4 * 2, host:count("short", slices))
   end)
 end)
