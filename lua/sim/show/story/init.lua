@@ -507,7 +507,8 @@ function story.tell(run, is_open, passing, fails_without_reloads)
   tell_recovery(run, add)
   local around_timeouts = {}
   if not segments then
-    local failed = lists.filter(run.history, function(op) return proof.has[op] end)
+    local failed = last_of(lists.filter(run.history, function(op) return proof.has[op] end),
+      MAX_OPERATIONS) -- each costs a pass over the journal
     lists.append(failed, lists.filter(last_of(operations, MAX_ANCHORS), function(op)
       return not proof.has[op]
     end))

@@ -316,14 +316,41 @@ function Teller:causes(anchors, run)
   end
 end
 
+-- The place of the first message that was sent at this time or later.
+---@param all sim.Message[] in the order in which they were sent
+---@param time_us integer
+---@return integer
+local function first_sent_from(all, time_us)
+  local low, high = 1, #all + 1
+  while low < high do
+    local middle = (low + high) // 2
+    if all[middle].sent_us < time_us then
+      low = middle + 1
+    else
+      high = middle
+    end
+  end
+  return low
+end
+
 --- What the receiver of a message has sent back at once, perhaps without `in_reply_to`.
 ---@param message sim.Message
 ---@return sim.Message?
 function Teller:sent_back(message)
-  return message.reply or message.received_us and lists.filter(self.journal.messages, function(back)
-    return back.src == message.dest and back.dest == message.src and back.sent_at > message.sent_at
-      and back.sent_us >= message.received_us and back.sent_us <= message.received_us + LATE_US
-  end)[1]
+  if message.reply or not message.received_us then
+    return message.reply
+  end
+  local all = self.journal.messages
+  for at = first_sent_from(all, message.received_us), #all do
+    local back = all[at]
+    if back.sent_us > message.received_us + LATE_US then
+      break
+    elseif back.src == message.dest and back.dest == message.src
+      and back.sent_at > message.sent_at then
+      return back
+    end
+  end
+  return nil
 end
 
 --- Tells what goes on while a node is stuck.

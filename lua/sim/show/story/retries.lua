@@ -24,13 +24,15 @@ local BATCH_US = 2000000 -- a new message so soon after a reply may still carry 
 ---@param journal sim.Journal
 ---@param op sim.Operation
 ---@param run sim.Run
+---@param texts table<sim.Message, string?> a cache for all operations
 ---@return sim.Message[][]
-local function begun_by(journal, op, run)
+local function begun_by(journal, op, run, texts)
   local by_text, found = {}, {}
   for _, message in ipairs(journal.messages) do
     if message.src == op.node and message.sent_us >= op.invoke_us - HEARTBEAT_US
       and not (message.is_clients or message.request or library.folds(run, message)) then
-      local text = message.dest .. " " .. fields.substance(message)
+      local text = texts[message] or message.dest .. " " .. fields.substance(message)
+      texts[message] = text
       local equal = by_text[text]
       if not equal then
         by_text[text] = { message }
@@ -130,9 +132,9 @@ end
 ---@param ops sim.Operation[] the most important first
 ---@param run sim.Run
 function retries.tell(teller, ops, run)
-  local answered, unanswered, background, is_found = {}, {}, {}, {}
+  local answered, unanswered, background, is_found, texts = {}, {}, {}, {}, {}
   for _, op in ipairs(ops) do
-    for _, equal in ipairs(begun_by(teller.journal, op, run)) do
+    for _, equal in ipairs(begun_by(teller.journal, op, run, texts)) do
       local retry = retry_of(teller, equal, op.complete_us or run.duration_us)
       if retry then
         table.insert(retry.is_background and background or retry.answers[1] and answered
