@@ -217,6 +217,20 @@ describe("A script that drops data of its Raft snapshot", function()
     assert.equal("state.tips", paths_at(host))
   end)
 
+  it("is not checked by a load that a later one has replaced", function()
+    local host, saves = nil, 0
+    host = saving(nil, nil, { load = function() host.node.sleep(0.1) end, save = function()
+      saves = saves + 1
+      return NEW
+    end })
+    host:part(5, bench.snapshot_text(NEW))
+    host:run(0.05)
+    host:part(6, bench.snapshot_text(NEW))
+    saves = 0
+    host:run(0.2)
+    assert.same({ 6, 1 }, { host.server.machine.applied, saves })
+  end)
+
   it("is recorded only once", function()
     local host = install(saving(OLD), 5, NEW)
     local last = host.disk.stored:last("dropped")
