@@ -41,7 +41,7 @@ function releases.build(commit)
     [ ! -e $tree/built ] || exit 0
     rm -rf $tree && mkdir -p $tree/vendor
     exec >$log 2>&1
-    git archive $commit | tar -x -C $tree
+    git -C "$(git rev-parse --show-toplevel)" archive $commit | tar -x -C $tree
     [ ! -d vendor/local ] || ln -s "$PWD/vendor/local" $tree/vendor/local
     cd $tree
     unset CI HEARSAY_CI MAKEFLAGS MAKELEVEL SAN POSIX BUILD
