@@ -68,7 +68,7 @@ describe("help", function()
 
   it("prints a source file that a page links to, and no other file", function()
     local text = hearsay("help tutorial").out:gsub("%s+", " ")
-    assert.matches("Its source (help lua/hearsay/gossip/hub.lua)", text, 1, true)
+    assert.matches("hub policy (help lua/hearsay/gossip/hub.lua)", text, 1, true)
     assert.equal(shell.read("lua/hearsay/gossip/hub.lua"),
       hearsay("help lua/hearsay/gossip/hub.lua").out)
     assert.equal(254, hearsay("help lua/../scripts/atlas.lua").status)
