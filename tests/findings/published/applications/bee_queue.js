@@ -17,13 +17,18 @@ async function work() {
   queue.checkStalledJobs(5000, error => error && serve.log(error));
 }
 
-if (isWorker) {
-  work();
-} else {
+async function acceptJobs() {
+  await queue.ready(); // a queue that failed to connect never tries again, so exit and be restarted
   serve({
     add: async number => {
       await queue.createJob({ number }).retries(50).backoff("fixed", 1000).save();
     },
     read: async () => (await redis("smembers", "done")).map(Number),
   });
+}
+
+if (isWorker) {
+  work();
+} else {
+  acceptJobs();
 }
