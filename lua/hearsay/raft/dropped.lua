@@ -5,8 +5,9 @@
 -- also fewer equal values anywhere. So a field that was only renamed, or only converted, is not.
 -- All tables count as equal here, and empty ones are never reported.
 --
--- A migration, such as from a list of tags to a set, also has data at a new path. A script that was
--- rolled back has at most a default there, such as 0.
+-- A migration, such as from a list of tags to a set, also has new data at new paths. A script that
+-- was rolled back has at most a default there, such as 0. A migration that has failed has far too
+-- little there, such as only a version number.
 
 local digest = require "hearsay.digest"
 local dispatch = require "hearsay.dispatch"
@@ -16,6 +17,7 @@ local sorted = require "hearsay.sorted"
 local text_parts = require "hearsay.internal.text_parts"
 
 local MAX_NAMES, MAX_KEY = 3, 24 -- paths in a report, and bytes of each key in them
+local MAX_MERGED = 10 -- dropped values that one new value may replace
 local ROOT, ITEM = 1, 2 -- hashes of the steps of a path that have no key
 local IS_DEFAULT = { [0] = true, [""] = true, [false] = true, [json.null] = true }
 
@@ -59,23 +61,30 @@ local function count(paths, values, step, path, value)
   end
 end
 
--- Whether a saved value has data at a path where the snapshot has less.
+-- Counts the values that only one of the two states has, except for defaults.
 ---@param paths table<integer, integer> counts by hash
----@param path integer
----@param value any
----@return boolean
-local function has_new_data(paths, path, value)
-  dispatch.next_slice()
-  value = unpacked(value)
-  if type(value) ~= "table" then
-    return (paths[path] or 0) > 0 and not IS_DEFAULT[value]
-  end
-  for key, member in pairs(value) do
-    if has_new_data(paths, path_to(path, key), member) then
-      return true
+---@param values table<integer, integer> counts by hash
+---@param step integer with which that state was counted
+---@param lines raft.Lines of that state
+---@return integer
+local function count_unique(paths, values, step, lines)
+  local found = 0
+  local function visit(path, value)
+    dispatch.next_slice()
+    value = unpacked(value)
+    if type(value) == "table" then
+      for key, member in pairs(value) do
+        visit(path_to(path, key), member)
+      end
+    elseif not IS_DEFAULT[value] and step * (paths[path] or 0) > 0
+      and step * (values[hashes.stored(value)] or 0) > 0 then
+      found = found + 1
     end
   end
-  return false
+  for line in lines() do
+    visit(ROOT, (json.decode(line)))
+  end
+  return found
 end
 
 --- Compares a snapshot with the state that the script saves. It needs memory for each value.
@@ -118,10 +127,8 @@ function dropped.find(snapshot, saved)
   if not next(names) then
     return nil
   end
-  local is_migration = false
-  for line in saved() do
-    is_migration = is_migration or has_new_data(paths, ROOT, (json.decode(line)))
-  end
+  local added = count_unique(paths, values, 1, saved)
+  local is_migration = added > 0 and count_unique(paths, values, -1, snapshot) <= MAX_MERGED * added
   return table.concat(sorted.keys(names), ", "), is_migration
 end
 

@@ -84,6 +84,18 @@ describe("A script that drops data of its Raft snapshot", function()
     end
   end)
 
+  it("takes no lone version number for a migration of many values", function()
+    local tips = { 11, 12, 13, 14, 15, 16, 17, 18, 19, 20 }
+    local merged = saving({ sum = 1, total = 155 }, commit(saving({ sum = 1, tips = tips }), 1))
+    assert.equal(1, merged:count("as a migration"))
+    table.insert(tips, 21)
+    assert.equal("state.tips", dropped({ sum = 1, tips = tips }, { sum = 1, version = 2 }))
+  end)
+
+  it("takes no data that has only moved for new", function()
+    assert.equal("state.tips", dropped(NEW, { total = 1 }))
+  end)
+
   it("says so if it cannot copy the snapshot of a migration", function()
     local first = commit(saving(NEW), 1)
     first.is_full = true
@@ -397,6 +409,6 @@ describe("Raft's search for dropped data", function()
     assert.same({ 3 * 2, 1 }, { host:count("short", slices), host:count("long", slices) })
     slices = {}
     host:require("hearsay.raft.dropped").find(lines, each_of({ '{"b":2}' }))
-    assert.equal(4 * 2, host:count("short", slices))
+    assert.equal(5 * 2, host:count("short", slices))
   end)
 end)
