@@ -138,6 +138,14 @@ local function begin(trials, opts)
   return true
 end
 
+-- In a smaller run, Maelstrom's checker may overlook a loss. Then only --strict fails the command.
+local function keep_failing(trials)
+  if trials.run.decision.mark == "DEFECT" then
+    trials.lookahead = nil
+    trials:try(scenario.with_options(trials.best, { strict = true }))
+  end
+end
+
 -- Makes the command pass once the bug is fixed. With a drawn load that takes --operations, since
 -- a short one may well have a kind of operation that never succeeds.
 local function limit_load(trials)
@@ -193,6 +201,7 @@ function shrinker.run(opts, limits, shown)
   end
   local events, parting, needs_reloads
   if trials.run then
+    failure.catch(keep_failing, trials) -- the time may be up
     needs_reloads = not fails_without_reloads(trials)
     events, parting = story_of(trials, needs_reloads)
   end
