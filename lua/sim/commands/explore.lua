@@ -271,6 +271,14 @@ local function shrink(failing, how, opts, range, plan)
   return found, smaller
 end
 
+-- Replaces the verdict of a failure whose values arrive after a longer wait.
+local function reword_if_late(failed, failing, plan)
+  local late = search_task.late_verdict(failing, plan)
+  if late then
+    failed.verdict, failed[verdicts.KEY] = verdicts.line(late), late
+  end
+end
+
 -- A challenge only doubts nodes that differ, so the shrinker must not take that for the failure.
 local function shrink_finding(failed, failing, how, opts, range, plan)
   local found, smaller
@@ -280,10 +288,8 @@ local function shrink_finding(failed, failing, how, opts, range, plan)
   if not found then
     found, smaller = shrink(failing, how, opts, range, plan)
   end
-  local late = smaller and failed[verdicts.KEY].kind == "late"
-    and search_task.late_verdict(smaller, plan)
-  if found and late then
-    found.verdict, found[verdicts.KEY] = verdicts.line(late), late
+  if found and smaller and failed[verdicts.KEY].kind == "late" then
+    reword_if_late(found, smaller, plan)
   end
   return found, smaller
 end
@@ -301,10 +307,16 @@ local function add_challenge(totals, opts, range, plan, shown)
   if not failed then
     return
   end
+  local failing = description.vary(graded.opts, { seed = failed.seed })
+  local can_repeat = not is_real_time(opts) and failed[verdicts.KEY].kind ~= "over the limits"
+  if can_repeat then
+    machine.deadline(own.deadline)
+    reword_if_late(failed, failing, plan)
+    machine.deadline()
+  end
   print_failure(failed, opts, true)
-  if opts.shrinks and not is_real_time(opts) and failed[verdicts.KEY].kind ~= "over the limits" then
-    failed.shrunk = shrink_finding(failed, description.vary(graded.opts, { seed = failed.seed }),
-      { gives_up = true }, opts, range, plan)
+  if opts.shrinks and can_repeat then
+    failed.shrunk = shrink_finding(failed, failing, { gives_up = true }, opts, range, plan)
   end
 end
 
