@@ -114,6 +114,22 @@ local function has_failed(run)
   return decide(run.findings, policy.of(run, "strict", "search")).valid == false
 end
 
+-- Whether a failed run passes if its values get the time that the user's --recovery allows.
+---@param opts sim.Description
+---@param changes sim.Changes
+---@param tick fun()
+---@return boolean
+local function is_late_as_allowed(opts, changes, tick)
+  if not (opts.given.recovery and opts.engine.is_virtual) or opts.given["quiet-time"] then
+    return false
+  end
+  local patient = plain_with(changes)
+  patient["quiet-time"] = opts.recovery
+  local run = run_plain(opts, patient, {}, tick)
+  local _ <close> = run.world
+  return not has_failed(run)
+end
+
 -- Reading a change back proves nothing under a model that allows stale reads.
 ---@param run sim.Run
 ---@return boolean
@@ -241,6 +257,7 @@ local function learn(opts, tick, keep)
     end
   end
   found.clock = clock
+  found.is_wrong = found.is_wrong and not is_late_as_allowed(opts, changes, tick)
   keep(found)
   if probe then
     probe["warm-up"], probe["may-refuse"] = changes["warm-up"], found.may_refuse
