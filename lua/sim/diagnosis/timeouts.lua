@@ -34,9 +34,10 @@ end
 ---@param journal sim.Journal
 ---@param message sim.Message
 ---@param run sim.Run
+---@param computing_us? integer see lineage.arrival_before
 ---@return boolean
-local function is_sent_by_timer(journal, message, run)
-  local arrival = lineage.arrival_before(journal, message, run)
+local function is_sent_by_timer(journal, message, run, computing_us)
+  local arrival = lineage.arrival_before(journal, message, run, computing_us)
   return not arrival or message.sent_at > arrival.at + 1 and lists.find(run.faults, function(window)
     return window.to_us == message.sent_us and lists.contains(window.silenced or {}, message.src)
   end) ~= nil

@@ -28,6 +28,7 @@ local BATCH_US = 2000000 -- a new message so soon after a reply may still carry 
 ---@return sim.Message[][]
 local function begun_by(journal, op, run, texts)
   local by_text, found = {}, {}
+  local computing_us = run.opts.engine.is_script and 0 or nil
   for _, message in ipairs(journal.messages) do
     if message.src == op.node and message.sent_us >= op.invoke_us - HEARTBEAT_US
       and not (message.is_clients or message.request or library.folds(run, message)) then
@@ -37,8 +38,8 @@ local function begun_by(journal, op, run, texts)
       if not equal then
         by_text[text] = { message }
       elseif message.sent_us > equal[1].sent_us + MOMENT_US
-        and timeouts.is_sent_by_timer(journal, message, run) then -- or it serves another request
-        table.insert(equal, message)
+        and timeouts.is_sent_by_timer(journal, message, run, computing_us) then
+        table.insert(equal, message) -- without a timer, it would serve another request
         found[#found + 1] = #equal == 2 and equal or nil
       end
     end
@@ -127,6 +128,19 @@ local function tell(teller, retry, run)
   end
 end
 
+-- Of the retries to many nodes, those to a node of these operations matter most.
+---@param list sim.Retry[]
+---@param ops sim.Operation[]
+---@return sim.Retry[]
+local function involved_first(list, ops)
+  local involved, others = {}, {}
+  for _, retry in ipairs(list) do
+    local is_involved = lists.find(ops, function(op) return op.node == retry.copies[1].dest end)
+    table.insert(is_involved and involved or others, retry)
+  end
+  return lists.append(involved, others)
+end
+
 --- Tells the messages that some operations have repeated, and the answers that came more than once.
 ---@param teller sim.MessageTeller
 ---@param ops sim.Operation[] the most important first
@@ -144,7 +158,7 @@ function retries.tell(teller, ops, run)
   end
   for _, list in ipairs({ answered[1] and answered or unanswered, background }) do
     local left = MAX_RETRIES
-    for _, retry in ipairs(list) do
+    for _, retry in ipairs(involved_first(list, ops)) do
       local last = retry.copies[#retry.copies] -- several operations may share a retry
       if left > 0 and not is_found[last] then
         left, is_found[last] = left - 1, true
