@@ -308,6 +308,11 @@ describe("the judgement", function()
           background("node.sleep(0.5) " .. RETRY, "pause:n1@0.6-2.5"))
       end)
 
+      it("tells a retry that follows shortly after other traffic", function()
+        assert.matches("{delta=2} to n1 again",
+          background('repeat until node.rpc("n1", share, 0.81)', "partition:n1@0.6-1.5"))
+      end)
+
       it("does not take gossip for a retry", function()
         assert.not_matches("no answer", background(
           'for _ = 1, 5 do node.send("n1", share) node.sleep(0.5) end', "partition:n1@0.6-2.1"))
@@ -342,6 +347,46 @@ describe("the judgement", function()
       node.on("read", function() return { type = "read_ok", value = shown } end)]],
       "-w g-set --node-count 1 --seeds 1")
     assert.matches("late.* timer of 1 s at .*mine.lua:3", found.failures[1].verdict)
+  end)
+
+  describe("of a back-off that outlasts the final reads", function()
+    -- The gap: the seconds for which it waits after so many `tries`.
+    local BACKING_OFF = [[local node, values = require "hearsay", require("hearsay.seen").new()
+      node.on("topology", function() return { type = "topology_ok" } end)
+      node.on("read", function() return { type = "read_ok", messages = values } end)
+      node.on("share", function(msg) values:add(msg.body.value) return { type = "share_ok" } end)
+      local function share(peer, value)
+        local tries = 0
+        repeat node.sleep(%s) tries = tries + 1
+        until node.rpc(peer, { type = "share", value = value })
+      end
+      node.on("broadcast", function(msg)
+        values:add(msg.body.message)
+        for _, peer in ipairs(node.peers) do node.spawn(share, peer, msg.body.message) end
+        return { type = "broadcast_ok" }
+      end)]]
+    local SLOW_TO_RETRY = BACKING_OFF:format("tries == 4 and 30 or 0")
+
+    it("says late in the challenge's own runs, and shrinks to a command that fails", function()
+      local found = json.decode((sim("explore", SLOW_TO_RETRY, "--challenge 3c --seeds 1 --json")))
+      local failed = found.failures[1]
+      assert.equal("challenge", failed.style)
+      assert.matches("late.* timer of 30 s at .*mine.lua:7", failed.verdict)
+      assert.matches("INVALID: values are late", failed.shrunk.verdict)
+      assert.equal(1, sh:run(sh.root .. "/" .. failed.shrunk.command, { cwd = sh.folder }).status)
+    end)
+
+    it("tells the retry to the node that lacks the value", function()
+      local out = sim("shrink", SLOW_TO_RETRY:gsub("tries == 4", '%0 and peer == "n4"'),
+        "--node-count 5 --time-limit 6 --faults partition:n0@0.5-6 --strict "
+        .. [=[--load '[[1,0,"broadcast",7]]']=])
+      assert.matches("to n4 again", out)
+    end)
+
+    it("lets --recovery allow a delay that needs no fault", function()
+      assert.is_nil(explore(BACKING_OFF:format("20"), "--seeds 1 --recovery 30").survey)
+      assert.equal("failed", explore(BACKING_OFF:format("40"), "--seeds 1 --recovery 30").survey)
+    end)
   end)
 
   it("says that Maelstrom could produce a short outage, but not a long one", function()
