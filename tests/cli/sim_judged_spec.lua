@@ -59,6 +59,31 @@ describe("a project in another language", function()
     assert.matches("%(could not run%).*%-%-build", text)
   end)
 
+  it("could not run without its package, library, loader or command", function()
+    write("lacks", { ["echo.py"] = "import not_installed\n",
+      ["unique-ids.sh"] = "#!/bin/sh\nexec not-installed\n" })
+    write("parts", { ["main.c"] = EXITS:format(0), ["gone.c"] = "int gone;\n" })
+    run("chmod +x lacks/*.sh && cd parts && cc -shared -o libgone.so gone.c && "
+      .. "cc -o ../lacks/kafka main.c -Wl,--no-as-needed -L. -lgone && "
+      .. "cc -o ../lacks/g-counter main.c -Wl,--dynamic-linker=/lib/ld-other.so")
+    local text, status = sim("challenge lacks --seeds 1")
+    assert.equal(2, status)
+    assert.not_matches("✘", text)
+    assert.matches("not_installed.*not%-installed.*/lib/ld%-other.so.*libgone.so", text)
+    for _, command in ipairs({ "test", "test --virtual-time", "explore" }) do
+      text, status = sim(command .. " -w echo lacks/unique-ids.sh")
+      assert.equal(255, status)
+      assert.matches("could not run.*not%-installed", text)
+    end
+  end)
+
+  it("fails for its own crash, even after it has missed a command", function()
+    sh:write("own.sh", "not-installed\necho 'Error: mine' >&2\nexit 127\n")
+    local text, status = sim("challenge 1 own.sh --seeds 1")
+    assert.equal(1, status)
+    assert.matches("✘.*Error: mine", text)
+  end)
+
   it("takes no test lines from a copy of Maelstrom", function()
     write("copy", { ["mine/main.c"] = EXITS:format(0), README = LINE,
       ["tool/doc/02-echo/index.md"] = "maelstrom test -w kafka --bin mine",

@@ -6,7 +6,8 @@
 ---   silence    which nodes have stopped answering
 ---   ignored    which nodes the world has stopped reading
 ---   ending     whether the run reached its end, and which nodes were checked then
----   our_limits whether a limit of the simulator or the machine is to blame
+---   our_limits whether a limit of the simulator or the machine is to blame; `missing_parts`:
+---              whether the machine lacks what a program needs
 ---   facts      which statements of the nodes broke
 ---   fidelity   whether the run is about the user's script, as real nodes run it
 ---   floats     why a script has sent 5.0 for 5

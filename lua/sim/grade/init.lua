@@ -234,7 +234,8 @@ end
 function grade.of(sheet)
   local task, bin, attempts = sheet.entry.task, sheet.entry.bin, sheet.attempts
   if sheet.problem then
-    local cannot_judge = obstacles.has(path_of(sheet.entry) or bin) or nil
+    local is_unstarted = sheet.opts and not sheet.opts.engine.is_script -- a script may not parse
+    local cannot_judge = is_unstarted or obstacles.has(path_of(sheet.entry) or bin) or nil
     return { task = task, bin = bin, is_passed = false, problem = sheet.problem, attempts = {},
       passed_count = 0, doubts = {}, tried = tried.new(), cannot_judge = cannot_judge,
       verdict = verdicts.new(cannot_judge and "UNKNOWN" or "INVALID", "could not run",

@@ -1,11 +1,14 @@
 --- Reads from the header of a binary which system it is for.
 
+local format = require "sim.base.format"
 local kinds = require "sim.base.kinds"
 local obstacles = require "sim.program.obstacles"
 local system = require "sim.base.system"
 
 local HEADER = 20 -- bytes, up to the processor of an ELF file
-local CANNOT_EXECUTE = 126 -- the status of a shell
+local FIRST_PAGE = 4096 -- bytes, which hold the table of segments
+local PT_INTERP = 3 -- the segment with the path of the loader
+local CANNOT_EXECUTE, NOT_FOUND = 126, 127 -- the status of a shell
 
 -- How machine code begins: ELF, Mach-O, Mach-O for several processors, and PE.
 local SYSTEMS = { ["\x7fELF"] = "Linux", ["\xcf\xfa\xed\xfe"] = "macOS",
@@ -40,6 +43,26 @@ function binaries.platform(path)
   return { system = name, processor = name == "Linux" and ELF_PROCESSORS[header:sub(19)] or nil }
 end
 
+-- The dynamic loader that a 64-bit ELF file names, such as that of musl or of Nix.
+---@param path string
+---@return string?
+local function loader_of(path)
+  local file <close> = io.open(path, "rb")
+  local head = file and file:read(FIRST_PAGE) or ""
+  if #head < FIRST_PAGE or not head:find("^\x7fELF\2\1") then
+    return nil
+  end
+  local first = string.unpack("<I4", head, 33) -- e_phoff
+  local size, count = string.unpack("<I2I2", head, 55) -- e_phentsize, e_phnum
+  for i = 0, count - 1 do
+    local segment = head:sub(first + i * size + 1, first + i * size + 12)
+    if #segment == 12 and string.unpack("<I4", segment) == PT_INTERP then
+      return head:match("^([^\0]+)\0", string.unpack("<I4", segment, 9) + 1)
+    end
+  end
+  return nil
+end
+
 --- Says why a binary does not fit this machine; nil if it does, or is no binary.
 ---@param path string
 ---@return string?
@@ -51,7 +74,9 @@ function binaries.why_foreign(path)
       return ("is built for %s, and this is %s"):format(platform[aspect], ours)
     end
   end
-  return nil
+  local loader = loader_of(path)
+  return loader and not system.exists(loader)
+    and ("is built for a system with the loader %s"):format(format.clean(loader)) or nil
 end
 
 -- Linux may have an emulator, as under Docker Desktop and WSL. Only a start shows that.
@@ -60,7 +85,8 @@ end
 local function is_emulated(path)
   return this_machine().system == "Linux" and binaries.platform(path).system ~= "macOS"
     and system.run(("command -v bash && { timeout 1 bash -c '\"$0\"' %s </dev/null >/dev/null "
-      .. "2>&1; [ $? != %d ]; }"):format(kinds.quote(path), CANNOT_EXECUTE)) ~= nil
+      .. "2>&1; case $? in %d | %d) false; esac; }")
+      :format(kinds.quote(path), CANNOT_EXECUTE, NOT_FOUND)) ~= nil
 end
 
 --- Raises a failure if a file is a binary that this machine cannot run.

@@ -24,6 +24,7 @@ local laboratory = require "sim.run.laboratory"
 local leader = require "sim.nemesis.leader"
 local lists = require "sim.base.lists"
 local load = require "sim.options.load"
+local missing_parts = require "sim.diagnosis.missing_parts"
 local mistakes = require "sim.workloads.mistakes"
 local nemeses = require "sim.nemesis"
 local options = require "sim.options"
@@ -291,6 +292,11 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
   end
   run.probes = cluster.servers and opts.recovery and rules.checks_probes and {} or nil
   drive(run)
+  local lack = missing_parts.find(run)
+  if lack then
+    local _ <close> = world
+    return nil, lack
+  end
   local record = judge(run)
   local kinds = (opts.load or opts.operations) and not without_second_chance
     and kinds_without_success(record)

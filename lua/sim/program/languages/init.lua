@@ -18,6 +18,7 @@ local system = require "sim.base.system"
 ---@field tools sim.Tool[]? its build tools
 ---@field is_entry? fun(path: string): boolean false for a script that a search passes over
 ---@field crashes table[]? how a crash looks in a log, see sim.program.crashes
+---@field lacks string[]? patterns of a program's last error when it misses a package or a command
 ---@field caches sim.Cache[]? where its runtimes keep files of their own, outside any .cache
 ---@field compiler string? the command that must be installed
 ---@field manifest string? the name of the file at the top of a package

@@ -7,6 +7,7 @@ return {
   name = "Python",
   interpreters = { py = { "python3" } },
   caches = { { pattern = "/__pycache__/" }, { variable = "PYTHONPYCACHEPREFIX" } },
+  lacks = { "No module named ", "can't open file " },
   crashes = { { "^Traceback %(most recent call last%):$", "after", traces.python },
     { '^  File ".*", line %d+$', "after", traces.python } },
 }

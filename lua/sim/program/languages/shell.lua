@@ -5,4 +5,6 @@ return {
   name = "Shell",
   interpreters = { sh = { "sh" } },
   no_entries = { "sh" }, -- unless it is executable, see sim.program.search
+  lacks = { ": %d+: .*: not found$", ": line %d+: .*not found$", "Exec format error$",
+    ": line %d+: .*: No such file or directory$", "^%S*env: .*: No such file or directory$" },
 }

@@ -100,6 +100,8 @@ return {
     { pattern = "/%.bun/install/cache/" }, { variable = "XDG_CACHE_HOME", pattern = "/bun/" },
     { variable = "BUN_RUNTIME_TRANSPILER_CACHE_PATH" },
   },
+  lacks = { "^error: Import '[^']*' failed", "^error: JSR package .* failed to load",
+    "^error: Module not found ", "^error: Could not find .* node_modules" },
   tools = {
     { file = "^tsconfig%.json$", command = build_command, sources = { "ts" }, built = compiled },
   },
