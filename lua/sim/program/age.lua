@@ -35,9 +35,37 @@ end
 local function newer_beside(path)
   local sources = lists.filter(tree.files(tree.parent(path), 1), is_compiled)
   local named = lists.filter(sources, function(file) return tree.stem(file) == tree.stem(path) end)
-  return lists.find(named[1] and named or sources, function(file)
-    return tree.is_newer(file, path)
-  end)
+  return tree.first_newer(named[1] and named or sources, path)
+end
+
+-- The symbols of a binary name its files in C, without their folders. A header goes with its file.
+---@param path string
+---@param top string the highest folder that may have its source
+---@return string?
+local function newer_by_symbols(path, top)
+  local bytes, beside = system.read(path) or "", tree.parent(path)
+  return lists.find(projects.files(top, "-name '*.[ch]' -newer " .. tree.words(top, { path })),
+    function(file)
+      local name = tree.name(tree.stem(file)) .. ".c"
+      return bytes:find("\0" .. name .. "\0", 1, true) and not system.exists(beside .. "/" .. name)
+    end)
+end
+
+-- The sources that a compiler has recorded, unless they belong to another copy of the project.
+---@param path string
+---@return string[]?
+local function recorded_sources(path)
+  for _, language in ipairs(languages.compiled) do
+    local files = language.built_from and language.built_from(path)
+    if files then
+      local manifest = tree.find_above(tree.parent(path), assert(language.manifest))
+      local is_ours = not manifest or lists.find(files, function(file)
+        return tree.is_inside(file, tree.parent(manifest))
+      end)
+      return is_ours and files or nil
+    end
+  end
+  return nil
 end
 
 ---@param path string
@@ -57,6 +85,10 @@ end
 ---@return string? source that has changed since the program was built
 ---@return sim.Project? project that builds it
 local function newer_source(path, is_binary)
+  local recorded = is_binary and recorded_sources(path)
+  if recorded then
+    return tree.first_newer(recorded, path)
+  end
   local folder = path
   while folder:find("[^/]/+[^/]") and not system.exists(folder .. "/.git") do
     folder = tree.parent(folder)
@@ -70,7 +102,12 @@ local function newer_source(path, is_binary)
       end
     end
   end
-  return is_binary and newer_beside(path) or nil
+  if not is_binary then
+    return nil
+  end
+  local is_top = system.exists(folder .. "/.git")
+    or not path:find("^/") and tree.files(tree.parent(path), 1, "-name '*.c'")[1]
+  return newer_beside(path) or is_top and newer_by_symbols(path, folder) or nil
 end
 
 --- Says what a result is about, if a program is older than its source.

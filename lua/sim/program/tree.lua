@@ -5,6 +5,7 @@ local lists = require "sim.base.lists"
 local system = require "sim.base.system"
 
 local DEPTH = 6 -- folders
+local AT_ONCE = 200 -- paths in one command
 
 -- These hold other people's code, results or tests, and no program of the user.
 local SKIPPED = { ".?*", "node_modules", "vendor", "target", "testdata", "test", "tests",
@@ -96,6 +97,31 @@ end
 ---@return boolean
 function tree.is_newer(a, b)
   return system.run(("test %s -nt %s"):format(kinds.quote(a), kinds.quote(b))) ~= nil
+end
+
+--- The first of some files that has changed after another file.
+---@param files string[]
+---@param other string
+---@return string?
+function tree.first_newer(files, other)
+  for from = 1, #files, AT_ONCE do
+    local words = lists.map(table.move(files, from, from + AT_ONCE - 1, 1, {}), kinds.quote)
+    local found = system.run(('for f in %s; do [ "$f" -nt %s ] && printf %%s "$f" && exit; done')
+      :format(table.concat(words, " "), kinds.quote(other)))
+    if found then
+      return found
+    end
+  end
+  return nil
+end
+
+--- Whether an absolute path lies below a folder, however that is spelled.
+---@param path string
+---@param folder string
+---@return boolean
+function tree.is_inside(path, folder)
+  local parent = tree.parent(path)
+  return parent ~= path and (tree.is_same(parent, folder) or tree.is_inside(parent, folder))
 end
 
 --- Looks for a file in a folder and in those above it.

@@ -76,6 +76,35 @@ function go.programs(files)
   return tree.programs((split(files)))
 end
 
+-- A binary has a table of the files with its functions, for stack traces. Its main comes last.
+local function recorded_files(bytes)
+  local files, from = {}, bytes:find("/runtime/proc.go\0", 1, true)
+  while from do
+    local file, after = bytes:match("^([^%c]+)\0()", from)
+    files[#files + 1], from = file and file:match("^/.*%.go$"), after
+  end
+  return files
+end
+
+-- That table lacks files without code, so those count too, as do the others of a package.
+function go.built_from(binary)
+  local recorded, is_used, main = recorded_files(system.read(binary) or ""), {}, nil
+  for at = #recorded, 1, -1 do
+    local file = recorded[at]
+    is_used[tree.parent(file)] = true
+    local text = not main and "\n" .. (system.read(file) or "")
+    main = main or text and text:find("\npackage main") and text:find(MAIN) and file
+  end
+  if not main then
+    return nil
+  end
+  local module = tree.find_above(tree.parent(main), "go.mod")
+  local _, others = split(tree.files(tree.parent(module or main), not module and 1 or nil))
+  local with_code, without = tree.split(others, "\nfunc ")
+  return lists.append(lists.append({ main, module }, without),
+    lists.filter(with_code, function(file) return is_used[tree.parent(file)] end))
+end
+
 function go.find(path)
   local is_file = tree.extension(path) == "go" and system.is_file(path)
   if not is_file and not system.is_folder(path) then

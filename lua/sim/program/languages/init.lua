@@ -36,6 +36,8 @@ local system = require "sim.base.system"
 ---@field find? fun(path: string): sim.Source? the one program that a file or folder stands for
 ---@field programs? fun(files: string[]): string[], table<string, string>? the paths of all programs
 --- among some files, and the names that their build files give them
+---@field built_from? fun(binary: string): string[]? the sources that its compiler has recorded for
+--- a binary, as absolute paths; nil if there is no such record, or they are not on this machine
 ---@field uses_threads? fun(program: string): boolean takes the bytes of a built program
 
 ---@class sim.Cache

@@ -66,6 +66,16 @@ function rust.uses_threads(program)
   return program:find("RUST_MIN_STACK", 1, true) ~= nil
 end
 
+-- Cargo writes a rule for make beside each program.
+function rust.built_from(binary)
+  local rule = (system.read(binary .. ".d") or ""):match(": (/[^\n]*)") or ""
+  local files = lists.map(lists.matches(rule:gsub("\\ ", "\0"), "%S+"), function(word)
+    local file = word:gsub("\0", " ")
+    return system.is_file(file) and file or nil
+  end)
+  return rule:find("%.rs%f[ \0]") and files[1] and files or nil
+end
+
 local function needs_tokio(package)
   for _, dependency in ipairs(package.dependencies) do
     local is_always = dependency.kind == json.null and dependency.target == json.null
