@@ -91,6 +91,20 @@ describe("a project in another language", function()
     assert.not_matches("✘", text)
   end)
 
+  it("is judged by its binary if its build cannot download a dependency", function()
+    write("offline", { README = LINE, ["1_echo/main.go"] = "package main\nfunc main() {}\n" })
+    write("tools", { ["src/syscall/os_wasip1.go"] = "", ["3.c"] = EXITS:format(3),
+      go = '#!/bin/sh\n[ "$1" = env ] && exec dirname "$0"\necho "$SAYS" >&2\nexit 1\n' })
+    run("chmod +x tools/go && cc -o offline/1_echo/echo tools/3.c")
+    local function challenge(says)
+      return (sim("challenge offline --seeds 1",
+        ("PATH=%s:$PATH SAYS='%s'"):format(sh:path("tools"), says)))
+    end
+    assert.matches("judging the binary.*cannot be downloaded.*status 3",
+      challenge("module lookup disabled"))
+    assert.matches("does not compile", challenge("syntax error"))
+  end)
+
   it("could not run if our guess at its build lacks a header", function()
     local source = "#include <elsewhere/json.h>\n" .. EXITS:format(0)
     write("made", { Makefile = "", ["echo/main.c"] = source, ["unique-ids/main.c"] = source })

@@ -8,6 +8,7 @@ local format = require "sim.base.format"
 local grade = require "sim.grade"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
+local origins = require "sim.program.origins"
 local ours = require "cli.program"
 local program = require "sim.program"
 local search = require "sim.program.search"
@@ -227,7 +228,7 @@ local function of_repository(opts, tasks, folder)
     local best = search.surest(sure[1] and sure or in_lines)
     best = best[1] and best or search.best(others, workload_of(task), task.name)
     for _, candidate in ipairs(best) do
-      found[#found + 1] = entry_of(opts, task, candidate.path)
+      found[#found + 1] = entry_of(opts, task, origins.runnable(candidate))
       if not lists.contains(chosen, candidate) then
         table.insert(chosen, candidate)
       end

@@ -88,8 +88,8 @@ function program.choose(folder, wanted, command_for)
   local surest = search.surest(all)
   local is_only = #surest == 1 and not (surest[1].workload and wanted.workload)
   local chosen = #best == 1 and best[1] or not best[1] and is_only and surest[1]
-  return failure.need(chosen, not chosen and choices(folder, wanted, all, best, command_for),
-    failure.BAD_OPTIONS).path
+  return require("sim.program.origins").runnable(failure.need(chosen,
+    not chosen and choices(folder, wanted, all, best, command_for), failure.BAD_OPTIONS))
 end
 
 --- Finds how to start a program, and builds it if it is source code. Raises a failure that says

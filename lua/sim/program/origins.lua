@@ -4,8 +4,10 @@ local age = require "sim.program.age"
 local binaries = require "sim.program.binaries"
 local build = require "sim.program.build"
 local failure = require "sim.base.failure"
+local format = require "sim.base.format"
 local languages = require "sim.program.languages"
 local lists = require "sim.base.lists"
+local obstacles = require "sim.program.obstacles"
 local tree = require "sim.program.tree"
 
 local origins = {}
@@ -85,6 +87,28 @@ function origins.prefer_sources(all)
     end
   end
   return kept
+end
+
+local chosen = {} ---@type table<string, string> by the path of a source
+
+--- What to run for a program: its source, or its binary if this machine lacks what a build needs.
+---@param found sim.Candidate
+---@return string path
+function origins.runnable(found)
+  local binary = lists.find(found.binaries, function(path)
+    return not binaries.why_foreign(path)
+  end)
+  if binary and not chosen[found.path] then
+    local _, why, status = failure.catch(build.program, found.path, "native")
+    failure.need(status ~= failure.INTERRUPTED, why, status)
+    chosen[found.path] = found.path
+    if why and obstacles.has(found.path) then
+      chosen[found.path] = binary
+      io.stderr:write(format.clean(("hearsay: judging the binary %s, since %s")
+        :format(binary, why:match("^(.-):?%f[\n\0]"))), "\n")
+    end
+  end
+  return chosen[found.path] or found.path
 end
 
 return origins
