@@ -32,8 +32,9 @@ end
 ---@return string
 local function row(case)
   local verdict = case.verdict
+  local why = lists.append({ verdict.mark ~= "VALID" and verdict.headline or nil }, { case.caveat })
   local cells = { case.name, case.program or "", BY_KIND[verdict.kind] or BY_MARK[verdict.mark],
-    case.seeds, verdict.mark ~= "VALID" and verdict.headline or "" }
+    case.seeds, table.concat(why, ". ") }
   return "| " .. table.concat(lists.map(cells, plain), " | ") .. " |\n"
 end
 

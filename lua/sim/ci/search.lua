@@ -18,8 +18,9 @@ end
 ---@param totals table what `explore --json` prints
 ---@param program string?
 ---@param verdict sim.Verdict of the whole search
+---@param caveat string? about the program
 ---@return sim.Suite
-function search.suite(totals, program, verdict)
+function search.suite(totals, program, verdict, caveat)
   local seeds = ("%d of %d"):format(totals["valid-count"], totals.seeds)
   local cases = lists.map(totals.failures, function(failed)
     return { name = ("explore, seed %d"):format(failed.seed), program = program, seeds = seeds,
@@ -33,7 +34,9 @@ function search.suite(totals, program, verdict)
     cases[1] = { name = "explore", program = program, seeds = seeds, verdict = verdict,
       details = table.concat(lines, "\n") }
   end
-  local table_lines = checklist.lines(totals.checklist, {})
+  cases[1].caveat = caveat
+  local table_lines = lists.append({ caveat and "Note: " .. caveat },
+    checklist.lines(totals.checklist, {}))
   if table_lines[1] then
     local first = cases[1]
     first.details = table.concat(lists.append(table_lines, { first.details }), "\n")

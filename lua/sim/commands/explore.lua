@@ -414,15 +414,16 @@ function explore.main(opts)
   totals.checklist = totals_of.coverage(totals).cells
   local verdict = totals_of.verdict(totals)
   totals[verdicts.KEY] = verdict
+  local caveat = not opts.merge and opts.run.program.caveat or nil
   if opts.json then
     io.stdout:write(results.encode(totals), "\n")
   else
     print_totals(totals, verdict, opts)
-    if not opts.merge and opts.run.program.caveat then
-      io.stdout:write("Note: ", format.clean(opts.run.program.caveat), "\n")
+    if caveat then
+      io.stdout:write("Note: ", format.clean(caveat), "\n")
     end
   end
-  ci.write(opts, ci_search.suite(totals, opts.run.given.bin --[[@as string?]], verdict))
+  ci.write(opts, ci_search.suite(totals, opts.run.given.bin --[[@as string?]], verdict, caveat))
   return marks.status(verdict.valid)
 end
 

@@ -215,7 +215,7 @@ end
 function show.case(result)
   local doubt, shown = result.doubts[1], result.shown
   return { name = result.task.name .. " " .. result.task.title, program = result.bin,
-    verdict = result.verdict,
+    verdict = result.verdict, caveat = result.opts and result.opts.program.caveat,
     seeds = shown and ("%d of %d"):format(result.passed_count, #result.attempts) or "",
     details = result.problem or table.concat(details(result, {}), "\n"),
     command = doubt and doubt.command or shown and shown.command }
