@@ -161,13 +161,13 @@ $(BENCH_PROGRAMS): %: %.o $(LIBRARY)
 $(BUILD)/tests/bench/disk_logs: %: %.o $(LIBRARY)
 	@$(LINK) -o $@ $< $(LIBRARY) -lsqlite3 -llmdb $(SYSTEM_LIBS)
 
-bench: ## run the benchmarks, each beside its baseline (ONLY=text); 10 minutes
+bench: ## run the benchmarks, each beside its baseline (ONLY=text); 20 minutes
 	@scripts/deps build test
 	@scripts/deps bench || true
 	@scripts/deps servers || true
 	@$(MAKE) -s all $(BENCH_PROGRAMS)
 	@$(MAKE) -s $(BUILD)/tests/bench/disk_logs || true
-	@./node --lua tests/bench/main.lua $(BUILD) "$(ONLY)"
+	@. scripts/env && ./node --lua tests/bench/main.lua $(BUILD) "$(ONLY)"
 
 bench-guard: ## count instructions a message, beside the committed figures (UPDATE=1: commit new)
 	@scripts/deps build
