@@ -24,6 +24,7 @@ local system = require "sim.base.system"
 ---@field bucket? string
 ---@field is_provisional? boolean whether a program that keeps data got this id as a free one
 ---@field replaces? string the machine that had this id, if the folder is new here
+---@field passed_over? live.Folder see folders.passed_over
 ---@field file? file* the claim file, while we have its lock
 local Folder = {}
 Folder.__index = Folder
@@ -109,6 +110,25 @@ function folders.of(root, id)
     data_path = own or path }, Folder)
   folder:read_claim()
   return folder
+end
+
+--- The data of another node on this machine, if the node that --id names has never run here.
+---@param root live.Root
+---@param ids string[] of all nodes
+---@param named string
+---@return live.Folder?
+function folders.passed_over(root, ids, named)
+  local own = folders.of(root, named)
+  if not root.keeps_data or own:exists() or own:may_have_data() then
+    return nil
+  end
+  for _, id in ipairs(ids) do
+    local other = folders.of(root, id)
+    if other:exists() and other:may_have_data() then
+      return other
+    end
+  end
+  return nil
 end
 
 function Folder:read_claim()

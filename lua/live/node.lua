@@ -74,13 +74,14 @@ function node.main(opts)
   elseif root.note and not opts.id then
     say(root.note)
   end
+  local passed_over = opts.id and folders.passed_over(root, ids, opts.id)
   folder, why = waiting.retry(bucket.connection, say, function()
     return choice.take(claim, ids, root, opts.id)
   end)
   if not folder then
     return not why and 0 or nil, why
   end
-  log.id = folder.id
+  log.id, folder.passed_over = folder.id, passed_over
   if opts.id and folder.replaces and not folder:may_have_data() then
     say(("%s last ran on %s, and none of its data is in %s. It starts empty, as a replacement")
       :format(folder.id, folder.replaces, folder.data_path))

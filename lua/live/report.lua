@@ -23,6 +23,15 @@ function report.state_of(host)
   return state == "ready" and host.relay.is_congested and "overloaded" or state
 end
 
+-- The data beside which the node has started empty. The disk ids show whether a node uses it.
+---@param folder live.Folder
+---@return {id: string, disk: string?, own_disk: string?}?
+local function passed_over(folder)
+  local other = folder.passed_over
+  return other and other:exists() and { id = other.id, disk = other.disk, own_disk = folder.disk }
+    or nil
+end
+
 ---@param host table
 ---@return table body
 function report.of(host)
@@ -46,7 +55,7 @@ function report.of(host)
     unread_bytes = process and program.unread or 0,
     memory_bytes = process and proc.tree_memory(process:pid()),
     host_memory_bytes = proc.memory(pid),
-    measures = program.measures:list(),
+    measures = program.measures:list(), passed_over = passed_over(host.folder),
   }
 end
 

@@ -98,6 +98,25 @@ local function differences(nodes, field)
   return parts[2] and table.concat(parts, "; "), values
 end
 
+-- Whether every node has started empty beside data that no node uses. If only some have, they may
+-- be replacements on machines that had another id before.
+---@param nodes table[]
+---@param answers table<string, table> by id
+---@return string?
+local function wrong_ids(nodes, answers)
+  local parts = {}
+  for i, node in ipairs(nodes) do
+    local data = node.passed_over
+    local owners = data and answers[data.id] and answers[data.id].passed_over
+    if not owners or owners.own_disk == data.disk then
+      return nil
+    end
+    parts[i] = ("%s beside %s"):format(node.node_id, data.id)
+  end
+  return parts[1] and ("every node started empty, beside the data of another: %s. Check --id on "
+    .. "each machine; see hearsay help operations#wrong-ids"):format(table.concat(parts, ", "))
+end
+
 -- Explains why the services fail, if they say so. A timestamp changes no value. Silence proves
 -- nothing, since we may have access only to the nodes.
 ---@param cluster table
@@ -143,6 +162,10 @@ local function survey(cluster, seconds)
   local sizes = differences(nodes, "cluster_size")
   if sizes then
     table.insert(problems, "--nodes differs: " .. sizes)
+  end
+  local id_problem = wrong_ids(nodes, answers)
+  if id_problem then
+    table.insert(problems, id_problem)
   end
   local store_problem, lacks_jetstream = streams.of(cluster):problem()
   if lacks_jetstream then

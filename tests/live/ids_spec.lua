@@ -95,6 +95,44 @@ describe("a host of ./live", function()
     assert.equal("n0", cluster:boot("a", "--id n0"):id())
   end)
 
+  local function boot_named(cluster, of_n0, of_n1)
+    local hosts = { cluster:boot(of_n0, "--id n0"), cluster:boot(of_n1, "--id n1") }
+    for _, host in ipairs(hosts) do
+      cluster:insist(host:id(), { type = "add", delta = 1 })
+    end
+    return hosts
+  end
+
+  it("is not healthy if every machine has the wrong --id, until that is put right", function()
+    local cluster = machines.cluster("swapped", { nodes = 2, program = COUNTER })
+    machines.stop(boot_named(cluster, "a", "b"), "KILL")
+    local hosts = boot_named(cluster, "b", "a")
+    local ran = cluster:live("status")
+    assert.equal(1, ran.status)
+    assert.matches("every node started empty.*: n0 beside n1, n1 beside n0", ran.out)
+
+    machines.stop(hosts, "KILL")
+    sh:run("rm -r a/store/live/demo/n1 b/store/live/demo/n0 [ab]/store/live/demo/*.claim",
+      { cwd = sh:path("swapped") })
+    boot_named(cluster, "a", "b")
+    lab.await("the adds", function() return cluster:ask("n0", { type = "read" }).value == 4 end)
+    assert.equal(0, cluster:live("status").status)
+  end)
+
+  for name, places in pairs({ in_one = { "a", "a", "a", "a" }, moved = { "a", "b", "c", "a" } }) do
+    it("is healthy after all nodes were replaced in turn: " .. name, function()
+      local cluster = machines.cluster(name, { nodes = 2, program = COUNTER })
+      for i, host in ipairs(boot_named(cluster, places[1], places[2])) do
+        local id, place = host:id(), places[i + 2]
+        machines.stop({ host }, "KILL")
+        sh:run(("rm -rf %s/store/live/demo/%s*"):format(place, id), { cwd = sh:path(name) })
+        cluster:insist(cluster:boot(place, "--id " .. id):id(), { type = "add", delta = 1 })
+      end
+      assert.equal("n0", cluster:ask("n1", { type = "live_status" }).passed_over.id)
+      assert.equal(0, cluster:live("status").status)
+    end)
+  end
+
   it("takes a free id if its program keeps no data", function()
     local cluster = machines.cluster("stateless", { nodes = 1,
       program = machines.NODE .. " " .. sh.root .. "/challenges/echo_1.lua" })
