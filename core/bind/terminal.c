@@ -2,6 +2,7 @@
 #include "bind/bind.h"
 
 #include <sys/ioctl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 /*** Whether a descriptor is a terminal.
@@ -9,6 +10,15 @@
 static int is_terminal(lua_State *L)
 {
   lua_pushboolean(L, isatty((int)luaL_checkinteger(L, 1)));
+  return 1;
+}
+
+/*** Whether a descriptor is a pipe.
+ * @tparam integer descriptor */
+static int is_pipe(lua_State *L)
+{
+  struct stat file;
+  lua_pushboolean(L, fstat((int)luaL_checkinteger(L, 1), &file) == 0 && S_ISFIFO(file.st_mode));
   return 1;
 }
 
@@ -38,8 +48,11 @@ static int rows(lua_State *L)
 
 int bind_terminal(lua_State *L)
 {
-  static const luaL_Reg functions[] = {
-    {"columns", columns}, {"is_terminal", is_terminal}, {"rows", rows}, {NULL, NULL}};
+  static const luaL_Reg functions[] = {{"columns", columns},
+                                       {"is_pipe", is_pipe},
+                                       {"is_terminal", is_terminal},
+                                       {"rows", rows},
+                                       {NULL, NULL}};
   luaL_newlib(L, functions);
   return 1;
 }

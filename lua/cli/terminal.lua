@@ -7,6 +7,8 @@ local terminal = {
   --- The columns of a descriptor (1 is standard output, 2 standard error); nil if it is not a
   -- terminal or has no width.
   columns = screen.columns,
+  --- Whether a descriptor is a pipe.
+  is_pipe = screen.is_pipe,
 }
 
 -- A variable of the environment. Empty ones count as not set, as POSIX says for locales.

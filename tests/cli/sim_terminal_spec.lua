@@ -50,6 +50,14 @@ describe("in a terminal", function()
     { "serve", "--no-open" }, { "watch", RUN, "timeout --foreground -s INT 1 ./sim " },
   }
 
+  it("draws a progress bar if the output goes to a file, but not if it goes to a pipe", function()
+    local search = "./sim explore challenges/echo_1.lua --seeds 2 --time-limit 1"
+    assert.matches("of 2 seeds[^\n]*\27%[K", (run("", search .. " >out.txt")))
+    local piped = run("", search .. " | cat")
+    assert.matches("2 seeds: 2 valid", piped)
+    assert.not_matches("\27", piped)
+  end)
+
   it("every command has a use here", function()
     local names, all = {}, { table.unpack(commands.names) }
     for i, use in ipairs(USES) do

@@ -1,5 +1,6 @@
 --- Shows the progress of a long command on standard error. A terminal gets one line that is redrawn
--- and finally erased. A log gets a line every thirty seconds.
+-- and finally erased. A log gets a line every thirty seconds. So does a terminal if standard output
+-- is a pipe, since its reader may print into the redrawn line at any time.
 -- @module sim.base.progress
 
 local format = require "sim.base.format"
@@ -22,8 +23,9 @@ local progress = {}
 -- @tparam[opt] table world for tests: `columns` (nil in a log), `write(text)`, `now()` in seconds
 -- @treturn progress
 function progress.new(noun, all, world)
+  local can_redraw = terminal.is_live(2) and not terminal.is_pipe(1)
   world = world or {
-    columns = terminal.is_live(2) and (terminal.columns(2) or 80) or nil, now = machine.now,
+    columns = can_redraw and (terminal.columns(2) or 80) or nil, now = machine.now,
     write = function(text) io.stderr:write(text) end,
   }
   return setmetatable({ noun = noun, all = all, world = world, start = world.now(),
