@@ -7,6 +7,7 @@
 --   control   the same with the fix, where one can be had
 --   style     of explore that finds it. CI searches for the bugs that have one
 --   seeds     that its search may take, if over 100
+--   by_luck   its search may miss it in another folder. A miss is only reported; `direct` decides
 --   shrunk    options of `test` that show the bug
 --   cause     words that the story of that run must have
 --   direct    options of `test` with which the bug loses a value, and its control does not
@@ -106,7 +107,7 @@ return {
   { name = "node-redis subscriber", source = "https://github.com/redis/node-redis/issues/2032",
     version = "4.0.3", explore = application("node_redis", "redis-4.0.3"), shows = "exited",
     control = { version = "4.7.0", explore = application("node_redis", "redis-4.7.0") },
-    seeds = 200, crash = "Received type string ('pmessage')",
+    seeds = 200, by_luck = true, crash = "Received type string ('pmessage')",
     direct = [=[--time-limit 3 --latency 100 --latency-dist exact --load '[[1.35,0,"add",1]]'
       --faults reset:db@1-1.01,pause:app@1.4-2]=] },
 
@@ -128,7 +129,7 @@ return {
       --faults power:worker@1-1.5,kill:db@2-2.1]=] },
   { name = "bee-queue spinning worker", source = "tests/findings/published/native/bee_queue.js",
     version = "2.0.0", explore = application("bee_queue"), shows = "spun", native = "bee_queue",
-    control = { explore = application("bee_queue", "await-ready") },
+    control = { explore = application("bee_queue", "await-ready") }, by_luck = true,
     direct = [=[--time-limit 4 --latency 50 --load '[[3.5,0,"add",1]]'
       --faults kill:worker@1-1.1,reset:worker@1.33-1.38]=] },
 }

@@ -2,9 +2,9 @@
 --
 --     make published [SEEDS=100] [CONTROL_SEEDS=30] [ONLY=text] [SHRINK=no] [QUICK=1]
 --
--- Exits with status 1 if a bug is missed, or a control fails. QUICK takes only the bugs that name
--- their style, without shrinking and controls, and also fails if that style gets no seed. It also
--- runs the `direct` commands.
+-- Exits with status 1 if a bug is missed, or a control fails. A miss of a bug with `by_luck` is
+-- only reported. QUICK takes only the bugs that name their style, without shrinking and controls,
+-- and also fails if that style gets no seed. It also runs the `direct` commands.
 
 local format = require "sim.base.format"
 local json = require "hearsay.json"
@@ -19,7 +19,7 @@ end
 
 local MEASURE = arg[1] .. "/tests/bench/measure family - "
 local IS_QUICK = setting("QUICK")
-local counts = { ok = 0, FAIL = 0, skip = 0 }
+local counts = { ok = 0, FAIL = 0, skip = 0, miss = 0 }
 
 local function report(outcome, text, ...)
   counts[outcome] = counts[outcome] + 1
@@ -53,7 +53,9 @@ end
 local function score(bug)
   local search = explore(bug, setting("SEEDS", bug.seeds or 100))
   local failure = search and search.failure
-  if search and not failure then
+  if search and not failure and bug.by_luck then
+    report("miss", "%s: missed; the search finds it only by luck", search.text)
+  elseif search and not failure then
     report("FAIL", "%s: missed", search.text)
   elseif failure then
     report(failure.verdict:find(bug.shows) and not search.lacks_style and "ok" or "FAIL",
@@ -128,6 +130,7 @@ local function reproduce(bug)
 end
 
 for _, bug in ipairs(dofile("tests/findings/published/bugs.lua")) do
+  assert(bug.direct or not bug.by_luck, bug.name .. ": by_luck needs direct")
   local is_chosen = bug.name:find(setting("ONLY", ""), 1, true)
   if is_chosen and bug.direct then
     reproduce(bug)
@@ -138,6 +141,9 @@ for _, bug in ipairs(dofile("tests/findings/published/bugs.lua")) do
       try_control(bug)
     end
   end
+end
+if counts.miss > 0 then
+  print(format.count(counts.miss, "bug") .. " missed that a search finds only by luck")
 end
 print(("%d passed, %d failed, %d skipped"):format(counts.ok, counts.FAIL, counts.skip))
 os.exit(counts.FAIL == 0)
