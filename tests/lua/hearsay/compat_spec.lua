@@ -95,9 +95,32 @@ describe("old options of gossip", function()
     ]]))
   end)
 
-  it("a policy that is started by its module has its defaults", function()
-    for _, name in ipairs({ "push", "batch", "plumtree", "hub", "direct", "anti_entropy" }) do
-      testing.start(('require("hearsay.gossip.%s").start {}\n'):format(name), { nodes = 2 }):run(3)
+  it("a policy that is started by its module has its defaults #slow", function()
+    local function run_module(name, options)
+      local nodes = testing.start(([[
+        local node, spread = require "hearsay", require("hearsay.gossip.%s").start { %s }
+        node.on_init(function() spread.neighbours = node.peers end)
+        for i = 1, 2 do node.after(2 * i, function() spread:add(node.id .. i) end) end
+      ]]):format(name, options), { nodes = 3, latency = 10 })
+      nodes:run(3)
+      nodes:isolate("n0")
+      nodes:run(9)
+      nodes:heal()
+      nodes:run(4)
+      return nodes.world:fingerprint()
+    end
+    for name, defaults in pairs({
+      push = { timeout = 0.5, cap = 2 }, batch = { window = 0.5, jitter = 0.1, retry = 1 },
+      plumtree = { window = 1, timeout = 0.5, retry = 2 }, direct = { window = 0, retry = 2 },
+      hub = { window = 0.3, margin = 0.02, timeout = 1, retry = 1 },
+      anti_entropy = { window = 0.5 },
+    }) do
+      local plain = run_module(name, "")
+      for option, value in pairs(defaults) do
+        local where = name .. " " .. option
+        assert.equal(plain, run_module(name, option .. " = " .. value), where)
+        assert.not_equal(plain, run_module(name, option .. " = " .. 2 * value + 0.1), where)
+      end
     end
   end)
 end)
