@@ -133,6 +133,9 @@ Four modules are enough for the challenges: [hearsay](api/hearsay.md) for messag
 | agree on one order of changes | `raft` | [lin-kv](../challenges/lin_kv.lua) |
 | learn which nodes have failed | `swim` | [SWIM](../challenges/membership/swim.lua) |
 
+A file from `hearsay new` may also require [the helpers of policies](docs/policy-helpers.md), or
+[sim.server](docs/server-files.md).
+
 The examples assume `local node = require "hearsay"`, and
 each other module under the last part of its name. Times are in seconds unless stated otherwise. A
 wrong argument raises an error at the line of the call. A failure of the network or the disk returns
