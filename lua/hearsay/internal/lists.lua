@@ -64,4 +64,13 @@ function lists.by_number(a, b)
   return #a < #b or #a == #b and a < b
 end
 
+--- A new list of the last `count` items, or of all if there are fewer.
+---@generic T
+---@param list T[]
+---@param count integer
+---@return T[]
+function lists.last(list, count)
+  return table.move(list, math.max(1, #list - count + 1), #list, 1, {})
+end
+
 return lists

@@ -116,4 +116,17 @@ function roles.address(list, id, port)
   return (roles.name(list, id):gsub("^%S+", "%0:" .. port))
 end
 
+--- Replaces the node ids in a text by their names. A file's name and a quoted value keep theirs.
+---@param text string
+---@param list sim.RoleNodes[]?
+---@return string
+function roles.in_text(text, list)
+  local is_quoted = false
+  return (text:gsub('("?)([%w_/.-]*)', function(mark, word)
+    is_quoted = is_quoted ~= (mark == '"')
+    local id, stop = word:match("^(n%d+)(%.?)$")
+    return id and not is_quoted and mark .. roles.name(list, id) .. stop
+  end))
+end
+
 return roles

@@ -136,7 +136,7 @@ local function struck(list, run)
     local own = lists.filter(list, function(exchange) return is_struck(exchange, window, run) end)
     table.move(own, 1, math.min(#own, MAX_OF_FAULT), #all + 1, all)
   end
-  return table.move(all, math.max(1, #all - MAX_STRUCK + 1), #all, 1, {})
+  return lists.last(all, MAX_STRUCK)
 end
 
 -- The last request on each connection that a stuck node neither uses nor closes. That is how a
@@ -151,7 +151,7 @@ local function abandoned(list, story)
       and not (exchange.next or exchange.connection.is_closed)
       and sent.sent_us >= 0 and sent.sent_us < story.run.duration_us
   end)
-  return table.move(all, math.max(1, #all - MAX_ABANDONED + 1), #all, 1, {})
+  return lists.last(all, MAX_ABANDONED)
 end
 
 -- Leaves out most rounds of a poll or a retry.
@@ -197,7 +197,7 @@ local function choose(all, story)
       end))
   end)
   local room = math.max(MIN_OTHERS, MAX_BETWEEN_ROLES - count)
-  lists.map(table.move(others, math.max(1, #others - room + 1), #others, 1, {}), take)
+  lists.map(lists.last(others, room), take)
   return is_chosen
 end
 

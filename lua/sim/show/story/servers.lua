@@ -41,7 +41,7 @@ end
 ---@return sim.Operation[]
 local function detailed_operations(story)
   local all = story.operations
-  local chosen = table.move(all, math.max(1, #all - LAST + 1), #all, 1, {})
+  local chosen = lists.last(all, LAST)
   for i = #all - LAST, 1, -1 do
     local op = all[i]
     if #chosen < MAX_DETAILED and lists.contains(story.witness, op)

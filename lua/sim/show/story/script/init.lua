@@ -100,7 +100,7 @@ local function shortened(lines)
   local rest = lists.filter(table.move(lines, #kept + 1, #lines, 1, {}), function(line)
     return not line["is-change"]
   end)
-  rest = table.move(rest, math.max(1, #rest - FEW_LINES + 1), #rest, 1, {})
+  rest = lists.last(rest, FEW_LINES)
   table.insert(kept, { text = ("(%d more lines)"):format(#lines - #kept - #rest) })
   return lists.append(kept, rest)
 end

@@ -1,0 +1,77 @@
+--- Tells the end of a story: the rule that was broken, and what explains that.
+
+local facts = require "sim.diagnosis.facts"
+local lists = require "sim.base.lists"
+local proofs = require "sim.show.story.proofs"
+local replicas = require "sim.diagnosis.replicas"
+local roles = require "sim.server.roles"
+local verdicts = require "sim.show.verdict"
+
+local conclusion = {}
+
+local MAX_EXPLANATIONS = 4
+
+-- Names the node once. The rest may quote its log, which stays as it is.
+---@param problem sim.Problem
+---@param list sim.RoleNodes[]?
+---@return string
+local function describe_problem(problem, list)
+  local name, start = roles.name(list, problem.node), problem.node .. " "
+  if problem.text:sub(1, #start) == start then
+    return name .. problem.text:sub(#start)
+  end
+  return name .. (problem.rule == "stuck" and " " or ": ") .. problem.text
+end
+
+-- The rows with which `test` explains a failure, beside its cases.
+---@param run sim.Run
+---@param told sim.Row?
+---@return sim.Row[]
+local function explanations(run, told)
+  return lists.map(verdicts.of(run).rows, function(row)
+    local is_of_nodes = row.about == "nodes" and row.severity ~= "remark"
+      and not lists.contains({ "no success", "journal", "node warnings" }, row.kind)
+    local is_of_history = row.about == "history" and row.severity == "error"
+      and (type(row.case) ~= "table" or row.case.stale)
+    return row ~= told and row.label ~= "" and (is_of_nodes or is_of_history) and row or nil
+  end)
+end
+
+---@param run sim.Run
+---@param rows sim.Row[]
+---@param end_us integer
+---@param add sim.Add
+function conclusion.tell(run, rows, end_us, add)
+  local broken, problem = run.broken, proofs.problem(run)
+  if problem and problem.code == "broken fact" and broken.first then
+    for _, statement in ipairs(lists.append({ broken.earlier }, { broken.first })) do
+      add(statement.time_us - run.start_us, "broken",
+        roles.name(run.opts.roles, statement.node) .. " " .. facts.describe(statement,
+          statement == broken.first and broken.earlier or broken.earlier and broken.first),
+        statement.node)
+    end
+    if broken.first.kind == "replica" then
+      add(broken.first.time_us - run.start_us, "broken",
+        replicas.cause(broken.first, broken.earlier))
+    end
+  elseif problem then
+    add(problem.time // 1000, "broken", describe_problem(problem, run.opts.roles), problem.node)
+  else
+    add(end_us, "broken", roles.in_text(rows[1] and rows[1].label .. ": " .. rows[1].text
+      or verdicts.line(verdicts.of(run)), run.opts.roles))
+    for i = 2, #rows do -- those that continue the first
+      if rows[i].label ~= "" or i > 2 and (not rows[i].case or rows[i].case ~= rows[1].case) then
+        break
+      end
+      add(end_us, "broken", roles.in_text(rows[i].text, run.opts.roles))
+    end
+    for _, row in ipairs({ table.unpack(explanations(run, rows[1]), 1, MAX_EXPLANATIONS) }) do
+      add(end_us, "broken", roles.in_text(row.label .. ": " .. row.text, run.opts.roles))
+    end
+  end
+  for _, line in ipairs(verdicts.excerpts(verdicts.of(run))) do
+    add(problem and problem.time // 1000 or end_us, "broken", line)
+  end
+end
+
+return conclusion

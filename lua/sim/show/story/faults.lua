@@ -1,0 +1,122 @@
+--- Tells when the faults of a story begin and end.
+
+local faults = require "sim.nemesis.faults"
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+
+local fault_events = {}
+
+local MAX_FAULTS = 24
+local TRIGGER_US = 1000 -- a fault that begins so soon after a message is said to follow it
+
+-- The last message that a struck node sent just before a fault.
+---@param window sim.Window
+---@param messages sim.Message[]
+---@param nodes string[]
+---@return string
+local function trigger_of(window, messages, nodes)
+  local found
+  for _, message in ipairs(messages) do
+    if message.sent_us >= window.from_us then
+      break
+    elseif message.sent_us >= window.from_us - TRIGGER_US
+      and lists.contains(nodes, message.src) then
+      found = message
+    end
+  end
+  return found and (", just after %s sent %s"):format(found.src, found.kind) or ""
+end
+
+-- The first message that arrives at the end of a fault that kept it.
+---@param window sim.Window
+---@param messages sim.Message[]
+---@param nodes string[]
+---@return string
+local function late_of(window, messages, nodes)
+  for _, message in ipairs(messages) do
+    if message.received_us == window.to_us and message.sent_us < window.to_us
+      and lists.contains(nodes, message.src) then
+      return (": %s gets the %s that %s sent at %s"):format(message.dest, message.kind, message.src,
+        format.seconds(message.sent_us * 1000))
+    end
+  end
+  return ""
+end
+
+-- The nodes that work again when a window ends. Another fault may still hold some of its own.
+---@param run sim.Run
+---@param window sim.Window
+---@return string[]
+local function back_after(run, window)
+  return lists.filter(window.silenced, function(id)
+    return not lists.filter(run.faults, function(other)
+      return other.from_us <= window.to_us and window.to_us < faults.end_us(other)
+        and lists.contains(other.silenced or {}, id)
+    end)[1]
+  end)
+end
+
+---@param window sim.Window
+---@param end_us number
+---@param add sim.Add
+local function tell_absences(window, end_us, add)
+  for _, absence in ipairs(window.absences or {}) do
+    local from_us = window.from_us + absence.from_us
+    local to_us = window.from_us + (absence.to_us or math.huge)
+    if absence.text and from_us <= end_us then
+      add(from_us, "fault", ("%s %s"):format(absence.node, absence.text))
+    end
+    if absence.text and to_us <= end_us then
+      add(to_us, "fault", absence.node .. " starts again")
+    end
+  end
+end
+
+---@param run sim.Run
+---@param window sim.Window
+---@param messages sim.Message[]
+---@param end_us number
+---@param add sim.Add
+local function tell_window(run, window, messages, end_us, add)
+  local nodes = lists.matches(window.text, "[^%s,]+")
+  add(window.from_us, "fault", ("%s: %s%s"):format(window.fault, window.text,
+    trigger_of(window, messages, nodes)))
+  local back = window.silenced and back_after(run, window)
+  if faults.end_us(window) < end_us and not back then
+    add(window.to_us, "fault", ("the %s ends%s"):format(window.fault,
+      late_of(window, messages, nodes)))
+  elseif faults.end_us(window) < end_us and back[1] then
+    add(window.to_us, "fault", ("%s back after the %s"):format(table.concat(back, ", "),
+      window.fault))
+  end
+  tell_absences(window, end_us, add)
+end
+
+--- Returns the windows that have caught one message, which are told with that.
+---@param run sim.Run
+---@param told {journal: sim.Journal, between_servers: sim.Message[]}
+---@param end_us number
+---@param add sim.Add
+---@return sim.Window[]
+function fault_events.tell(run, told, end_us, add)
+  local windows = lists.filter(run.faults, function(window)
+    return not run.fault_origins[window.number].is_idle and window.from_us <= end_us
+  end)
+  local shown = windows[MAX_FAULTS + 1] and lists.last(windows, MAX_FAULTS // 2) or windows
+  local single = {}
+  if #shown < #windows then
+    add(windows[1].from_us, "fault", format.count(#windows - #shown, "earlier fault"))
+  end
+  for _, window in ipairs(shown) do
+    local origin = run.fault_origins[window.number]
+    local is_one_link = origin.others and #origin.nodes == 1 and #origin.others == 1
+    if is_one_link and told.journal.by_id[origin.caught] then
+      single[#single + 1] = window
+    else
+      tell_window(run, window, told.between_servers, end_us, add)
+    end
+  end
+  return single
+end
+
+return fault_events

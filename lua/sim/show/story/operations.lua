@@ -1,0 +1,81 @@
+--- Tells the clients' operations in a story.
+
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+local proofs = require "sim.show.story.proofs"
+local roles = require "sim.server.roles"
+local value = require "sim.base.value"
+
+local operation_events = {}
+
+operation_events.MAX = 12
+local QUOTED = 200 -- columns of a value
+
+---@param v any
+---@return string
+local function quote(v)
+  return v == nil and "" or " " .. format.cut(value.text(v), QUOTED)
+end
+
+---@param op sim.Operation
+---@return string
+local function outcome_of(op)
+  if not op.complete_us then
+    return "no reply yet"
+  end
+  local outcome = op.error and (op.error.name or "error") or op.result == true and "ok"
+    or "ok" .. quote(op.result)
+  if op.commit and not op.error then
+    outcome = ("%s, and commit_offsets%s: ok"):format(outcome, quote(op.commit))
+  end
+  local is_late = op.complete_us - op.invoke_us >= 1000
+  return outcome .. (is_late and " at " .. format.seconds(op.complete_us * 1000) or "")
+end
+
+--- Tells the whole witness, and the latest other operations of its key. Returns those of the load.
+---@param run sim.Run
+---@param proof sim.Witness
+---@param add sim.Add
+---@return sim.Operation[]
+---@return table<sim.Operation, sim.ToldOperation>
+function operation_events.tell(run, proof, add)
+  local key = proof.case.key
+  local load = lists.filter(run.history, function(op)
+    return proof.has[op] or not op.final and op.invoke_us <= (proof.end_us or math.huge)
+  end)
+  local about = lists.filter(load, function(op)
+    return not op.final and (key == nil or not run.rules.is_about or run.rules.is_about(op, key))
+  end)
+  about = about[1] and about or load
+  local latest = #load <= operation_events.MAX // 2 and load
+    or lists.last(about, operation_events.MAX)
+  local shown = lists.filter(load, function(op)
+    return proof.has[op] or lists.contains(latest, op)
+  end)
+  if #shown < #load then
+    add(load[1].invoke_us, "operation", format.count(#load - #shown, "other operation")
+      .. ", not shown")
+  end
+  local told = {}
+  for _, op in ipairs(shown) do
+    local operation = run.rules.operations[op.f]
+    local name = operation.is_local and not operation.is_local(op) and operation.message or op.f
+    local request, outcome = name .. quote(op.value), outcome_of(op)
+    local event = add(op.invoke_us, "operation", ("%s gets %s: %s"):format(
+      roles.name(run.opts.roles, op.node), request, outcome), op.node)
+    told[op] = event and { event = event, request = request, outcome = outcome }
+  end
+  return about, told
+end
+
+---@param run sim.Run
+---@param add sim.Add
+function operation_events.tell_recovery(run, add)
+  local problem = proofs.problem(run)
+  if run.opts.recovery and problem and problem.time // 1000 > run.duration_us then
+    add(run.duration_us, "operation", (run.faults[1] and "the faults are" or "the load is")
+      .. " over; each node that is up gets new operations of each kind, until it answers")
+  end
+end
+
+return operation_events

@@ -1,0 +1,110 @@
+--- Finds what proves the failure of a run: a problem, rows of the verdict, and operations.
+
+local ending = require "sim.diagnosis.ending"
+local finding = require "sim.verdict.finding"
+local incidents = require "sim.record.incidents"
+local lists = require "sim.base.lists"
+local verdicts = require "sim.show.verdict"
+local witness = require "sim.diagnosis.witness"
+
+--- The operations that prove a failure.
+---@class sim.Witness
+---@field case table of the checker; empty if there is none
+---@field has table<sim.Operation, true>
+---@field end_us integer? when the proof was complete
+---@field final_us integer? just before the final operations, if the proof needs none of them
+
+local proofs = {}
+
+--- The problem that has ended the run, if that decides its verdict.
+---@param run sim.Run
+---@return sim.Problem?
+function proofs.problem(run)
+  local cause = finding.symptom(run.decision.cause)
+  return cause and cause.evidence.problem
+end
+
+--- The kind of the warning that describes a finding, if one does.
+---@param found sim.Finding
+---@return string?
+function proofs.warning_kind(found)
+  return found.evidence.incident and incidents.label(found.evidence.incident)
+    or found.evidence.group
+end
+
+--- The rows that say what is wrong with a history; none if a problem has ended the run.
+---@param run sim.Run
+---@return sim.Row[]
+function proofs.evidence(run)
+  if proofs.problem(run) then
+    return {}
+  end
+  local verdict, cause = verdicts.of(run), finding.symptom(run.decision.cause)
+  local kind = cause and proofs.warning_kind(cause)
+  if kind then
+    return lists.filter(verdict.rows, function(row) return row.kind == kind end)
+  end
+  local rows = lists.filter(verdict.rows, function(row)
+    return row.severity == "error" and (verdict.kind == "no success" or row.kind ~= "no success")
+  end)
+  for _, row in ipairs(rows[1] and rows[1].label == "" and verdict.rows or {}) do
+    if row.case and row.case == rows[1].case and row.label ~= "" then -- the heading of an anomaly
+      table.insert(rows, 1, row)
+      break
+    end
+  end
+  if not rows[1] then -- a defect whose evidence is a warning
+    rows = lists.filter(verdict.rows, function(row)
+      return row.about == "nodes" and row.severity == "warning"
+    end)
+  end
+  return rows
+end
+
+-- The operations that show a failure for which the checker names none.
+---@param run sim.Run
+---@return sim.Operation[]
+local function failed_operations(run)
+  local cause = finding.symptom(run.decision.cause)
+  if not cause or proofs.problem(run) then
+    return {}
+  end
+  local is_in_the_end = finding.refutes_history(cause) and not ending.is_early(run)
+  local ops = lists.filter(run.history, function(op)
+    return not op.planned and (op.final or not is_in_the_end)
+  end)
+  return { cause.evidence.first or lists.find(ops, function(op) return op.error end)
+    or is_in_the_end and ops[#ops] or nil }
+end
+
+--- The first case of the evidence, its operations, and when the last of them ended.
+---@param run sim.Run
+---@param evidence sim.Row[]
+---@return sim.Witness
+function proofs.witness(run, evidence)
+  local row = lists.find(evidence, function(of)
+    return of.about == "history" and type(of.case) == "table"
+  end)
+  local found = { case = row and row.case or {}, has = {} }
+  local places = witness.places(found.case, witness.finder(run.history))
+  for _, place in ipairs(places) do
+    local op = run.history[place]
+    local is_known = op.outcome == "ok" or op.outcome == "fail"
+    found.has[op] = true
+    found.end_us = math.max(found.end_us or 0, is_known and op.complete_us or op.invoke_us)
+  end
+  for _, op in ipairs(places[1] and {} or failed_operations(run)) do
+    found.has[op] = true
+  end
+  -- A case without a list may name only a write, and not the final read that shows its fate.
+  local is_whole = found.case.witness
+    or places[2] and (not run.rules.final or run.history[places[#places]].final)
+  if not is_whole then
+    local final = places[1] and not run.history[places[#places]].final
+      and lists.find(run.history, function(op) return op.final end)
+    found.end_us, found.final_us = nil, final and final.invoke_us - 1 or nil
+  end
+  return found
+end
+
+return proofs
