@@ -37,7 +37,7 @@
 -- node keeps the entries that a peer has not confirmed. With a `snapshot` function it keeps at most
 -- 4 full messages (256 KiB) plus twice a snapshot for a peer that is absent, or has been behind for
 -- `retry` seconds. Beyond that it drops them, and sends a snapshot next. Without that function, the
--- memory has no bound.
+-- memory has no bound. A `receive` that waits, as for a reply, costs more CPU time.
 -- @module hearsay.outbox
 
 local channel = require "hearsay.internal.channel"

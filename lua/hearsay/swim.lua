@@ -10,6 +10,7 @@
 --
 -- A node that calls `detector:leave()` tells all others, and is then *left* for them. Only a node
 -- that misses this message can hold it suspect or dead, until it hears the news from another.
+-- That can happen if a node leaves just after a partition.
 --
 -- Each node can have a little *metadata*, such as its zone or version, which travels with its news:
 --

@@ -34,7 +34,7 @@
 --
 -- **Time to live.** A write with `ttl` expires after that many seconds. Write it again or `renew`
 -- it to keep it. Nodes send the time that is left, so no clocks need to agree. A copy at another
--- node lasts longer by the delay of its message.
+-- node lasts longer by the delay of its message. Many expiries at once take a lot of CPU time.
 --
 -- A durable node that restarts subtracts its downtime, which it measures by its wall clock. Once it
 -- hears from its peers, it corrects that by the median of all wall clocks:
