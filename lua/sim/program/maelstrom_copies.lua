@@ -5,8 +5,8 @@ local system = require "sim.base.system"
 local tree = require "sim.program.tree"
 
 -- Any of these shows a release or a clone. Many repositories leave out the jar.
-local SIGNS = { "lib/maelstrom.jar", "src/maelstrom/core.clj", "doc/01-getting-ready/index.md",
-  "doc/02-echo/index.md" }
+local SIGNS = { "lib/maelstrom.jar", "src/maelstrom/core.clj", "doc/01-getting-ready",
+  "doc/02-echo" }
 local ITS_OWN = { "^doc/0%d%-[%l-]+/", "^doc/results%.md$", "^doc/services%.md$",
   "^doc/workloads%.md$", "^doc/protocol%.md$", "^src/maelstrom/" }
 local ITS_OWN_IN_A_SUBFOLDER = { "^demo/", "^doc/", "^README%.md$", "^project%.clj$" }
@@ -31,7 +31,7 @@ function maelstrom_copies.without(root, files)
       local folder, rest = file:sub(1, slash - 1), file:sub(slash + 1)
       if is_copy[folder] == nil then
         is_copy[folder] = lists.find(SIGNS, function(sign)
-          return system.is_file(folder .. "/" .. sign)
+          return system.exists(folder .. "/" .. sign)
         end) ~= nil
       end
       if is_copy[folder] and (has_any(rest, ITS_OWN)
