@@ -133,6 +133,22 @@ describe("a project in another language", function()
     end
   end)
 
+  it("tells a missing package from a wrong path, and from a download that we refused", function()
+    local function status_after(line)
+      sh:write("says.sh", "cat said >&2\nexit 1\n")
+      sh:write("said", line .. "\n")
+      return (select(2, sim("challenge 1 says.sh --seeds 1")))
+    end
+    assert.equal(255, status_after("Error: Cannot find module 'uuid'"))
+    assert.equal(1, status_after("Error: Cannot find module './helpre'"))
+    assert.equal(255, status_after('Exception in thread "main" java.lang.NoClassDefFoundError: D\n'
+      .. "\tat M.main(M.java:1)\nCaused by: java.lang.ClassNotFoundException: D"))
+    sh:write("fetch.py", "import socket\nsocket.socket().connect_ex(('127.0.0.1', 9))\nimport no\n")
+    local text, status = sim("test -w echo --node-count 1 --virtual-time fetch.py")
+    assert.equal(2, status)
+    assert.matches("%-%-real%-time", text)
+  end)
+
   it("fails for its own crash, even after it has missed a command", function()
     sh:write("own.sh", "not-installed\necho 'Error: mine' >&2\nexit 127\n")
     local text, status = sim("challenge 1 own.sh --seeds 1")

@@ -3,6 +3,7 @@
 
 local crashes = require "sim.program.crashes"
 local format = require "sim.base.format"
+local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 
 local missing_parts = {}
@@ -15,14 +16,16 @@ function missing_parts.find(run)
   if run.has_begun or ending.code ~= "exited" or run.opts.engine.server
     or not lists.contains(run.opts.nodes, id) or run.layout:engine_of(id).is_script then
     return nil
+  elseif incidents.first(run, "limit") then
+    return nil -- in real time a runtime may download the package
   end
   local last = crashes.last_error(run.world:log(id)) or ""
   local patterns = require("sim.program.languages").collect("lacks")
   if not lists.find(patterns, function(pattern) return last:find(pattern) end) then
     return nil
   end
-  return ("%s could not run, since something that it needs is missing:\n  %s"):format(
-    run.opts.mix and id or format.clean(run.script), format.clean(last))
+  return ("%s could not run: %s"):format(run.opts.mix and id or format.clean(run.script),
+    format.clean(last))
 end
 
 return missing_parts

@@ -19,7 +19,7 @@ end
 
 -- Lines that name an error in any language. They count only near the end of a dead program's log.
 local ERRORS = { "^[Ee]rror[:%[]", "^[%w.]*Error[: ]", "^[%w.]*Exception[: ]", "^%*%* %(",
-  "^Unhandled exception", "^Fatal error", "^escript: ", "^terminate called" }
+  "^Unhandled exception", "^Fatal error", "^escript: ", "^terminate called", "^Can't locate " }
 local NEAR_THE_END = 60 -- lines
 local LINE_BYTES = 4096 -- that are read of a line
 

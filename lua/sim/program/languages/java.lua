@@ -49,7 +49,7 @@ return {
       built = gradle_built },
   },
   caches = { { pattern = "/hsperfdata_" } },
-  lacks = { "NoClassDefFoundError", "Could not find or load main class ",
+  lacks = { "NoClassDefFoundError", "ClassNotFoundException", "Could not find or load main class ",
     "Unable to initialize main class ", "Unable to access jarfile ", "LinkageError occurred " },
   crashes = { { "^Exception in thread ", "here", traces.java } },
 }

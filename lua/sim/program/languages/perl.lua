@@ -4,4 +4,5 @@
 return {
   name = "Perl",
   interpreters = { pl = { "perl" } },
+  lacks = { "^Can't locate %S+ in @INC" },
 }

@@ -101,7 +101,7 @@ return {
     { variable = "BUN_RUNTIME_TRANSPILER_CACHE_PATH" },
   },
   lacks = { "^error: Import '[^']*' failed", "^error: JSR package .* failed to load",
-    "^error: Module not found ", "^error: Could not find .* node_modules" },
+    "^error: Import .* not a dependency", "^error: Could not find .* node_modules" },
   tools = {
     { file = "^tsconfig%.json$", command = build_command, sources = { "ts" }, built = compiled },
   },
