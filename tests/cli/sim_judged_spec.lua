@@ -113,6 +113,8 @@ describe("a project in another language", function()
     local text, status = sim("challenge made --seeds 1")
     assert.equal(2, status)
     assert.matches("%(could not run%).*%-%-build", text)
+    run("rm made/Makefile")
+    assert.equal(2, (select(2, sim("challenge made --seeds 1"))))
   end)
 
   it("could not run without its package, library, loader or command", function()

@@ -187,13 +187,14 @@ local function build_native(language, source, path)
     return errors and errors:find(pattern)
   end)
   obstacles.need(not lacks_download, path,
-    ("%s needs a dependency that cannot be downloaded:\n%s"):format(path, errors))
+    ("%s needs a dependency or a newer compiler, which cannot be downloaded:\n%s")
+      :format(path, errors))
   local advice = language.advise and language.advise(source)
+  local details = ("%s%s"):format(errors, advice and "\n" .. advice or "")
   local lacks_library = language.library_error and errors and errors:find(language.library_error)
-  obstacles.need(not (advice and lacks_library), path,
-    ("%s needs a library or its own build:\n%s\n%s"):format(path, errors, advice))
-  failure.raise(("%s does not compile:\n%s%s"):format(path, errors,
-    advice and "\n" .. advice or ""))
+  obstacles.need(not lacks_library, path,
+    ("%s needs a library or its own build:\n%s"):format(path, details))
+  failure.raise(("%s does not compile:\n%s"):format(path, details))
 end
 
 --- Builds a source unless that was done before. Raises a failure with the errors of the native

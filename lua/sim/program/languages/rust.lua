@@ -49,7 +49,7 @@ local rust = {
   manifest = "Cargo.toml",
   watched = { "rs", "toml" },
   download_errors = { "error: failed to download", "\n +download of %S+ failed",
-    "\n +failed to fetch", "\n +failed to clone", "you're using offline mode" },
+    "\n +failed to fetch", "\n +failed to clone", "you're using offline mode", "requires rustc %d" },
   crashes = { { "^thread .* panicked at .*:$", "after", traces.rust },
     { "^thread .* panicked at ", "here", traces.rust } },
   wasm_needs = "Rust's target wasm32-wasip1 (rustup target add wasm32-wasip1)",
