@@ -78,6 +78,8 @@ describe("a project in another language", function()
       assert.is_true(is_old_after("c/echo/echo", "c/lib/node.c"))
       assert.is_false(is_old_after("c/echo/echo", "c/lib/unused.c"))
       assert.is_false(is_old_after("c/echo/echo", "c/kafka/main.c"))
+      write("age/c", { ["echo/echo.c"] = "", ["echo/shared.h"] = "" })
+      assert.is_true(is_old_after("c/echo/echo", "c/echo/shared.h"))
     end)
   end)
 

@@ -29,13 +29,14 @@ local function newer_below(path, folder, extensions)
     end)
 end
 
--- Without a project, its source is the file of its name, or else any beside it.
+-- Without a project, its source is the file of its name and the headers, or else any beside it.
 ---@param path string
 ---@return string?
 local function newer_beside(path)
   local sources = lists.filter(tree.files(tree.parent(path), 1), is_compiled)
   local named = lists.filter(sources, function(file) return tree.stem(file) == tree.stem(path) end)
-  return tree.first_newer(named[1] and named or sources, path)
+  local headers = lists.filter(sources, function(file) return tree.extension(file) == "h" end)
+  return tree.first_newer(named[1] and lists.append(named, headers) or sources, path)
 end
 
 -- The symbols of a binary name its files in C, without their folders. A header goes with its file.
