@@ -53,6 +53,18 @@ local function source_of(binary, all)
   return nil
 end
 
+---@param text string a format
+---@param ... string
+local function tell(text, ...)
+  io.stderr:write("hearsay: ", format.clean(text:format(...)), "\n")
+end
+
+---@param binary string
+---@param why string the failure of its source's build
+local function tell_of_binary(binary, why)
+  tell("judging the binary %s, since %s", binary, why:match("^(.-):?%f[\n\0]"))
+end
+
 -- A build that we have to guess replaces only a binary that is of no use, and an old one only if
 -- the guess compiles.
 ---@param binary sim.Candidate
@@ -64,9 +76,18 @@ local function should_build(binary, source)
     return true
   elseif binary.has_project or not languages.has_compiler(language) then
     return false
+  elseif not language.is_guessed then
+    return true
+  elseif not age.caveat(binary.path) then
+    return false
   end
-  return not language.is_guessed or age.caveat(binary.path) ~= nil
-    and failure.catch(build.program, source.path, "native") ~= nil
+  local _, why = failure.catch(build.program, source.path, "native")
+  if why then
+    tell_of_binary(binary.path, why)
+  else
+    tell("%s is out of date, so judging a plain build of %s", binary.path, source.path)
+  end
+  return not why
 end
 
 --- Leaves out the binaries whose source we build. That source answers to their names too.
@@ -104,8 +125,7 @@ function origins.runnable(found)
     chosen[found.path] = found.path
     if why and obstacles.has(found.path) then
       chosen[found.path] = binary
-      io.stderr:write(format.clean(("hearsay: judging the binary %s, since %s")
-        :format(binary, why:match("^(.-):?%f[\n\0]"))), "\n")
+      tell_of_binary(binary, why)
     end
   end
   return chosen[found.path] or found.path
