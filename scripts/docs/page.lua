@@ -120,18 +120,18 @@ Four modules are enough for the challenges: [hearsay](api/hearsay.md) for messag
 
 | to | use | as in |
 | --- | --- | --- |
-| make unique ids | `ids` | [2](../challenges/unique_ids_2.lua) |
-| spread values with a ready policy | `gossip` | [3e](../challenges/broadcast_3e.lua) |
-| resend values until a peer confirms them | `gossip.link` | [3c](../challenges/broadcast_3c.lua) |
-| replicate a counter or a set | `crdt.gossip` | [4](../challenges/g_counter_4.lua) |
-| keep that on disk | `durable` | [4](../challenges/g_counter_4.lua) |
-| show readers only what is on disk | `synced_log` | [5a](../challenges/kafka_5a.lua) |
-| take a lock, or write in batches | `tasks` | [5b](../challenges/kafka_5b.lua) |
-| send each entry to all nodes once, in order | `outbox` | [5c](../challenges/kafka_5c.lua) |
-| let the last write to a key win | `registers` | [6c](../challenges/txn_6c.lua) |
-| replicate a map with removals | `crdt.map` | [the cart](../challenges/examples/cart.lua) |
-| agree on one order of changes | `raft` | [lin-kv](../challenges/lin_kv.lua) |
-| learn which nodes have failed | `swim` | [SWIM](../challenges/membership/swim.lua) |
+| make unique ids | `hearsay.ids` | [2](../challenges/unique_ids_2.lua) |
+| spread values with a ready policy | `hearsay.gossip` | [3e](../challenges/broadcast_3e.lua) |
+| resend values until confirmed | `hearsay.gossip.link` | [3c](../challenges/broadcast_3c.lua) |
+| replicate a counter or a set | `hearsay.crdt.gossip` | [4](../challenges/g_counter_4.lua) |
+| keep that on disk | `hearsay.durable` | [4](../challenges/g_counter_4.lua) |
+| show readers only what is on disk | `hearsay.synced_log` | [5a](../challenges/kafka_5a.lua) |
+| take a lock, or write in batches | `hearsay.tasks` | [5b](../challenges/kafka_5b.lua) |
+| send entries to all nodes once, in order | `hearsay.outbox` | [5c](../challenges/kafka_5c.lua) |
+| let the last write to a key win | `hearsay.registers` | [6c](../challenges/txn_6c.lua) |
+| replicate a map with removals | `hearsay.crdt.map` | [the cart](../challenges/examples/cart.lua) |
+| agree on one order of changes | `hearsay.raft` | [lin-kv](../challenges/lin_kv.lua) |
+| learn which nodes have failed | `hearsay.swim` | [SWIM](../challenges/membership/swim.lua) |
 
 A file from `hearsay new` may also require [the helpers of policies](docs/policy-helpers.md), or
 [sim.server](docs/server-files.md).
