@@ -16,9 +16,9 @@ local CASES = {
   ["sim test --topology |"] = "line grid ring tree tree2 tree3 tree4 star total hypercube "
     .. "random:4 small-world watts-strogatz scale-free clusters",
   ["sim test -w txn"] = "txn-rw-register txn-list-append",
-  ["sim test --nemesis s"] = "spike skew stall slow-disk stuck-disk",
+  ["sim test --nemesis s"] = "spike skew stall slow-disk stuck-disk stutter",
   ["sim test --nemesis skew,loss,s"] = "skew,loss,spike skew,loss,skew skew,loss,stall "
-    .. "skew,loss,slow-disk skew,loss,stuck-disk",
+    .. "skew,loss,slow-disk skew,loss,stuck-disk skew,loss,stutter",
   ["sim test challenges/ec"] = "", -- the shell offers files
   ["sim test --rate 1"] = "",
   ["sim help form"] = "format",

@@ -57,13 +57,13 @@ class PlaygroundTest(PageCase):
         self.assertGreater(asked, 50)
         self.assertAlmostEqual(asked, right - left, delta=0.1 * asked)
 
-    def test_the_caption_of_maelstroms_figures_stands_between_the_two_rows(self):
+    def test_the_figures_of_the_challenge_lead_and_a_caption_parts_the_rows(self):
         self.open()
-        true, caption, sampled = self.in_result(
-            "return ['.measures.true', '.sampled', '.sampled + .measures']"
+        sampled, caption, true = self.in_result(
+            "return ['.measures:not(.true)', '.sampled', '.measures.true']"
             ".map(selector => page.querySelector(selector).getBoundingClientRect().top)")
-        self.assertLess(true, caption)
-        self.assertLess(caption, sampled)
+        self.assertLess(sampled, caption)
+        self.assertLess(caption, true)
 
     def in_result(self, script, *arguments):
         return self.browser.run("const page = document.querySelector('.result iframe').contentDocument;"
