@@ -39,7 +39,7 @@ local OPTIONS = {
 ---@field stop fun(self: hearsay.gossip.batch.Batch, on_batch: fun(id: string), on_add: function?)
 ---   ends the sending, so that another policy can take over. `on_batch` gets the sender of each
 ---   batch that still arrives, and `on_add` is called after each new value from a client
----@field wake_successor? function that `on_add`
+---@field wake_successor function|false that `on_add`
 local Batch = {}
 Batch.__index = Batch
 
@@ -50,7 +50,7 @@ local batch = { repairs = true }
 ---@return hearsay.gossip.spread
 function batch.start(options)
   options = take_options("gossip.start", OPTIONS, options)
-  local self = setmetatable({ values = seen.new() }, Batch)
+  local self = setmetatable({ values = seen.new(), wake_successor = false }, Batch)
   local links = link.all(self.values)
   local round, successor
   local function send_due()
@@ -80,7 +80,7 @@ function batch.start(options)
     end)
   end
   function self.stop(_, on_batch, on_add)
-    successor, self.wake_successor = on_batch, on_add
+    successor, self.wake_successor = on_batch, on_add or false
     self:set_window(options.window)
   end
   node.on_init(function() self:set_window(options.window) end)
@@ -97,8 +97,11 @@ end
 ---@return boolean # whether it is new
 function Batch:add(value)
   nesting.check(value)
+  if not self.wake_successor then
+    return self.values:add(value)
+  end
   local is_new = self.values:add(value)
-  if is_new and rawget(self, "wake_successor") then
+  if is_new then
     self.wake_successor()
   end
   return is_new
