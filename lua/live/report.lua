@@ -28,8 +28,8 @@ end
 ---@return {id: string, disk: string?, own_disk: string?}?
 local function passed_over(folder)
   local other = folder.passed_over
-  return other and other:exists() and { id = other.id, disk = other.disk, own_disk = folder.disk }
-    or nil
+  return other and other:exists() and other:may_have_data()
+    and { id = other.id, disk = other.disk, own_disk = folder.disk } or nil
 end
 
 ---@param host table

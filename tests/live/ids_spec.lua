@@ -110,6 +110,9 @@ describe("a host of ./live", function()
     local ran = cluster:live("status")
     assert.equal(1, ran.status)
     assert.matches("every node started empty.*: n0 beside n1, n1 beside n0", ran.out)
+    sh:run("mv a/store/live/demo/n0 away", { cwd = sh:path("swapped") })
+    assert.equal(0, cluster:live("status").status)
+    sh:run("mv away a/store/live/demo/n0", { cwd = sh:path("swapped") })
 
     machines.stop(hosts, "KILL")
     sh:run("rm -r a/store/live/demo/n1 b/store/live/demo/n0 [ab]/store/live/demo/*.claim",
