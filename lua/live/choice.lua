@@ -42,8 +42,9 @@ local function out_of_date(folder, holder)
       .. "If that folder has its latest data, give --id %s"):format(folder.claim_path,
       folder.data_path, folder.id, holder.machine, folder.id) }
   end
-  return { text = ("%s was replaced, by %s, so %s is out of date. To take the id back, empty that "
-    .. "folder and give --id %s; to use its data anyway, delete %s and give --id %s"):format(
+  return { text = ("%s was replaced, by %s, so %s is out of date. To take the id back, move that "
+    .. "folder's files away and give --id %s; to use its data anyway, as after a start with wrong "
+    .. "ids, delete %s and give --id %s"):format(
     folder.id, holder.machine, folder.data_path, folder.id, folder.claim_path, folder.id) }
 end
 

@@ -55,6 +55,7 @@ describe("the choice of an id in live", function()
     world:folder("n0", { disk = "d0", data = true })
     world:hold("n0", "d1")
     assert.matches("^n0 was replaced, by other, so store/n0 is out of date", choose())
+    assert.matches("move that folder's files away", choose())
     assert.same({}, world.locks)
     world.files["store/n0.claim"] = nil
     assert.matches("^store/n0.claim is missing or damaged.* give %-%-id n0$", choose())
