@@ -124,7 +124,8 @@ static void take_upvalues(struct search *s, struct extent function)
         !is_one_of_many(s, function, name, id)) {
       s->result |= map_set(&s->upvalues, (uintptr_t)id, s);
       holder = holder != 0 ? holder : hold(s, -2);
-      add(s->found, "", name, (struct variable){.holder = holder, .upvalue = i, .id = id});
+      add(s->found, "", name,
+          (struct variable){.holder = holder, .upvalue = i, .id = id, .source = function.source});
     }
     lua_pop(L, 1);
   }
@@ -263,6 +264,23 @@ static int by_name(const void *left, const void *right)
   return order != 0 ? order : a->holder - b->holder;
 }
 
+/* Puts the file before each name that two variables have, as in "helper.lua:state". */
+static void tell_namesakes_apart(struct variables *v)
+{
+  char previous[sizeof v->all->name] = "";
+  for (size_t i = 0; i < v->count; i++) {
+    struct variable *one = &v->all[i];
+    const int is_shared = strcmp(one->name, previous) == 0 ||
+                          (i + 1 < v->count && strcmp(one->name, v->all[i + 1].name) == 0);
+    memcpy(previous, one->name, sizeof previous);
+    if (is_shared && one->source != NULL && one->source[0] == '@') {
+      const char *slash = strrchr(one->source, '/');
+      const char *file = (slash != NULL ? slash : one->source) + 1;
+      (void)snprintf(one->name, sizeof one->name, "%.30s:%.32s", file, previous);
+    }
+  }
+}
+
 int variables_find(struct variables *v, struct node *n)
 {
   struct search s = {.found = v};
@@ -279,6 +297,7 @@ int variables_find(struct variables *v, struct node *n)
   map_free(&s.upvalues);
   map_free(&s.owners);
   qsort(v->all, v->count, sizeof *v->all, by_name);
+  tell_namesakes_apart(v);
   return s.result;
 }
 

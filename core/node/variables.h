@@ -11,10 +11,11 @@ enum { VARIABLES_MAX = 200 };
 
 struct variable {
   char name[64];
-  int holder;     /* the slot of a function or table that has it */
-  int upvalue;    /* its number in that function */
-  const void *id; /* see lua_upvalueid; NULL in a table */
-  int key;        /* the slot of its key in that table */
+  int holder;         /* the slot of a function or table that has it */
+  int upvalue;        /* its number in that function */
+  const void *id;     /* see lua_upvalueid; NULL in a table */
+  const char *source; /* the chunk name of that function; NULL in a table */
+  int key;            /* the slot of its key in that table */
 };
 
 struct variables {

@@ -84,6 +84,13 @@ describe("a recorded run", function()
       .. "helper.lua:3  calls = 1")
   end)
 
+  it("names the files of two variables with one name", function()
+    sh:write("twin.lua", "local n = 0\nreturn function() n = 1 end")
+    local _, description = steps_of('local n, twin = 0, require "twin"', "n = 2 twin()")
+    has(description, "twin.lua:n = 1")
+    has(description, ".lua:n = 2")
+  end)
+
   it("calls no metamethod, and ends at a cycle", function()
     local text, description = steps_of([[local t = setmetatable({}, { __index = error,
       __len = error, __pairs = error, __tostring = error, __eq = error })]], "t.me = t")
