@@ -115,7 +115,9 @@ describe("a project in another language", function()
     local text, status = sim("challenge made --seeds 1")
     assert.equal(2, status)
     assert.matches("%(could not run%).*%-%-build", text)
-    run("rm made/Makefile")
+    write("made", { ["kafka/main.c"] = "int other(void);\nint main(void) { return other(); }\n" })
+    assert.equal(2, (select(2, sim("challenge made --seeds 1"))))
+    run("rm -r made/Makefile made/kafka")
     assert.equal(2, (select(2, sim("challenge made --seeds 1"))))
   end)
 
@@ -144,6 +146,7 @@ describe("a project in another language", function()
       return (select(2, sim("challenge 1 says.sh --seeds 1")))
     end
     assert.equal(255, status_after("Error: Cannot find module 'uuid'"))
+    assert.equal(255, status_after("Error: Cannot find module '/app/dist/main.js'"))
     assert.equal(1, status_after("Error: Cannot find module './helpre'"))
     assert.equal(255, status_after('Exception in thread "main" java.lang.NoClassDefFoundError: D\n'
       .. "\tat M.main(M.java:1)\nCaused by: java.lang.ClassNotFoundException: D"))

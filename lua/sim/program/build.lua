@@ -192,8 +192,9 @@ local function build_native(language, source, path)
   local advice = language.advise and language.advise(source)
   local details = ("%s%s"):format(errors, advice and "\n" .. advice or "")
   local lacks_library = language.library_error and errors and errors:find(language.library_error)
+    or advice and language.link_error and errors and errors:find(language.link_error)
   obstacles.need(not lacks_library, path,
-    ("%s needs a library or its own build:\n%s"):format(path, details))
+    ("%s needs a header, a library or its own build:\n%s"):format(path, details))
   failure.raise(("%s does not compile:\n%s"):format(path, details))
 end
 

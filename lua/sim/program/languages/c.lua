@@ -14,6 +14,7 @@ local c = {
   is_guessed = true,
   watched = { "c", "h" },
   library_error = "fatal error: [^\n]*%.h[':]",
+  link_error = "[Uu]ndefined [rs]", -- "reference" or "symbol"
   lacks = { "error while loading shared libraries: ", ": version `%S+' not found" },
   wasm_needs = "clang with wasi-libc",
   has_wasm = "echo 'int main(void) {}' | clang --target=wasm32-wasi -x c - -o /dev/null",

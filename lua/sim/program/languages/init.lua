@@ -32,6 +32,7 @@ local system = require "sim.base.system"
 ---@field error_pattern string? finds the first error of its compiler, if no "error: " marks it
 ---@field download_errors string[]? patterns of the errors when a dependency cannot be downloaded
 ---@field library_error string? the pattern of the error when a header is missing
+---@field link_error string? the same when a function is missing, which its own build may supply
 ---@field advise? fun(source: sim.Source): string? what may help when a source does not compile
 ---@field find? fun(path: string): sim.Source? the one program that a file or folder stands for
 ---@field programs? fun(files: string[]): string[], table<string, string>? the paths of all programs

@@ -9,7 +9,7 @@ return {
   caches = { { pattern = "/node%-compile%-cache/" }, { variable = "NODE_COMPILE_CACHE" },
     { pattern = "/v8%-compile%-cache[^/]*/" }, { pattern = "/%.npm/_" },
     { variable = "npm_config_cache", pattern = "/_" } },
-  lacks = { "Cannot find module '[^./]", "Cannot find package " },
+  lacks = { "Cannot find module '[^./]", "Cannot find module '/[^']*'$", "Cannot find package " },
   crashes = { { "^%s+at .*:%d+:%d+%)? ?{?$", "error", traces.javascript },
     { "^%s+at .*%(<anonymous>%)$", "error", traces.javascript } },
 }

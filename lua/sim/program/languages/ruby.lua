@@ -6,7 +6,7 @@ local traces = require "sim.program.traces"
 return {
   name = "Ruby",
   interpreters = { rb = { "ruby" } },
-  lacks = { "cannot load such file %-%- [^./]", "Bundler::GemNotFound" },
+  lacks = { "cannot load such file %-%- [^./]", "^ruby: No such file", "Bundler::GemNotFound" },
   crashes = { { "^%S+:%d+:in .*: .* %(%u[%w:]*%)$", "here", traces.ruby },
     { "%.rb:%d+: syntax error", "here", traces.ruby } },
 }
