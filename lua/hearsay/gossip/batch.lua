@@ -12,9 +12,9 @@
 -- depends on its hub.
 -- @module hearsay.gossip.batch
 
+local check_nesting = require("hearsay.nesting").check
 local dispatch = require "hearsay.dispatch"
 local link = require "hearsay.gossip.link"
-local nesting = require "hearsay.nesting"
 local node = require "hearsay"
 local old_names = require "hearsay.internal.old_names"
 local seen = require "hearsay.seen"
@@ -96,7 +96,7 @@ end
 ---@param value any any JSON value
 ---@return boolean # whether it is new
 function Batch:add(value)
-  nesting.check(value)
+  check_nesting(value)
   if not self.wake_successor then
     return self.values:add(value)
   end
