@@ -109,6 +109,19 @@ describe("a Raft follower", function()
     assert.is_nil(bench.start({}, { before = before }).parts["raft handover"])
   end)
 
+  it("stops only when the script has no task left; its own requests do not count", function()
+    local host, pending = bench.follower(), 5
+    function host.dispatch.pending() return pending end
+    local background = host:require("hearsay.raft.background")
+    host:call(background.rpc, "n2", { type = "ping" }, 0.01)
+    assert.is_true(background.is_idle())
+    host:run(0.02)
+    host:deliver("live", "live_stop", {})
+    assert.same({}, host:take("live_stop_ok"))
+    pending = 4
+    assert.equal(1, #host:await("live_stop_ok"))
+  end)
+
   it("needs the drain if the script also has an outbox", function()
     for _, has_outbox in ipairs({ false, true }) do
       local host = bench.follower()

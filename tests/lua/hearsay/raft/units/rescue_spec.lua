@@ -54,6 +54,10 @@ describe("A changed script that changes the data of its Raft snapshot", function
     end
   end)
 
+  it("is told of no field in a list", function()
+    assert.not_matches("in the field", saving({ 2 }, commit(saving({ 1 }), 1)).parts["raft note"])
+  end)
+
   it("may reorder rows, and add an empty table", function()
     local host = saving({ rows = { 2, 1 }, more = {} }, commit(saving({ rows = { 1, 2 } }), 1))
     assert.same({ 0 }, { #host.copies, reported(host) })
@@ -69,6 +73,7 @@ describe("A changed script that changes the data of its Raft snapshot", function
     local first = commit(in_parts({ { a = 1 }, { b = 2 } }), 1)
     assert.is_nil(reported(in_parts({ { a = 1, b = 2 } }, first)))
     assert.equal(1, reported(in_parts({ { a = 1 } }, first)))
+    assert.not_matches("in the field", in_parts({ { a = 3 } }, first).parts["raft note"])
   end)
 
   it("is checked once, and an unchanged script never", function()
