@@ -339,7 +339,7 @@ local function run(opts)
   local why_kills = plans.why_kills(plan)
   if why_kills and not opts.json then
     shown:clear()
-    io.stderr:write("hearsay: ", format.clean(why_kills), "\n")
+    io.stderr:write("Note: ", format.clean(why_kills), "\n")
   end
   if plan.traits.slow_start then
     shown:clear()
