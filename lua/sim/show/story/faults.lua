@@ -85,7 +85,7 @@ local function tell_window(run, window, messages, end_us, add)
   if faults.end_us(window) < end_us and not back then
     add(window.to_us, "fault", ("the %s ends%s"):format(window.fault,
       late_of(window, messages, nodes)))
-  elseif faults.end_us(window) < end_us and back[1] then
+  elseif faults.end_us(window) < end_us and back and back[1] then
     add(window.to_us, "fault", ("%s back after the %s"):format(table.concat(back, ", "),
       window.fault))
   end

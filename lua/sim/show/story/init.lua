@@ -96,7 +96,7 @@ local function tell_messages(run, teller, anchors, proof, passing)
       last and run.rules.operations[last.f].is_read and last.invoke_us or math.huge)
   end
   if is_stuck then
-    teller:stuck(problem.node, run.duration_us)
+    teller:stuck(assert(problem).node, run.duration_us)
   else
     teller:services(proof.case.key, end_us, run)
     teller:causes(anchors, run)
