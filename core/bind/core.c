@@ -2,11 +2,11 @@
  * scripts as the module `hearsay`.
  * @module hearsay.core */
 #include "bind/bind.h"
-#include "node/contents.h"
+#include "node/inspect/contents.h"
 #include "node/message.h"
 #include "node/node.h"
-#include "node/steps.h"
 #include "node/task.h"
+#include "node/task_errors.h"
 #include "node/timer.h"
 #include "script/require.h"
 #include "script/shared.h"
@@ -130,7 +130,7 @@ static int running(lua_State *L)
   return 1;
 }
 
-/* contents(value): the value, or its text from node/contents.h. */
+/* contents(value): the value, or its text from node/inspect/contents.h. */
 static int contents(lua_State *L)
 {
   lua_settop(L, 1);
@@ -173,8 +173,6 @@ static int reply(lua_State *L)
   if (lua_isnil(L, -1))
     return 0; /* its sender wants no reply */
   luaL_argcheck(L, lua_isinteger(L, -1), 1, "body.msg_id must be an integer");
-  if (node_of(L)->steps != NULL)
-    steps_note_locals(node_of(L)->steps, L);
   if (message_send(node_of(L), L, dest, 2, SLICE("in_reply_to"), lua_tointeger(L, -1), &e) != 0)
     return luaL_error(L, "node.reply: %s", e.text);
   return 0;

@@ -3,7 +3,7 @@
 #include "base/hash.h"
 #include "base/version.h"
 #include "node/console.h"
-#include "node/describe_signal.h"
+#include "node/inspect/describe_signal.h"
 #include "node/loop.h"
 #include "node/options.h"
 #include "node/paths.h"

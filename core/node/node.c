@@ -1,11 +1,11 @@
 #include "node/node.h"
 
-#include "node/contents.h"
 #include "node/hooks.h"
+#include "node/inspect/contents.h"
 #include "node/message.h"
-#include "node/profile.h"
-#include "node/steps.h"
+#include "node/observer.h"
 #include "node/task.h"
+#include "node/task_errors.h"
 #include "script/excerpt.h"
 #include "script/globals.h"
 #include "script/require.h"
@@ -66,7 +66,6 @@ void node_free(struct node *n)
 {
   if (n == NULL)
     return;
-  steps_free(n->steps);
   state_close(n->L);
   map_free(&n->rpcs);
   figures_free(&n->received);
@@ -295,6 +294,7 @@ static int take_line(lua_State *L)
     lua_xmove(L, asker->co, 1);
     heap_remove(&n->waiting, &asker->waiter.item);
     task_wait_in(asker, &n->urgent);
+    observer_note(n, NODE_REPLY_COMES, asker);
     return 0;
   }
   if (n->refuses_clients && refuse_client(L, m))
@@ -303,8 +303,6 @@ static int take_line(lua_State *L)
     node_refuse(n, ERROR_TEMPORARILY_UNAVAILABLE, e.text);
     return 0;
   }
-  if (n->profile != NULL)
-    profile_name_handler(L);
   lua_pushcfunction(L, task_handle_error);
   lua_rawgeti(L, LUA_REGISTRYINDEX, n->dispatch);
   lua_pushvalue(L, m->src);

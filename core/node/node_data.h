@@ -4,7 +4,7 @@
 
 #include "base/heap.h"
 #include "base/map.h"
-#include "node/figures.h"
+#include "node/inspect/figures.h"
 #include "node/long_waits.h"
 #include "node/platform.h"
 #include "script/state.h"
@@ -71,9 +71,8 @@ struct node {
 
   void (*trace)(void *ctx, int is_out, struct slice line); /* NULL: tracing is off */
   void *trace_ctx;
-  struct tally *profile;  /* see profile.h; NULL: off */
-  struct steps *steps;    /* see steps.h; NULL: off */
-  lua_State *spare_stack; /* see variables.h; or NULL */
+  struct node_observer *observer; /* see observer.h; or NULL */
+  lua_State *spare_stack;         /* on which an outsider looks at its values; or NULL */
 
   /* The script's line that has raised the latest error of hearsay.errors, and in which task. */
   char raised_at[LUA_IDSIZE + 16];

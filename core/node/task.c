@@ -1,20 +1,15 @@
 #include "node/task.h"
 
-#include "base/hash.h"
-#include "node/contents.h"
 #include "node/message.h"
-#include "node/steps.h"
-#include "script/excerpt.h"
+#include "node/observer.h"
+#include "node/task_errors.h"
 #include "script/frames.h"
-#include "script/slips.h"
 #include "script/state.h"
 #include "script/value.h"
 #include "script/watchdog.h"
 #include "script/wrap.h"
 
 #include <lauxlib.h>
-
-#include <stdio.h>
 
 /* Idle tasks beyond this number are freed, so a burst of handlers does not stay in memory. */
 enum { IDLE_MOST = 256 };
@@ -158,75 +153,15 @@ int task_check_limit(const struct node *n, size_t more, struct error *e)
 
 /* --- running ------------------------------------------------------------------------ */
 
-/* Where a task has lacked memory, before a colon: its line, or else its handler. `t` may be NULL. */
-static const char *place_of_shortage(const struct task *t, struct error *room)
-{
-  const char *line = watchdog_shortage();
-  if (line == NULL || line[0] != '\0' || t == NULL)
-    return line == NULL ? "" : line;
-  if (t->figure != NULL)
-    error_set(room, "the handler of \"%.60s\": ", t->figure->name);
-  else if (t->spawned_at > 0)
-    error_set(room, "the task from %s:%d: ", t->spawned_in, t->spawned_at);
-  else
-    error_set(room, t->kind == TASK_MESSAGE ? "a handler: " : "a timer or another task: ");
-  error_flatten(room);
-  return room->text;
-}
-
-/* Tells the log and the host, once in the life of a node. It needs no memory of Lua. */
-static void report_incomplete(struct node *n)
-{
-  static const char why[] = "a task ran out of memory halfway, so this node's state may be "
-                            "incomplete. Raise --max-memory and restart the node";
-  if (n->is_incomplete)
-    return;
-  n->is_incomplete = 1;
-  struct error place, value;
-  node_logf(n, "hearsay: warning %s%s", place_of_shortage(n->current, &place), why);
-  error_set(&value, "true %s", why);
-  const struct statement s = {.kind = STATEMENT_SERVING,
-                              .subject = SLICE("hearsay memory"),
-                              .value = slice_of(value.text),
-                              .file = SLICE("")};
-  const struct platform *p = &n->platform;
-  if (p->vtable->state != NULL)
-    p->vtable->state(p->ctx, &s);
-  else if (p->vtable->monitor != NULL)
-    p->vtable->monitor(p->ctx, &s);
-}
-
-void task_note_failure(struct node *n)
-{
-  if (watchdog_shortage() != NULL)
-    report_incomplete(n);
-}
-
-static const char *kind_of_wait(const struct task *t)
-{
-  if (map_get(&t->node->rpcs, (uint64_t)t->rpc_id) == t)
-    return "request";
-  return t->waiter.item.deadline_us != 0 ? "sleep" : "wait";
-}
-
-static int resume_recorded(struct task *t, int arguments)
-{
-  int results;
-  steps_begin(t->node->steps, t->co, t->kind == TASK_MESSAGE ? &t->message : NULL, arguments);
-  const int status = lua_resume(t->co, t->node->L, arguments, &results);
-  steps_end(t->node->steps, status == LUA_YIELD ? kind_of_wait(t) : NULL,
-            t->waiter.item.deadline_us);
-  return status;
-}
-
 int task_run(struct task *t, int arguments, struct error *e)
 {
   struct node *n = t->node;
   int results;
   n->current = t;
   watchdog_begin(t->co, &n->limits);
-  int status =
-    n->steps == NULL ? lua_resume(t->co, n->L, arguments, &results) : resume_recorded(t, arguments);
+  observer_note(n, NODE_TASK_RUNS, t);
+  int status = lua_resume(t->co, n->L, arguments, &results);
+  observer_note(n, NODE_TASK_STOPS, t);
   const char *run_away = watchdog_end();
   n->current = NULL;
   if (run_away != NULL) {
@@ -234,143 +169,14 @@ int task_run(struct task *t, int arguments, struct error *e)
     n->limits_reached++;
     t->is_known = 1; /* so that it is not reused: it has lost the script's hook */
   }
-  if (status == LUA_YIELD && watchdog_is_shortage_uncaught()) {
-    struct error place;
-    node_logf(n, "%sout of memory; a __close handler waits", place_of_shortage(t, &place));
-    t->lacked_memory = 1;
-  }
+  if (status == LUA_YIELD && watchdog_is_shortage_uncaught())
+    task_note_waiting_close(t);
   if (status == LUA_YIELD)
     return 0;
   if (status != LUA_OK)
     error_set(e, "%s", state_error_text(t->co, status));
   end(t, status == LUA_OK);
   return status == LUA_OK ? 0 : -1;
-}
-
-/* Whether the value at `index` has `code` and `text`, as the errors of hearsay.errors do. */
-static int is_answer(lua_State *L, int index)
-{
-  if (!lua_istable(L, index))
-    return 0;
-  int is_code = value_field(L, index, "code") == LUA_TNUMBER && lua_isinteger(L, -1) &&
-                lua_tointeger(L, -1) >= 0;
-  lua_pop(L, 1);
-  int is_text = value_field(L, index, "text") == LUA_TSTRING;
-  lua_pop(L, 1);
-  return is_code && is_text;
-}
-
-static void monitor_error(const struct node *n, const char *text)
-{
-  const struct platform *p = &n->platform;
-  if (p->vtable->monitor == NULL)
-    return;
-  struct error start;
-  error_set(&start, "%s", text);
-  p->vtable->monitor(p->ctx, &(struct statement){.kind = STATEMENT_HAS,
-                                                 .subject = SLICE(STATEMENT_SCRIPT_ERROR),
-                                                 .value = slice_of(start.text),
-                                                 .file = SLICE("")});
-}
-
-/* An error of hearsay.errors has no line in its text. */
-static void note_raised_answer(lua_State *L)
-{
-  struct node *n = node_of(L);
-  lua_Debug frame;
-  n->raised_in = NULL;
-  if (frames_find_script(L, 0, &frame)) {
-    n->raised_in = n->current;
-    (void)snprintf(n->raised_at, sizeof n->raised_at, "%s:%d", frame.short_src, frame.currentline);
-  }
-  (void)value_field(L, 1, "text");
-  if (n->steps != NULL)
-    steps_note_error(n->steps, L, lua_tostring(L, -1));
-  lua_pop(L, 1);
-}
-
-void task_report_unheard(struct node *n, const char *text, int was_raised)
-{
-  if (!was_raised || n->raised_in != n->current) {
-    node_logf(n, "error with nobody to reply to: %s", text);
-    return;
-  }
-  node_logf(n, "error with nobody to reply to: %s; the task ends at %s", text, n->raised_at);
-  if (n->platform.vtable->task_died != NULL)
-    n->platform.vtable->task_died(n->platform.ctx, n->raised_at, text);
-}
-
-/* Adds the line that has spawned the task, and quotes that of the error. An error that repeats is
- * quoted once, since that reads the file. */
-static void log_traceback(lua_State *L, const char *error, const char *traceback)
-{
-  struct node *n = node_of(L);
-  struct error spawner = {""}, excerpt = {""};
-  struct bytes all = {0};
-  lua_Debug call;
-  if (n->current != NULL && n->current->spawned_at > 0)
-    error_set(&spawner, "\n\t> The task was spawned at %s:%d", n->current->spawned_in,
-              n->current->spawned_at);
-  if (excerpt_find_call(L, error, &call)) {
-    const uint64_t place = hash_bytes(call.source, call.srclen, (uint64_t)call.currentline);
-    if (place != n->quoted_place)
-      excerpt_of_call(&call, error, &excerpt);
-    n->quoted_place = place;
-  }
-  const int result = bytes_format(&all, "%s%s%s", traceback, excerpt.text, spawner.text);
-  node_log(n, result == 0 ? bytes_slice(&all) : slice_of(traceback));
-  bytes_free(&all);
-}
-
-int task_handle_error(lua_State *L)
-{
-  watchdog_note_error();
-  if (is_answer(L, 1)) {
-    note_raised_answer(L);
-    return 1;
-  }
-  slips_explain(L);
-  contents_replace(L, -1);
-  const char *text = state_error_text(L, LUA_ERRRUN);
-  monitor_error(node_of(L), text);
-  if (node_of(L)->steps != NULL)
-    steps_note_error(node_of(L)->steps, L, text);
-  luaL_traceback(L, L, text, 1); // text traceback
-  log_traceback(L, text, lua_tostring(L, -1));
-  lua_pop(L, 1);
-  const struct platform *platform = &node_of(L)->platform;
-  if (platform->vtable->uncaught != NULL)
-    platform->vtable->uncaught(platform->ctx);
-  return 1;
-}
-
-int64_t task_error(lua_State *L, int status, struct slice *text)
-{
-  struct node *n = node_of(L);
-  const char *place = watchdog_shortage();
-  const int is_crash = !is_answer(L, lua_gettop(L));
-  if (is_crash && status == LUA_OK)
-    contents_replace(L, -1);
-  if (is_crash)
-    *text = slice_of(state_error_text(L, status));
-  if (is_crash && status == LUA_ERRMEM) { /* Lua has called no error handler, which would log it */
-    struct error room;
-    node_logf(n, "%s%s", place_of_shortage(n->current, &room), text->data);
-    monitor_error(n, text->data);
-  }
-  /* `require` and others pass a memory error on as an ordinary one, and a __close may replace it. */
-  const int is_cut_short = status == LUA_ERRMEM || (is_crash && place != NULL) ||
-                           watchdog_is_shortage_uncaught() || n->current->lacked_memory;
-  if (is_cut_short && status != LUA_OK && !n->current->is_retried)
-    report_incomplete(n);
-  if (is_crash)
-    return ERROR_CRASH;
-  (void)value_field(L, -1, "code");
-  int64_t code = lua_tointeger(L, -1);
-  lua_pop(L, 1);
-  (void)value_field(L, -1, "text");
-  text->data = lua_tolstring(L, -1, &text->length);
-  return code;
 }
 
 static int end_call(lua_State *L, int status, lua_KContext ctx)
@@ -446,8 +252,7 @@ struct task *task_spawn(lua_State *L)
   if (t != NULL && lua_checkstack(t->co, lua_gettop(L))) {
     lua_xmove(L, t->co, lua_gettop(L));
     note_spawner(t, L);
-    if (t->node->steps != NULL)
-      steps_note_new(t->node->steps, "spawn", t);
+    observer_note(t->node, NODE_TASK_SPAWNS, t);
     return t;
   }
   if (t != NULL)
@@ -488,8 +293,6 @@ void task_wake_all(struct heap *queue)
     struct task *t = (struct task *)heap_pop(queue);
     if (t->alarm.item.sequence != 0)
       heap_remove(&t->node->waiting, &t->alarm.item);
-    if (t->node->steps != NULL)
-      steps_note_wake(t->node->steps, t);
     task_sleep(t, 0);
   }
 }
@@ -524,8 +327,7 @@ static void leave_queue(struct waiter *self)
   struct task *t = (struct task *)((char *)self - offsetof(struct task, alarm));
   heap_remove(t->queue, &t->waiter.item);
   t->has_timed_out = 1;
-  if (t->node->steps != NULL)
-    steps_note_cause(t->node->steps, "timeout", NULL);
+  observer_note(t->node, NODE_WAIT_EXPIRES, t);
   task_resume(t, 0);
 }
 
@@ -547,8 +349,7 @@ static void time_out(struct waiter *self)
   (void)map_remove(&t->node->rpcs, (uint64_t)t->rpc_id);
   lua_pushnil(t->co);
   lua_pushboolean(t->co, t->node->input_is_closed);
-  if (t->node->steps != NULL)
-    steps_note_cause(t->node->steps, "timeout", NULL);
+  observer_note(t->node, NODE_WAIT_EXPIRES, t);
   task_resume(t, 2);
 }
 

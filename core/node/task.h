@@ -5,36 +5,7 @@
 #ifndef HEARSAY_NODE_TASK_H
 #define HEARSAY_NODE_TASK_H
 
-#include "node/node_data.h"
-#include "script/value.h"
-
-enum task_kind {
-  TASK_MESSAGE, /* a handler: the node lets it finish after the input has ended */
-  TASK_OTHER
-};
-
-struct task {
-  struct waiter waiter; /* must be first */
-  struct waiter alarm;  /* ends a wait in `queue` */
-  struct heap *queue;
-  int has_timed_out; /* its last wait with a time-out */
-  struct node *node;
-  lua_State *co;
-  enum task_kind kind;
-  uint8_t lacked_memory;        /* and a __close handler has waited since */
-  uint8_t is_retried;           /* the library repeats its work if it lacks memory */
-  int is_known;                 /* the script has seen its coroutine */
-  int64_t rpc_id;               /* msg_id of the request whose reply it waits for */
-  struct value_message message; /* the message that it handles */
-  struct figure *figure;        /* of that message's type; may be NULL */
-  int64_t began_us;
-  union {
-    char type[48];               /* of that message, only for a profile */
-    char spawned_in[LUA_IDSIZE]; /* the script's file */
-  };
-  int spawned_at;    /* the line in that file; 0 unless the script has spawned it */
-  struct task *next; /* the next idle task */
-};
+#include "node/task_data.h"
 
 /* Wraps the coroutine library, so that a script cannot resume or close a task. Raises. */
 void task_open(lua_State *L);
@@ -54,23 +25,6 @@ void task_resume(struct task *t, int arguments);
 
 /* For task_new: calls the script's function at 1 with the other arguments, and logs errors. */
 int task_call(lua_State *L);
-
-/* For lua_pcall: logs an error with its traceback and leaves its text; an error object of
- * hearsay.errors stays as it is. */
-int task_handle_error(lua_State *L);
-
-/* The code and the text of the error at the top of the stack, after lua_pcall has returned
- * `status`; LUA_OK stands for an error that was returned. The stack keeps the text. If a lack of
- * memory has ended the task, it reports that. */
-int64_t task_error(lua_State *L, int status, struct slice *text);
-
-/* Logs an error of the running task that no reply can carry. If it was raised, the line is named,
- * and the platform hears that the task has died. */
-void task_report_unheard(struct node *n, const char *text, int was_raised);
-
-/* Call it when code of the script has ended with an error that only the library has caught. If it
- * has lacked memory, the node reports that its state may be incomplete. */
-void task_note_failure(struct node *n);
 
 /* Moves the whole stack, a function and its arguments, to a new task. The caller starts it with
  * task_sleep or task_wait_in. Raises on out of memory. */

@@ -1,6 +1,6 @@
 #include "node/timer.h"
 
-#include "node/steps.h"
+#include "node/observer.h"
 #include "node/task.h"
 #include "script/slips.h"
 
@@ -58,10 +58,10 @@ static void fire(struct waiter *self)
     heap_insert(&n->waiting, &self->item,
                 next_us > n->now_us ? next_us : n->now_us + next_period(t));
   }
-  if (task != NULL && n->steps != NULL)
-    steps_note_cause(n->steps, "timer", t);
-  if (task != NULL)
+  if (task != NULL) {
+    observer_note(n, NODE_TIMER_FIRES, t);
     task_resume(task, 1);
+  }
 }
 
 void timer_push(struct node *n, lua_State *L, int index, int64_t delay_us, int64_t period_us,
@@ -82,8 +82,7 @@ void timer_push(struct node *n, lua_State *L, int index, int64_t delay_us, int64
   lua_pushvalue(L, -1); /* the registry keeps it alive while it is pending, under its address */
   lua_rawsetp(L, LUA_REGISTRYINDEX, t);
   n->timer_count++;
-  if (n->steps != NULL)
-    steps_note_new(n->steps, period_us != 0 ? "every" : "after", t);
+  observer_note(n, NODE_TIMER_IS_SET, t);
   long_waits_note(&n->long_waits, period_us != 0 ? period_us : delay_us);
   heap_insert(&n->waiting, &t->waiter.item, n->now_us + delay_us);
 }

@@ -55,6 +55,7 @@ struct state_data {
   struct tally *coverage;                 /* counts the lines that it runs; or NULL */
   struct tally lines; /* the coverage of its worlds, which may be collected at any time */
   void (*sample)(lua_State *L, int instructions); /* called as the watchdog counts; or NULL */
+  struct tally *samples;                          /* for that function */
   lua_Hook follow; /* gets lines and returns while the watchdog counts; or NULL */
   void (*warn)(void *owner, const char *text); /* logs a warning of the watchdog; or NULL */
   unsigned name_bits;

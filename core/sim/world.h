@@ -7,7 +7,6 @@
 
 #include "base/error.h"
 #include "node/node.h"
-#include "node/steps.h"
 #include "script/chunks.h"
 #include "script/shared.h"
 #include "script/state_data.h"
@@ -20,6 +19,7 @@
 #include "sim/observers/growth.h"
 #include "sim/observers/measures.h"
 #include "sim/observers/samples.h"
+#include "sim/recorder/steps.h"
 #include "turn/ending.h"
 #include "wire/envelope.h"
 
@@ -49,7 +49,7 @@ struct world {
   struct shared shared;     /* between its nodes, if the network is large */
   struct arena_space space; /* the memory of its nodes' Lua states */
   struct state_modules modules;
-  struct tally profile; /* see node/profile.h */
+  struct tally profile; /* see sim/recorder/profile.h */
   int is_profiled;
   struct steps_record steps; /* its `effort` is 0 unless the scripts are recorded */
   struct dead_tasks dead_tasks;

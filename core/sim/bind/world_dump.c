@@ -1,11 +1,11 @@
 /*** The methods of hearsay.world that look inside the nodes. None of them changes the run.
  * @module hearsay.world */
 #include "bind/bind.h"
-#include "node/describe.h"
-#include "node/profile.h"
-#include "node/stacks.h"
-#include "node/variables.h"
+#include "node/inspect/describe.h"
+#include "node/inspect/stacks.h"
 #include "sim/bind/world_box.h"
+#include "sim/recorder/profile.h"
+#include "sim/recorder/variables.h"
 
 static void push_bytes(lua_State *L, const struct bytes *b)
 {
@@ -124,7 +124,7 @@ static int profile(lua_State *L)
   return 1;
 }
 
-/*** Records the steps of all scripts from now on: see core/node/steps.h.
+/*** Records the steps of all scripts from now on: see core/sim/recorder/steps.h.
  * @tparam boolean has_lines whether it finds the line of each change
  * @tparam integer effort multiplies the limits of the record; from 1 to 100 */
 static int record_steps(lua_State *L)

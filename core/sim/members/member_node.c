@@ -1,11 +1,11 @@
 /* A Lua node in this process. Its platform has a wall clock, a random stream named after the node,
  * and a monotonic clock with a random offset, as if each machine had booted at another time. */
 #include "base/hash.h"
+#include "node/inspect/stacks.h"
 #include "node/node.h"
-#include "node/profile.h"
-#include "node/stacks.h"
-#include "node/variables.h"
 #include "sim/members/disk.h"
+#include "sim/recorder/profile.h"
+#include "sim/recorder/variables.h"
 #include "sim/world.h"
 
 #include <string.h>
@@ -54,13 +54,13 @@ static uint64_t random_bits(void *ctx)
 static int send_line(void *ctx, struct slice dest, struct slice line)
 {
   struct virtual_node *v = ctx;
-  if (v->node->steps == NULL)
+  if (v->node->observer == NULL)
     return world_send(&v->member, dest, line);
   const struct network *network = &v->member.world->network;
   const uint64_t id = network->next_message_id;
   const int result = world_send(&v->member, dest, line);
   if (network->next_message_id > id)
-    steps_note_send(v->node->steps, id);
+    steps_note_send(v->node, id);
   return result;
 }
 
@@ -284,6 +284,7 @@ static int start(struct member *m, struct error *e)
 static void kill_node(struct member *m)
 {
   struct virtual_node *v = (struct virtual_node *)m;
+  steps_stop(v->node);
   node_free(v->node);
   v->node = NULL;
   v->is_busy = 0;
@@ -308,6 +309,7 @@ static void free_node(struct member *m)
 {
   struct virtual_node *v = (struct virtual_node *)m;
   schedule_cancel(&m->world->schedule, &v->wake); /* the heap must not point to freed memory */
+  steps_stop(v->node);
   node_free(v->node);
   disk_free(&v->disk);
 }

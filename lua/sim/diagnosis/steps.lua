@@ -1,4 +1,4 @@
---- Reads the steps that the host has recorded of scripts (core/node/steps.h), and links each to its
+--- Reads the steps that the host has recorded of scripts (core/sim/recorder/steps.h), and links each to its
 --- messages and to the step that has caused it.
 
 local json = require "hearsay.json"

@@ -14,7 +14,7 @@ function recording.has_scripts(opts)
   end) ~= nil
 end
 
---- The hook that finds the line of each change moves allocations of Lua (core/node/steps.h). If a
+--- The hook that finds the line of each change moves allocations of Lua (core/sim/recorder/steps.h). If a
 --- script notices that, as under `low-memory`, the run is recorded without the hook.
 ---@param first sim.Run
 ---@param effort integer? multiplies the limits of the record

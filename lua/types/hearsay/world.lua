@@ -546,7 +546,7 @@ function a_world:modules() end
 ---@return table # by stack, a count. A stack is the name of a task and the lines of its calls, with zero bytes between them
 function a_world:profile() end
 
----Records the steps of all scripts from now on: see core/node/steps.h.
+---Records the steps of all scripts from now on: see core/sim/recorder/steps.h.
 ---@param has_lines boolean whether it finds the line of each change
 ---@param effort integer multiplies the limits of the record; from 1 to 100
 function a_world:record_steps(has_lines, effort) end

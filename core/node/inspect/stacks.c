@@ -1,6 +1,6 @@
-#include "node/stacks.h"
+#include "node/inspect/stacks.h"
 
-#include "node/quote.h"
+#include "node/inspect/quote.h"
 #include "node/task.h"
 
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* describe_lines.h - what the parts of a description share: its text, and groups of equal lines. */
-#ifndef HEARSAY_NODE_DESCRIBE_LINES_H
-#define HEARSAY_NODE_DESCRIBE_LINES_H
+#ifndef HEARSAY_NODE_INSPECT_DESCRIBE_LINES_H
+#define HEARSAY_NODE_INSPECT_DESCRIBE_LINES_H
 
 #include "node/node_data.h"
 

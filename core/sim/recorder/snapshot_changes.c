@@ -1,6 +1,6 @@
-/* Compares two snapshots of one variable. */
+#include "sim/recorder/snapshot_changes.h"
+
 #include "base/hash.h"
-#include "node/snapshot.h"
 
 enum { MAX_CHANGED_FIELDS = 3, VALUE_BYTES = 100 };
 

@@ -1,6 +1,6 @@
 /* The parts of a description about tasks, requests and timers. */
-#include "node/describe_lines.h"
-#include "node/stacks.h"
+#include "node/inspect/describe_lines.h"
+#include "node/inspect/stacks.h"
 #include "node/task.h"
 #include "node/timer.h"
 

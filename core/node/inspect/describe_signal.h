@@ -2,8 +2,8 @@
  *
  * That happens in posix_wait, or from a hook if Lua code runs. So a long call of a C function
  * delays it. */
-#ifndef HEARSAY_NODE_DESCRIBE_SIGNAL_H
-#define HEARSAY_NODE_DESCRIBE_SIGNAL_H
+#ifndef HEARSAY_NODE_INSPECT_DESCRIBE_SIGNAL_H
+#define HEARSAY_NODE_INSPECT_DESCRIBE_SIGNAL_H
 
 #include "node/node_data.h"
 #include "node/platform_posix.h"

@@ -1,7 +1,7 @@
 /* snapshot.h - a bounded copy of a Lua value, outside of Lua. It can be printed, and compared with
  * a later one. Taking it calls no metamethod and allocates nothing in the state. */
-#ifndef HEARSAY_NODE_SNAPSHOT_H
-#define HEARSAY_NODE_SNAPSHOT_H
+#ifndef HEARSAY_NODE_INSPECT_SNAPSHOT_H
+#define HEARSAY_NODE_INSPECT_SNAPSHOT_H
 
 #include "node/node_data.h"
 
@@ -80,18 +80,5 @@ int snapshot_print_root(const struct snapshot *s, size_t max_bytes, size_t max_f
 /* The key of an entry as an index: .name, ["n1"] or [7]. */
 int snapshot_print_index(const struct snapshot *s, const struct snapshot_entry *e,
                          struct bytes *to);
-
-/* --- snapshot_changes.c ------------------------------------------------------------------------ */
-
-struct snapshot_change {
-  struct slice path;  /* indexes from the root; empty for the root */
-  struct slice value; /* "nil" if it is gone */
-  int is_added;       /* the path has a set, and `value` lists its new values */
-  int is_float;
-};
-
-/* Calls fn for each difference. A table with many is one change. Returns 0, or -1. */
-int snapshot_changes(const struct snapshot *before, const struct snapshot *after,
-                     void (*fn)(void *ctx, struct snapshot_change change), void *ctx);
 
 #endif

@@ -1,4 +1,4 @@
-#include "node/variables.h"
+#include "sim/recorder/variables.h"
 
 #include "base/hash.h"
 #include "script/frames.h"

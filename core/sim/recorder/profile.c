@@ -1,8 +1,6 @@
-#include "node/profile.h"
+#include "sim/recorder/profile.h"
 
 #include "node/task.h"
-
-#include <stdio.h>
 
 enum { MAX_FRAMES = 100 }; /* the innermost ones */
 
@@ -33,7 +31,7 @@ static int append_name(struct bytes *out, const struct task *t)
   if (t == NULL)
     return bytes_format(out, "main part");
   if (t->kind == TASK_MESSAGE)
-    return bytes_format(out, "on %s", t->type);
+    return bytes_format(out, "on %s", t->figure != NULL ? t->figure->name : "?");
   for (int level = depth_of(t->co); level-- > 0;)
     if (is_lua(t->co, level, &frame))
       return bytes_format(out, "task ") != 0 ? -1 : append_line(out, &frame, frame.linedefined);
@@ -57,20 +55,14 @@ static void sample(lua_State *L, int instructions)
   struct bytes stack = {0};
   if (append_name(&stack, n->current) == 0 && append_frames(&stack, outer) == 0 &&
       (L == outer || append_frames(&stack, L) == 0))
-    tally_add(n->profile, bytes_slice(&stack), 0, (uint64_t)instructions);
+    tally_add(state_data(L)->samples, bytes_slice(&stack), 0, (uint64_t)instructions);
   else
-    n->profile->is_incomplete = 1;
+    state_data(L)->samples->is_incomplete = 1;
   bytes_free(&stack);
 }
 
 void profile_start(struct node *n, struct tally *stacks)
 {
-  n->profile = stacks;
+  state_data(n->L)->samples = stacks;
   state_data(n->L)->sample = sample;
-}
-
-void profile_name_handler(lua_State *L)
-{
-  struct task *t = node_of(L)->current;
-  (void)snprintf(t->type, sizeof t->type, "%s", t->message.type.data);
 }

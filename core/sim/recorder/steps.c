@@ -1,8 +1,11 @@
-#include "node/steps.h"
+#include "sim/recorder/steps.h"
 
-#include "node/variables.h"
+#include "node/observer.h"
+#include "node/task.h"
 #include "script/frames.h"
 #include "script/watchdog.h"
+#include "sim/recorder/snapshot_changes.h"
+#include "sim/recorder/variables.h"
 #include "wire/json_write.h"
 
 #include <stdlib.h>
@@ -17,6 +20,7 @@ struct place {
 };
 
 struct steps {
+  struct node_observer observer; /* must be first */
   struct node *node;
   const char *name;
   struct steps_record *record;
@@ -174,7 +178,7 @@ static void end_line(struct steps *s)
     compare_variables(s);
 }
 
-void steps_note_locals(struct steps *s, lua_State *L)
+static void steps_note_locals(struct steps *s, lua_State *L)
 {
   lua_State *stack = s->variables.stack;
   lua_Debug frame;
@@ -235,7 +239,7 @@ static void enter_line(struct steps *s, const lua_Debug *event)
 
 static void follow(lua_State *L, lua_Debug *event)
 {
-  struct steps *s = node_of(L)->steps;
+  struct steps *s = (struct steps *)node_of(L)->observer;
   if (s == NULL || !s->is_open || !lua_getinfo(L, "S", event) || !frames_is_scripts(event))
     return;
   s->record->work++;
@@ -296,7 +300,7 @@ static void close_step(struct steps *s)
     r->full_us = *r->now_us + 1;
 }
 
-void steps_note_cause(struct steps *s, const char *cause, const void *origin)
+static void steps_note_cause(struct steps *s, const char *cause, const void *origin)
 {
   s->cause = cause;
   s->origin = origin;
@@ -317,11 +321,12 @@ static void put_function(struct steps *s, lua_State *co)
   }
 }
 
-void steps_begin(struct steps *s, lua_State *co, const struct value_message *message, int arguments)
+static void steps_begin(struct steps *s, lua_State *co, const struct value_message *message)
 {
   const struct task *t = s->node->current;
   const int is_new = lua_status(co) != LUA_YIELD;
-  const int has_message = is_new ? message != NULL : arguments == 1;
+  const int has_message =
+    is_new ? message != NULL : s->cause != NULL && strcmp(s->cause, "reply") == 0;
   if (s->record->full_us != 0)
     return;
   s->co = co;
@@ -344,7 +349,7 @@ void steps_begin(struct steps *s, lua_State *co, const struct value_message *mes
   steps_note_cause(s, NULL, NULL);
 }
 
-void steps_end(struct steps *s, const char *wait, int64_t deadline_us)
+static void steps_end(struct steps *s, const char *wait, int64_t deadline_us)
 {
   if (!s->is_open)
     return;
@@ -372,7 +377,7 @@ static void open_action(struct steps *s, const char *kind)
     open_event(s, kind, frames_line(s->co).currentline < 0 ? &s->exit : NULL);
 }
 
-void steps_note_new(struct steps *s, const char *kind, const void *address)
+static void steps_note_new(struct steps *s, const char *kind, const void *address)
 {
   const int64_t serial = new_serial(s, address);
   if (!has_room(s))
@@ -382,17 +387,9 @@ void steps_note_new(struct steps *s, const char *kind, const void *address)
   put(s, "}");
 }
 
-void steps_note_wake(struct steps *s, const struct task *t)
+void steps_note_send(struct node *n, uint64_t id)
 {
-  if (!has_room(s))
-    return;
-  open_event(s, "wake", NULL);
-  put_number(s, "serial", serial_of(s, t));
-  put(s, "}");
-}
-
-void steps_note_send(struct steps *s, uint64_t id)
-{
+  struct steps *s = (struct steps *)n->observer;
   if (!s->is_open)
     return;
   open_action(s, "send");
@@ -400,7 +397,7 @@ void steps_note_send(struct steps *s, uint64_t id)
   put(s, "}");
 }
 
-void steps_note_error(struct steps *s, lua_State *L, const char *text)
+static void steps_note_error(struct steps *s, lua_State *L, const char *text)
 {
   if (!s->is_open)
     return;
@@ -412,6 +409,32 @@ void steps_note_error(struct steps *s, lua_State *L, const char *text)
 }
 
 /* --- a node -------------------------------------------------------------------- */
+
+static const char *kind_of_wait(const struct task *t)
+{
+  if (map_get(&t->node->rpcs, (uint64_t)t->rpc_id) == t)
+    return "request";
+  return t->waiter.item.deadline_us != 0 ? "sleep" : "wait";
+}
+
+static void note(struct node_observer *self, enum node_event event, const void *subject)
+{
+  struct steps *s = (struct steps *)self;
+  const struct task *t = s->node->current;
+  if (event == NODE_TIMER_FIRES)
+    steps_note_cause(s, "timer", subject);
+  else if (event == NODE_WAIT_EXPIRES || event == NODE_REPLY_COMES)
+    steps_note_cause(s, event == NODE_REPLY_COMES ? "reply" : "timeout", NULL);
+  else if (event == NODE_TASK_RUNS)
+    steps_begin(s, t->co, t->kind == TASK_MESSAGE ? &t->message : NULL);
+  else if (event == NODE_TASK_STOPS)
+    steps_end(s, lua_status(t->co) == LUA_YIELD ? kind_of_wait(t) : NULL,
+              t->waiter.item.deadline_us);
+  else if (event == NODE_TASK_RAISES)
+    steps_note_error(s, s->co, subject);
+  else
+    steps_note_new(s, event == NODE_TASK_SPAWNS ? "spawn" : "after", subject);
+}
 
 static void set_hooks(struct node *n)
 {
@@ -425,13 +448,15 @@ static void set_hooks(struct node *n)
 
 void steps_start(struct node *n, const char *name, struct steps_record *record)
 {
-  if (record->full_us != 0 || n->steps != NULL)
+  if (record->full_us != 0 || n->observer != NULL)
     return;
-  struct steps *s = n->steps = calloc(1, sizeof *s);
+  struct steps *s = calloc(1, sizeof *s);
   if (s == NULL) {
     record->full_us = *record->now_us + 1;
     return;
   }
+  s->observer.note = note;
+  n->observer = &s->observer;
   s->node = n;
   s->name = name;
   s->record = record;
@@ -445,11 +470,12 @@ void steps_start(struct node *n, const char *name, struct steps_record *record)
   close_step(s);
 }
 
-void steps_free(struct steps *s)
+void steps_stop(struct node *n)
 {
+  struct steps *s = n != NULL ? (struct steps *)n->observer : NULL;
   if (s == NULL)
     return;
-  s->node->steps = NULL;
+  n->observer = NULL;
   for (size_t i = 0; i < s->variables.count; i++)
     snapshot_free(&s->values[i]);
   snapshot_free(&s->scratch);

@@ -1,4 +1,4 @@
-#include "node/quote.h"
+#include "node/inspect/quote.h"
 
 #include "wire/utf8.h"
 

@@ -1,8 +1,8 @@
 /* stacks.h - describes the tasks of a node for a person: their calls, and the variables of each.
  *
  * This runs no Lua code and makes no Lua object, so the node goes on as if nobody had looked. */
-#ifndef HEARSAY_NODE_STACKS_H
-#define HEARSAY_NODE_STACKS_H
+#ifndef HEARSAY_NODE_INSPECT_STACKS_H
+#define HEARSAY_NODE_INSPECT_STACKS_H
 
 #include "node/node_data.h"
 

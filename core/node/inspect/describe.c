@@ -1,6 +1,6 @@
-#include "node/describe.h"
+#include "node/inspect/describe.h"
 
-#include "node/describe_lines.h"
+#include "node/inspect/describe_lines.h"
 
 #include <stdlib.h>
 

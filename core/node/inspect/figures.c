@@ -1,4 +1,4 @@
-#include "node/figures.h"
+#include "node/inspect/figures.h"
 
 #include <stdlib.h>
 

@@ -2,8 +2,8 @@
  *
  * Like stacks.h, this runs no Lua code and makes no Lua object. The text is printable ASCII, except
  * for the names of Lua files, and its length has a bound. */
-#ifndef HEARSAY_NODE_DESCRIBE_H
-#define HEARSAY_NODE_DESCRIBE_H
+#ifndef HEARSAY_NODE_INSPECT_DESCRIBE_H
+#define HEARSAY_NODE_INSPECT_DESCRIBE_H
 
 #include "node/node_data.h"
 

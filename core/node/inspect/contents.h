@@ -1,6 +1,6 @@
 /* contents.h - shows what a table holds, for print and for errors. */
-#ifndef HEARSAY_NODE_CONTENTS_H
-#define HEARSAY_NODE_CONTENTS_H
+#ifndef HEARSAY_NODE_INSPECT_CONTENTS_H
+#define HEARSAY_NODE_INSPECT_CONTENTS_H
 
 #include <lua.h>
 

@@ -1,6 +1,6 @@
-#include "node/contents.h"
+#include "node/inspect/contents.h"
 
-#include "node/snapshot.h"
+#include "node/inspect/snapshot.h"
 
 #include <lauxlib.h>
 

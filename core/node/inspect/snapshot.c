@@ -1,4 +1,4 @@
-#include "node/snapshot.h"
+#include "node/inspect/snapshot.h"
 
 #include "base/hash.h"
 #include "script/chunks.h"

@@ -1,7 +1,7 @@
-#include "node/describe_lines.h"
+#include "node/inspect/describe_lines.h"
 
 #include "base/hash.h"
-#include "node/quote.h"
+#include "node/inspect/quote.h"
 
 #include <stdarg.h>
 #include <stdio.h>

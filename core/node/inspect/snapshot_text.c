@@ -1,6 +1,6 @@
 /* Prints a snapshot. */
-#include "node/quote.h"
-#include "node/snapshot.h"
+#include "node/inspect/quote.h"
+#include "node/inspect/snapshot.h"
 #include "wire/utf8.h"
 
 #include <math.h>

@@ -1,6 +1,6 @@
 /* quote.h - shows a script's string to a person. */
-#ifndef HEARSAY_NODE_QUOTE_H
-#define HEARSAY_NODE_QUOTE_H
+#ifndef HEARSAY_NODE_INSPECT_QUOTE_H
+#define HEARSAY_NODE_INSPECT_QUOTE_H
 
 #include "base/bytes.h"
 

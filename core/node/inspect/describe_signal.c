@@ -1,8 +1,8 @@
 /* The handler writes a byte into a pipe. Whoever reads it first describes the node. */
-#include "node/describe_signal.h"
+#include "node/inspect/describe_signal.h"
 
 #include "base/system.h"
-#include "node/describe.h"
+#include "node/inspect/describe.h"
 #include "script/watchdog.h"
 
 #include <errno.h>

@@ -2,10 +2,10 @@
  * locals that its functions use. Those are upvalues, so this searches the state for the functions.
  *
  * It works on a stack of its own. Once that exists, nothing here allocates in the state. */
-#ifndef HEARSAY_NODE_VARIABLES_H
-#define HEARSAY_NODE_VARIABLES_H
+#ifndef HEARSAY_SIM_RECORDER_VARIABLES_H
+#define HEARSAY_SIM_RECORDER_VARIABLES_H
 
-#include "node/snapshot.h"
+#include "node/inspect/snapshot.h"
 
 enum { VARIABLES_MAX = 200 };
 

@@ -1,7 +1,7 @@
 /* figures.h - what a node keeps count of, so that it can describe itself (describe.h). None of it
  * is in the memory of Lua, and no script can see it. */
-#ifndef HEARSAY_NODE_FIGURES_H
-#define HEARSAY_NODE_FIGURES_H
+#ifndef HEARSAY_NODE_INSPECT_FIGURES_H
+#define HEARSAY_NODE_INSPECT_FIGURES_H
 
 #include "base/bytes.h"
 

@@ -1,0 +1,189 @@
+#include "node/task_errors.h"
+
+#include "base/hash.h"
+#include "node/inspect/contents.h"
+#include "node/message.h"
+#include "node/observer.h"
+#include "script/excerpt.h"
+#include "script/frames.h"
+#include "script/slips.h"
+#include "script/watchdog.h"
+
+#include <lauxlib.h>
+
+#include <stdio.h>
+
+/* Where a task has lacked memory, before a colon: its line, or else its handler. `t` may be NULL. */
+static const char *place_of_shortage(const struct task *t, struct error *room)
+{
+  const char *line = watchdog_shortage();
+  if (line == NULL || line[0] != '\0' || t == NULL)
+    return line == NULL ? "" : line;
+  if (t->figure != NULL)
+    error_set(room, "the handler of \"%.60s\": ", t->figure->name);
+  else if (t->spawned_at > 0)
+    error_set(room, "the task from %s:%d: ", t->spawned_in, t->spawned_at);
+  else
+    error_set(room, t->kind == TASK_MESSAGE ? "a handler: " : "a timer or another task: ");
+  error_flatten(room);
+  return room->text;
+}
+
+/* Tells the log and the host, once in the life of a node. It needs no memory of Lua. */
+static void report_incomplete(struct node *n)
+{
+  static const char why[] = "a task ran out of memory halfway, so this node's state may be "
+                            "incomplete. Raise --max-memory and restart the node";
+  if (n->is_incomplete)
+    return;
+  n->is_incomplete = 1;
+  struct error place, value;
+  node_logf(n, "hearsay: warning %s%s", place_of_shortage(n->current, &place), why);
+  error_set(&value, "true %s", why);
+  const struct statement s = {.kind = STATEMENT_SERVING,
+                              .subject = SLICE("hearsay memory"),
+                              .value = slice_of(value.text),
+                              .file = SLICE("")};
+  const struct platform *p = &n->platform;
+  if (p->vtable->state != NULL)
+    p->vtable->state(p->ctx, &s);
+  else if (p->vtable->monitor != NULL)
+    p->vtable->monitor(p->ctx, &s);
+}
+
+void task_note_failure(struct node *n)
+{
+  if (watchdog_shortage() != NULL)
+    report_incomplete(n);
+}
+
+void task_note_waiting_close(struct task *t)
+{
+  struct error place;
+  node_logf(t->node, "%sout of memory; a __close handler waits", place_of_shortage(t, &place));
+  t->lacked_memory = 1;
+}
+
+/* Whether the value at `index` has `code` and `text`, as the errors of hearsay.errors do. */
+static int is_answer(lua_State *L, int index)
+{
+  if (!lua_istable(L, index))
+    return 0;
+  int is_code = value_field(L, index, "code") == LUA_TNUMBER && lua_isinteger(L, -1) &&
+                lua_tointeger(L, -1) >= 0;
+  lua_pop(L, 1);
+  int is_text = value_field(L, index, "text") == LUA_TSTRING;
+  lua_pop(L, 1);
+  return is_code && is_text;
+}
+
+static void monitor_error(const struct node *n, const char *text)
+{
+  const struct platform *p = &n->platform;
+  if (p->vtable->monitor == NULL)
+    return;
+  struct error start;
+  error_set(&start, "%s", text);
+  p->vtable->monitor(p->ctx, &(struct statement){.kind = STATEMENT_HAS,
+                                                 .subject = SLICE(STATEMENT_SCRIPT_ERROR),
+                                                 .value = slice_of(start.text),
+                                                 .file = SLICE("")});
+}
+
+/* An error of hearsay.errors has no line in its text. */
+static void note_raised_answer(lua_State *L)
+{
+  struct node *n = node_of(L);
+  lua_Debug frame;
+  n->raised_in = NULL;
+  if (frames_find_script(L, 0, &frame)) {
+    n->raised_in = n->current;
+    (void)snprintf(n->raised_at, sizeof n->raised_at, "%s:%d", frame.short_src, frame.currentline);
+  }
+  (void)value_field(L, 1, "text");
+  observer_note(n, NODE_TASK_RAISES, lua_tostring(L, -1));
+  lua_pop(L, 1);
+}
+
+void task_report_unheard(struct node *n, const char *text, int was_raised)
+{
+  if (!was_raised || n->raised_in != n->current) {
+    node_logf(n, "error with nobody to reply to: %s", text);
+    return;
+  }
+  node_logf(n, "error with nobody to reply to: %s; the task ends at %s", text, n->raised_at);
+  if (n->platform.vtable->task_died != NULL)
+    n->platform.vtable->task_died(n->platform.ctx, n->raised_at, text);
+}
+
+/* Adds the line that has spawned the task, and quotes that of the error. An error that repeats is
+ * quoted once, since that reads the file. */
+static void log_traceback(lua_State *L, const char *error, const char *traceback)
+{
+  struct node *n = node_of(L);
+  struct error spawner = {""}, excerpt = {""};
+  struct bytes all = {0};
+  lua_Debug call;
+  if (n->current != NULL && n->current->spawned_at > 0)
+    error_set(&spawner, "\n\t> The task was spawned at %s:%d", n->current->spawned_in,
+              n->current->spawned_at);
+  if (excerpt_find_call(L, error, &call)) {
+    const uint64_t place = hash_bytes(call.source, call.srclen, (uint64_t)call.currentline);
+    if (place != n->quoted_place)
+      excerpt_of_call(&call, error, &excerpt);
+    n->quoted_place = place;
+  }
+  const int result = bytes_format(&all, "%s%s%s", traceback, excerpt.text, spawner.text);
+  node_log(n, result == 0 ? bytes_slice(&all) : slice_of(traceback));
+  bytes_free(&all);
+}
+
+int task_handle_error(lua_State *L)
+{
+  watchdog_note_error();
+  if (is_answer(L, 1)) {
+    note_raised_answer(L);
+    return 1;
+  }
+  slips_explain(L);
+  contents_replace(L, -1);
+  const char *text = state_error_text(L, LUA_ERRRUN);
+  monitor_error(node_of(L), text);
+  observer_note(node_of(L), NODE_TASK_RAISES, text);
+  luaL_traceback(L, L, text, 1); // text traceback
+  log_traceback(L, text, lua_tostring(L, -1));
+  lua_pop(L, 1);
+  const struct platform *platform = &node_of(L)->platform;
+  if (platform->vtable->uncaught != NULL)
+    platform->vtable->uncaught(platform->ctx);
+  return 1;
+}
+
+int64_t task_error(lua_State *L, int status, struct slice *text)
+{
+  struct node *n = node_of(L);
+  const char *place = watchdog_shortage();
+  const int is_crash = !is_answer(L, lua_gettop(L));
+  if (is_crash && status == LUA_OK)
+    contents_replace(L, -1);
+  if (is_crash)
+    *text = slice_of(state_error_text(L, status));
+  if (is_crash && status == LUA_ERRMEM) { /* Lua has called no error handler, which would log it */
+    struct error room;
+    node_logf(n, "%s%s", place_of_shortage(n->current, &room), text->data);
+    monitor_error(n, text->data);
+  }
+  /* `require` and others pass a memory error on as an ordinary one, and a __close may replace it. */
+  const int is_cut_short = status == LUA_ERRMEM || (is_crash && place != NULL) ||
+                           watchdog_is_shortage_uncaught() || n->current->lacked_memory;
+  if (is_cut_short && status != LUA_OK && !n->current->is_retried)
+    report_incomplete(n);
+  if (is_crash)
+    return ERROR_CRASH;
+  (void)value_field(L, -1, "code");
+  int64_t code = lua_tointeger(L, -1);
+  lua_pop(L, 1);
+  (void)value_field(L, -1, "text");
+  text->data = lua_tolstring(L, -1, &text->length);
+  return code;
+}
