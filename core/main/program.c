@@ -5,6 +5,7 @@
 #include "node/paths.h"
 #include "script/pins.h"
 #include "script/state.h"
+#include "sim/inputs.h"
 #include "sim/interrupt.h"
 
 #include <lauxlib.h>
@@ -50,6 +51,7 @@ int program_run(const char *module, int argc, char **argv, void (*open_modules)(
   console_open();
   (void)signal(SIGXFSZ, SIG_IGN); /* a file that is too large is an error like a full disk */
   interrupt_watch();
+  inputs_begin();
   struct state_options options = {.open_modules = open_modules, .root = root};
   lua_State *L = paths_find(argv[0], root, &e) == 0 ? state_new(&options, &e) : NULL;
   if (L == NULL) {

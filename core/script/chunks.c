@@ -13,6 +13,19 @@ struct source {
   char text[4096];
 };
 
+static void (*on_look)(const char *path);
+
+void chunks_on_look(void (*note)(const char *path))
+{
+  on_look = note;
+}
+
+void chunks_note_look(const char *path)
+{
+  if (on_look != NULL)
+    on_look(path);
+}
+
 static const char *read_source(lua_State *L, void *ctx, size_t *length)
 {
   struct source *s = ctx;
@@ -47,6 +60,7 @@ int chunks_load(struct chunk **chunks, lua_State *L, const char *path, const cha
   while (c != NULL && strcmp(c->path, path) != 0)
     c = c->next;
   if (c == NULL) {
+    chunks_note_look(path);
     struct source s = {.file = bundle_open(path)};
     struct error e = {"out of memory"};
     if (s.file == NULL)

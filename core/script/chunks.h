@@ -19,6 +19,13 @@ int chunks_load(struct chunk **chunks, lua_State *L, const char *path, const cha
 
 void chunks_free(struct chunk *chunks);
 
+/* Sets a function that gets the path of each Lua file that a script reads or looks for, just before
+ * that. No other thread may run. */
+void chunks_on_look(void (*note)(const char *path));
+
+/* Calls that function, if there is one. */
+void chunks_note_look(const char *path);
+
 /* Whether a function is our library's. `info` is from lua_getinfo with "S". */
 int chunks_is_library(const lua_Debug *info);
 

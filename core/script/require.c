@@ -72,6 +72,7 @@ static int find_file(struct slice pattern, const char *place, char *path)
     length += part.length;
   }
   path[length] = '\0';
+  chunks_note_look(path);
   return stat(path, &status) == 0 && S_ISREG(status.st_mode);
 }
 
@@ -215,7 +216,10 @@ int require_load_file(lua_State *L, const char *path)
   const struct state_data *d = state_data(L);
   const char *extension = strrchr(path, '.');
   char real_path[PATH_MAX];
-  if (extension == NULL || strcmp(extension, ".lua") != 0 || realpath(path, real_path) == NULL)
+  if (extension == NULL || strcmp(extension, ".lua") != 0)
+    return 0;
+  chunks_note_look(path);
+  if (realpath(path, real_path) == NULL)
     return 0;
   globals_guard_file(L, path);
   if (!d->is_sandboxed)

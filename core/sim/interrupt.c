@@ -11,11 +11,17 @@
 #include <unistd.h>
 
 enum { SAME_US = 200 * 1000, GRACE_US = 1500 * 1000, TICK_US = 50 * 1000, EXIT_INTERRUPTED = 2 };
+enum { TEST_US = 100 * 1000 }; /* between two tests of a condition */
 
 static _Atomic int64_t first_us; /* when the first one came; 0: none did */
 static volatile sig_atomic_t is_terminated;
 static _Thread_local int64_t thread_deadline_us;
 static _Thread_local const _Atomic int *thread_flag;
+static _Thread_local struct condition {
+  int (*holds)(void);
+  int64_t next_test_us;
+  int has_held;
+} thread_condition;
 
 /* Several threads use up the processor time of the grace before it has passed on the clock. */
 static void end_if_late(int signal_number)
@@ -82,8 +88,23 @@ void interrupt_while(const _Atomic int *flag)
   thread_flag = flag;
 }
 
+void interrupt_when(int (*holds)(void))
+{
+  thread_condition = (struct condition){.holds = holds};
+}
+
+static int has_held(struct condition *c)
+{
+  if (!c->has_held && system_clock_us(CLOCK_MONOTONIC) >= c->next_test_us) {
+    c->has_held = c->holds();
+    c->next_test_us = system_clock_us(CLOCK_MONOTONIC) + TEST_US;
+  }
+  return c->has_held;
+}
+
 int interrupt_came(void)
 {
   return first_us != 0 || (thread_flag != NULL && *thread_flag) ||
+         (thread_condition.holds != NULL && has_held(&thread_condition)) ||
          (thread_deadline_us != 0 && system_clock_us(CLOCK_MONOTONIC) >= thread_deadline_us);
 }

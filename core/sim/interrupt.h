@@ -17,6 +17,10 @@ void interrupt_at(int64_t deadline_us);
 /* Interrupts this thread while a flag is set, which another thread may do. NULL takes that back. */
 void interrupt_while(const _Atomic int *flag);
 
+/* Interrupts this thread once a condition holds, which it tests ten times a second. NULL takes that
+ * back. */
+void interrupt_when(int (*holds)(void));
+
 /* Whether one of these signals has come, or this thread is interrupted. */
 int interrupt_came(void);
 

@@ -5,6 +5,7 @@
 -- @module sim.base.sources
 
 local assets = require "sim.base.assets"
+local inputs = require "hearsay.inputs"
 local system = require "sim.base.system"
 
 local OURS = { hearsay = true, sim = true, cli = true } -- the first part of a module's name
@@ -27,6 +28,7 @@ function sources.read(path, name)
   ---@type string?, string?
   local text, why = copies[name or path], nil
   if not text then
+    inputs.note(path)
     text, why = system.read(path)
   end
   if not text and path:find("^challenges/") then -- ours, which work in any folder
@@ -50,12 +52,42 @@ local function compile(name, path, env)
   return load(code, "@" .. path, "bt", env)
 end
 
+-- As package.searchpath, and notes each place at which it looks.
+---@param module string
+---@return string? path
+local function find_module(module)
+  for template in package.path:gmatch("[^;]+") do
+    local path = template:gsub("%?", function() return (module:gsub("%.", "/")) end)
+    inputs.note(path)
+    if system.is_file(path) then
+      return path
+    end
+  end
+  return nil
+end
+
+-- Lua's `io`, which also notes the files that it reads.
+local noting_io = setmetatable({}, { __index = io, __newindex = io })
+
+rawset(noting_io, "open", function(path, mode)
+  local note = (mode or "r"):find("^rb?$") and inputs.note or inputs.ignore
+  note(path)
+  return io.open(path, mode)
+end)
+
+rawset(noting_io, "lines", function(path, ...)
+  if path then
+    inputs.note(path)
+  end
+  return io.lines(path, ...)
+end)
+
 -- Returns an environment whose `dofile`, `loadfile` and `require` read through this module.
 ---@param globals table? takes the globals that the files set; nil: the environment itself
 ---@param required table<string, any> takes the user's modules
 ---@return table
 local function new_environment(globals, required)
-  local environment = {}
+  local environment = { io = noting_io }
 
   function environment.dofile(path)
     local chunk, why = compile(path, path, environment)
@@ -69,7 +101,7 @@ local function new_environment(globals, required)
   function environment.require(module)
     local name = "require " .. module
     local path = not OURS[module:match("^[^.]*")]
-      and (package.searchpath(module, package.path) or copies[name] and module)
+      and (find_module(module) or copies[name] and module)
     if not path then
       return require(module)
     elseif required[module] == nil then

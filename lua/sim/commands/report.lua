@@ -5,7 +5,11 @@ local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local jepsen_history = require "sim.store.jepsen_history"
+local last_run = require "sim.store.last_run"
+local lists = require "sim.base.lists"
+local machine = require "hearsay.machine"
 local maelstrom_run = require "sim.store.maelstrom_run"
+local marks = require "sim.verdict.marks"
 local program = require "cli.program"
 local results = require "sim.run.results"
 local store = require "sim.store"
@@ -16,8 +20,10 @@ local report = {
   usage = { "[DIR] [--open] [--edn]" },
   about = {
     "Writes DIR/report.html, a page that shows a run at a glance, and prints its path. DIR is "
-      .. "the folder of a run, store/WORKLOAD/TIME (default: store/latest). The page is one file "
-      .. "and needs no network, so you can send it to somebody.",
+      .. "the folder of a run, store/WORKLOAD/TIME. The page is one file and needs no network, so "
+      .. "you can send it to somebody.",
+    "Without DIR it shows the run that you saw last. If that was in watch, challenge, explore or "
+      .. "shrink, it first repeats and stores the run.",
     "DIR may also be a run that Maelstrom stored. Its page shows the history, without messages.",
   },
   examples = {
@@ -40,7 +46,18 @@ local function find_folder(operand)
   return system.is_folder(folder .. "/latest") and folder .. "/latest" or folder
 end
 
-local function write_page(folder, opts)
+-- Says why the repeat of a run may not be the run that the user saw.
+local function difference(last, run)
+  local changed = last_run.changed_files(last)
+  if changed[1] then
+    return ("%s changed after %s ran, so this is a new run of the files as they are now"):format(
+      table.concat(changed, ", "), last.by)
+  elseif last.fingerprint and last.fingerprint ~= run.fingerprint then
+    return ("the run of %s did not repeat exactly, so this is a new run"):format(last.by)
+  end
+end
+
+local function write_page(folder, opts, last)
   if maelstrom_run.is_in(folder) then
     local path, built = require("sim.report").make_for_maelstrom(folder, opts.open)
     return path, built.run
@@ -50,17 +67,60 @@ local function write_page(folder, opts)
   for name, text in pairs(opts.edn and jepsen_history.texts(run) or {}) do
     failure.need(system.write(run.store .. "/" .. name, text))
   end
-  return require("sim.report").make(run, opts.open), run
+  local note = last and difference(last, run)
+  if note then
+    io.stderr:write("hearsay: warning: ", note, "\n")
+  end
+  return require("sim.report").make(run, opts.open, { note }), run
 end
 
-function report.main(opts)
-  local folder = find_folder(opts.operand)
-  local path, run = write_page(folder, opts)
+local function show_stored(folder, opts, last)
+  local path, run = write_page(folder, opts, last)
   local real = system.run(("cd %s && pwd -P"):format(escape.path(folder))) or folder
   io.stderr:write(format.clean(("The page shows %s run %s%s"):format(
     maelstrom_run.is_in(folder) and "Maelstrom's" or "the", real:match("[^/]*/?[^/]*$"),
     run.script == "" and "" or " of " .. run.script)), "\n")
-  io.stdout:write(path, "\n")
+  return path
+end
+
+-- Stores a remembered run by way of `test`. Returns why that failed, or nil.
+local function store_again(last, root)
+  io.stderr:write(("Repeating the last run of %s\n"):format(last.by))
+  local words = lists.append(program.words("sim"), { "test", "--no-report", "--store", root })
+  local _, why = system.run(("%s >/dev/null; test $? -le %d"):format(
+    escape.command(lists.append(words, last.arguments or {})), marks.status("unknown")))
+  failure.need(machine.wait(0), "interrupted", failure.INTERRUPTED)
+  return why and (why:gsub("^hearsay: ", ""))
+end
+
+local function show_remembered(last, opts)
+  local root = last_run.folder() or failure.need(system.run("mktemp -d"))
+  local why = last.problem or store_again(last, root)
+  if not why then
+    return show_stored(root .. "/latest", opts, last)
+  end
+  local title, lines = ("The last run of %s cannot be repeated"):format(last.by), { why }
+  local changed = last_run.changed_files(last)
+  if changed[1] then
+    table.insert(lines, ("Changed since then: %s"):format(table.concat(changed, ", ")))
+  end
+  if last.arguments then
+    table.insert(lines, ("For a new run: %s test --open %s"):format(program.sim,
+      escape.command(last.arguments)))
+  end
+  if system.exists("store/latest") then
+    table.insert(lines, ("For the last stored run: %s report store/latest"):format(program.sim))
+  end
+  local pages, text = require "sim.report", table.concat(lines, "\n")
+  io.stderr:write(title, ": ", text, "\n")
+  return pages.write(root .. "/last-run.html", pages.render_problem({ title = title, text = text }),
+    opts.open)
+end
+
+function report.main(opts)
+  local last = not opts.operand and last_run.read()
+  io.stdout:write(last and show_remembered(last, opts)
+    or show_stored(find_folder(opts.operand), opts), "\n")
   return 0
 end
 

@@ -1,49 +1,46 @@
 --- `./sim watch`: runs a script again at each save, and shows what changed in the figures.
---
--- It watches the files that the script has required in the last run. When a file does not load, it
--- also watches the files that the error names.
 -- @module sim.commands.watch
 
-local application = require "sim.program.application"
 local build = require "sim.program.build"
 local challenges = require "sim.options.challenges"
+local clone = require "sim.program.clone"
 local description = require "sim.options.description"
 local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
-local files = require "hearsay.machine"
 local follow_up = require "sim.run.follow_up"
 local format = require "sim.base.format"
 local gauges = require "sim.base.gauges"
-local groups = require "sim.options.groups"
 local headline = require "sim.show.verdict.headline"
-local layout = require "sim.options.layout"
+local inputs = require "hearsay.inputs"
+local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
+local machine = require "hearsay.machine"
 local marks = require "sim.verdict.marks"
-local nemesis = require "sim.nemesis"
 local options = require "sim.options"
 local prepared = require "sim.server.prepared"
+local printer = require "sim.options.printer"
 local results = require "sim.run.results"
 local runner = require "sim.run.runner"
+local saves = require "sim.run.saves"
 local sorted = require "hearsay.sorted"
 local spread = require "sim.show.spread"
 local system = require "sim.base.system"
 local terminal = require "cli.terminal"
 local verdicts = require "sim.show.verdict"
 
-local LOOK = 0.1 -- seconds between two looks at the files
-
 local watch = {
   summary = "run a script again at each save, and show what changed",
   usage = { "SCRIPT [OPTIONS] [-- ARGUMENTS]" },
   about = {
-    "Runs the script, and again whenever you save it or a module that it requires. Prints the "
+    "Runs the script, and again whenever you save it or a file that it uses. Prints the "
       .. "verdict and the figures beside those of the run before. When the script does not load, "
       .. "it prints the error with file and line, and waits for the next save. ^C ends it.",
+    "A save cancels the run under way. With --open, one page in the browser shows each new run.",
   },
   examples = {
     { "edit a policy and see what it costs", "watch challenges/broadcast_3d.lua --latency 100" },
     { "edit a topology, against the limits of 3e",
-      "watch challenges/broadcast_3e.lua --challenge 3e" },
+      "watch challenges/broadcast_3e.lua --challenge 3e --open" },
     { "under faults", "watch mine.lua --nemesis partition,loss --time-limit 20" },
   },
   takes_run = true,
@@ -51,6 +48,7 @@ local watch = {
   options = {
     challenges.option,
     { name = "log-stderr", help = "Print what nodes write to stderr" },
+    { name = "open", help = "Show each run on one page in the browser" },
   },
   status = "0 ended by ^C, 254 bad options, 255 could not run",
 }
@@ -90,21 +88,6 @@ local function main_file(opts)
   return opts.program.source or scripts[1] or command[1]
 end
 
--- Lists the files of a run: the script, the modules that it required, and custom workloads and
--- faults.
-local function files_of(run)
-  local opts, list = run.opts, run.world:sources()
-  for i, one in ipairs(groups.programs(opts)) do
-    list[#list + 1] = not one.program.source and main_file(one) or nil
-    lists.append(list, i > 1 and build.files(one.program.source) or {})
-  end
-  for _, name in ipairs({ run.workload, table.unpack(nemesis.names(opts)) }) do
-    list[#list + 1] = extension.is_file(name) and name or nil
-  end
-  lists.append(list, lists.map(run.cluster.graph_files, function(file) return file.path end))
-  return lists.append(list, layout.files(opts))
-end
-
 -- The run without the nodes that a script's graph has named, since a save may change them.
 local function as_asked(opts)
   local asked = opts.asked
@@ -114,41 +97,60 @@ local function as_asked(opts)
   return description.vary(opts.run, { nodes = false, ["node-count"] = false })
 end
 
---- Runs once, with all files as they are now.
--- @tparam table opts see sim.options.parser
--- @treturn table verdict (see sim.verdict), figures, graph, policy, standing,
---   fingerprint, log, files, seconds (of processor time, unless other processes did the work),
---   command, interrupted; or `problem`, why it could not run, and the files that it names
-function watch.run(opts)
-  local start = os.clock()
+-- Returns a judged run whose world is open. Raises a failure if there is none.
+local function make_run(opts)
   extension.forget()
   build.built = {}
   prepared.forget()
-  local beside = {} -- the files of a server, also if it has a mistake
-  local run, message = failure.catch(function()
-    local resolved = options.resolve(as_asked(opts))
-    beside = application.files(resolved.engine.server)
-    return results.for_challenge(follow_up.of((failure.need(runner.run(resolved)))), opts.challenge)
-  end)
-  if not run then
-    return { problem = message,
-      files = lists.append(beside, lists.matches(message, "[^%s:']+%.lua")) }
+  if opts.run.program then
+    saves.follow(opts.run) -- before the build, which may fail
   end
-  local _ <close> = run.world -- ends its processes
-  local logs = {}
-  for i, id in ipairs(opts.log_stderr and run.opts.nodes or {}) do
-    logs[i] = run.world:log(id)
+  local resolved = options.resolve(as_asked(opts))
+  if resolved.engine.server then -- its file may name other files now
+    saves.follow(resolved)
   end
+  local run = failure.need(runner.run(resolved, opts.open and function(world)
+    world:journal() -- turns it on
+  end))
+  return results.for_challenge(follow_up.of(run), opts.challenge)
+end
+
+local function outcome_of(run, opts)
+  local logs = lists.map(run.opts.nodes, function(id) return run.world:log(id) end)
   return {
     verdict = verdicts.plain(verdicts.of(run)), figures = figures_of(run),
     standing = headline.standing(run),
     graph = run.spread and run.spread.graph, fingerprint = run.fingerprint,
     policy = run.spread and run.spread.policy,
-    log = table.concat(logs),
-    files = lists.append(files_of(run), beside),
-    command = run.command, interrupted = run.interrupted,
-    seconds = not run.opts.engine.is_process and os.clock() - start or nil,
+    log = opts.log_stderr and table.concat(logs) or "",
+    hides_log = not opts.log_stderr and lists.find(logs, function(log) return log ~= "" end) ~= nil,
+    command = run.command,
   }
+end
+
+--- Runs once, with all files as they are now.
+-- @tparam table opts see sim.options.parser
+-- @tparam[opt] function show gets the result, and the run while its world is open
+-- @treturn table verdict (see sim.verdict), figures, graph, policy, standing, fingerprint, log,
+--   hides_log, command, seconds (of processor time, unless other processes did the work); or
+--   `problem`, why it could not run. Both have `files` and `notes`. Nil after a save or ^C
+function watch.run(opts, show)
+  local start = os.clock()
+  inputs.begin()
+  inputs.cancel_on_change(true)
+  local run, message = failure.catch(make_run, opts)
+  inputs.cancel_on_change(false)
+  local _ <close> = run and run.world -- ends its processes
+  if inputs.changed()[1] or not machine.wait(0) and (not run or run.interrupted) then
+    return nil
+  end
+  local outcome = run and outcome_of(run, opts) or { problem = message }
+  outcome.files, outcome.notes = saves.files(), { clone.note() or saves.note() }
+  outcome.seconds = run and not run.opts.engine.is_process and os.clock() - start or nil
+  if show then
+    show(outcome, run)
+  end
+  return outcome
 end
 
 -- What changed ----------------------------------------------------------------
@@ -259,59 +261,72 @@ end
 
 -- The command -----------------------------------------------------------------
 
--- Waits until files are saved. Returns their paths; or nil when an interrupt came.
-local function await_save(stamps)
-  while files.wait(LOOK) do
-    local saved = {}
-    for _, path in ipairs(sorted.keys(stamps)) do
-      saved[#saved + 1] = files.stamp(path) ~= stamps[path] and path or nil
-    end
-    if saved[1] then -- an editor may first remove a file, and then write it
-      return files.wait(LOOK) and saved
-    end
+local function print_line(style, color, text)
+  io.stdout:write(" ", paint(style, color, text), "\n")
+end
+
+-- Prints a result beside the last one that had a run.
+local function print_result(before, outcome, style)
+  if outcome.hides_log then
+    print_line(style, "dim", "the nodes printed something; --log-stderr shows it")
+  end
+  for _, note in ipairs(outcome.notes) do
+    print_line(style, "yellow", wrapped("Note: " .. note, style))
+  end
+  if outcome.problem then
+    print_line(style, "INVALID", terminal.signs(style).INVALID .. " "
+      .. wrapped(outcome.problem, style, 2))
+    return
+  end
+  io.stdout:write(outcome.log, watch.render(before, outcome, style))
+  if outcome.verdict.mark == "INVALID" or outcome.verdict.mark == "DEFECT" then
+    print_line(style, "dim", "to see more: " .. outcome.command)
+  end
+end
+
+local function update_page(page, outcome, run)
+  local _, why = failure.catch(page.show, page,
+    run or { title = "✘ It does not run", text = outcome.problem }, outcome.notes)
+  if why then
+    io.stderr:write("hearsay: ", why, "\n")
   end
 end
 
 function watch.main(opts)
-  local style, is_live, good = terminal.style(opts), terminal.is_live(1), nil
-  local function print_line(color, text)
-    io.stdout:write(" ", paint(style, color, text), "\n")
-  end
-  local saved = { main_file(opts.run) }
-  local paths = { saved[1], table.unpack(build.files(opts.run.program.source)) }
-  lists.append(paths, layout.files(opts.run))
-  while saved do
-    local stamps = {}
-    for _, path in ipairs(paths) do
-      stamps[path] = files.stamp(path)
+  local style, is_live = terminal.style(opts), terminal.is_live(1)
+  local erase = is_live and "\r\27[K" or ""
+  local page <close> = opts.open and require("sim.report.live").new(printer.command(opts.run))
+  local occasion, before = main_file(opts.run), nil
+
+  local function show(outcome, run)
+    io.stdout:write(erase)
+    print_line(style, "dim", ("%s  %s%s"):format(os.date("%H:%M:%S"), occasion,
+      outcome.seconds and (", in %.1f s"):format(outcome.seconds) or ""))
+    print_result(before, outcome, style)
+    io.stdout:flush() -- the verdict does not wait for the page
+    before = run and outcome or before
+    if page then
+      update_page(page, outcome, run)
     end
-    io.stdout:write(is_live and " running .." or ""):flush()
-    local outcome = watch.run(opts)
-    io.stdout:write(is_live and "\r\27[K" or "")
-    if outcome.interrupted then
-      break
-    end
-    print_line("dim", ("%s  %s%s%s"):format(os.date("%H:%M:%S"), table.concat(saved, ", "),
-      good and " saved" or "", outcome.seconds and (", in %.1f s"):format(outcome.seconds) or ""))
-    if outcome.problem then
-      print_line("INVALID", terminal.signs(style).INVALID .. " "
-        .. wrapped(outcome.problem, style, 2))
-    else
-      io.stdout:write(outcome.log, watch.render(good, outcome, style))
-      if outcome.verdict.mark == "INVALID" or outcome.verdict.mark == "DEFECT" then
-        print_line("dim", "to see more: " .. outcome.command)
-      end
-      good = outcome
-    end
-    for _, path in ipairs(outcome.files) do -- known files keep their stamps from before the run
-      stamps[path] = stamps[path] or files.stamp(path)
-    end
-    paths = sorted.keys(stamps)
-    print_line("dim", ("watching %s; ^C ends"):format(format.count(#paths, "file")))
+    last_run.remember({ by = "watch", command = outcome.command or printer.command(opts.run),
+      challenge = opts.challenge, fingerprint = outcome.fingerprint, problem = outcome.problem },
+      run and run.opts)
+    print_line(style, "dim", ("watching %s%s; ^C ends"):format(
+      format.count(#outcome.files, "file"), page and " for " .. page.path or ""))
     io.stdout:write("\n"):flush()
-    saved = await_save(stamps)
   end
-  io.stdout:write(is_live and "\r\27[K" or "") -- the terminal shows ^C
+
+  while occasion do
+    io.stdout:write(is_live and erase .. " running .." or ""):flush()
+    if page then
+      page:announce("running")
+    end
+    local outcome = watch.run(opts, show)
+    local has_failed = outcome and (outcome.problem or outcome.verdict.mark ~= "VALID")
+    local saved = saves.await(has_failed and opts.run or nil)
+    occasion = saved and table.concat(saved, ", ") .. " saved"
+  end
+  io.stdout:write(erase) -- the terminal shows ^C
   return 0
 end
 

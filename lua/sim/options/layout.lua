@@ -126,15 +126,4 @@ function layout.read(opts)
   return self
 end
 
---- The files that a run has read for its graph and its network.
----@param opts sim.Description
----@return string[]
-function layout.files(opts)
-  local files = { graph.is_file(opts.topology) and opts.topology or nil }
-  if opts.network and not lists.contains(network.names, opts.network) then
-    files[#files + 1] = opts.network
-  end
-  return files
-end
-
 return layout

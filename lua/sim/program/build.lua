@@ -228,17 +228,46 @@ end
 
 local WATCHED = languages.collect("watched") -- of all languages, since Go and Rust may include C
 
---- Lists the files of a source, for watch.
+---@param folder string
+---@return string[]
+local function sources_below(folder)
+  return lists.filter(tree.files(folder), function(file)
+    return lists.contains(WATCHED, tree.extension(file))
+  end)
+end
+
+--- Lists the files in the folder of a source.
 ---@param path string?
 ---@return string[]
 function build.files(path)
-  local files, source = {}, path and select(2, find(path))
-  for _, file in ipairs(source and tree.files(source.folder) or {}) do
-    if lists.contains(WATCHED, tree.extension(file)) then
-      files[#files + 1] = file
+  local source = path and select(2, find(path))
+  return source and sources_below(source.folder) or {}
+end
+
+---@type table<string, string[]> by source
+local last_inputs = {}
+
+--- Lists those files, and the user's other files that the build reads. The source need not compile.
+---@param path string
+---@return string[]
+function build.inputs(path)
+  local files = {}
+  failure.catch(function()
+    local language, source = find(path)
+    if not (language and source) then
+      return
     end
-  end
-  return files
+    files = sources_below(source.folder)
+    local listed = run(language, source, ("set -- %s\n{\n%s\n} 2>/dev/null; true"):format(
+      source.attempts[#source.attempts] or "", language.imports))
+    for name in (listed or ""):gmatch("[^\n]+") do
+      local found = name:find("^/") and name or source.folder .. "/" .. name
+      lists.append(files, system.is_folder(found) and sources_below(found) or { found })
+    end
+  end)
+  -- An edit may leave no program to find, as when it breaks the manifest.
+  last_inputs[path] = files[1] and files or last_inputs[path]
+  return last_inputs[path] or {}
 end
 
 return build

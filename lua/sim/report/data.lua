@@ -167,13 +167,22 @@ end
 
 local TAIL = 1000 -- bytes of a log that the page quotes
 
+-- Also returns whether the log is longer.
+local function end_of_log(run, id)
+  if run.world and not run.store then
+    local log = run.world:log(id)
+    return log:sub(-TAIL), #log > TAIL
+  end
+  local file <close> = io.open(("%s/node-logs/%s.log"):format(run.store, id), "rb")
+  local is_cut = file and file:seek("end", -TAIL) -- fails if the log is shorter
+  return file and file:read("a") or "", is_cut
+end
+
 -- The last lines of each node's log, of nodes that wrote one.
 local function logs(run)
   local list = json.array({})
   for _, id in ipairs(run.opts.nodes) do
-    local file <close> = io.open(("%s/node-logs/%s.log"):format(run.store, id), "rb")
-    local is_cut = file and file:seek("end", -TAIL) -- fails if the log is shorter
-    local text = file and file:read("a") or ""
+    local text, is_cut = end_of_log(run, id)
     text = is_cut and text:match("\n(.*)") or text
     if text ~= "" and #list < layout.LARGE then
       list[#list + 1] = { node = id, text = utf8.len(text) and text

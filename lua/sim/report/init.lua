@@ -4,6 +4,7 @@
 local data = require "sim.report.data"
 local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
+local lists = require "sim.base.lists"
 local page = require "sim.report.page"
 local system = require "sim.base.system"
 
@@ -23,29 +24,57 @@ local HISTORY_PANELS = {
   "run", "verdict", "anomalies", "operations", "gauges", "time", "distribution", "details",
 }
 
+---@class sim.PageExtras
+---@field notes string[]? stand beside the mark
+---@field follow {script: string, version: string}? see sim.report.live
+
+---@class sim.PageProblem
+---@field title string
+---@field text string
+
+local NO_BROWSER = "hearsay: no program that shows a page was found; open it in a browser: "
+
 local report = {}
+
+local function render(title, panels, built, extras, messages)
+  extras = extras or {}
+  built.notes, built.follow = lists.map(extras.notes or {}, escape.terminal), extras.follow
+  return page.render(title, lists.append({ extras.follow and "follow" }, panels), built, messages)
+end
 
 local function title_of(built)
   return ("%s: %s %s"):format(built.verdict.word, built.run.workload, built.run.script)
 end
 
---- Returns the HTML of a run's page. The run needs `store` and `date`, see sim.store. Raises a
--- failure if its journal is malformed.
-function report.render(run)
+--- Returns the HTML of a run's page. The run needs `store`, see sim.store, or an open world. Raises
+-- a failure if its journal is malformed. `extras` is a sim.PageExtras, or nil.
+function report.render(run, extras)
   local journal = data.is_large(run) and "" or run.journal
   local messages, why = data.messages(journal, run.results["start-us"])
   failure.need(messages, ("%s: %s"):format(run.store, why))
   local built = data.build(run)
-  return page.render(title_of(built), built.isLarge and LARGE_PANELS or PANELS, built, messages)
+  return render(title_of(built), built.isLarge and LARGE_PANELS or PANELS, built, extras, messages)
 end
 
--- Opens a file in the browser, with the first of the usual programs that works.
-local function show(path)
-  return os.execute(([[
+--- Returns the HTML of a page that says why there is no run: a sim.PageProblem.
+function report.render_problem(problem, extras)
+  return render(problem.title, { "problem" },
+    { problem = { title = problem.title, text = escape.terminal(problem.text) } }, extras)
+end
+
+-- The command that opens a file in the browser, with the first of the usual programs that works.
+local function opener(path)
+  return ([[
 for program in xdg-open open sensible-browser; do
   command -v $program && $program %s && exit
 done >/dev/null 2>&1
-exit 1]]):format(escape.path(path)))
+printf '%%s\n' %s >&2]]):format(escape.path(path),
+    escape.shell(NO_BROWSER .. escape.terminal(path)))
+end
+
+--- Opens a page without waiting: a browser that was not running may return only when it is closed.
+function report.open_in_background(path)
+  os.execute(("(%s) </dev/null >/dev/null &"):format(opener(path)))
 end
 
 --- Writes a page, and opens it in the browser if `is_shown`. Returns its path, or raises a failure.
@@ -56,16 +85,15 @@ function report.write(path, html, is_shown)
   end
   os.remove(path .. ".new")
   failure.need(ok, why and ("cannot write %s: %s"):format(path, why:match("[^:%s][^:]*$")))
-  if is_shown and not show(path) then
-    io.stderr:write("hearsay: no program that shows a page was found; open it in a browser: ", path,
-      "\n")
+  if is_shown then
+    os.execute(opener(path))
   end
   return path
 end
 
 --- Writes report.html into the folder of a run, see report.write.
-function report.make(run, is_shown)
-  return report.write(run.store .. "/report.html", report.render(run), is_shown)
+function report.make(run, is_shown, notes)
+  return report.write(run.store .. "/report.html", report.render(run, { notes = notes }), is_shown)
 end
 
 --- Writes report.html into the folder of a run of Maelstrom. Returns its path and its data.

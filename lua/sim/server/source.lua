@@ -1,6 +1,7 @@
 --- Reads a Lua file, and tells a server file from a script without loading the code for servers.
 
 local bundle = require "hearsay.bundle"
+local inputs = require "hearsay.inputs"
 local system = require "sim.base.system"
 
 local source = {
@@ -12,6 +13,7 @@ local source = {
 ---@param path string
 ---@return string?
 function source.read(path)
+  inputs.note(path)
   return bundle.read(path) or system.read(path)
 end
 

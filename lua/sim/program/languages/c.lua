@@ -20,6 +20,7 @@ local c = {
   has_wasm = "echo 'int main(void) {}' | clang --target=wasm32-wasi -x c - -o /dev/null",
   wasm = 'clang --target=wasm32-wasi -O2 -o "$program" "$@"',
   native = 'cc -O2 -pthread -o "$program" "$@" -lm',
+  imports = [[cc -MM -MG "$@" | tr ' ' '\n' | grep '[^:\\]$']],
 }
 
 function c.advise(source)

@@ -57,6 +57,13 @@ esac
 build -tags appengine "$@" >/dev/null 2>&1 || { echo "$errors"; exit 1; }]],
 
   native = 'go build -o "$program" "$@"',
+
+  -- A module with a version was downloaded, unless go.mod replaces it.
+  imports = [[
+go env GOMOD GOWORK | sed -n '/go\.[a-z]*$/p; s/\.mod$/.sum/p'
+each() { printf '{{range .%s}}{{$.Dir}}/{{println .}}{{end}}' "$@"; }
+GOPROXY=off go list -e -deps -f "{{with .Module}}{{if or .Replace (not .Version)}}{{with \$}}
+$(each GoFiles CgoFiles InvalidGoFiles CFiles HFiles EmbedFiles){{end}}{{end}}{{end}}" "$@"]],
 }
 
 local function sources_in(files)

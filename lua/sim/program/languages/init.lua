@@ -29,6 +29,7 @@ local system = require "sim.base.system"
 ---@field has_wasm string? succeeds if the compiler can build for WebAssembly
 ---@field wasm_needs string? what to install if it cannot
 ---@field watched string[]? extensions of the files that a build reads
+---@field imports string? prints the user's files and folders that a build reads, one a line
 ---@field error_pattern string? finds the first error of its compiler, if no "error: " marks it
 ---@field download_errors string[]? patterns of the errors when a dependency cannot be downloaded
 ---@field library_error string? the pattern of the error when a header is missing

@@ -59,6 +59,7 @@ local rust = {
   set = "wasi() { rustc --print target-list | grep -xE 'wasm32-wasi(p1)?' | tail -n 1; }",
   wasm = "target=$(wasi)\n" .. BUILD,
   native = "target=\n" .. BUILD,
+  imports = [[cargo tree --offline --prefix none | sed -n 's/.* (\(\/[^)]*\)).*/\1/p']],
 }
 
 -- Threads compile for WebAssembly, and fail when they start. The linker keeps the name of this

@@ -43,8 +43,8 @@ const hearsay = (() => {
 
   const THEMES = ["auto", "light", "dark"]; // see page.css
   function themeButton() {
-    let at = 0;
-    return button("Theme: auto", (e) => {
+    let at = Math.max(0, THEMES.indexOf(document.documentElement.dataset.theme ?? ""));
+    return button(`Theme: ${THEMES[at]}`, (e) => {
       at = (at + 1) % THEMES.length;
       document.documentElement.dataset.theme = THEMES[at];
       e.target.textContent = `Theme: ${THEMES[at]}`;

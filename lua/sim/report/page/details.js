@@ -32,7 +32,8 @@ hearsay.panel({
       link.href = link.textContent = `node-logs/${node}.log`;
     };
     show(logs[0]);
-    root.append(h("p", { class: "again" }, "The last lines of ", link, ", beside this page"),
+    root.append(h("p", { class: "again" }, "The last lines of ",
+      data.follow ? "each node's log" : [link, ", beside this page"]),
       choice("Log of node", logs.map((log) => data.nameOf(log.node)), 0, (i) => show(logs[i])),
       text);
   },

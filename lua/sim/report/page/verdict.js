@@ -16,6 +16,7 @@ hearsay.panel({
         h("h1", {}, h("span", { "aria-hidden": "true" }, `${sign} `),
           word[0] + word.slice(1).toLowerCase()),
         h("p", {}, headline)),
+      ...(data.notes ?? []).map((note) => h("p", {}, h("b", {}, "Note: "), note)),
       h("ul", { class: "facts" }, run.facts.map((fact) => h("li", {}, fact)),
         run.seed !== undefined && h("li", {}, `seed ${run.seed}`), run.date && h("li", {}, run.date)));
   },
@@ -25,7 +26,8 @@ hearsay.panel({
   name: "figures", title: "Figures", bare: true, when: (data) => !data.figures.is_empty,
   isFirst: (data) => data.run.challenge && !data.hasFailed,
   draw(root, data, { h, s, whole, ratio, milliseconds, linear, roundUp, responsive, tip }) {
-    const { figures } = data, { limits = [], published = [] } = data.challenge || {};
+    const { figures } = data, { limits: all = [], published = [] } = data.challenge || {};
+    const limits = all.filter((l) => !data.run.challenge || l.name === data.run.challenge);
 
     const { spread } = data, hasTrue = spread?.hops && spread["node-messages"].busiest > 0;
     const figure = (title, of, value, unit) => h("div", { class: "measure" },
@@ -52,9 +54,11 @@ hearsay.panel({
       most: ["Max", figures.unit, milliseconds, " ms"],
     };
     const names = Object.keys(titles).filter((name) => figures[name] !== undefined);
+    const within = limits.filter((l) => names.every((name) => figures[name] < l[name]));
+    const shaded = within.length ? within : limits;
 
     // One figure: a line from 0 on, a full dot for this run, open ones for others' runs, and a
-    // mark for each limit. The range below the highest limit is shaded.
+    // mark for each limit. The range within the limits that the legend names is shaded.
     function measure(name) {
       const [title, of, format, unit] = titles[name], value = figures[name];
       const others = published.filter((p) => p[name] !== undefined);
@@ -73,7 +77,7 @@ hearsay.panel({
           "aria-label": `${words.join(". ")}.` });
         if (limits.length) {
           svg.append(s("rect", { class: "allowed", x: x(0), y: 16, height: 8, rx: 4,
-            width: x(Math.max(...limits.map((l) => l[name]))) - x(0) }));
+            width: x(Math.min(...shaded.map((l) => l[name]))) - x(0) }));
         }
         svg.append(s("line", { class: "axis", x1: x(0), x2: x(end), y1: 20.5, y2: 20.5 }),
           ...others.map((p) => s("circle", { class: "other", cx: x(p[name]), cy: 20, r: 4,
@@ -87,7 +91,7 @@ hearsay.panel({
           svg.append(s("line", { class: "mark", x1: x(l[name]), x2: x(l[name]), y1: 11, y2: 29 }),
             s("text", { x: at, y: 41 }, label));
         }
-        const isOver = limits.length && limits.every((l) => value >= l[name]);
+        const isOver = shaded.some((l) => value >= l[name]);
         svg.append(s("circle", { class: `this ${isOver ? "over" : ""}`, cx: x(value), cy: 20,
           r: 7 }));
         line.replaceChildren(svg);
@@ -95,15 +99,14 @@ hearsay.panel({
       return box;
     }
     const isPlain = !limits.length && !published.length;
-    const within = limits.filter((l) => names.every((name) => figures[name] < l[name]));
     const list = (some) => some.map((l) => l.name).join(" and ");
     const sampled = h("div", { class: `measures${isPlain ? " plain" : ""}` }, names.map(measure));
     const legend = isPlain ? "" : h("p", { class: "legend muted" },
       h("span", { class: "dot this" }), "this run",
       published.length > 0 && [h("span", { class: "dot other" }), "published solutions"],
       limits.length > 0 && [h("span", { class: "dot allowed" }),
-        within.length ? `within the limits of ${list(within)}`
-          : `beyond the limits of ${list(limits)}`]);
+        `within the limits of ${list(shaded)}`,
+        !within.length && ", which this run exceeds"]);
     const caption = (title, text) => h("p", { class: "muted sampled" }, h("b", {}, title), text);
 
     // Maelstrom's figures come from reads, which may miss all values under way. So the true figures

@@ -1,0 +1,67 @@
+--- Adds the files of a program to hearsay.inputs. The sandbox does that itself for a script, but we
+--- do not see what a compiler or an interpreter reads.
+
+local application = require "sim.program.application"
+local build = require "sim.program.build"
+local inputs = require "hearsay.inputs"
+local languages = require "sim.program.languages"
+local lists = require "sim.base.lists"
+local probe = require "sim.program.probe"
+local script_files = require "hearsay.internal.script_files"
+local system = require "sim.base.system"
+local tree = require "sim.program.tree"
+
+local DEPTH = 3 -- folders below an interpreted program in which its modules may lie
+
+local files = {}
+
+-- The files that a command names, and those in the same language beside an interpreted one.
+---@param words string[]
+---@return string[]
+local function of_command(words)
+  local paths = {}
+  for at, word in ipairs(words) do
+    local extension = tree.extension(word)
+    local is_code = extension == "lua" or languages.interpreter(extension)
+    if at == 1 or is_code then
+      table.insert(paths, word)
+    end
+    if is_code and system.is_file(word) then
+      lists.append(paths, lists.filter(tree.files(tree.parent(word), DEPTH), function(path)
+        return tree.extension(path) == extension
+      end))
+    end
+  end
+  return paths
+end
+
+--- The files that a program may read, as they are now.
+---@param opts sim.Description with one program
+---@return string[]
+function files.list(opts)
+  local program = opts.program
+  if opts.engine.server then
+    return lists.append({ opts.engine.server.path }, application.files(opts.engine.server))
+  elseif program.source then
+    return lists.append({ program.source }, build.inputs(program.source))
+  elseif opts.engine.is_script then
+    return { program.words[1] }
+  end
+  return of_command(lists.append(lists.append({}, program.words), opts.args))
+end
+
+--- Notes those files.
+---@param opts sim.Description with one program
+function files.note(opts)
+  for _, path in ipairs(files.list(opts)) do
+    inputs.note(path)
+  end
+  local found = opts.program.script and probe(opts.program.script) -- it notes the modules
+  for _, file in ipairs(found and found.graphs.files or {}) do
+    for _, path in ipairs(script_files.places(file.name, file.script)) do
+      inputs.note(path)
+    end
+  end
+end
+
+return files

@@ -1,0 +1,61 @@
+--- The page of `watch --open`: one file that each run replaces, and a small script beside it. The
+--- page polls that script, and so needs no server. See page/follow.js.
+
+local digest = require "hearsay.digest"
+local failure = require "sim.base.failure"
+local json = require "hearsay.json"
+local last_run = require "sim.store.last_run"
+local machine = require "hearsay.machine"
+local report = require "sim.report"
+local system = require "sim.base.system"
+
+---@class sim.LivePage
+---@field path string
+---@field private folder string
+---@field private script string the name of the file that the page polls
+---@field private version string? of the page that is written
+local Live = {}
+Live.__index = Live
+
+local live = {}
+
+--- Chooses the page's files. Raises a failure if no folder can be written.
+---@param command string of the run; two commands in one folder have a page each
+---@return sim.LivePage
+function live.new(command)
+  local folder = last_run.folder() or failure.need(system.run("mktemp -d"))
+  local name = ("watch-%06x"):format(digest.bytes(command) & 0xffffff)
+  return setmetatable({ folder = folder, path = ("%s/%s.html"):format(folder, name),
+    script = name .. ".js" }, Live)
+end
+
+--- Tells the open page what `watch` is doing.
+---@param state "running"|"waiting"|"ended"
+function Live:announce(state)
+  if self.version then
+    failure.catch(report.write, self.folder .. "/" .. self.script,
+      ("hearsay.follow(%s);\n"):format(json.encode({ version = self.version, state = state })))
+  end
+end
+
+--- Replaces the page, and opens it the first time. Raises a failure if it cannot write.
+---@param shown sim.Run|sim.PageProblem a run whose world is open, or why there is none
+---@param notes string[]
+function Live:show(shown, notes)
+  local is_first, version = not self.version, ("%.6f"):format(machine.now())
+  local extras = { notes = notes, follow = { script = self.script, version = version } }
+  local render = shown.opts and report.render or report.render_problem
+  last_run.folder() -- the user may have removed the store
+  report.write(self.path, render(shown, extras))
+  self.version = version
+  self:announce("waiting")
+  if is_first then
+    report.open_in_background(self.path)
+  end
+end
+
+function Live:__close()
+  self:announce("ended")
+end
+
+return live

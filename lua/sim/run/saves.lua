@@ -1,0 +1,96 @@
+--- Waits until the user saves a file that the last run has read or looked for, for `watch`.
+
+local bundle = require "hearsay.bundle"
+local groups = require "sim.options.groups"
+local inputs = require "hearsay.inputs"
+local lists = require "sim.base.lists"
+local machine = require "hearsay.machine"
+local program_files = require "sim.program.files"
+local sorted = require "hearsay.sorted"
+
+local LOOK = 0.05 -- seconds between two looks at the files
+local SEARCH = 2 -- seconds between two searches for a program's new files, which take a process
+
+local saves = {}
+
+---@type string? a saved module of which the simulator has loaded an older text
+local outdated
+
+-- A file may have several paths. This keeps the shortest of each.
+---@param paths string[]
+---@return string[]
+local function distinct(paths)
+  local by_file = {}
+  for _, path in ipairs(paths) do
+    local stamp = machine.stamp(path)
+    local key = stamp == 0 and path or tostring(stamp)
+    if not by_file[key] or #path < #by_file[key] then
+      by_file[key] = path
+    end
+  end
+  local kept = lists.map(sorted.keys(by_file), function(key) return by_file[key] end)
+  table.sort(kept)
+  return kept
+end
+
+--- Follows the files of a run's programs.
+---@param opts sim.Description
+function saves.follow(opts)
+  for _, one in ipairs(groups.programs(opts)) do
+    program_files.note(one)
+  end
+end
+
+--- The followed files that exist.
+---@return string[]
+function saves.files()
+  return distinct(lists.filter(inputs.all(), function(path) return machine.stamp(path) ~= 0 end))
+end
+
+---@param opts sim.Description
+---@return string[]
+local function new_files(opts)
+  local known, found = inputs.all(), {}
+  for _, one in ipairs(groups.programs(opts)) do
+    lists.append(found, lists.filter(program_files.list(one), function(path)
+      return not lists.contains(known, path)
+    end))
+  end
+  return found
+end
+
+---@param path string
+---@return boolean
+local function is_loaded_here(path)
+  local library = bundle.root .. "/lua/"
+  local module = path:sub(#library + 1):gsub("%.lua$", ""):gsub("/init$", ""):gsub("/", ".")
+  return path:sub(1, #library) == library and package.loaded[module] ~= nil
+end
+
+--- Waits for a save.
+---@param failed sim.Description? of a run that failed, whose program may lack a file
+---@return string[]? paths nil after ^C
+function saves.await(failed)
+  local search_at = machine.now() + SEARCH
+  repeat
+    local saved = inputs.changed()
+    if failed and not saved[1] and machine.now() >= search_at then
+      saved = new_files(failed)
+      search_at = machine.now() + SEARCH
+    end
+    if saved[1] and machine.wait(LOOK) then -- an editor may first remove a file, and then write it
+      outdated = outdated or lists.find(saved, is_loaded_here)
+      return distinct(saved)
+    end
+  until not machine.wait(LOOK)
+  return nil
+end
+
+--- Says so if a save has reached the nodes, but not the simulator itself.
+---@return string?
+function saves.note()
+  return outdated and ("the simulator also uses %s, and keeps the old one until you restart watch")
+    :format(outdated:sub(#bundle.root + 2))
+end
+
+return saves
