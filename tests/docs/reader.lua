@@ -1,5 +1,6 @@
 -- What the reader of a page has: an empty folder, and the one executable in the PATH. HEARSAY names
--- another executable than that of this build. The pages for contributors are read in a clone.
+-- another executable than that of this build. The README and the pages for contributors are read
+-- in a clone.
 
 local manual = require "sim.cli.manual"
 local shell = dofile("tests/cli/shell.lua")
@@ -9,6 +10,9 @@ local reader = {}
 local CONTRIBUTORS = "Working on Hearsay"
 
 function reader.has_clone(path)
+  if path == "README.md" then
+    return true
+  end
   for _, entry in ipairs(manual.pages()) do
     if entry.path == path then
       return entry.part == CONTRIBUTORS

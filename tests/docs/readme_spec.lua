@@ -19,14 +19,14 @@ describe("the README", function()
 
   it("shows what its commands print, in lines that fit", function()
     assert.is_true(page.run("README.md", function(commands)
-      local name = commands:match("^hearsay (%l+)") or "other"
+      local name = commands:match("^%./sim (%l+)") or "other"
       printed[name] = sh:write(name, "")
       return in_terminal(commands) .. " | tee " .. shell.quote(printed[name])
     end) > 0)
     for _, path in pairs(printed) do
       for line in io.lines(path) do
         local is_never_wrapped = path == printed.explore -- its totals, and commands to copy
-          and (line:find("; fingerprint ") or line:find("^  hearsay "))
+          and (line:find("; fingerprint ") or line:find("^  %./sim "))
         assert(utf8.len(line) <= 80 or is_never_wrapped, line)
       end
     end
