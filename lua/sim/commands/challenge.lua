@@ -4,11 +4,13 @@
 local aggregate = require "sim.verdict.aggregate"
 local challenges = require "sim.options.challenges"
 local ci = require "sim.ci"
+local clone = require "sim.program.clone"
 local description = require "sim.options.description"
 local entries = require "sim.grade.entries"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
+local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local marks = require "sim.verdict.marks"
@@ -193,6 +195,8 @@ function challenge.main(opts)
   rounds.run(sheets, opts, shown)
   local is_interrupted = not machine.wait(0)
   local graded, not_run = shown.finish()
+  clone.print_note()
+  last_run.remember_grades(graded)
   for _, result in ipairs(graded) do
     note_passed(result)
   end

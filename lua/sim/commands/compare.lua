@@ -5,6 +5,7 @@
 local aggregate = require "sim.verdict.aggregate"
 local batch = require "sim.batch"
 local challenges = require "sim.options.challenges"
+local clone = require "sim.program.clone"
 local csv = require "sim.compare.csv"
 local failure = require "sim.base.failure"
 local figures = require "sim.compare.figures"
@@ -253,6 +254,7 @@ function compare.main(opts)
     io.stdout:write(tables.text(rows, style, goal, is_brief),
       has_limits and conclusion(best, opts, style.width and labels.names(rows)[best]) or "")
   end
+  clone.print_note()
   if opts.page then
     failure.need(system.write(opts.page, page.render(opts, result)))
   end

@@ -8,6 +8,7 @@ local checklist_table = require "sim.show.checklist"
 local clock = require "sim.explore.clock"
 local ci = require "sim.ci"
 local ci_search = require "sim.ci.search"
+local clone = require "sim.program.clone"
 local dealer = require "sim.explore.dealer"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
@@ -15,6 +16,7 @@ local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local grade = require "sim.grade"
 local kinds = require "sim.base.kinds"
+local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
 local look_inside = require "sim.show.look_inside"
 local machine = require "hearsay.machine"
@@ -355,9 +357,11 @@ local function run(opts)
   end
   local job = { task = "sim.explore.task", runs = { opts.run }, data = plan }
   local first, alone -- the first failure of a cluster, and of one node alone
+  local first_command
   local searched = setmetatable({ deadline = task and opts.duration
     and range.deadline - (1 - SEARCHING) * opts.duration }, { __index = range })
   sweep.run(job, searched, function(seed, outcome)
+    first_command = first_command or outcome.command
     local failed = totals_of.add(totals, seed, outcome, origin_of(plan, seed))
     if failed and (opts.collect or not (outcome.goes_on and alone)) then
       shown:clear()
@@ -401,6 +405,7 @@ local function run(opts)
   end
   totals.seed = opts.run.seed
   parts.label(totals, opts, opts.run, totals.seeds)
+  last_run.remember_search(totals, first_command, opts.run)
   return totals
 end
 
@@ -423,6 +428,7 @@ function explore.main(opts)
       io.stdout:write("Note: ", format.clean(caveat), "\n")
     end
   end
+  clone.print_note()
   ci.write(opts, ci_search.suite(totals, opts.run.given.bin --[[@as string?]], verdict, caveat))
   return marks.status(verdict.valid)
 end

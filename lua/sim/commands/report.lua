@@ -71,7 +71,7 @@ local function write_page(folder, opts, last)
   if note then
     io.stderr:write("hearsay: warning: ", note, "\n")
   end
-  return require("sim.report").make(run, opts.open, { note }), run
+  return require("sim.report").make(run, opts.open, note), run
 end
 
 local function show_stored(folder, opts, last)

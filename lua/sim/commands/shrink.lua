@@ -2,8 +2,10 @@
 -- fails. See sim.explore.shrinker.
 -- @module sim.commands.shrink
 
+local clone = require "sim.program.clone"
 local failure = require "sim.base.failure"
 local follow_up = require "sim.run.follow_up"
+local last_run = require "sim.store.last_run"
 local nemesis = require "sim.nemesis"
 local progress = require "sim.base.progress"
 local runner = require "sim.run.runner"
@@ -49,12 +51,14 @@ function shrink.main(opts)
   local shown <close> = progress.new("run")
   local found = shrinker.run(opts.run,
     { given = {}, args = opts.args, faults = nemesis.names(opts.run) }, shown)
+  clone.print_note()
   if not found then
     io.stdout:write("This run does not fail: there is nothing to shrink.\n")
     print_caveats(opts.run)
     return 0
   end
   io.stdout:write(shrunk.render(found, terminal.style(opts), opts.all_messages))
+  last_run.remember({ by = "shrink", command = found.command }, opts.run)
   return FAILS
 end
 

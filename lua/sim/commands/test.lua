@@ -3,6 +3,7 @@
 
 local busted = require "sim.program.busted"
 local challenges = require "sim.options.challenges"
+local clone = require "sim.program.clone"
 local description = require "sim.options.description"
 local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
@@ -147,6 +148,7 @@ local function run_once(opts, seed)
     io.stdout:write("\n", profile.tables(run.profile, PROFILE_ROWS),
       unsaved and "" or "\n The run's folder has profile.txt and profile.folded.\n")
   end
+  clone.print_note()
   io.stdout:flush() -- the figures need not wait for the page
   if not opts.json and run.opts.engine.is_process then
     for _, line in ipairs(require("sim.dump.crash").lines(run)) do

@@ -10,6 +10,7 @@ local system = require "sim.base.system"
 local tree = require "sim.program.tree"
 
 local LANDMARK = "core/main/hearsay.c"
+local COLUMNS = 80
 
 local clone = {}
 
@@ -49,6 +50,15 @@ function clone.note()
   local others = edited[2] and " and " .. format.count(#edited - 1, "other changed file") or ""
   return ("this clone's %s%s did not run, since %s has its own copy; use %ssim"):format(edited[1],
     others, bundle.name, root == "" and "./" or root)
+end
+
+--- Prints that note, if there is one.
+function clone.print_note()
+  local note = clone.note()
+  if note then
+    io.stdout:flush()
+    io.stderr:write(table.concat(format.wrap("Note: " .. note, COLUMNS), "\n"), "\n")
+  end
 end
 
 return clone

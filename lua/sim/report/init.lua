@@ -1,6 +1,7 @@
 --- The page of a run.
 -- @module sim.report
 
+local clone = require "sim.program.clone"
 local data = require "sim.report.data"
 local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
@@ -92,7 +93,8 @@ function report.write(path, html, is_shown)
 end
 
 --- Writes report.html into the folder of a run, see report.write.
-function report.make(run, is_shown, notes)
+function report.make(run, is_shown, note)
+  local notes = lists.append({ note }, { run.world and clone.note() })
   return report.write(run.store .. "/report.html", report.render(run, { notes = notes }), is_shown)
 end
 

@@ -110,6 +110,34 @@ function last_run.remember(seen, opts)
     after = latest() }, true) .. "\n")
 end
 
+--- Remembers the run that `challenge` has shown: the first failure, or else the first doubt, or else
+--- the last pass.
+---@param graded sim.Grade[]
+function last_run.remember_grades(graded)
+  local result = lists.find(graded, function(one) return not (one.is_passed or one.problem) end)
+    or lists.find(graded, function(one) return one.doubts[1] end) or graded[#graded]
+  if not result then
+    return
+  end
+  local shown = result.shown and result.shown.command
+  local command = result.is_passed and result.doubts[1] and result.doubts[1].command or shown
+  last_run.remember({ by = "challenge", command = command, problem = result.problem,
+    challenge = command == shown and result.task.limits and result.task.name or nil }, result.opts)
+end
+
+--- Remembers the run that `explore` has shown: its finding or doubt, or else its first run.
+---@param totals sim.Totals
+---@param first_command string?
+---@param opts sim.Description
+function last_run.remember_search(totals, first_command, opts)
+  local failed = totals.failures[1]
+  local shown = failed and (failed.shrunk or failed) or totals.doubts[1]
+  local command = shown and shown.command or first_command
+  if command then
+    last_run.remember({ by = "explore", command = command }, opts)
+  end
+end
+
 --- The remembered run, unless store/latest is newer.
 ---@return sim.LastRun?
 function last_run.read()
