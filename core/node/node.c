@@ -202,6 +202,20 @@ static int is_from_node(lua_State *L, const struct value_message *m)
   return is_found;
 }
 
+/* Explains once why a client gets no answer, for somebody who types requests by hand. */
+static void note_no_msg_id(lua_State *L, const struct value_message *m)
+{
+  enum { MAX_LOOKS = 20 }; /* nodes send such messages all the time */
+  struct node *n = node_of(L);
+  if (n->one_way_messages >= MAX_LOOKS || m->in_reply_to.is_there)
+    return;
+  n->one_way_messages++;
+  if (is_from_node(L, m))
+    return;
+  n->one_way_messages = MAX_LOOKS;
+  node_logf(n, "hearsay: a client's request gets no reply, since its body has no \"msg_id\"");
+}
+
 /* Warns once if the script has a handler for a reply that another node will never get. */
 static void note_dropped_reply(lua_State *L)
 {
@@ -241,6 +255,8 @@ static int end_handler(lua_State *L, int status, lua_KContext ctx)
     if (!wants_reply && (code != ERROR_CRASH || !has_failed)) /* else it is logged already */
       task_report_unheard(n, text.data, has_failed);
   } else {
+    if (!wants_reply)
+      note_no_msg_id(L, m);
     if (!wants_reply && !is_nil)
       note_dropped_reply(L);
     if (!wants_reply || is_nil ||

@@ -81,6 +81,7 @@ struct node {
   struct error *load_excerpt; /* while the main part runs: see script/excerpt.h */
   uint64_t quoted_place;      /* the hash of the last line that the log has quoted */
   int dropped_replies;        /* that it has looked at for a hint */
+  int one_way_messages;       /* the same */
 };
 
 /* The node behind a state, or NULL in plain Lua. */
