@@ -62,9 +62,12 @@ local function check_rate(run)
   end
   local count = #lists.filter(run.history, function(op) return not op.final end)
   if count < SHARE * planned then
+    local has_time_outs = lists.find(run.history, function(op)
+      return op.error and op.error.name == "timeout"
+    end)
     warnings.add(run.warnings, "lower rate", "the clients", nil, ("%s operations/s, not %s; each "
-      .. "client waits for its reply, so raise --concurrency"):format(
-      format.milliseconds(count / seconds), format.milliseconds(opts.rate)))
+      .. "client waits for its reply%s"):format(format.milliseconds(count / seconds),
+      format.milliseconds(opts.rate), has_time_outs and "" or ", so raise --concurrency"))
   end
 end
 

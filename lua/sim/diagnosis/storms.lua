@@ -80,7 +80,7 @@ function storms.circling(run)
     or after_us < LONG_AFTER_US or last_us < run.duration_us - RECENT_US then
     return nil
   end
-  return ("messages still circle %.0f s after the load, one of them for %s. %s"):format(
+  return ("messages are still being sent %.0f s after the load, one of them for %s. %s"):format(
     after_us / 1e6, format.count(hops, "hop"), storms.explain(run.world:samples()))
 end
 

@@ -19,7 +19,6 @@ local recording = require "sim.run.recording"
 local reloads = require "sim.diagnosis.reloads"
 local repetition = require "sim.run.repetition"
 local results = require "sim.run.results"
-local rivals = require "sim.explore.rivals"
 local run_passes = require "sim.explore.passes"
 local runner = require "sim.run.runner"
 local scenario = require "sim.explore.scenario"
@@ -46,7 +45,6 @@ local verdicts = require "sim.show.verdict"
 ---@field maelstrom boolean whether Maelstrom could produce it
 ---@field needs string[] what it has and Maelstrom lacks
 ---@field in-challenge sim.ChallengeFailure? a run of the challenge that shows the same bug
----@field two-bugs string? why the run that it began with may show another bug
 ---@field our-limits string[]? that the run met, see sim.diagnosis.our_limits
 ---@field parting sim.Parting? where two runs of its command differed
 ---@field minimal boolean no single fault, operation or step of one can go
@@ -161,16 +159,12 @@ local function limit_load(trials)
   end
 end
 
-local function shrink_and_compare(trials, limits)
-  local first, original = trials.best, trials.run
-  local found = run_passes(trials, limits)
-  limit_load(trials)
-  found.rival = rivals.find(trials, first, original)
-  return found
-end
-
 local function shrink_on_threads(trials, limits)
-  local function passes(on) return shrink_and_compare(on, limits) end
+  local function passes(on)
+    local found = run_passes(on, limits)
+    limit_load(on)
+    return found
+  end
   local threads = limits.threads or machine.processors()
   if threads > 1 and trials.bug then
     trials.lookahead = lookahead.new(trials, passes, threads)
@@ -235,7 +229,7 @@ function shrinker.run(opts, limits, shown)
   return {
     command = run.command, verdict = verdicts.line(verdict), [verdicts.KEY] = verdict,
     nodes = #run.opts.nodes, provenance = provenance.of(run),
-    faults = #run.faults, ["two-bugs"] = found.rival,
+    faults = #run.faults,
     ["our-limits"] = notices[1] and notices or nil,
     operations = #scenario.load_of(run), runs = trials.runs, story = json.array(events),
     causes = found.causes, ["cause-seeds"] = found.seeds, ["failing-seeds"] = found.failing,

@@ -74,7 +74,6 @@ function smallest.find(failed, job, range, shrink, tick)
   local further = best and best["go-on"] and is_large(best) and shrink(assert(best_opts), {})
   if best and further then
     further.runs, further["from-seed"] = further.runs + best.runs, best["from-seed"]
-    further["two-bugs"] = best["two-bugs"] or further["two-bugs"]
   end
   return further or best
 end

@@ -31,8 +31,8 @@ local function cause_of(found)
   end
   local seeds, failing = found["cause-seeds"], found["failing-seeds"] or 1
   if failing == 1 then
-    return ("This run fails for one seed of %d, so exact timing matters; without %s it passes for "
-      .. "all."):format(seeds, format.join(found.causes, " or "))
+    return ("This run fails for one seed of %d; without %s it passes for all."):format(seeds,
+      format.join(found.causes, " or "))
   end
   return ("This run needs %s: it fails for %d of %d seeds, and without %s for none."):format(
     format.join(found.causes, " and "), failing, seeds,
@@ -96,10 +96,6 @@ function shrunk.render(found, style, shows_all)
       "  " .. format.clean(found["go-on"]) })
   elseif found.minimal == false then
     table.insert(lines, "The seed still chooses some of this run, so not all of it may be needed.")
-  end
-  if found["two-bugs"] then
-    lists.append(lines, format.wrap(("There may be two bugs: %s. After a fix, run that one again, "
-      .. "too."):format(format.clean(found["two-bugs"])), width))
   end
   lists.append(lines, found.parting and repetition.lines(found.parting) or {})
   if found["look-inside"] and not found.parting then

@@ -389,8 +389,7 @@ local EXCUSES = {
     cause = "the final polls ran out of time while they still showed new messages",
     advice = "Return more messages in a poll, or answer sooner" },
   ["refused commit"] = {
-    cause = "a commit failed, and the workload's client then drops the messages of its poll",
-    advice = "Retry inside the node before you refuse a commit" },
+    cause = "a commit failed, and the workload's client then drops the messages of its poll" },
 }
 
 kafka.words = {
@@ -422,7 +421,7 @@ kafka.words = {
     end
     local excuse = EXCUSES[result.excuse]
     if excuse then
-      page:row("Cause", ("%s. %s."):format(excuse.cause, excuse.advice))
+      page:row("Cause", table.concat({ excuse.cause, excuse.advice }, ". ") .. ".")
     end
     if result["never-sent"] then
       explain(result["never-sent"], page, "Never sent", NEVER_SENT)
