@@ -2,7 +2,7 @@
 --- of the run for its claim, and otherwise says only what was seen:
 ---
 ---   replies    why a node did not answer, and who ended a run early
----   losses     why a value was lost
+---   losses     why a value was lost; `carriers`: which messages had it
 ---   silence    which nodes have stopped answering
 ---   ignored    which nodes the world has stopped reading
 ---   ending     whether the run reached its end, and which nodes were checked then

@@ -1,15 +1,15 @@
 --- Finds out why a value was lost, by its own way: who sent it to the node that lacks it, what
 -- became of those messages, and whether anyone tried again.
 --
--- It guesses from the journal which messages carried the value: those that contain its number, and
--- whose sender had it. It says nothing of messages if that guess fails for values that did arrive,
--- and that no message carried a value only if it works for them.
+-- sim.diagnosis.carriers guesses which messages carried the value. This says nothing of messages if
+-- that guess fails for values that did arrive, and that no message carried a value only if it works
+-- for them.
 -- @module sim.diagnosis.losses
 
+local carriers_in = require "sim.diagnosis.carriers"
 local ending = require "sim.diagnosis.ending"
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
-local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local reads = require "sim.base.reads"
 local segments = require "sim.server.segments"
@@ -19,110 +19,18 @@ local causes = {}
 
 local contains, span = lists.contains, ending.span
 
-local EVENT = '^{"time":(%d+),"event":"(%l+)","id":(%d+),[^{]-"message":(.*)}$'
-local QUEUED = '^{[^{]*"queued":(%d+)'
-local LINK = '"message":{"src":"([^"]*)","dest":"([^"]*)"'
 local MAX_DRAWN, NAMED = 8, 4 -- messages and nodes
 local CONTROLS = 3 -- values that arrived, on which the guess is tried
-local TUPLE = 3 -- items at most
-local MAX_CARRIERS = 20000 -- messages with a value that are read
-
--- Fields that hold a value if any does. Another number in a body may be a counter.
-local VALUE_NAMES = { "mes", "msg", "val", "ele", "item", "data", "payload" }
-local IS_ENVELOPE = { msg_id = true, in_reply_to = true }
 
 local function seconds(time_us)
   return format.seconds(time_us * 1000)
 end
 
--- Whether a list of numbers is no list of values, such as a digest: it has numbers that no client
--- sent, or mostly the same one. A short list may be a tuple of a value and a counter.
-local function is_other_numbers(list, is_sent)
-  local counts, is_other = {}, false
-  for _, item in ipairs(list) do
-    if type(item) ~= "number" then
-      return false
-    end
-    counts[item] = (counts[item] or 0) + 1
-    is_other = is_other or not is_sent[item] or 2 * counts[item] > #list
-  end
-  return #list > TUPLE and is_other
-end
+local journals = setmetatable({}, { __mode = "k" }) -- by run
 
--- How surely a part of a body has the value: 0 not at all, 1 as some number, 2 in a list, as a key
--- or in a field with a telling name.
-local function certainty(part, value, is_sent, is_telling)
-  if type(part) ~= "table" then
-    local is_it = part == value or part == ("%d"):format(value)
-    return not is_it and 0 or is_telling and 2 or 1
-  elseif is_other_numbers(part, is_sent) then
-    return 0
-  end
-  local best = part[("%d"):format(value)] ~= nil and 2 or 0
-  for key, field in pairs(part) do
-    if best < 2 and not IS_ENVELOPE[key] then
-      best = math.max(best, certainty(field, value, is_sent, type(key) ~= "string"
-        or lists.filter(VALUE_NAMES, function(name) return key:lower():find(name) end)[1]))
-    end
-  end
-  return best
-end
-
--- The events of the journal whose messages contain a value. Nil if no client sent it, or if there
--- are too many to tell their end.
-local function events_with(run, value)
-  local pattern, digits = ('[%%[:," ]%d[,%%]}" ]'):format(value), ("%d"):format(value)
-  local events, by_id, is_node, is_added, surest = {}, {}, {}, false, 1
-  for _, id in ipairs(run.opts.nodes) do
-    is_node[id] = true
-  end
-  local is_sent = { [value] = true }
-  for _, op in ipairs(run.history) do
-    is_sent[op.value or value] = true
-  end
-  for line in run.journal:gmatch("[^\n]+") do
-    local body = line:find('"body":', 1, true)
-    local at = body and line:find(digits, body, true) -- much faster than the pattern
-    if at and line:find(pattern, at - 1) then
-      local time, event, id, text = line:match(EVENT)
-      local src, dest = line:match(LINK)
-      local time_us = time and math.tointeger(time) - run.start_us
-      if event == "recv" and by_id[id] then
-        events[#events + 1] = { message = by_id[id], received_us = time_us }
-      elseif event == "send" and is_added and is_node[src] and is_node[dest] then
-        local decoded = json.decode(text)
-        local fields = type(decoded) == "table" and decoded.body or {}
-        by_id[id] = { src = src, dest = dest, sent_us = time_us,
-          queued_us = math.tointeger(line:match(QUEUED) or 0),
-          certainty = certainty(fields, value, is_sent),
-          kind = tostring(fields.type or "a message") }
-        events[#events + 1], surest = { message = by_id[id] }, math.max(surest, by_id[id].certainty)
-      end
-      is_added = is_added or event == "send" and not is_node[src]
-      if #events > 2 * MAX_CARRIERS then
-        return nil
-      end
-    end
-  end
-  return is_added and lists.filter(events, function(event)
-    return event.message.certainty == surest
-  end) or nil
-end
-
--- The messages that carried a value from its origin on, each with `received_us` if it arrived. Also
--- the first that each node got; true for the origin.
-local function find_carriers(run, value, origin)
-  local events, carriers, got = events_with(run, value), {}, { [origin] = true }
-  for _, event in ipairs(events or {}) do
-    local message = event.message
-    if not event.received_us and got[message.src] then
-      carriers[#carriers + 1], message.is_carrier = message, true
-    elseif event.received_us and message.is_carrier then
-      message.received_us = message.received_us or event.received_us
-      got[message.dest] = got[message.dest] or message
-    end
-  end
-  return events and carriers, got
+local function journal_of(run)
+  journals[run] = journals[run] or carriers_in.read(run)
+  return journals[run]
 end
 
 -- The latest few values that one node was given and another one showed, as {add, reader}.
@@ -153,7 +61,7 @@ local function can_follow(run)
   if traceable[run] == nil then
     local delivered = delivered_values(run)
     traceable[run] = delivered[1] and not lists.find(delivered, function(of)
-      local carriers, got = find_carriers(run, of.add.value, of.add.node)
+      local carriers, got = journal_of(run):find(of.add.value, of.add.node)
       return carriers and not got[of.reader]
     end)
   end
@@ -162,8 +70,8 @@ end
 
 -- Whether a node has sent anything to another node or to a service.
 local function has_spoken(run, node)
-  for src, dest in run.journal:gmatch(LINK) do
-    if src == node and dest ~= node and not dest:find("^c%d+$") then
+  for dest, senders in pairs(journal_of(run).senders) do
+    if dest ~= node and not dest:find("^c%d+$") and contains(senders, node) then
       return true
     end
   end
@@ -232,7 +140,7 @@ local function tell_tries(run, tries, read_us)
   local stopped = silence.of(run, last.src)
   local after = stopped and ("and stopped answering at %s"):format(seconds(stopped.last_us))
     or killed_us and ("and was killed at %s"):format(seconds(killed_us))
-    or run.wait and run.wait.delay and "and not again before that read" or "and never again"
+    or "and not again before the run ended"
   local fate = fate_of(run, last) .. ", " .. after
   if last.queued_us > 0 and last.sent_us + last.queued_us > read_us and not killed_us then
     fate = "but " .. tell_queue(last) -- it had not left by the time of the read
@@ -247,13 +155,7 @@ end
 -- The nodes from which one gets messages, then those from which they do, and so on, as far as they
 -- lack the value.
 local function upstream_of(run, node, got)
-  local senders, is_known, order, is_listed = {}, {}, { node }, { [node] = true }
-  for src, dest in run.journal:gmatch(LINK) do
-    if not is_known[src .. " " .. dest] then
-      is_known[src .. " " .. dest] = true
-      lists.add(senders, dest, src)
-    end
-  end
+  local senders, order, is_listed = journal_of(run).senders, { node }, { [node] = true }
   for _, id in ipairs(order) do
     for _, src in ipairs(senders[id] or {}) do
       if not is_listed[src] and not got[src] and contains(run.opts.nodes, src) then
@@ -287,7 +189,7 @@ local function tell_gap(run, carriers, arrival)
 end
 
 local function tell_way(run, lost, node, origin)
-  local carriers, got = find_carriers(run, lost.element, origin)
+  local carriers, got = journal_of(run):find(lost.element, origin)
   local arrival = got[node]
   if not carriers or arrival == true or can_follow(run) == false then
     return nil
@@ -297,9 +199,9 @@ local function tell_way(run, lost, node, origin)
     local is_late = arrival.received_us * 1000 > lost["last-absent"].time
     local late = ", too late" .. (arrival.queued_us > 0 and ": " .. tell_queue(arrival)
       or tell_gap(run, carriers, arrival))
-    return ("%s got it from %s at %s%s"):format(node, arrival.src, seconds(arrival.received_us),
-      killed_us and ", and was killed at " .. seconds(killed_us) or is_late and late
-        or ", in a message of the type " .. arrival.kind),
+    local after = killed_us and ", and was killed at " .. seconds(killed_us) or is_late and late
+    return ("%s got %s from %s at %s%s"):format(node, after and "it" or "that number", arrival.src,
+      seconds(arrival.received_us), after or ", in " .. format.clean(arrival.quote)),
       with_way(got, { arrival })
   end
   for _, id in ipairs(upstream_of(run, node, got)) do
@@ -347,7 +249,7 @@ end
 --- Finds why a value was lost in a run, see sim.run.runner.
 -- @tparam table lost one of worst-lost of sim.checkers.set_full
 -- @treturn string such as "n2 sent it to n4 once, at 1.818 s, during a partition from 0.000 s to
---   4.320 s, and never again"; nil if nothing explains it
+--   4.320 s, and not again before the run ended"; nil if nothing explains it
 -- @treturn table the messages of which it tells, and those before them on the value's way: each has
 --   src, dest, kind, sent_us and perhaps received_us; or nil
 function causes.find(run, lost)
