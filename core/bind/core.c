@@ -16,10 +16,11 @@
 
 /* --- for lua/hearsay/dispatch.lua ----------------------------------------------- */
 
-/* serve(dispatch, types): see struct node. */
+/* serve(dispatch, types, handlers): see struct node. */
 static int serve(lua_State *L)
 {
-  lua_settop(L, 2);
+  lua_settop(L, 3);
+  node_of(L)->handlers = luaL_ref(L, LUA_REGISTRYINDEX);
   node_of(L)->types = luaL_ref(L, LUA_REGISTRYINDEX);
   node_of(L)->dispatch = luaL_ref(L, LUA_REGISTRYINDEX);
   return 0;

@@ -60,14 +60,16 @@ struct node {
   uint64_t sent_count;               /* of messages */
   uint64_t bad_lines;                /* that were no messages */
   uint64_t other_errors;             /* of timers and spawned functions */
-  uint64_t limits_reached;           /* calls refused or ended at a limit other than memory */
-  struct collection *collections;    /* its sets and logs */
+  uint64_t timed_out_requests;
+  uint64_t limits_reached;        /* calls refused or ended at a limit other than memory */
+  struct collection *collections; /* its sets and logs */
 
   /* References in the registry. Addresses as keys would differ from run to run. */
   int tasks;    /* table: coroutine -> task, which keeps both alive */
   int dispatch; /* function that finds and calls the handler: lua/hearsay/dispatch.lua */
   int ids;      /* array of the cluster's ids */
   int types;    /* sorted array of the message types that have handlers */
+  int handlers; /* in the registry: the functions of the script, by type */
 
   void (*trace)(void *ctx, int is_out, struct slice line); /* NULL: tracing is off */
   void *trace_ctx;

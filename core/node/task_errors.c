@@ -12,6 +12,7 @@
 #include <lauxlib.h>
 
 #include <stdio.h>
+#include <string.h>
 
 /* Where a task has lacked memory, before a colon: its line, or else its handler. `t` may be NULL. */
 static const char *place_of_shortage(const struct task *t, struct error *room)
@@ -116,24 +117,48 @@ void task_report_unheard(struct node *n, const char *text, int was_raised)
     n->platform.vtable->task_died(n->platform.ctx, n->raised_at, text);
 }
 
+/* Finds the first line of the running handler. `return f()` leaves no frame of it on the stack. A
+ * look-up by name would allocate a string in the state. */
+static int find_handler(lua_State *L, lua_Debug *handler)
+{
+  const struct task *t = node_of(L)->current;
+  const int top = lua_gettop(L);
+  int is_found = 0;
+  if (t == NULL || t->kind != TASK_MESSAGE || t->figure == NULL)
+    return 0;
+  lua_rawgeti(L, LUA_REGISTRYINDEX, t->node->handlers);     // handlers
+  for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1)) // handlers type function
+    if (strcmp(lua_tostring(L, -2), t->figure->name) == 0) {
+      is_found = lua_getinfo(L, ">S", handler) && frames_is_scripts(handler);
+      handler->currentline = handler->linedefined;
+      break;
+    }
+  lua_settop(L, top);
+  return is_found;
+}
+
 /* Adds the line that has spawned the task, and quotes that of the error. An error that repeats is
  * quoted once, since that reads the file. */
 static void log_traceback(lua_State *L, const char *error, const char *traceback)
 {
   struct node *n = node_of(L);
-  struct error spawner = {""}, excerpt = {""};
+  struct error origin = {""}, excerpt = {""};
   struct bytes all = {0};
   lua_Debug call;
   if (n->current != NULL && n->current->spawned_at > 0)
-    error_set(&spawner, "\n\t> The task was spawned at %s:%d", n->current->spawned_in,
+    error_set(&origin, "\n\t> The task was spawned at %s:%d", n->current->spawned_in,
               n->current->spawned_at);
-  if (excerpt_find_call(L, error, &call)) {
+  const int has_call = excerpt_find_call(L, error, &call);
+  if (has_call || find_handler(L, &call)) {
+    if (!has_call)
+      error_set(&origin, "\n\t> The error comes from a return of the handler at %s:%d",
+                call.short_src, call.currentline);
     const uint64_t place = hash_bytes(call.source, call.srclen, (uint64_t)call.currentline);
     if (place != n->quoted_place)
       excerpt_of_call(&call, error, &excerpt);
     n->quoted_place = place;
   }
-  const int result = bytes_format(&all, "%s%s%s", traceback, excerpt.text, spawner.text);
+  const int result = bytes_format(&all, "%s%s%s", traceback, excerpt.text, origin.text);
   node_log(n, result == 0 ? bytes_slice(&all) : slice_of(traceback));
   bytes_free(&all);
 }

@@ -14,6 +14,7 @@ package.preload["hearsay.core"] = nil
 
 local dispatch = {
   handlers = {}, -- by message type
+  written = {}, -- the same without the checks of their fields, for the line of an error
   types = {}, -- the same types, sorted
   on_init = {}, -- functions
   unfinished_inits = {}, -- a set: the coroutines of those that have begun, and not returned
@@ -263,6 +264,6 @@ local function watch_and_handle(src, dest, body)
   return (active[body.type] or without_handler)(msg)
 end
 
-serve(may_watch and watch_and_handle or handle, dispatch.types)
+serve(may_watch and watch_and_handle or handle, dispatch.types, dispatch.written)
 
 return dispatch
