@@ -347,6 +347,7 @@ static void time_out(struct waiter *self)
 {
   struct task *t = (struct task *)self;
   (void)map_remove(&t->node->rpcs, (uint64_t)t->rpc_id);
+  t->node->timed_out_requests++;
   lua_pushnil(t->co);
   lua_pushboolean(t->co, t->node->input_is_closed);
   observer_note(t->node, NODE_WAIT_EXPIRES, t);

@@ -31,6 +31,7 @@ enum schedule_result schedule_step(struct schedule *s, int64_t until_us)
     return SCHEDULE_LIVELOCK;
   }
   struct event *event = (struct event *)heap_pop(&s->heap);
+  s->events++;
   event->run(event);
   return SCHEDULE_MORE;
 }

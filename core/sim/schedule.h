@@ -15,6 +15,7 @@ struct event {
 struct schedule {
   struct heap heap;
   int64_t now_us;
+  uint64_t events;         /* that have run */
   uint64_t events_at_once; /* that have run at the present instant */
 };
 

@@ -519,6 +519,12 @@ static int describe_ending(const struct world *w, struct error *e)
   return error_set(e, "%s", w->reason.text);
 }
 
+uint64_t world_work(const struct world *w)
+{
+  enum { EVENT_BYTES = 128 };
+  return w->schedule.events + w->network.bytes / EVENT_BYTES;
+}
+
 int world_run(struct world *w, int64_t until_us, const int *stop, struct error *e)
 {
   while (w->ending == ENDING_NONE && (stop == NULL || *stop == 0)) {
@@ -531,7 +537,7 @@ int world_run(struct world *w, int64_t until_us, const int *stop, struct error *
                  "time stands still: a million events at one instant. Do nodes pass on without "
                  "latency what they have passed on before, or sleep for no time?");
     check_longest(w);
-    if (interrupt_came())
+    if (interrupt_came() || (w->max_work > 0 && world_work(w) > w->max_work))
       world_fail(w, ENDING_INTERRUPTED, "interrupted");
     if (w->ending != ENDING_NONE || result != SCHEDULE_IDLE)
       continue;

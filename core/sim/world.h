@@ -63,6 +63,8 @@ struct world {
   struct growth growth;
   struct tap tap;
 
+  uint64_t max_work; /* more of world_work interrupts the run; 0: no limit */
+
   /* Why the run has ended. */
   enum ending ending;
   const char *culprit;  /* the name of the node at fault, or NULL */
@@ -110,6 +112,10 @@ int world_start(struct member *m, struct error *e);
 /* Pauses or resumes a node. Messages wait, and clocks continue. Returns 0, or -1 if it does not
  * run. */
 int world_pause(struct member *m, int is_paused);
+
+/* The work so far: events, and the bytes of messages in units that cost about as much. It is the
+ * same on every machine. */
+uint64_t world_work(const struct world *w);
 
 /* Runs all events up to a time, or until one of them sets *stop. `stop` may be NULL. Returns 0; or
  * -1 with `e` filled after a fatal fault of a node, a livelock or an interrupt. Then all later

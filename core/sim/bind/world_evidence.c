@@ -226,7 +226,8 @@ static int notes(lua_State *L)
 
 /*** Counts what a node has done so far.
  * @tparam string id
- * @treturn table `syncs` of its disk, `stalls` of its threads, and `turns` of its program */
+ * @treturn table `syncs` of its disk, `stalls` of its threads, `turns` of its program, and the
+ *   `timeouts` of a script's requests since its start */
 static int activity(lua_State *L)
 {
   struct member *m = world_check_node(L);
@@ -235,7 +236,22 @@ static int activity(lua_State *L)
   set_integer(L, "turns", m->turn_count);
   set_integer(L, "syncs", d != NULL ? d->syncs : m->sync_count);
   set_integer(L, "stalls", m->stall_count);
+  set_integer(L, "timeouts", member_node(m) != NULL ? member_node(m)->timed_out_requests : 0);
   return 1;
+}
+
+/* work(): see world_work. */
+static int work(lua_State *L)
+{
+  lua_pushinteger(L, (lua_Integer)world_work(world_check(L)->world));
+  return 1;
+}
+
+/* limit_work(max): more work interrupts the run. */
+static int limit_work(lua_State *L)
+{
+  world_check(L)->world->max_work = (uint64_t)luaL_checkinteger(L, 2);
+  return 0;
 }
 
 struct timer_list {
@@ -252,14 +268,17 @@ static void append_timer(void *ctx, struct timer_view timer)
 }
 
 /* Leaves the new record at the top of the stack. */
-static void append_wait(const struct timer_list *list, const char *file, int line, int64_t due_us)
+static void append_wait(const struct timer_list *list, const char *kind, const char *file, int line,
+                        int64_t due_us)
 {
   lua_newtable(list->L);
+  lua_pushstring(list->L, kind);
+  lua_setfield(list->L, -2, "kind");
   lua_pushstring(list->L, file);
   lua_setfield(list->L, -2, "file");
   set_integer(list->L, "line", line > 0 ? (uint64_t)line : 0);
-  if (due_us > list->now_us)
-    set_integer(list->L, "left_us", (uint64_t)(due_us - list->now_us));
+  if (due_us != 0)
+    set_integer(list->L, "left_us", due_us > list->now_us ? (uint64_t)(due_us - list->now_us) : 0);
   lua_pushvalue(list->L, -1);
   lua_rawseti(list->L, -3, (lua_Integer)lua_rawlen(list->L, -3) + 1);
 }
@@ -267,7 +286,7 @@ static void append_wait(const struct timer_list *list, const char *file, int lin
 static void append_timer_wait(void *ctx, struct timer_view timer)
 {
   const struct timer_list *list = ctx;
-  append_wait(list, timer.file, timer.line, timer.due_us);
+  append_wait(list, "timer", timer.file, timer.line, timer.due_us);
   if (timer.period_us != 0)
     set_integer(list->L, "period_us", (uint64_t)timer.period_us);
   lua_pop(list->L, 1);
@@ -279,7 +298,11 @@ static void append_task_wait(void *ctx, const struct task *t)
   const lua_Debug frame = frames_script_line(t->co);
   if (frame.currentline < 0)
     return;
-  append_wait(list, frame.short_src, frame.currentline, t->waiter.item.deadline_us);
+  const struct heap_item *end = t->alarm.item.sequence != 0 ? &t->alarm.item : &t->waiter.item;
+  append_wait(list, t->kind == TASK_MESSAGE ? "handler" : "task", frame.short_src,
+              frame.currentline, end->deadline_us);
+  if (t->kind == TASK_MESSAGE)
+    set_integer(list->L, "age_us", (uint64_t)(list->now_us - t->began_us));
   lua_pop(list->L, 1);
 }
 
@@ -287,8 +310,8 @@ static void append_task_wait(void *ctx, const struct task *t)
  * @tparam string id
  * @treturn {number,...} the seconds of each one's period, or else until it fires
  * @treturn {number,...} the seconds of its long timers, sleeps and time-outs since its start
- * @treturn {table,...} for each timer and waiting task, its `file` and `line`, and if it has them
- *   `left_us` and `period_us` */
+ * @treturn {table,...} for each timer and waiting task, its `kind` ("timer", "handler" or "task"),
+ *   `file` and `line`, and if it has them `left_us`, `period_us` and a handler's `age_us` */
 static int timers(lua_State *L)
 {
   struct node *n = member_node(world_check_node(L));
@@ -468,6 +491,8 @@ static int sources(lua_State *L)
 const luaL_Reg world_evidence_methods[] = {{"activity", activity},
                                            {"memory", memory},
                                            {"timers", timers},
+                                           {"work", work},
+                                           {"limit_work", limit_work},
                                            {"counts", counts},
                                            {"ending", ending},
                                            {"forget_interrupt", forget_interrupt},

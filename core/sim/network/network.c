@@ -621,6 +621,7 @@ int network_send(struct network *n, struct endpoint *src, struct endpoint *dest,
   const int64_t now_us = n->schedule->now_us;
   const int is_clients = src->kind == ENDPOINT_CLIENT || dest->kind == ENDPOINT_CLIENT;
   const int is_nodes = src->kind == ENDPOINT_NODE && dest->kind == ENDPOINT_NODE;
+  n->bytes += line.length;
   n->clients_bytes += src->kind == ENDPOINT_CLIENT ? line.length : 0;
   if (!is_clients && line.length > n->longest.length)
     n->longest = (struct network_longest){line.length, src, dest};

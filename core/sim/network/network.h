@@ -125,6 +125,7 @@ struct network {
   struct network_counts clients; /* messages from or to a client */
   struct network_counts servers; /* all others */
   struct network_longest longest;
+  uint64_t bytes;         /* that all have sent */
   uint64_t clients_bytes; /* that clients have sent */
   uint64_t next_message_id;
   uint64_t delivered_hops; /* of the message that is being delivered, or 0 */
