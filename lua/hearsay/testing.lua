@@ -236,15 +236,14 @@ local function graph_hint(self)
   elseif id and self.ids[2] and not self.has_sent_topology
     and lists.contains(self.world:types(id), "topology")
     and not declared.of(self.world).is_own then
-    return 'The script handles "topology", but the nodes got no such message. If they need it, '
-      .. 'give testing.start the option topology = "grid"'
+    return 'The nodes got no "topology" message'
   end
   return nil
 end
 
 local latest = {} -- `nodes`: the cluster of the running test, unless an error has given its hint
 
--- Under busted, prints that hint after any test that fails.
+-- Under busted, prints that hint after the first test of a file that fails with it.
 local function hint_after_failure(self)
   local busted = package.loaded.busted
   latest.nodes = self
@@ -252,11 +251,17 @@ local function hint_after_failure(self)
     return
   end
   latest.is_subscribed = true
+  local is_told = {}
+  busted.subscribe({ "file", "start" }, function()
+    is_told = {}
+    return nil, true
+  end)
   busted.subscribe({ "test", "end" }, function(_, _, status)
     if latest.nodes and (status == "failure" or status == "error") then
       local is_open, hint = pcall(graph_hint, latest.nodes)
-      if is_open and hint then
-        io.stderr:write("hearsay.testing: hint: ", format.clean(hint), "\n")
+      if is_open and hint and not is_told[hint] then
+        is_told[hint] = true
+        io.stderr:write("hearsay.testing: note: ", format.clean(hint), "\n")
       end
     end
     latest.nodes = nil

@@ -145,12 +145,12 @@ describe("a mistake of a node in a test", function()
   end
 end)
 
-it("eventually names the option topology if the nodes may lack that message", function()
+it("eventually says so if the nodes may lack a topology message", function()
   local function advises(script, options, body)
     local nodes = testing.start("challenges/" .. script, options)
     nodes:tell("n0", body or { type = "read" })
     local _, why = pcall(nodes.eventually, nodes, 1, function() return false end)
-    return why:find('did not hold.*option topology = "grid"') ~= nil
+    return why:find('did not hold.*got no "topology" message$') ~= nil
   end
   assert.is_true(advises("broadcast_3b.lua", { nodes = 2 }))
   assert.is_false(advises("broadcast_3b.lua", { nodes = 2, topology = "line" }))
