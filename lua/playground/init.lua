@@ -68,7 +68,7 @@ end
 
 local function write_page()
   for _, id in ipairs(last.opts.nodes) do
-    assert(system.write(("%s/node-logs/%s.log"):format(FOLDER, id), last.world:log(id)))
+    assert(system.write(("%s/node-logs/%s.log"):format(FOLDER, id), last.logs[id]))
   end
   last.store = FOLDER
   report.make(last)

@@ -136,7 +136,7 @@ describe("the cause of a failure is", function()
 
   it("the way of a lost value, also for challenge", function()
     assert.matches("Lost: value %d+: .* sent it to n%d once, at [%d.]+ s, during a partition .* "
-      .. "and never again",
+      .. "and not again before the run ended",
       (sim(("challenge 3c %s/challenges/broadcast_3b.lua --seeds 1"):format(sh.root))))
   end)
 

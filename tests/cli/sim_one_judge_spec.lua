@@ -92,22 +92,22 @@ describe("one judge:", function()
     return found
   end
 
-  it("late values have the timer that they wait for", function()
+  it("late values come with the pending timers", function()
     local path = sh:write("late.lua", LATE)
     local grade, status = challenge("3c", path)
     assert.same({ "late", 1 }, { grade[KEY].kind, status })
-    assert.matches("timer of 200 s at .*late.lua:12", grade[KEY].headline)
+    assert.matches("late.lua:12: a timer every 200 s", table.concat(grade.runs[1].notes))
     assert.equal("late", explore(path, "--seeds 1").failures[1].shrunk[KEY].kind)
   end)
 
-  it("of a back-off, the wait that has brought them is named", function()
+  it("of a back-off, the wait at the final read is listed", function()
     sh:write("grows.lua", BROADCAST:format("", [[node.on_init(function() node.spawn(function()
       for round = 1, 3 do
         node.sleep(20 * round)
         for _, id in ipairs(node.peers) do tell(id, values) end
       end end) end)]]))
-    assert.matches("timer of 20 s at grows.lua:14",
-      data_of("test --no-report", "grows.lua --time-limit 2")[KEY].headline)
+    assert.matches("values are late.*grows.lua:14: a task waiting up to 7.%d+ s more",
+      sim("test --no-report grows.lua --time-limit 2").out)
   end)
 
   it("the keys of a late run stay Maelstrom's", function()

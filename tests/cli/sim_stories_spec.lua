@@ -11,7 +11,6 @@ describe("./sim explore", function()
       .. "--without partition")
     assert.matches("This run needs kill", ran.text)
     assert.not_matches("partition", ran.text)
-    assert.not_matches("two bugs", ran.text)
   end)
 
   it("does not bring a crashed node back in a story", function()
@@ -92,12 +91,6 @@ describe("./sim shrink", function()
     local ran = at:run("./sim shrink two.lua --node-count 3 --time-limit 5")
     assert.matches("two.lua:6", ran.text)
     assert.not_matches("two.lua:5", ran.text)
-  end)
-
-  it("says so if the first run also fails under its other faults", function()
-    local ran = at:run("./sim shrink challenges/broadcast_3b.lua --node-count 3 --rate 20 "
-      .. "--time-limit 6 --faults partition:n0@1-2,kill:n0+n1+n2@4-5")
-    assert.matches("There may be two bugs: the first run also fails without", ran.text)
   end)
 end)
 

@@ -101,7 +101,7 @@ describe("a network", function()
       .. "--faults hold:n1/n2@2-4 --no-head-of-line"
     local script = "tests/sim/broken/broadcast_seen_expires.lua ttl="
     local warning = bench.valid(script .. "0.5", options).warnings[1]
-    assert.matches("^messages still circle 1%d s after the load", warning.text)
+    assert.matches("^messages are still being sent 1%d s after the load", warning.text)
     assert.same({}, bench.valid(script .. "60", options).warnings)
     assert.same({}, bench.valid([[
       local values = require("hearsay.seen").new()

@@ -160,7 +160,7 @@ describe("a message storm", function()
 
   it("ends the run if it grows, and is a warning if it does not", function()
     assert.matches("^false .*a message storm: half a million .* Journal: .* it is full", storm(2))
-    assert.matches("^true Message storm: .* are 100%% ball. Does a node pass on", storm(1))
+    assert.matches("^true Message storm: .* are 100%% ball.", storm(1))
   end)
 
   it("is explained by its most frequent messages", function()

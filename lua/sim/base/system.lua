@@ -94,4 +94,10 @@ function system.run(command)
   return text
 end
 
+--- Whether an error says that an allocation failed, in Lua's words or in the core's.
+function system.is_out_of_memory(err)
+  local line = type(err) == "string" and err:match("^[^\n]*") or ""
+  return line:find("not enough memory", 1, true) or line:find("out of memory", 1, true)
+end
+
 return system

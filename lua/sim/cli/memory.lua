@@ -70,12 +70,6 @@ local function explain(opts, text)
   return opts.run and text .. ". " .. limits.advice(opts.run, has_threads) or text
 end
 
--- Whether an error says that an allocation failed, in Lua's words or in the core's.
-local function is_out_of_memory(err)
-  local line = type(err) == "string" and err:match("^[^\n]*") or ""
-  return line:find("not enough memory", 1, true) or line:find("out of memory", 1, true)
-end
-
 --- Calls a command's main function. If memory runs out, names the options that make the run large.
 ---@param main fun(opts: table): integer?, string?, integer?
 ---@param opts sim.CommandLine
@@ -96,7 +90,7 @@ function memory.call(main, opts, needs)
   local ok, status, message, failed_status = xpcall(main, debug.traceback, opts)
   if ok then
     return status, message, failed_status
-  elseif is_out_of_memory(status) then
+  elseif system.is_out_of_memory(status) then
     collectgarbage()
     failure.raise(explain(opts, "out of memory"))
   end

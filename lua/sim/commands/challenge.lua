@@ -5,7 +5,6 @@ local aggregate = require "sim.verdict.aggregate"
 local challenges = require "sim.options.challenges"
 local ci = require "sim.ci"
 local clone = require "sim.program.clone"
-local description = require "sim.options.description"
 local entries = require "sim.grade.entries"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
@@ -14,13 +13,14 @@ local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local marks = require "sim.verdict.marks"
-local printer = require "sim.options.printer"
 local program = require "cli.program"
 local results = require "sim.run.results"
 local rounds = require "sim.grade.rounds"
 local screen = require "sim.grade.screen"
 local show = require "sim.grade.show"
+local summary = require "sim.grade.summary"
 local system = require "sim.base.system"
+local terminal = require "cli.terminal"
 local verdicts = require "sim.show.verdict"
 
 local PASSED = "store/challenges.json" -- by challenge: the last program, and whether it passed
@@ -89,27 +89,6 @@ function challenge.presets(opts)
   return { bin = kinds.quote(word) }
 end
 
-local function suggest(text, command)
-  io.stdout:write(text, "\n", table.concat(show.command(command, 80), "\n"), "\n")
-end
-
--- Suggests the next step: inspect a failed run, or try more faults after a pass.
-local function advise(result)
-  local opts = result.opts
-  if not result.is_passed then
-    if result.shown.verdict.valid == true and result.shown.verdict.kind == "over the limits" then
-      io.stdout:write(program.sim,
-        " help variants compares ways to send less and be quicker.\n")
-    end
-    local command = program.sim .. " test"
-    suggest("See what happened:", command .. " --open" .. result.shown.command:sub(#command + 1))
-  elseif opts.node_count > 1 then
-    suggest("Other runs may still break it. This searches for one:",
-      printer.command(description.only(opts, { "bin", "native", "wasm", "real-time" }),
-        { command = "explore --challenge " .. result.task.name, any_seed = true }))
-  end
-end
-
 local function read_passed()
   local passed = json.decode(system.read(PASSED) or "{}")
   return type(passed) == "table" and not json.is_array(passed) and passed or {}
@@ -147,35 +126,6 @@ To judge all that are in a folder: SIM challenge .
   return 0
 end
 
-local function summarize(graded, failed, missing)
-  local doubted = #lists.filter(graded, function(result) return result.doubts[1] end)
-  local unjudged = #lists.filter(graded, function(result) return result.cannot_judge end)
-  if #graded > 1 then
-    io.stdout:write(("%d of %d passed%s%s.\n"):format(#graded - #failed, #graded,
-      doubted > 0 and (", %d with warnings"):format(doubted) or "",
-      unjudged > 0 and ("; %d could not be judged"):format(unjudged) or ""))
-  end
-  if missing and missing[1] then
-    io.stdout:write("No program is named after ", table.concat(missing, ", "), ".\n")
-  end
-  local next_step = lists.filter(failed, function(result) return not result.problem end)[1]
-    or not failed[1] and doubted == 0 and graded[#graded]
-  if next_step then
-    advise(next_step)
-  end
-end
-
-local function interruption(not_run)
-  local left = {}
-  for _, entry in ipairs(not_run) do
-    if left[#left] ~= entry.task.name then
-      table.insert(left, entry.task.name)
-    end
-  end
-  return "Interrupted" .. (left[1] and " before a verdict for " .. table.concat(left, ", ") or "")
-    .. ".\n"
-end
-
 local function skipped_case(entry)
   return { name = entry.task.name .. " " .. entry.task.title, program = entry.bin,
     seeds = "", verdict = verdicts.new("UNKNOWN", "not run", "interrupted") }
@@ -206,8 +156,8 @@ function challenge.main(opts)
       challenges = lists.map(graded, show.data), missing = json.array(missing or {}),
       interrupted = is_interrupted or nil }), "\n")
   else
-    summarize(graded, failed, missing)
-    io.stdout:write(is_interrupted and interruption(not_run) or "")
+    io.stdout:write(summary({ graded = graded, missing = missing,
+      not_run = is_interrupted and not_run or nil }, terminal.style(opts)))
   end
   ci.write(opts, { name = "hearsay challenge",
     cases = lists.append(lists.map(graded, show.case), lists.map(not_run, skipped_case)) })

@@ -4,7 +4,6 @@
 
 local after_search = require "sim.grade.after_search"
 local challenges = require "sim.options.challenges"
-local checklist_table = require "sim.show.checklist"
 local clock = require "sim.explore.clock"
 local ci = require "sim.ci"
 local ci_search = require "sim.ci.search"
@@ -18,30 +17,27 @@ local grade = require "sim.grade"
 local kinds = require "sim.base.kinds"
 local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
-local look_inside = require "sim.show.look_inside"
 local machine = require "hearsay.machine"
 local marks = require "sim.verdict.marks"
 local parts = require "sim.store.parts"
 local plans = require "sim.explore.plan"
 local progress = require "sim.base.progress"
 local promises = require "sim.explore.promises"
-local repetition = require "sim.run.repetition"
 local results = require "sim.run.results"
+local screen = require "sim.explore.screen"
 local shrinker = require "sim.explore.shrinker"
 local shrunk = require "sim.show.shrunk"
 local smallest = require "sim.explore.smallest"
 local survey = require "sim.explore.survey"
 local sweep = require "sim.batch.sweep"
-local terminal = require "cli.terminal"
 local totals_of = require "sim.explore.totals"
 local traits_of = require "sim.explore.traits"
-local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
 
 local SEEDS, ENDLESS = 1000, 10000000 -- by default, and with only --for
-local COLUMNS, NARROW = 100, 78
+local COLUMNS = 100
 local FIRST_GRACE = 60 -- seconds by which the first seed of a program may exceed the time
-local THOROUGH = 300 -- seeds; a search with fewer says what so many would take
+local THOROUGH = totals_of.THOROUGH
 local SEARCHING = 0.7 -- of --for; the rest is for the runs with the options of --challenge
 local REAL_THREADS = 4 -- at least; a run in real time mostly waits
 
@@ -102,141 +98,13 @@ local explore = {
     .. "failed or a simulator limit ended one, 254 bad options, 255 could not run",
 }
 
---- The options that --challenge stands for. The search draws its load and its faults.
+--- The options that --challenge stands for.
 function explore.presets(opts)
-  local presets = opts.challenge and challenges.presets(opts.challenge, opts.given) or {}
-  presets.rate, presets["time-limit"], presets.nemesis = nil, nil, nil
-  return presets
-end
-
--- Shrinking needs runs that repeat.
-local function can_shrink(failed)
-  return not failed.parting and not failed["may-not-repeat"]
+  return opts.challenge and challenges.search_presets(opts.challenge, opts.given) or {}
 end
 
 local function is_real_time(opts)
   return not opts.merge and not opts.run.engine.is_virtual
-end
-
-local function print_failure(failed, opts, has_command)
-  if not opts.json then
-    for _, notice in ipairs(failed["our-limits"] or {}) do
-      io.stdout:write("A simulator limit may be the cause. ", format.clean(notice), "\n")
-    end
-    local line = ("seed %d%s: %s"):format(failed.seed,
-      failed.style == "challenge" and " of the challenge" or "", format.clean(failed.verdict))
-    local is_long = (failed[verdicts.KEY] or {}).kind == "late"
-    io.stdout:write(is_long and table.concat(format.wrap(line, NARROW), "\n  ") or line, "\n",
-      (has_command or not can_shrink(failed)) and ("  %s\n"):format(format.clean(failed.command))
-        or "")
-    for _, remedy in ipairs(verdicts.remedies(failed[verdicts.KEY] or {})) do
-      io.stdout:write(format.clean(remedy), "\n")
-    end
-    if failed.parting then
-      io.stdout:write(table.concat(repetition.lines(failed.parting), "\n"), "\n")
-    elseif failed["may-not-repeat"] then
-      io.stdout:write("This seed ran only once", is_real_time(opts) and ", in real time" or "",
-        ", so the finding may not repeat.\n")
-    end
-    io.stdout:flush()
-  end
-end
-
-local function print_wrapped(text, look, paint)
-  local wrapped = table.concat(format.wrap(text, math.min(COLUMNS, look.width or COLUMNS) - 2),
-    "\n  ")
-  io.stdout:write(paint and terminal.paint(look, paint, wrapped) or wrapped, "\n")
-end
-
-local function print_checklist(totals, look)
-  local lines = checklist_table.lines(totals.checklist, look)
-  if lines[1] then
-    io.stdout:write("\n", table.concat(lines, "\n"), "\n\n")
-  end
-end
-
-local function print_tried(totals, verdict, look)
-  if verdict.valid == true or totals["checker-error"] then
-    print_wrapped(("%s %s."):format(terminal.signs(look)[verdict.mark],
-      verdict.headline:gsub("^%l", string.upper)), look, verdict.mark)
-  end
-  for _, of in ipairs(totals.doubts) do
-    local is_in_headline = of == totals.doubts[1] and verdict.kind == "doubt"
-    print_wrapped(is_in_headline and ("That happened in %s. To repeat the first:"):format(
-      format.count(of.seeds, "seed")) or ("In %s, first in seed %d: %s."):format(
-      format.count(of.seeds, "seed"), of.seed, format.clean(of.text)), look)
-    io.stdout:write("  ", format.clean(of.command), "\n")
-    if of.remedy then
-      print_wrapped(format.clean(of.remedy), look)
-    end
-  end
-  if (totals["longest-outage"] or 0) > 0 then
-    print_wrapped(("The longest outage lasted %d s."):format(totals["longest-outage"]), look)
-  end
-  if totals["challenge-seeds"] then
-    print_wrapped(("The challenge also ran in %s, with its options and yours."):format(
-      format.count(totals["challenge-seeds"], "seed")), look)
-  end
-  for _, line in ipairs(totals["checker-error"] and {} or tried.lines(totals.tried)) do
-    print_wrapped(line, look)
-  end
-  for _, of in ipairs(totals.tried.unknown) do
-    if of.command then
-      io.stdout:write(("To repeat seed %d:\n  %s\n"):format(of.seed, format.clean(of.command)))
-    end
-  end
-end
-
-local function print_totals(totals, verdict, opts)
-  local failed, unjudged = totals.failures[1], totals_of.why_unjudged(totals)
-  if totals["cannot-judge"] then
-    io.stdout:write("Cannot judge, because of a simulator limit: ",
-      format.clean(totals["cannot-judge"]), "\n")
-  end
-  io.stdout:write(("%s: %d valid, %d invalid, %d unknown; %d operations, %d messages; "
-    .. "fingerprint %s\n"):format(format.count(totals.seeds, "seed"), totals["valid-count"],
-    totals["invalid-count"], totals["unknown-count"], totals.operations, totals.messages,
-    totals.fingerprint))
-  if totals["slow-seeds"] then
-    io.stdout:write("Too slow, and given up: seed ", format.list(totals["slow-seeds"], 8), ".\n")
-  end
-  if totals.seeds > 0 and not (failed and failed.style == "survey") then
-    print_checklist(totals, terminal.style(opts))
-  end
-  if verdict.mark ~= "INVALID" and totals.seeds > 0 then
-    print_tried(totals, verdict, terminal.style(opts))
-  end
-  if failed and failed.shrunk then
-    io.stdout:write("\n", shrunk.render(failed.shrunk, terminal.style(opts), opts.all_messages))
-  elseif failed and failed.style == "challenge" then
-    print_wrapped(("%s With its own options, the challenge fails."):format(
-      terminal.signs(terminal.style(opts)).INVALID), terminal.style(opts), "INVALID")
-  elseif failed and not can_shrink(failed) then
-    io.stdout:write("The failure is not shrunk, since that needs a run that repeats.\n")
-  elseif failed then
-    io.stdout:write("To find the smallest run that still fails:\n  ",
-      format.clean((failed.command:gsub(" test", " shrink", 1))), "\n")
-    io.stdout:write(look_inside.HEADING, ":\n  ",
-      format.clean(look_inside.in_place_of(failed.command)), "\n")
-  elseif totals.interrupted then
-    io.stdout:write("Interrupted.\n")
-  elseif totals["checker-error"] then
-    io.stdout:write("Fix the checker, and search again.\n")
-  elseif unjudged then
-    io.stdout:write("No run could be judged",
-      unjudged == totals["cannot-judge"] and "." or ": " .. format.clean(unjudged), "\n")
-  else
-    if totals["seconds-needed"] then
-      io.stdout:write(("The time is up. Deep bugs need more seeds; %d take about --for %d.\n")
-        :format(THOROUGH, totals["seconds-needed"]))
-    elseif totals["out-of-time"] and opts.seeds or totals["out-of-time"] and not opts.duration then
-      io.stdout:write("The time is up; --for SECONDS gives it more.\n")
-    end
-    for i, name in ipairs(totals_of.unreached(totals)) do
-      io.stdout:write(i == 1 and "No run reached these situations:\n" or "", "  ",
-        format.clean(name), "\n")
-    end
-  end
 end
 
 -- Which seeds to run, and for how long. See sim.batch.sweep.
@@ -302,7 +170,7 @@ local function add_challenge(totals, opts, range, plan, shown)
     failing = grade.faulty_run(graded.task, failing)
   end
   local can_repeat = not is_real_time(opts) and failed[verdicts.KEY].kind ~= "over the limits"
-  print_failure(failed, opts, true)
+  screen.failure(failed, opts, true)
   if opts.shrinks and can_repeat then
     failed.shrunk = shrink_finding(failing, { gives_up = true }, opts, range, plan)
   end
@@ -365,7 +233,7 @@ local function run(opts)
     local failed = totals_of.add(totals, seed, outcome, origin_of(plan, seed))
     if failed and (opts.collect or not (outcome.goes_on and alone)) then
       shown:clear()
-      print_failure(failed, opts, opts.collect or not opts.shrinks or outcome.goes_on)
+      screen.failure(failed, opts, opts.collect or not opts.shrinks or outcome.goes_on)
     end
     if failed and not outcome.goes_on then
       first = first or failed
@@ -394,7 +262,7 @@ local function run(opts)
       break
     end
   end
-  if first and opts.shrinks and can_shrink(first) then
+  if first and opts.shrinks and totals_of.can_shrink(first) then
     first.shrunk = smallest.find(first, job, range, function(failing, how)
       shown:clear()
       return shrink_finding(failing, how, opts, range, plan)
@@ -412,7 +280,7 @@ end
 function explore.main(opts)
   local totals = opts.merge and totals_of.merge(opts) or run(opts)
   for _, failed in ipairs(opts.merge and totals.failures or {}) do
-    print_failure(failed, opts, true)
+    screen.failure(failed, opts, true)
   end
   local unjudged = totals_of.why_unjudged(totals)
   totals["unknown-reason"] = unjudged and totals["unknown-reason"]
@@ -423,10 +291,7 @@ function explore.main(opts)
   if opts.json then
     io.stdout:write(results.encode(totals), "\n")
   else
-    print_totals(totals, verdict, opts)
-    if caveat then
-      io.stdout:write("Note: ", format.clean(caveat), "\n")
-    end
+    screen.totals(totals, verdict, opts, caveat)
   end
   clone.print_note()
   ci.write(opts, ci_search.suite(totals, opts.run.given.bin --[[@as string?]], verdict, caveat))

@@ -2,12 +2,18 @@
 -- fails. See sim.explore.shrinker.
 -- @module sim.commands.shrink
 
+local challenges = require "sim.options.challenges"
 local clone = require "sim.program.clone"
+local closing = require "sim.show.closing"
 local failure = require "sim.base.failure"
 local follow_up = require "sim.run.follow_up"
+local format = require "sim.base.format"
 local last_run = require "sim.store.last_run"
+local lists = require "sim.base.lists"
 local nemesis = require "sim.nemesis"
+local next_step = require "sim.show.next_step"
 local progress = require "sim.base.progress"
+local results = require "sim.run.results"
 local runner = require "sim.run.runner"
 local shrinker = require "sim.explore.shrinker"
 local shrunk = require "sim.show.shrunk"
@@ -27,24 +33,37 @@ local shrink = {
   examples = {
     { "why it loses values", "shrink challenges/broadcast_3b.lua --node-count 5 "
       .. "--nemesis partition,loss --rate 20" },
+    { "why it fails a challenge", "shrink challenges/broadcast_3b.lua --challenge 3c --seed 1" },
   },
-  options = { shrunk.option },
+  presets = challenges.presets_of,
+  options = {
+    { name = "challenge", takes = "NAME", shown = "none", values = challenges.option.values,
+      help = "Take the options of a challenge, such as 3c" },
+    shrunk.option,
+  },
   takes_run = true, in_virtual_time = true,
-  status = "0 it does not fail, 1 it fails and was shrunk, 2 interrupted or cannot judge, "
+  status = "0 it does not fail, 1 it fails, 2 interrupted or cannot judge, "
     .. "254 bad options, 255 could not run",
 }
 
 -- A run may pass only because its faults were idle, or because it had too little to judge.
-local function print_caveats(opts)
-  local run = failure.need(runner.run(opts))
+-- Returns the exit status.
+local function print_verdict(opts)
+  local run = failure.need(runner.run(opts.run))
   local _ <close> = run.world
-  local verdict = verdicts.of((follow_up.of(run)))
-  if verdict.mark ~= "VALID" then
-    io.stdout:write(verdicts.line(verdict), "\n")
-  end
-  for _, note in ipairs(verdicts.notes(verdict)) do
-    io.stdout:write(note, "\n")
-  end
+  run = results.for_challenge(follow_up.of(run), opts.challenge)
+  local verdict, style = verdicts.of(run), terminal.style(opts)
+  local width = style.width or math.huge
+  io.stdout:write(verdict.valid == false and "This run shows too little to be shrunk.\n"
+    or "This run does not fail: there is nothing to shrink.\n")
+  io.stdout:write(table.concat(closing.lines({ width = style.width,
+    mark = format.wrap(terminal.signs(style)[verdict.mark] .. " " .. verdicts.line(verdict), width),
+    evidence = lists.map(verdicts.notes(verdict), function(note)
+      return format.wrap(note, width)
+    end),
+    step = next_step.lines(next_step.of("report", run.opts, { challenge = opts.challenge }), width),
+  }), "\n"), "\n")
+  return verdict.valid == false and FAILS or 0
 end
 
 function shrink.main(opts)
@@ -53,9 +72,7 @@ function shrink.main(opts)
     { given = {}, args = opts.args, faults = nemesis.names(opts.run) }, shown)
   clone.print_note()
   if not found then
-    io.stdout:write("This run does not fail: there is nothing to shrink.\n")
-    print_caveats(opts.run)
-    return 0
+    return print_verdict(opts)
   end
   io.stdout:write(shrunk.render(found, terminal.style(opts), opts.all_messages))
   last_run.remember({ by = "shrink", command = found.command }, opts.run)

@@ -9,11 +9,11 @@ local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
 local follow_up = require "sim.run.follow_up"
 local format = require "sim.base.format"
-local headline = require "sim.show.verdict.headline"
 local keys = require "sim.store.keys"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local look_inside = require "sim.show.look_inside"
+local machine = require "hearsay.machine"
 local maelstrom_start = require "sim.options.maelstrom_start"
 local marks = require "sim.verdict.marks"
 local profile = require "sim.show.profile"
@@ -82,7 +82,7 @@ local test = {
 -- Prints the nodes' diagnostics and the messages, where the options ask for them.
 local function log(run, opts)
   for _, id in ipairs(opts.log_stderr and run.opts.nodes or {}) do
-    io.stderr:write(run.world:log(id))
+    io.stderr:write(run.logs[id])
   end
   local is_shown = { send = opts.log_net_send, recv = opts.log_net_recv }
   if is_shown.send or is_shown.recv then -- the journal is megabytes
@@ -125,40 +125,51 @@ local function for_maelstrom(run, opts)
   return { obstacle = obstacle, command = maelstrom_start.command(opts.run, run.workload) }
 end
 
--- Runs, prints and stores one test. Returns it, and why it could not be stored, or nil.
+-- The profile, and the stack of a program that has crashed.
+local function extra_lines(run)
+  local lines = {}
+  if run.profile then
+    lines = { "", profile.tables(run.profile, PROFILE_ROWS),
+      run.store and " The run's folder has profile.txt and profile.folded." }
+  end
+  if run.opts.engine.is_process then
+    for _, line in ipairs(require("sim.dump.crash").lines(run)) do
+      table.insert(lines, " " .. line)
+    end
+  end
+  return lines
+end
+
+-- Runs, prints and stores one test. Returns it, why it could not be stored, and whether ^C came.
 local function run_once(opts, seed)
   local run = run_with_progress(description.vary(opts.run, { seed = seed }), opts.profile)
-  run = results.for_challenge(follow_up.of(run), opts.challenge)
   run.profile = opts.profile and run.world:profile() or nil
-  run.has_report = opts.report or opts.open
-  local is_shrunk = run.opts.strict or run.opts.load -- or it may be
-  if is_shrunk and look_inside.is_worth(run) then
-    -- A second run would call the user's workload again, and that may print or keep state.
-    local story = require "sim.show.story"
-    run.story = extension.is_file(run.workload) and story.tell(run, true) or story.retell(run)
+  local has_story = (run.opts.strict or run.opts.load) and look_inside.is_worth(run) -- if shrunk
+  -- A second run would call the user's workload again, and that may print or keep state.
+  if has_story and extension.is_file(run.workload) then
+    run.story = require("sim.show.story").tell(run, true)
   end
+  run = results.for_challenge(follow_up.of(run), opts.challenge)
+  if has_story and not run.story then
+    run.story = require("sim.show.story").retell(run)
+  end
+  local is_interrupted = not machine.wait(0)
+  if is_interrupted and not run.interrupted then -- the verdict stands, and gets time to be stored
+    machine.forget_interrupt()
+  end
+  run.has_report = opts.report or opts.open
   local _, unsaved = failure.catch(store.save, run, opts.store, opts.edn)
   run.has_report = run.has_report and not unsaved
   log(run, opts)
   io.stdout:write(opts.json and results.encode(keys.with_record(run)) .. "\n"
-    or screen.render(run, terminal.style(opts), for_maelstrom(run, opts)))
-  local standing = not opts.json and headline.standing(run)
-  io.stdout:write(standing and " " .. standing .. "\n" or "")
-  if run.profile and not opts.json then
-    io.stdout:write("\n", profile.tables(run.profile, PROFILE_ROWS),
-      unsaved and "" or "\n The run's folder has profile.txt and profile.folded.\n")
-  end
+    or screen.render(run, terminal.style(opts), { for_maelstrom = for_maelstrom(run, opts),
+      challenge = opts.challenge, lines = extra_lines(run) }))
   clone.print_note()
-  io.stdout:flush() -- the figures need not wait for the page
-  if not opts.json and run.opts.engine.is_process then
-    for _, line in ipairs(require("sim.dump.crash").lines(run)) do
-      io.stdout:write(" ", line, "\n")
-    end
-  end
+  io.stdout:flush() -- the verdict need not wait for the page
   if run.has_report then
     _, unsaved = failure.catch(require("sim.report").make, run, opts.open)
   end
-  return run, unsaved
+  return run, unsaved, is_interrupted
 end
 
 --- Runs several specs, if the arguments name nothing else.
@@ -179,12 +190,12 @@ function test.main(opts)
     "--profile: only for Lua scripts in the simulator's sandbox", failure.BAD_OPTIONS)
   local worst = 0
   for i = 1, opts.test_count do
-    local run, unsaved = run_once(opts, opts.run.seed + i - 1)
+    local run, unsaved, is_interrupted = run_once(opts, opts.run.seed + i - 1)
     local status = marks.status(run.decision.valid)
     worst = (worst == INVALID or status == INVALID) and INVALID or math.max(worst, status)
     if unsaved then
       return nil, unsaved, worst == INVALID and INVALID or failure.COULD_NOT_RUN
-    elseif run.interrupted then
+    elseif is_interrupted then
       return worst
     end
   end

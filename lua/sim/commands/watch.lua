@@ -4,6 +4,7 @@
 local build = require "sim.program.build"
 local challenges = require "sim.options.challenges"
 local clone = require "sim.program.clone"
+local closing = require "sim.show.closing"
 local description = require "sim.options.description"
 local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
@@ -16,6 +17,7 @@ local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local marks = require "sim.verdict.marks"
+local next_step = require "sim.show.next_step"
 local options = require "sim.options"
 local prepared = require "sim.server.prepared"
 local printer = require "sim.options.printer"
@@ -97,7 +99,7 @@ local function as_asked(opts)
   return description.vary(opts.run, { nodes = false, ["node-count"] = false })
 end
 
--- Returns a judged run whose world is open. Raises a failure if there is none.
+-- Returns a judged run, whose world may be open. Raises a failure if there is none.
 local function make_run(opts)
   extension.forget()
   build.built = {}
@@ -116,9 +118,14 @@ local function make_run(opts)
 end
 
 local function outcome_of(run, opts)
-  local logs = lists.map(run.opts.nodes, function(id) return run.world:log(id) end)
+  local logs = lists.map(run.opts.nodes, function(id) return run.logs[id] end)
   return {
     verdict = verdicts.plain(verdicts.of(run)), figures = figures_of(run),
+    evidence = lists.map(verdicts.blocks(run), function(block)
+      return block[1].severity ~= "figure" and lists.map(block, verdicts.sentence) or nil
+    end),
+    step = next_step.of(next_step.kind(run, run.decision), run.opts,
+      { challenge = opts.challenge }),
     standing = headline.standing(run),
     graph = run.spread and run.spread.graph, fingerprint = run.fingerprint,
     policy = run.spread and run.spread.policy,
@@ -130,9 +137,10 @@ end
 
 --- Runs once, with all files as they are now.
 -- @tparam table opts see sim.options.parser
--- @tparam[opt] function show gets the result, and the run while its world is open
+-- @tparam[opt] function show gets the result, and the run
 -- @treturn table verdict (see sim.verdict), figures, graph, policy, standing, fingerprint, log,
---   hides_log, command, seconds (of processor time, unless other processes did the work); or
+--   evidence, step, hides_log, command, seconds (of processor time, unless other processes did the
+--   work); or
 --   `problem`, why it could not run. Both have `files` and `notes`. Nil after a save or ^C
 function watch.run(opts, show)
   local start = os.clock()
@@ -156,6 +164,7 @@ end
 -- What changed ----------------------------------------------------------------
 
 local LABEL, CELL = 36, 10 -- columns
+local BELOW = 4 -- rows that may follow a result
 local paint = terminal.paint
 
 local SHOW = {
@@ -211,6 +220,26 @@ local function describe_policy(before, now, style)
   end
 end
 
+-- The mark with its cause, the evidence, and the next command.
+local function closing_lines(before, now, style)
+  local verdict, was = now.verdict, nil
+  if before and before.verdict.mark ~= verdict.mark then
+    local word = marks.word(before.verdict.valid)
+    was = word ~= before.verdict.mark and "! " .. word or word ~= marks.word(verdict.valid) and word
+  end
+  local mark = terminal.signs(style)[verdict.mark] .. " " .. marks.word(verdict.valid)
+    .. (was and " (was " .. was .. ")" or "")
+  return closing.lines({
+    mark = { paint(style, verdict.mark, mark) .. "  "
+      .. wrapped(verdict.headline, style, format.columns(mark) + 2),
+      now.standing and wrapped(now.standing, style) },
+    evidence = lists.map(now.evidence or {}, function(block)
+      return lists.map(block, function(sentence) return wrapped(sentence, style) end)
+    end),
+    step = next_step.lines(now.step, (style.width or math.huge) - 1),
+    width = style.width and style.width - 1, spare = BELOW })
+end
+
 --- Shows a run beside the run before.
 -- @tparam[opt] table before what watch.run returned
 -- @tparam table now the same
@@ -218,21 +247,7 @@ end
 -- @treturn string lines; each ends with a line feed
 function watch.render(before, now, style)
   style = style or {}
-  local verdict, was = now.verdict, nil
-  if before and before.verdict.mark ~= verdict.mark then
-    local word = marks.word(before.verdict.valid)
-    was = word ~= before.verdict.mark and "! " .. word or word ~= marks.word(verdict.valid) and word
-  end
-  local out = lists.map(verdicts.limits(verdict), function(notice)
-    return paint(style, "yellow", wrapped("Simulator limit: " .. notice, style))
-  end)
-  local mark = terminal.signs(style)[verdict.mark] .. " " .. marks.word(verdict.valid)
-    .. (was and " (was " .. was .. ")" or "")
-  out[#out + 1] = paint(style, verdict.mark, mark) .. "  "
-    .. wrapped(verdict.headline, style, format.columns(mark) + 2)
-  for _, note in ipairs(verdicts.notes(verdict)) do
-    out[#out + 1] = paint(style, "red", wrapped(note, style))
-  end
+  local out = {}
   if now.graph then
     out[#out + 1] = describe_graph(before and before.graph, now.graph, style)
   end
@@ -255,7 +270,7 @@ function watch.render(before, now, style)
         .. moved
     end
   end
-  out[#out + 1] = now.standing and wrapped(now.standing, style)
+  lists.append(out, closing_lines(before, now, style))
   return " " .. table.concat(out, "\n ") .. "\n"
 end
 
@@ -279,9 +294,6 @@ local function print_result(before, outcome, style)
     return
   end
   io.stdout:write(outcome.log, watch.render(before, outcome, style))
-  if outcome.verdict.mark == "INVALID" or outcome.verdict.mark == "DEFECT" then
-    print_line(style, "dim", "to see more: " .. outcome.command)
-  end
 end
 
 local function update_page(page, outcome, run)

@@ -18,6 +18,7 @@
 ---   lineage    which messages of the `journal` led to an event; `repeats`: which go on and on
 ---   reach      whether Maelstrom could produce the run
 ---   steps      what scripts did, line by line; `dead_tasks`: where their tasks have died
+---   pending    their timers and waiting tasks
 ---   storms     which messages a storm consists of
 ---   witness    which operations prove a case
 ---   words      what a workload says of its result, in `rows`
@@ -99,7 +100,7 @@ local function collect_warnings(run)
   local is_storm = sent > math.max(STORM, STORM_ON_LINK * links * #run.history)
   if not run.problems[1] and is_storm and not run.opts.engine.server then
     warnings.add(list, "message storm", "the cluster", nil, format.whole(sent) .. " messages for "
-      .. format.count(#run.history, "operation") .. ". " .. storms.explain(world:samples()))
+      .. format.count(#run.history, "operation") .. ". " .. storms.explain(run))
   end
   local circling = not run.problems[1] and storms.circling(run)
   if circling and not is_storm then
@@ -130,7 +131,7 @@ end
 function diagnosis.conclude(run, message)
   local code = select(3, run.world:ending()).code
   if message and not run.interrupted and code ~= "broken fact" then
-    local node, text = replies.of_end(run, storms.amend(run.world, message))
+    local node, text = replies.of_end(run, storms.amend(run, message))
     run.problems[1] = { node = node, time = run:time_us() * 1000, text = format.clean(text),
       code = code }
     replies.add_headline(run, run.problems[1], message)

@@ -82,11 +82,19 @@ local function on_stderr(world, request)
     .. ". Write it to stdout, and flush after each line"
 end
 
+-- Whether some handler of the node that got a request has not returned.
+local function has_waiting_handler(world, request)
+  return lists.find(select(3, world:timers(request.dest)), function(wait)
+    return wait.kind == "handler"
+  end) ~= nil
+end
+
 local function silence(world, request, output)
   if not world:is_running(request.dest) then
     return request.dest .. " is down"
   elseif pcall(world.types, world, request.dest) then -- only a script has handlers
-    return "it has sent nothing since. A handler must return its reply"
+    return "it has sent nothing since" .. (has_waiting_handler(world, request) and ""
+      or ". A handler must return its reply")
   elseif output.unread_bytes then
     return ("it has not read its input, where %s. Does it read stdin, or is it %s?"):format(
       format.count(output.unread_bytes, "byte waits", "bytes wait"),

@@ -11,7 +11,7 @@
 ---@field severity sim.Severity
 ---@field quote string? an error in its text, which the headline or an earlier row may have too
 ---@field brief string? the text without that repetition
----@field about "nodes"|"history"|"simulator"|"options"
+---@field about "nodes"|"history"|"scripts"|"simulator"|"options"
 ---@field kind string? of the warning behind it; or "problem", or "no success"
 ---@field log string? the log of a node that has more, below the folder of the run
 ---@field case any the part of the checker's result that it is about

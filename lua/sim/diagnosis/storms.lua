@@ -37,15 +37,28 @@ local function is_reply(line)
   return line:find('"in_reply_to"%s*:%s*[^%sn]') ~= nil
 end
 
+---@param run sim.Run
+---@return integer
+local function timed_out_requests(run)
+  local count = 0
+  for _, id in ipairs(run.opts.nodes) do
+    count = count + run.world:activity(id).timeouts
+  end
+  return count
+end
+
 ---@param lines string[]
 ---@param commonest {name: string, count: integer, line: string}
----@return string
-local function cause(lines, commonest)
+---@param timeouts integer
+---@return string?
+local function detail(lines, commonest, timeouts)
   local function are_most(pattern)
     return #lists.filter(lines, function(line) return line:find(pattern) end) > MOST * #lines
   end
-  if are_most('"dest": *"%l+%-kv"') or are_most('"dest": *"lin%-tso"') then
-    return "They go to a service. Does a node retry a request without a pause?"
+  if timeouts > 0 then
+    return ("%s of the nodes timed out."):format(format.count(timeouts, "request"))
+  elseif are_most('"dest": *"%l+%-kv"') or are_most('"dest": *"lin%-tso"') then
+    return "They go to a service."
   elseif are_most('"type": *"error"') then
     local text = commonest.line:match('"text": *("[^"]*")')
     return ("The nodes answer each other's errors%s with errors. A message that has in_reply_to "
@@ -54,19 +67,20 @@ local function cause(lines, commonest)
     return "All are replies, so the nodes answer each other's replies. A message that has "
       .. "in_reply_to must get no reply."
   end
-  return "Does a node pass on what it has passed on before, or retry without a pause?"
+  return nil
 end
 
---- Says what the latest messages between servers were, and what that suggests.
----@param lines string[] see world:samples
+--- Says what the latest messages between servers were.
+---@param run sim.Run whose world is open
 ---@return string sentences empty without messages
-function storms.explain(lines)
+function storms.explain(run)
+  local lines = run.world:samples()
   local types = count_types(lines)
   local shares = lists.map(types, function(of)
     return ("%.0f%% %s"):format(100 * of.count / #lines, of.name)
   end, SHOWN)
-  return types[1] and ("The latest are %s. %s"):format(format.join(shares, " and "),
-    cause(lines, types[1])) or ""
+  return types[1] and table.concat({ ("The latest are %s."):format(format.join(shares, " and ")),
+    detail(lines, types[1], timed_out_requests(run)) }, " ") or ""
 end
 
 --- Says if values were still being passed from node to node when a run ended, long after its load.
@@ -81,22 +95,23 @@ function storms.circling(run)
     return nil
   end
   return ("messages are still being sent %.0f s after the load, one of them for %s. %s"):format(
-    after_us / 1e6, format.count(hops, "hop"), storms.explain(run.world:samples()))
+    after_us / 1e6, format.count(hops, "hop"), storms.explain(run))
 end
 
 --- Adds the explanation to the failure that ended a run, if that was a storm.
----@param world table
+---@param run sim.Run
 ---@param message string
 ---@return string
-function storms.amend(world, message)
+function storms.amend(run, message)
+  local world = run.world
   local _, _, ending = world:ending()
   local lines = world:samples()
   if ending.code == "storm" and lines[1] then
-    return ("%s %s One of them: %s"):format(ending.reason, storms.explain(lines), ending.example)
+    return ("%s %s One of them: %s"):format(ending.reason, storms.explain(run), ending.example)
   end
   -- Time also stands still for a node that sleeps for no time, and sends nothing.
   if ending.code == "standstill" and lines[1] and world:counts().servers.sent >= STANDSTILL then
-    return "time stands still: a million events at one instant. " .. storms.explain(lines)
+    return "time stands still: a million events at one instant. " .. storms.explain(run)
   end
   return message
 end

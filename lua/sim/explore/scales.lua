@@ -4,8 +4,8 @@
 
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local timer_work = require "sim.explore.timer_work"
 local timers = require "sim.run.settle.timers"
-local waits = require "sim.run.follow_up.waits"
 
 ---@class sim.Scales
 ---@field timers integer[] seconds, the longest first
@@ -55,7 +55,7 @@ function scales.of(run)
   self.has_end = longest and not run.world:run(longest) or nil
   if run.opts.engine.is_script then
     self.work = lists.map(scales.split(self), function(timer)
-      return waits.work_after(run, timer, math.min(timer, MAX_WORK))
+      return timer_work(run, timer, math.min(timer, MAX_WORK))
     end)
   end
   return self

@@ -295,6 +295,16 @@ function totals.merge(line)
   return self
 end
 
+--- A search with fewer seeds says what so many would take.
+totals.THOROUGH = 300
+
+--- Shrinking needs runs that repeat.
+---@param failed sim.Failure
+---@return boolean
+function totals.can_shrink(failed)
+  return not failed.parting and not failed["may-not-repeat"]
+end
+
 --- Says why nothing was judged; nil if a run was.
 ---@param self sim.Totals
 ---@return string?

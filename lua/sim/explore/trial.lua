@@ -19,14 +19,15 @@ local START, START_OF_SERVER = 60, 400
 
 --- The finding for which a run fails. A defect counts even without --strict.
 ---@param run sim.Run
----@param needs_success boolean whether it counts that some kind of operation never succeeds
+---@param needs_success boolean whether it counts that some kind of operation never succeeds, or
+--- that failed operations have left the checker with errors
 ---@return sim.Finding?
 function trial.failure_of(run, needs_success)
   local decision = decide(run.findings, policy.of(run, "strict", "search"))
   if decision.mark == "INVALID" then
     return decision.cause
   elseif run.decision.mark == "INVALID" and needs_success then
-    return finding.first({ run.decision.cause }, "no success")
+    return finding.first({ run.decision.cause }, "no success", "inconclusive")
   end
   return nil
 end

@@ -48,7 +48,7 @@ end
 --- Only then does that count, since a smaller run may well lack such an operation.
 ---@return boolean
 function Trials:needs_success()
-  return not self.bug or self.bug.code == "no success"
+  return not self.bug or self.bug.class == "gap"
 end
 
 --- Whether a finding is like that of the first run.

@@ -31,6 +31,7 @@ end
 
 ---@param sheet sim.Sheet whose attempts have all passed
 ---@return sim.Doubt[]
+---@return sim.Attempt? doubted whose run shows the first
 return function(sheet)
   local task, attempts, doubts = sheet.entry.task, sheet.attempts, json.array()
   local function doubt(attempt, text, compares_nodes)
@@ -66,5 +67,8 @@ return function(sheet)
   if not lists.find(attempts, function(attempt) return not attempt.is_calm end) then
     doubt(attempts[1], "the partitions never cut a link; try another --seed", false)
   end
-  return doubts
+  local doubted = lists.find(lists.append({ faulty }, attempts), function(one)
+    return doubts[1] and one.command == doubts[1].command
+  end)
+  return doubts, doubts[1] and (doubted or worst)
 end

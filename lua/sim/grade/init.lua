@@ -69,6 +69,7 @@ local HEAVY_RATE = 1000 -- operations a second, from which a challenge first run
 ---@field ours sim.Attempt? our solution, with the first seed, if there are figures to compare
 ---@field faulty sim.Attempt? see sim.Sheet
 ---@field doubts sim.Doubt[]
+---@field doubted sim.Attempt? whose run shows the first of them
 
 local grade = {}
 
@@ -259,7 +260,10 @@ function grade.of(sheet)
     is_passed = is_passed, passed_count = #passed,
     cannot_judge = not failed[1] and unknown[1] and true or nil,
     shown = worst or unknown[1] or attempts[1],
-    doubts = is_passed and find_doubts(sheet) or json.array() }
+    doubts = json.array() }
+  if is_passed then
+    result.doubts, result.doubted = find_doubts(sheet)
+  end
   result.verdict = verdict_of(result, sheet, { passed = #passed, failed = #failed,
     unknown = #unknown, needs_all = true, has_doubt = result.doubts[1] ~= nil,
     is_interrupted = is_passed and sheet.is_interrupted,

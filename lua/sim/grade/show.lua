@@ -173,6 +173,19 @@ function show.brief(result, style, has_program)
   return line .. where .. (why or "") .. "\n"
 end
 
+--- Returns the mark and the cause of a grade, for the last screen.
+---@param result sim.Grade
+---@param style table
+---@param is_one_line boolean
+---@return string
+function show.row(result, style, is_one_line)
+  local mark, room = result.verdict.mark, (style.width or WIDTH) - #result.task.name - INDENT
+  local cause = format.clean(result.verdict.headline)
+  return terminal.paint(style, mark, (" %s %-2s "):format(terminal.signs(style)[mark],
+    result.task.name)) .. (is_one_line and format.cut(cause, room)
+      or table.concat(format.wrap(cause, room), "\n" .. (" "):rep(INDENT)))
+end
+
 --- Returns the line for a pass at a tenth of the load.
 ---@param entry sim.Entry
 ---@param style table

@@ -14,8 +14,10 @@ local keys = require "sim.store.keys"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local misreads = require "sim.diagnosis.misreads"
+local next_step = require "sim.show.next_step"
 local overload = require "sim.grade.overload"
 local policy = require "sim.verdict.policy"
+local printer = require "sim.options.printer"
 local results = require "sim.run.results"
 local verdicts = require "sim.show.verdict"
 local workloads = require "sim.workloads"
@@ -64,6 +66,8 @@ local OVERLOADED = "It failed in real time, but this machine was overloaded. Try
 ---@field is_cut_short boolean? it failed by its messages alone, so its figures are incomplete
 ---@field is_calm boolean the faults of the challenge never struck
 ---@field command string repeats the run
+---@field arguments string[] the same, as those of `test`
+---@field step sim.StepKind?
 
 local is_slow -- why on_start has interrupted the last run of this thread
 local machine_load = overload.new() -- during that run
@@ -105,8 +109,7 @@ local function collect_notes(run, decision, attempt)
     local is_cause = row.about == "nodes" and row.severity == "error"
       or row.kind == incidents.LABELS["ignored node"]
     if is_warning or is_cause or row.kind == "excerpt" then
-      local label = row.label ~= "" and row.label .. ": " or ""
-      table.insert(attempt.notes, label .. verdicts.text(row))
+      table.insert(attempt.notes, verdicts.sentence(row))
     end
     if is_warning and lists.contains(HINTS, row.kind) then
       table.insert(attempt.hints, attempt.notes[#attempt.notes])
@@ -122,6 +125,11 @@ local function collect_notes(run, decision, attempt)
   end
   local evidence = run.interrupted and {} or first_evidence(verdicts.of(run, decision))
   lists.append(attempt.notes, evidence)
+  for _, row in ipairs(verdict.rows) do
+    if row.kind == "dead tasks" or row.kind == "pending" or row.kind == "not waited" then
+      table.insert(attempt.notes, verdicts.sentence(row))
+    end
+  end
   attempt.doubt, attempt.evidence = headline.reservation(run, decision), evidence[1]
   if attempt.doubt and finding.first({ decision.cause }, "diverged") then
     attempt.doubt = AFTER_QUIET .. attempt.doubt
@@ -179,12 +187,12 @@ local function why_given_up(run, decision, has_fallen_back)
     and not has_crashed and OVERLOADED or nil
 end
 
--- The command that leads with the same finding. Under `test`, nodes that differ would come first.
+-- The run that leads with the same finding. Under `test`, nodes that differ would come first.
 -- A node may also fail while the nodes are compared.
 ---@param run sim.Run
 ---@param decision sim.Decision
----@return string
-local function command_of(run, decision)
+---@return sim.Description
+local function repeat_of(run, decision)
   local symptom = finding.symptom(decision.cause)
   local compares = finding.fatal(run.findings)
     or finding.first({ symptom }, "diverged", "different commits")
@@ -194,7 +202,7 @@ local function command_of(run, decision)
   if run.interrupted and decision.valid == false then
     changes["time-limit"] = math.min(run.opts.time_limit, run.duration_us // 1000000 + 1)
   end
-  return results.command(run, description.vary(run.opts, changes), decision)
+  return description.vary(run.opts, changes)
 end
 
 ---@param run sim.Run
@@ -203,10 +211,12 @@ end
 local function attempt_of(run, has_fallen_back)
   local decision = decision_of(run)
   local findings, given_up = decision.findings, why_given_up(run, decision, has_fallen_back)
+  local again = repeat_of(run, decision)
   local attempt = { seed = run.opts.seed, figures = keys.figures(run, decision), operations = 0,
     ok = 0, served = 0, messages = run.results.net.all["msg-count"],
     notes = json.array(), warnings = json.array(), hints = json.array(),
-    command = command_of(run, decision), passes = given_up and "unknown" or passes(decision),
+    command = results.command(run, again, decision), arguments = printer.words(again),
+    step = next_step.kind(run, decision), passes = given_up and "unknown" or passes(decision),
     is_cut_short = run.interrupted and decision.valid == false or nil,
     verdict = given_up and verdicts.given_up("cannot judge", given_up)
       or verdicts.plain(verdicts.of(run, decision)) }

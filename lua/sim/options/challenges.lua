@@ -230,6 +230,13 @@ function challenges.presets(name, given)
   return presets
 end
 
+--- The same for a search, which draws its load and its faults.
+function challenges.search_presets(name, given)
+  local presets = challenges.presets(name, given)
+  presets.rate, presets["time-limit"], presets.nemesis = nil, nil, nil
+  return presets
+end
+
 --- The `presets` of a command that has the option --challenge.
 function challenges.presets_of(opts)
   return opts.challenge and challenges.presets(opts.challenge, opts.given) or {}

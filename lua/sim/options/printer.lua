@@ -30,10 +30,10 @@ local function option_words(opts, overrides)
 end
 
 ---@param opts sim.Description
----@param seed string?
+---@param overrides table<string, string|false|nil>
 ---@return string[]
-local function long_form(opts, seed)
-  local words = option_words(opts, { seed = seed })
+local function long_form(opts, overrides)
+  local words = option_words(opts, overrides)
   return opts.args[1] and lists.append(lists.append(words, { "--" }), opts.args) or words
 end
 
@@ -53,26 +53,35 @@ end
 ---@param opts sim.Description
 ---@return string[]
 function printer.words(opts)
-  return long_form(opts, kinds.number_text(opts.seed))
+  return long_form(opts, { seed = kinds.number_text(opts.seed) })
 end
+
+---@class sim.CommandForm
+---@field command string? stands in place of "test"
+---@field any_seed boolean? leaves out a seed that nobody gave
+---@field challenge string? for --challenge
+---@field presets table<string, string|true>? the options that this stands for, which are left out
 
 --- The command that repeats a run, for a shell.
 ---@param opts sim.Description
----@param form? {command: string?, any_seed: boolean?, challenge: string?} what stands in place of
---- "test"; whether to leave out a seed that nobody gave; and the challenge whose limits count
+---@param form sim.CommandForm?
 ---@return string
 function printer.command(opts, form)
   form = form or {}
-  local seed = not form.any_seed and kinds.number_text(opts.seed) or nil
-  local words
-  if has_short_form(opts) then
-    words = lists.append({ opts.bin[1], table.unpack(opts.args) },
-      option_words(opts, { seed = seed, bin = false }))
-  else
-    words = long_form(opts, seed)
+  ---@type table<string, string|false|nil>
+  local overrides = { seed = not form.any_seed and kinds.number_text(opts.seed) or nil }
+  for name, text in pairs(form.presets or {}) do
+    if opts.given[name] == text then
+      overrides[name] = false
+    end
   end
-  if form.challenge then
-    words = lists.append({ "--challenge", form.challenge }, words)
+  local words = form.challenge and { "--challenge", form.challenge } or {}
+  if has_short_form(opts) then
+    overrides.bin = false
+    words = lists.append({ opts.bin[1], table.unpack(opts.args) }, words)
+    lists.append(words, option_words(opts, overrides))
+  else
+    lists.append(words, long_form(opts, overrides))
   end
   return ("%s %s %s"):format(program.sim, form.command or "test", escape.command(words))
 end

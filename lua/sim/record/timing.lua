@@ -9,11 +9,16 @@ local timeline = require "sim.record.timeline"
 ---@field delay sim.Delay? if they came then
 ---@field unreached integer? seconds of a timer for which the nodes are too busy to wait
 ---@field is_too_large true? the run was not repeated
+---@field gap sim.WaitGap? why a longer wait might still bring them
+
+--- "own code": a repeat would call the user's workload or fault again.
+---@alias sim.WaitGap "own code"|"bound"|"interrupted"|"failed"
 
 ---@class (exact) sim.Delay
 ---@field seconds number from the end of the load until the values or answers had come
+---@field is_at_most true? they may have come much sooner
 ---@field is_of_values boolean
----@field timer {seconds: number, place: string}? that has brought them
+---@field timer {seconds: number, place: string}? only in runs that 0.13.0 stored
 ---@field cured sim.Finding[] the outlines of the findings that the wait removes
 ---@field needs_no_fault true? they are late without the faults too
 
@@ -33,7 +38,7 @@ local any, number, text = schema.any, schema.number, schema.text
 local CURED = schema.list(schema.object({ code = text }, { location = text }, any))
 
 timing.wait_schema = schema.object({}, { options = schema.map(number), unreached = schema.integer,
-  delay = schema.object({ seconds = number, cured = CURED },
+  gap = text, delay = schema.object({ seconds = number, cured = CURED },
     { timer = schema.object({ seconds = number, place = text }) }, any) }, any)
 
 timing.slow_reply_schema = schema.object({ f = text, node = text, invoke_us = schema.integer,

@@ -169,8 +169,8 @@ local TAIL = 1000 -- bytes of a log that the page quotes
 
 -- Also returns whether the log is longer.
 local function end_of_log(run, id)
-  if run.world and not run.store then
-    local log = run.world:log(id)
+  if run.logs and not run.store then
+    local log = run.logs[id]
     return log:sub(-TAIL), #log > TAIL
   end
   local file <close> = io.open(("%s/node-logs/%s.log"):format(run.store, id), "rb")

@@ -47,7 +47,7 @@ local function title_of(built)
   return ("%s: %s %s"):format(built.verdict.word, built.run.workload, built.run.script)
 end
 
---- Returns the HTML of a run's page. The run needs `store`, see sim.store, or an open world. Raises
+--- Returns the HTML of a run's page. The run needs `store`, see sim.store, or `logs`. Raises
 -- a failure if its journal is malformed. `extras` is a sim.PageExtras, or nil.
 function report.render(run, extras)
   local journal = data.is_large(run) and "" or run.journal

@@ -39,7 +39,7 @@ function Live:announce(state)
 end
 
 --- Replaces the page, and opens it the first time. Raises a failure if it cannot write.
----@param shown sim.Run|sim.PageProblem a run whose world is open, or why there is none
+---@param shown sim.Run|sim.PageProblem a run, or why there is none
 ---@param notes string[]
 function Live:show(shown, notes)
   local is_first, version = not self.version, ("%.6f"):format(machine.now())

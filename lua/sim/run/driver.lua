@@ -27,6 +27,7 @@ local workloads = require "sim.workloads"
 ---@field is_control boolean? it is such a run
 ---@field has_begun boolean? the load has begun
 ---@field without_spread boolean? nobody needs `spread`, `picture` and `measures`
+---@field budget sim.Budget? of a repeat
 local Driver = {}
 Driver.__index = Driver
 
@@ -47,6 +48,21 @@ end
 ---@param seconds number
 function Driver:wait(seconds)
   failure.need(self.world:run(seconds))
+end
+
+--- Lets the quiet time before the final reads pass. A repeat ends it when its budget is spent.
+---@param seconds number
+function Driver:be_quiet(seconds)
+  local budget, passed = self.budget, 0
+  while budget and passed + 1 < seconds do
+    self:wait(1)
+    passed = passed + 1
+    if self.world:work() > budget.work then
+      budget.quiet_time = passed
+      return
+    end
+  end
+  self:wait(seconds - passed)
 end
 
 --- Lets time pass until some work has finished. Raises a failure if the run ends meanwhile.

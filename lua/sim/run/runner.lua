@@ -29,6 +29,7 @@ local mistakes = require "sim.workloads.mistakes"
 local nemeses = require "sim.nemesis"
 local options = require "sim.options"
 local own_topology = require "sim.run.own_topology"
+local pending = require "sim.diagnosis.pending"
 local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
 local provenance = require "sim.run.provenance"
@@ -90,8 +91,9 @@ local function make_history(run)
   failure.need(not message, message)
   settle.run(run, "history")
   if opts.quiet_time and not run.rules.final then
-    run:wait(opts.quiet_time)
+    run:be_quiet(opts.quiet_time)
   end
+  run.pending = pending.read(run)
   stop_census()
   run.duration_us = run:time_us()
   run:wait(SAVING)
@@ -225,6 +227,14 @@ local function kinds_without_success(record)
   end
 end
 
+local function logs_of(run)
+  local servers, logs = run.cluster.servers, {}
+  for _, id in ipairs(lists.append({ servers and servers.client_host or nil }, run.opts.nodes)) do
+    logs[id] = run.world:log(id)
+  end
+  return logs
+end
+
 local runner = {}
 
 --- Runs one test and judges it.
@@ -310,8 +320,9 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
   end
   record.stale_reads = stale.blame(cluster.stale_answers or {}, record)
   if opts.engine.is_virtual and (record.findings[1] or run.round) then -- see sim.run.follow_up
-    record.timers, record.turns = timers.of(run), timers.turns(run)
+    record.timers, record.turns, record.work = timers.of(run), timers.turns(run), world:work()
   end
+  record.logs = logs_of(run)
   local mistake = cluster.servers and cluster.servers:review(record)
   if mistake then
     local _ <close> = world

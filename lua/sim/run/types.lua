@@ -89,6 +89,9 @@
 ---@field waited {from_us: integer, to_us: integer}? for nodes after the faults, see sim.run.driver
 ---@field timers number[]? seconds; those of the nodes, if the run may need a follow-up
 ---@field turns integer? of all nodes, in that case
+---@field work integer? of its world, in that case: see `world_work` in core/sim/world.h
+---@field logs table<string, string> by node. They outlast the world; a stored run has none
+---@field pending sim.Pending[]? at the final read, or after a long wait for --recovery
 ---@field wait sim.Wait? see sim.run.follow_up
 ---@field slow_reply sim.SlowReply? the same
 ---@field challenge string? whose limits it is held to

@@ -1,10 +1,9 @@
---- The command with which a finding ends. It dumps the nodes at the failure: see sim.dump.
+--- The command that dumps the nodes at the failure: see sim.dump.
 
 local escape = require "sim.base.escape"
 local finding = require "sim.verdict.finding"
 local printer = require "sim.options.printer"
 local program = require "cli.program"
-local verdicts = require "sim.show.verdict"
 
 local look_inside = {}
 
@@ -16,7 +15,7 @@ look_inside.HEADING = "To look inside the nodes"
 ---@param run sim.Run
 ---@return boolean
 function look_inside.is_worth(run)
-  local mark = verdicts.of(run).mark
+  local mark = run.decision.mark
   return mark == "INVALID" or mark == "DEFECT"
     or mark == "DOUBT"
       and finding.first(run.findings or {}, "restarted", "unclean shutdown", "crashed child") ~= nil
@@ -34,13 +33,6 @@ function look_inside.command(opts, stored)
       escape.path(stored .. "/dump"))
   end
   return printer.command(opts, { command = REPLAY })
-end
-
---- The same for a failure of which only the command is known.
----@param test_command string
----@return string
-function look_inside.in_place_of(test_command)
-  return (test_command:gsub(" test ", " " .. REPLAY .. " ", 1))
 end
 
 return look_inside

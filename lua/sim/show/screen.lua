@@ -1,16 +1,18 @@
---- Prints a run: the verdict, messages, latencies, faults, and the command that repeats it.
+--- Prints a run: messages, latencies, faults and files, and then the verdict and the next command.
 -- @module sim.show.screen
 
+local closing = require "sim.show.closing"
 local convergence = require "sim.checkers.convergence"
 local effects = require "sim.nemesis.effects"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local groups = require "sim.show.groups"
+local headline = require "sim.show.verdict.headline"
 local kinds = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
-local look_inside = require "sim.show.look_inside"
 local marks = require "sim.verdict.marks"
 local measures = require "sim.show.measures"
+local next_step = require "sim.show.next_step"
 local program = require "cli.program"
 local sorted = require "hearsay.sorted"
 local roles = require "sim.server.roles"
@@ -40,10 +42,21 @@ end
 
 -- Adds a label, and beside it a text that may take several lines.
 function Page:row(label, text, color, label_color)
+  if format.columns(label) >= INDENT then
+    self:line(self:paint(label_color or "dim", label))
+    label = ""
+  end
   for i, part in ipairs(format.wrap(text, self.width - INDENT - 2)) do
     local left = self:paint(label_color or "dim", format.pad(i == 1 and label or "", INDENT))
     self:line(left .. self:paint(color == "yellow" and "UNKNOWN" or color, part))
   end
+end
+
+-- Returns the lines that a function adds, and leaves the page as it was.
+function Page:lines_of(add)
+  local part = setmetatable({ lines = {} }, { __index = self })
+  add(part)
+  return part.lines
 end
 
 function Page:command(heading, command)
@@ -124,26 +137,34 @@ local function header(page, results, run)
   page:line()
 end
 
-local function verdict(page, run)
-  local record, has_evidence = verdicts.of(run), false
-  for _, row in ipairs(record.rows) do
-    if row.severity == "limit" then
-      page:row(row.label, row.text, COLORS.limit)
-      page:line()
+local function verdict(page, run, more)
+  local record = verdicts.of(run)
+  local mark = page:lines_of(function(part)
+    part:row(page.signs[record.mark] .. " " .. marks.word(record.valid), record.headline, "bold",
+      record.mark)
+    for _, line in ipairs(format.wrap(headline.standing(run) or "", page.width - 2)) do
+      part:line(line)
     end
-  end
-  page:row(page.signs[record.mark] .. " " .. marks.word(record.valid), record.headline, "bold",
-    record.mark)
-  page:line()
-  for _, row in ipairs(record.rows) do
-    if row.severity ~= "limit" then
-      page:row(row.label, verdicts.text(row, run.store), row.color or COLORS[row.severity])
-      has_evidence = true
+    part:line()
+  end)
+  local evidence = lists.map(verdicts.blocks(run), function(block)
+    return page:lines_of(function(part)
+      for _, row in ipairs(block) do
+        part:row(row.label, verdicts.text(row, run.store), row.color or COLORS[row.severity])
+      end
+    end)
+  end)
+  local step = next_step.of(next_step.kind(run, run.decision), run.opts,
+    { challenge = more.challenge, store = run.store })
+  local step_lines = step and page:lines_of(function(part)
+    if evidence[1] then
+      part:line()
     end
-  end
-  if has_evidence then
-    page:line()
-  end
+    part:command(step.heading, step.command)
+  end)
+  page:line(page:paint("dim", page.signs.rule:rep(page.width - 2)))
+  lists.append(page.lines, closing.lines({ mark = mark, evidence = evidence,
+    step = step_lines or {}, width = page.width }))
 end
 
 local function messages(page, net)
@@ -285,11 +306,6 @@ local function footer(page, results, run, for_maelstrom)
     page:command("Run it under Maelstrom", for_maelstrom.command)
   end
   page:command("Run it again", run.command)
-  local inside = look_inside.is_worth(run) and not run.interrupted
-    and look_inside.command(run.opts, run.store)
-  if inside then
-    page:command(look_inside.HEADING, inside)
-  end
 end
 
 --- Returns the text of the screen.
@@ -297,25 +313,27 @@ end
 --   `has_report`, whether its page is there
 -- @tparam[opt] table style `color`: with ANSI colours; `ascii`: without Unicode signs; `width`:
 --   columns there are, of which 40 to 80 are used (default: 80)
--- @tparam[opt] table for_maelstrom `obstacle` and `command`, see sim.options.maelstrom_start
+-- @tparam[opt] table more `for_maelstrom`: `obstacle` and `command`, see
+--   sim.options.maelstrom_start; `challenge`: that of the command; `lines`: before the verdict
 -- @treturn string; ends with a line feed
-function screen.render(run, style, for_maelstrom)
-  style = style or {}
+function screen.render(run, style, more)
+  style, more = style or {}, more or {}
   local results = run.results
   local page = setmetatable({ lines = {}, color = style.color, signs = terminal.signs(style),
     width = math.max(NARROWEST, math.min(WIDTH, style.width or WIDTH)) }, Page)
   page:line()
   header(page, results, run)
-  verdict(page, run)
   if run.history[1] or not (finding.fatal(run.findings) or run.interrupted) then -- it has begun
     measures.add(page, results.measures)
-  spread.add(page, results.spread)
-  groups.add(page, results.groups)
-  messages(page, results.net)
+    spread.add(page, results.spread)
+    groups.add(page, results.groups)
+    messages(page, results.net)
   end
   latencies(page, results)
   distribution(page, run.details.workload.stable_latencies or {})
-  footer(page, results, run, for_maelstrom)
+  footer(page, results, run, more.for_maelstrom)
+  lists.append(page.lines, more.lines or {})
+  verdict(page, run, more)
   return table.concat(page.lines, "\n") .. "\n"
 end
 

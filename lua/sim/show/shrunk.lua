@@ -1,10 +1,12 @@
 --- Prints a shrunk finding: its size, its story, its cause and its command.
 
+local closing = require "sim.show.closing"
 local format = require "sim.base.format"
 local layout = require "sim.show.story.layout"
 local lists = require "sim.base.lists"
 local look_inside = require "sim.show.look_inside"
 local repetition = require "sim.run.repetition"
+local terminal = require "cli.terminal"
 local verdicts = require "sim.show.verdict"
 
 local shrunk = {
@@ -53,6 +55,21 @@ local function reach_of(found)
     format.join(found.needs, " or "))
 end
 
+--- The last lines for a failure: its timers and waiting tasks, its mark and cause, and a command.
+---@param found sim.Shrunk|sim.Failure
+---@param style table see cli.terminal
+---@param step string[] the lines of the command
+---@return string[]
+function shrunk.closing(found, style, step)
+  local function wrapped(text)
+    return table.concat(format.wrap(format.clean(text), (style.width or math.huge) - 2), "\n  ")
+  end
+  local sign = terminal.paint(style, "INVALID", terminal.signs(style).INVALID)
+  local record = type(found[verdicts.KEY]) == "table" and found[verdicts.KEY] or {}
+  return lists.append(lists.map(verdicts.pending(record), wrapped), closing.lines({
+    mark = { sign .. " " .. wrapped(found.verdict) }, step = step, width = style.width }))
+end
+
 --- Returns the text for a shrunk finding.
 ---@param found sim.Shrunk
 ---@param style table see cli.terminal
@@ -86,11 +103,6 @@ function shrunk.render(found, style, shows_all)
       format.count(#found.story - #events, "event")))
   end
   lists.append(lines, format.wrap(cause_of(found) .. reach_of(found), width))
-  local record, verdict = found[verdicts.KEY], format.clean(found.verdict)
-  if type(record) == "table" and record.kind == "late" then
-    verdict = table.concat(format.wrap(verdict, width - 2), "\n  ")
-  end
-  lists.append(lines, { "  " .. verdict, "  " .. format.clean(found.command) })
   if found["go-on"] then
     lists.append(lines, { "The shrinking ended before it had tried all. To go on:",
       "  " .. format.clean(found["go-on"]) })
@@ -98,9 +110,10 @@ function shrunk.render(found, style, shows_all)
     table.insert(lines, "The seed still chooses some of this run, so not all of it may be needed.")
   end
   lists.append(lines, found.parting and repetition.lines(found.parting) or {})
-  if found["look-inside"] and not found.parting then
+  if found["look-inside"] and not (found.parting or has_steps) then
     lists.append(lines, { look_inside.HEADING .. ":", "  " .. format.clean(found["look-inside"]) })
   end
+  lists.append(lines, shrunk.closing(found, style, { "  " .. format.clean(found.command) }))
   return table.concat(lines, "\n") .. "\n"
 end
 

@@ -24,6 +24,7 @@ local measures = require "sim.run.measures"
 local membership = require "sim.checkers.membership"
 local node_events = require "sim.record.events"
 local partition = require "sim.nemesis.partition"
+local pending = require "sim.diagnosis.pending"
 local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
 local program = require "cli.program"
@@ -102,6 +103,7 @@ local KEPT_IF_THERE = {
   views = membership.schema, roles = roles.schema, policy = one_of(policy.NAMES),
   provenance = provenance.schema, events = node_events.schema, incidents = incidents.schema,
   wait = timing.wait_schema, slow_reply = timing.slow_reply_schema, challenge = text,
+  pending = pending.schema,
   date = text, verdict = text, fingerprint = text, interrupted = schema.exactly(true),
   has_recovered = schema.exactly(true), has_no_read_back = schema.exactly(true),
   stale_reads = schema.list(object({ node = text, time_us = integer, key = text, seen = text,
@@ -221,10 +223,10 @@ function store.save(run, root, needs_edn)
   end
   local client_host = run.cluster and run.cluster.servers and run.cluster.servers.client_host
   if client_host then
-    texts["node-logs/client.log"] = run.world:log(client_host)
+    texts["node-logs/client.log"] = run.logs[client_host]
   end
   for _, id in ipairs(run.opts.nodes) do
-    local log = run.world:log(id)
+    local log = run.logs[id]
     if log ~= "" or #run.opts.nodes <= EMPTY_LOGS then
       texts["node-logs/" .. id:gsub("/", "%%2F") .. ".log"] = log
     end

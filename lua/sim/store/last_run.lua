@@ -82,7 +82,7 @@ end
 ---@return string[]?
 local function arguments_of(seen)
   local words = seen.command and kinds.command_words(seen.command:sub(#(program.sim .. " test ")))
-  if words and seen.challenge and words[1] ~= "--challenge" then
+  if words and seen.challenge and not lists.contains(words, "--challenge") then
     return lists.append({ "--challenge", seen.challenge }, words)
   end
   return words

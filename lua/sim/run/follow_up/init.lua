@@ -1,11 +1,20 @@
 --- Follows a run up with further runs, if time may be all that its nodes lacked. The answer becomes
 --- a fact of the run's record, from which sim.verdict.detect.timing makes a finding.
+---
+--- A search, and a command that it prints, may take several runs. Any other command takes one at
+--- most, which is bounded by the work of the first.
 
 local decide = require "sim.verdict.decide"
+local extension = require "sim.base.extension"
+local finding = require "sim.verdict.finding"
+local lacks = require "sim.run.follow_up.lacks"
 local lateness = require "sim.run.follow_up.lateness"
+local lists = require "sim.base.lists"
 local policy = require "sim.verdict.policy"
+local reruns = require "sim.run.follow_up.reruns"
 local results = require "sim.run.results"
 local slow_replies = require "sim.run.follow_up.slow_replies"
+local sources = require "sim.nemesis.sources"
 
 --- What a search adds to the options of a run.
 ---@class sim.Terms
@@ -14,38 +23,66 @@ local slow_replies = require "sim.run.follow_up.slow_replies"
 ---@field is_long boolean? the outage is one of those after which nodes may back off
 ---@field has_recovery boolean? the user has given --recovery
 ---@field has_quiet_time boolean? and --quiet-time
+---@field budget sim.Budget? outside a search: the bound of the only repeat
 
 local follow_up = {}
 
 local MAX_WORK = 1e6 -- of a run that is repeated outside a search, in turns of a script
 
--- Other programs than scripts take seconds for each run, and servers minutes. So outside a search,
--- only the commands that a search prints repeat a program, and none repeats servers.
----@param opts sim.Description
----@return any
-local function is_affordable(opts)
-  return opts.engine.is_script or not opts.engine.server and (opts.strict or opts.load)
+---@param run sim.Run
+---@return boolean
+local function has_own_code(run)
+  return lists.find({ run.workload, table.unpack(sources.names(run.opts)) }, extension.is_file)
+    ~= nil
 end
 
---- Returns the record of a run with what further runs show.
----@param run sim.Run its world may be closed
----@param terms sim.Terms?
+-- The terms outside a search; nil if the run is not repeated. Other programs than scripts take
+-- seconds for each run, so only the commands that a search prints repeat them.
+-- Servers take minutes.
+---@param run sim.Run
+---@return sim.Terms?
+---@return sim.Wait? reason for a run that lacks values
+local function own_terms(run)
+  local opts = run.opts
+  local is_printed = opts.strict or opts.load
+  if opts.engine.server or not (opts.engine.is_script or is_printed) then
+    return nil
+  elseif run.turns * opts.engine.cost > MAX_WORK then
+    return nil, { is_too_large = true }
+  elseif is_printed then
+    return {}
+  elseif finding.first(run.findings, "script error") then
+    return nil
+  elseif has_own_code(run) then
+    return nil, { gap = "own code" }
+  end
+  return { budget = reruns.budget(run) }
+end
+
+--- Returns the record of a run with what further runs show. A repeat closes the run's world.
+---@param run sim.Run
+---@param terms sim.Terms? of a search
 ---@return sim.Run run
 ---@return sim.Run? patient the run with more time, if the delay is one that a search allows
 function follow_up.of(run, terms)
-  if not run.timers or run.interrupted or not (terms or is_affordable(run.opts)) then
+  if not run.timers or run.interrupted then
     return run
   end
-  local decision = decide(run.findings, policy.of(run, "search"))
-  if not terms and run.turns * run.opts.engine.cost > MAX_WORK then
-    return lateness.lacks_values(run, decision.cause)
-      and results.amend(run, { wait = { is_too_large = true } }) or run
+  local decision, reason = decide(run.findings, policy.of(run, "search")), nil
+  if not terms then
+    terms, reason = own_terms(run)
   end
-  local slow_reply = slow_replies.find(run, decision.cause)
-  if slow_reply then
-    return results.amend(run, { slow_reply = slow_reply })
+  if not terms then
+    return reason and lacks.values(run, decision.cause)
+      and results.amend(run, { wait = reason }) or run
   end
-  local wait, patient = lateness.find(run, decision, terms or {})
+  if slow_replies.may_explain(run, decision.cause) then
+    local slow_reply = slow_replies.find(run, decision.cause, terms.budget)
+    if slow_reply or terms.budget then
+      return results.amend(run, { slow_reply = slow_reply })
+    end
+  end
+  local wait, patient = lateness.find(run, decision, terms)
   return wait and results.amend(run, { wait = wait }) or run, patient
 end
 

@@ -3,54 +3,21 @@
 
 local ending = require "sim.diagnosis.ending"
 local finding = require "sim.verdict.finding"
-local histories = require "sim.record.history"
+local json = require "hearsay.json"
+local lacks = require "sim.run.follow_up.lacks"
 local lists = require "sim.base.lists"
 local more_time = require "sim.run.follow_up.more_time"
 local policy = require "sim.verdict.policy"
 local reruns = require "sim.run.follow_up.reruns"
 local sources = require "sim.nemesis.sources"
 local timeline = require "sim.record.timeline"
-local timers = require "sim.run.settle.timers"
 local timing = require "sim.record.timing"
-local waits = require "sim.run.follow_up.waits"
 
 local lateness = {}
 
 local QUIET = 10 -- seconds after which Maelstrom reads
 local MINUTE = 60
 local PRECISION = 1.05 -- of a delay that takes several runs to measure
-local ASKING = 15 -- seconds between two probes or final reads, at most
-local ROUNDS = 30 -- of a quick timer, which gossip to random peers may need
-local TRAVEL = 2 -- seconds from a timer to the effect of its messages
-
--- The defects, and the errors of kafka's checker, that only say what a node lacks in the end.
-local LACKS = { "hidden messages", "lost commits", "unseen", "lost-write" }
-
----@param found sim.Finding
----@return boolean
-local function may_be_lack(found)
-  return finding.refutes_history(found) or found.code == "diverged"
-    or found.code == "defect" and lists.contains(LACKS, found.location)
-end
-
---- Whether a finding may only mean that values are missing in the end. A stale read of seq-kv is a
---- matter of chance, which time does not change. A workload without `is_behind` cannot tell, so
---- Maelstrom's get the benefit of the doubt, and others in the runs around slow timers.
----@param run sim.Run
----@param found sim.Finding?
----@return boolean
-function lateness.lacks_values(run, found)
-  if run.stale_reads or not (found and may_be_lack(found)) then
-    return false
-  elseif not run.rules.is_behind then
-    local is_wrong = lists.find(found.evidence.symptoms or {}, function(symptom)
-      return not lists.contains(LACKS, symptom)
-    end)
-    return (run.opts.idle ~= nil or run.policy == "maelstrom" and not is_wrong)
-      and (run.rules.final ~= nil or found.code == "diverged")
-  end
-  return run.rules.is_behind(histories.for_checker(run.history))
-end
 
 -- The delay that a search allows: what the user has granted, or a back-off after a long outage.
 ---@param run sim.Run
@@ -75,14 +42,30 @@ local function waited_in(run)
   return waited and is_long and waited.to_us / 1e6 - run.opts.time_limit or 0
 end
 
+-- Whether probes wait without a time-out, and more time has woken none of them. A later probe may
+-- still succeed, for example because it needs no key whose lock is held.
+---@param run sim.Run
+---@param patient sim.Run
+---@return boolean
+local function still_wait(run, patient)
+  return lists.find(run.pending or {}, function(before)
+    local has_probe = before.age_us and not before.left_us
+      and before.time // 1000 - before.age_us > run.duration_us
+    return has_probe and lists.find(patient.pending or {}, function(after)
+      return after.kind == before.kind and after.place == before.place
+        and after.count >= before.count
+    end)
+  end) ~= nil
+end
+
 -- Whether more time has removed the cause of a verdict, and has brought no other failure.
 ---@param run sim.Run
----@param cause sim.Finding?
+---@param cause sim.Finding
 ---@param patient sim.Run
 ---@return boolean
 local function is_cured(run, cause, patient)
-  if cause and (reruns.shows(patient, cause)
-    or cause.code == "stuck" and finding.first(patient.findings, "degraded")) then
+  if reruns.shows(patient, cause) or cause.code == "stuck"
+    and (finding.first(patient.findings, "degraded") or still_wait(run, patient)) then
     return false
   end
   local marks = policy.of(run, "search")
@@ -94,10 +77,9 @@ end
 
 -- Bisects the quiet time. Reading again and again would not do: a read may set off the repair.
 ---@param run sim.Run
----@param cause sim.Finding?
+---@param cause sim.Finding
 ---@param options table<string, number> with which it passes
 ---@param allowed number seconds
----@return number too_short
 ---@return number enough seconds; exact only if that exceeds what is allowed
 local function bisect_quiet(run, cause, options, allowed)
   local low, high = run.opts.quiet_time or QUIET, options["quiet-time"]
@@ -112,35 +94,37 @@ local function bisect_quiet(run, cause, options, allowed)
       low = middle
     end
   end
-  return low, high
+  return high
 end
 
--- Repeats a run with more time. If it passes then, this also measures the delay.
+-- Repeats a run with more time. If it passes then, only a search measures the delay.
 ---@param run sim.Run
----@param cause sim.Finding?
+---@param cause sim.Finding
 ---@param options table<string, number>
 ---@param allowed number seconds, below which the delay is of no interest
----@return sim.Run? patient
----@return sim.Delay?
-local function wait_longer(run, cause, options, allowed)
-  local seen = {}
-  local patient = reruns.run(run, options, run.opts.engine.is_script and function(world)
-    seen = waits.watch(world, run.opts.nodes)
-  end or nil)
-  if not (patient and is_cured(run, cause, patient)) then
-    return patient
+---@param budget sim.Budget?
+---@return sim.Wait
+---@return sim.Run? patient if it passes
+local function wait_longer(run, cause, options, allowed, budget)
+  local patient, gap = reruns.run(run, options, { budget = budget })
+  if not patient then
+    return { gap = gap }
+  elseif budget and budget.quiet_time and options["quiet-time"] then
+    options["quiet-time"], gap = budget.quiet_time, "bound"
   end
-  local from, to = waited_in(patient) - ASKING, waited_in(patient)
-  if options["quiet-time"] and to == 0 then
-    from, to = bisect_quiet(run, cause, options, allowed)
+  if not is_cured(run, cause, patient) then
+    local has_failed = budget and lists.find(patient.findings, function(found)
+      return (found.class == "limit" or found.class == "crash") and not reruns.shows(run, found)
+    end)
+    return has_failed and { gap = "failed" } or { options = options, gap = gap }
   end
-  local end_us = run.start_us + run.opts.time_limit * 1e6
-  local timer = waits.longest(seen, end_us + (from - TRAVEL) * 1e6, end_us + (to + TRAVEL) * 1e6)
-  local firings = from < MINUTE and ROUNDS or timers.FIRINGS
-  local can_explain = timer and timer.seconds * math.max(firings, #run.opts.nodes) >= from
-  return patient, { seconds = to, cured = reruns.cured(run, patient),
-    timer = can_explain and timer or nil,
+  local delay = { seconds = waited_in(patient), cured = reruns.cured(run, patient),
     is_of_values = options["quiet-time"] ~= nil or patient.history[#patient.history].round ~= nil }
+  if options["quiet-time"] and delay.seconds == 0 then
+    delay.seconds = budget and options["quiet-time"] or bisect_quiet(run, cause, options, allowed)
+    delay.is_at_most = budget and true
+  end
+  return { options = options, delay = delay }, patient
 end
 
 ---@param run sim.Run
@@ -154,8 +138,8 @@ local function of_failure(run, decision, terms)
   local is_stuck = cause.code == "stuck" or is_long and decision.valid == "unknown"
     and run.opts.recovery ~= nil and ending.unchecked(run)[1] ~= nil
   local lack = { answers = is_stuck, is_after_long_outage = is_long == true,
-    values = lateness.lacks_values(run,
-      is_stuck and lists.find(run.findings, may_be_lack) or cause) }
+    values = lacks.values(run,
+      is_stuck and lists.find(run.findings, lacks.may_be) or cause) }
   if not (lack.answers or lack.values) then
     return nil
   end
@@ -164,9 +148,9 @@ local function of_failure(run, decision, terms)
     return { unreached = unreached }
   end
   local allowed = terms.patience and allowance(run, terms, options) or 0
-  local patient, delay = wait_longer(run, cause, options, allowed)
-  return { options = patient and options, unreached = unreached, delay = delay },
-    delay and allowed > 0 and delay.seconds <= allowed and patient or nil
+  local wait, patient = wait_longer(run, cause, options, allowed, terms.budget)
+  wait.unreached = unreached
+  return wait, wait.delay and allowed > 0 and wait.delay.seconds <= allowed and patient or nil
 end
 
 -- Whether the first final reads also lack values in the same run without faults.
@@ -176,7 +160,7 @@ local function is_late_anyway(run)
   local calm = reruns.run(run, sources.none({ ["nemesis-interval"] = false }))
   local last = calm and calm.history[#calm.history]
   return calm and last
-    and (last.round ~= nil or lateness.lacks_values(calm, lists.find(calm.findings, may_be_lack)))
+    and (last.round ~= nil or lacks.values(calm, lists.find(calm.findings, lacks.may_be)))
     or false
 end
 
@@ -190,11 +174,8 @@ local function of_pass(run, terms)
     or waited_in(run) <= allowance(run, terms, {}) then
     return nil
   end
-  local _, delay = wait_longer(run, nil, {}, 0)
-  if not delay then
-    return nil
-  end
-  delay.needs_no_fault = not timeline.is_calm(run) and is_late_anyway(run) or nil
+  local delay = { seconds = waited_in(run), cured = json.array(), is_of_values = true,
+    needs_no_fault = not timeline.is_calm(run) and is_late_anyway(run) or nil }
   return { options = { recovery = run.opts.recovery }, delay = delay }
 end
 

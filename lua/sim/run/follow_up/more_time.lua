@@ -39,7 +39,7 @@ local function extra_seconds(run, lack, terms)
   if not (longest or may_back_off) or engine.server and terms.has_recovery then
     return 0
   end
-  local patience = terms.patience or measure_patience(run)
+  local patience = terms.patience or terms.budget and timers.MAX or measure_patience(run)
   local timer = timers.slowest(seen, patience)
   local firings = math.max(timers.FIRINGS, #run.opts.nodes) -- each may serve one peer
   local seconds = math.min(timers.MAX, firings * (timer or 0))

@@ -22,23 +22,29 @@ local function candidates(run, cause)
   end)
 end
 
---- The reply whose time-out has caused a finding, if there is one.
+--- Whether a time-out may have caused a finding.
 ---@param run sim.Run
 ---@param cause sim.Finding?
+---@return boolean
+function slow_replies.may_explain(run, cause)
+  return cause ~= nil and not run.opts.engine.server
+    and lists.find(candidates(run, cause), function(op)
+      return op.error and op.error.name == "timeout"
+    end) ~= nil
+end
+
+--- The reply whose time-out has caused such a finding, if there is one.
+---@param run sim.Run
+---@param cause sim.Finding
+---@param budget sim.Budget?
 ---@return sim.SlowReply?
-function slow_replies.find(run, cause)
-  if not cause or run.opts.engine.server then
-    return nil
-  end
-  local ops = candidates(run, cause)
-  if not lists.find(ops, function(op) return op.error and op.error.name == "timeout" end) then
-    return nil
-  end
-  local patient = reruns.run(run, {}, function(world, _, get_run)
-    world:after((run.start_us + ops[1].invoke_us - 1 - world:now_us()) / 1e6, function()
-      get_run().timeout = PATIENCE
+function slow_replies.find(run, cause, budget)
+  local first_us = run.start_us + candidates(run, cause)[1].invoke_us
+  local patient = reruns.run(run, {}, { budget = budget, prepare = function(driver)
+    driver.world:after((first_us - 1 - driver.world:now_us()) / 1e6, function()
+      driver.timeout = PATIENCE
     end)
-  end)
+  end })
   if not patient or reruns.shows(patient, cause) then
     return nil
   end

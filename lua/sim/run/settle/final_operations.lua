@@ -97,7 +97,7 @@ local function attempt(run, progress)
   if not opts.engine.is_virtual then
     run.world:pipe_time(0) -- without load Maelstrom's pipes are about as quick as the real ones
   end
-  run:wait(opts.quiet_time or QUIET)
+  run:be_quiet(opts.quiet_time or QUIET)
   if opts.recovery and run.rules.before_final and not progress.has_read then
     perform(run, lists.filter(run.workers, function(worker)
       return worker == run:worker_at(worker.node)

@@ -3,6 +3,7 @@
 local ending = require "sim.diagnosis.ending"
 local extension = require "sim.base.extension"
 local lists = require "sim.base.lists"
+local pending = require "sim.diagnosis.pending"
 local probing = require "sim.run.settle.probing"
 local timeline = require "sim.record.timeline"
 local timers = require "sim.run.settle.timers"
@@ -73,12 +74,15 @@ local function attempt(run, progress)
     return true
   end
   local samples, seconds = probing.samples(run.history), progress.seconds
-  local began_us, pending = run:time_us(), timers.of(run)
+  local began_us, set_timers = run:time_us(), timers.of(run)
   local probes = probing.run(run, samples, seconds, function(all)
     return not first_stuck(run, all)
   end)
   run:note_wait(began_us)
   local stuck = first_stuck(run, probes)
+  if stuck or run:time_us() - began_us > run.timeout * 1e6 then
+    run.pending = pending.read(run)
+  end
   if stuck then
     local problem = probing.add_stuck(run, stuck.node,
       ("no %s succeeds there, %g s after the %s"):format(stuck.f, seconds,
@@ -87,7 +91,7 @@ local function attempt(run, progress)
         stuck.err and tostring(stuck.err) or "no reply"))
     local is_served = probing.are_all_served({ stuck }, probes)
     problem.is_refusal = is_served and stuck.err and stuck.err.definite or nil
-    run.unserved = { began_us = began_us, timers = pending, probe = stuck }
+    run.unserved = { began_us = began_us, timers = set_timers, probe = stuck }
     return false
   end
   run.has_recovered = probing.are_all_served(samples, probes) or nil

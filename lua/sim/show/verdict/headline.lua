@@ -1,5 +1,6 @@
 --- Puts the findings that decide a verdict into one line, such as "3 values lost".
 
+local anomalies = require "sim.diagnosis.anomalies"
 local challenges = require "sim.options.challenges"
 local convergence = require "sim.checkers.convergence"
 local ending = require "sim.diagnosis.ending"
@@ -27,12 +28,13 @@ end
 
 ---@param found sim.Finding
 ---@param run sim.Run
+---@param beside integer? other kinds of anomaly in the headline
 ---@return string
-local function refuted(found, run)
+local function refuted(found, run, beside)
   local wrong = {}
   words[run.workload].bad(found.evidence.result, wrong)
   local is_stale = run.stale_reads and stale.is_certain(run.stale_reads)
-  return table.concat(wrong, ", ")
+  return anomalies(wrong, beside)
     .. (is_stale and ", because seq-kv answered from an old state" or "")
 end
 
@@ -105,8 +107,10 @@ end
 ---@param separator string?
 ---@return string
 local function phrases(findings, run, separator)
-  return table.concat(lists.map(findings, function(found) return headline.phrase(found, run) end),
-    separator or ", ")
+  return table.concat(lists.map(findings, function(found)
+    return found.code == "history" and refuted(found, run, #findings - 1)
+      or headline.phrase(found, run)
+  end), separator or ", ")
 end
 
 -- The findings that explain time-outs. An ignored node counts if nothing else does.

@@ -2,6 +2,7 @@
 --- records. None of them reads a sentence or a colour to learn what happened.
 
 local effects = require "sim.nemesis.effects"
+local extension = require "sim.base.extension"
 local headlines = require "sim.show.verdict.headline"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -159,6 +160,43 @@ function verdicts.text(row, store)
   return store and row.log and ("%s (%s/%s)"):format(text, store, row.log) or text
 end
 
+--- The rows for a screen, in blocks that each begin with a label. Of the cases of one kind that our
+--- checkers have found, only the first is there.
+---@param run sim.Run
+---@return sim.Row[][]
+function verdicts.blocks(run)
+  local blocks, is_further = {}, false
+  for _, row in ipairs(verdicts.of(run).rows) do
+    if row.label ~= "" or not blocks[1] then
+      table.insert(blocks, {})
+      is_further = false
+    end
+    local block = blocks[#blocks]
+    is_further = is_further or row.about == "history" and not extension.is_file(run.workload)
+      and row.case and block[1] and block[1].case and row.case ~= block[1].case
+    if not is_further then
+      table.insert(block, row)
+    end
+  end
+  return blocks
+end
+
+--- A row as a sentence, with its label.
+---@param row sim.Row
+---@return string
+function verdicts.sentence(row)
+  return (row.label == "" and "" or row.label .. ": ") .. verdicts.text(row)
+end
+
+--- The timers and waiting tasks of a run that lacks values or replies, as sentences.
+---@param verdict sim.Verdict
+---@return string[]
+function verdicts.pending(verdict)
+  return lists.map(verdict.rows or {}, function(row)
+    return row.kind == "pending" and verdicts.sentence(row) or nil
+  end)
+end
+
 --- The quoted lines of the script's errors, and their advice.
 ---@param verdict sim.Verdict
 ---@return string[]
@@ -172,8 +210,7 @@ end
 ---@return string[]
 function verdicts.notes(verdict)
   return lists.map(verdict.rows, function(row)
-    local label = row.label == "" and "" or row.label .. ": "
-    return row.about == "nodes" and label .. verdicts.text(row) or nil
+    return row.about == "nodes" and verdicts.sentence(row) or nil
   end)
 end
 

@@ -9,6 +9,7 @@ local headline = require "sim.show.verdict.headline"
 local lists = require "sim.base.lists"
 local misreads = require "sim.diagnosis.misreads"
 local pages = require "sim.diagnosis.rows"
+local pending = require "sim.diagnosis.pending"
 local remedies = require "sim.show.verdict.remedies"
 local replies = require "sim.diagnosis.replies"
 local silence = require "sim.diagnosis.silence"
@@ -21,7 +22,7 @@ local workloads = require "sim.workloads"
 ---@alias sim.AddRow fun(label: string, severity: sim.Severity, text: string, more: table)
 
 local QUOTED = 600 -- characters of a node's output
-local SILENCES = 4 -- that get a row
+local SILENCES, PENDING = 4, 6 -- that get a row
 
 -- Kinds of warnings that say nothing against the program.
 local REMARKS = { "idle faults", "lower rate", "checks off", "logged errors", "late values",
@@ -88,6 +89,7 @@ end
 local function add_warnings(run, decision, add)
   local fatal = finding.fatal(run.findings)
   local crash = fatal and fatal.evidence.problem.crash -- the headline has it
+  local is_quoted = {}
   for _, warning in ipairs(run.warnings) do
     local is_harmless = warning.kind == misreads.FIELDS and decision.mark == "VALID"
     if warning.text ~= crash and not warning["our-limit"] and not is_harmless then
@@ -99,7 +101,10 @@ local function add_warnings(run, decision, add)
         count .. warning.node .. when .. ": " .. printable(warning.text),
         { kind = warning.kind, log = log or nil, quote = log and warning.text or nil })
       for _, line in ipairs(warning.excerpt or {}) do
-        add("", "remark", line, { kind = "excerpt" })
+        if not is_quoted[line] then
+          add("", "remark", line, { kind = "excerpt" })
+        end
+        is_quoted[line] = true
       end
       if warning.advice and not finding.first(run.findings, "endless retries", "hung") then
         add("", "warning", warning.advice, { kind = warning.kind })
@@ -186,6 +191,32 @@ local function of_history(run, decision)
   return page.rows
 end
 
+-- Whether values or replies are missing. Faults explain some time-outs.
+---@param run sim.Run
+---@param decision sim.Decision
+---@return any
+local function lacks_results(run, decision)
+  local has_time_outs = run.results.stats["by-error"].timeout
+  return run.wait or has_time_outs and (not run.faults[1] or decision.cause.class == "gap")
+    or lists.find(decision.findings, function(found) return found.class == "hang" end)
+end
+
+-- The timers and the waiting tasks of such a run.
+---@param run sim.Run
+---@param decision sim.Decision
+---@return sim.Row[]
+local function of_pending(run, decision)
+  local rows, is_due = {}, run.pending and decision.cause and lacks_results(run, decision)
+  for i, of in ipairs(is_due and { table.unpack(run.pending, 1, PENDING) } or {}) do
+    local rest = i == PENDING and run.pending[i + 1]
+      and (", and more at %s"):format(format.count(#run.pending - i, "line")) or ""
+    rows[i] = { label = i == 1 and ("Pending at %.0f s"):format(of.time / 1e9) or "",
+      text = pending.describe(of) .. rest, severity = "remark", about = "scripts",
+      kind = "pending" }
+  end
+  return rows
+end
+
 --- Limits come first, and then the nodes, since an error in a script may cause all the rest.
 ---@param run sim.Run
 ---@param decision sim.Decision
@@ -196,7 +227,7 @@ return function(run, decision)
       text = headline.phrase(limit, run), about = "simulator" } or nil
   end)
   lists.append(lists.append(rows, of_nodes(run, decision)), of_history(run, decision))
-  lists.append(rows, timing.rows(run))
+  lists.append(lists.append(rows, of_pending(run, decision)), timing.rows(run))
   return lists.append(rows, lists.map(remedies(run, decision), function(text)
     return { label = "If intended", severity = "remark", text = text, about = "options" }
   end))

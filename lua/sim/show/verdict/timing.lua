@@ -10,18 +10,23 @@ local workloads = require "sim.workloads"
 
 local words = {}
 
+---@type table<sim.WaitGap, string>
+local GAPS = {
+  ["own code"] = "a run with your own workload or fault is not repeated",
+  bound = "a longer wait is too much work",
+  interrupted = "the repeat with a longer wait was interrupted",
+  failed = "the repeat with a longer wait crashed or lacked memory",
+}
+
 ---@param run sim.Run
 ---@return string
 function words.delay(_, run)
   local delay = assert(run.wait.delay)
-  local text = ("%s about %s s after the load, %s"):format(
+  local text = ("%s %s %s s after the load, %s"):format(
     delay.is_of_values and "values are late: they arrive" or "the nodes recover late: they serve",
+    delay.is_at_most and "within" or "about",
     format.whole(math.floor(delay.seconds + 0.5)), timeline.is_calm(run) and "without any fault"
       or ("which had an outage of %g s"):format(math.ceil(timing.outage(run) * 10) / 10))
-  if delay.timer then
-    text = ("%s. They wait for the timer of %g s at %s"):format(text, delay.timer.seconds,
-      format.clean(delay.timer.place))
-  end
   return delay.needs_no_fault and text .. ". Without the faults they do not arrive in time either"
     or text
 end
@@ -49,25 +54,31 @@ end
 ---@return sim.Row[]
 function words.rows(run)
   local wait, rows = run.wait or {}, {}
-  local function add(label, about, text)
-    table.insert(rows, { label = label, severity = "remark", about = about, text = text })
+  local function add(label, about, text, kind)
+    table.insert(rows, { label = label, severity = "remark", about = about, text = text,
+      kind = kind })
   end
   local options = wait.options and table.concat(lists.map(sorted.keys(wait.options), function(name)
     return ("--%s %g"):format(name, wait.options[name])
   end), " ")
   local late = finding.first(run.findings, "late", "late recovery")
+  local gap = GAPS[wait.is_too_large and "bound" or wait.gap]
   if late then
     add("If intended", "options", ("%sTo allow this delay, add %s%s."):format(
       late.code == "late" and "Maelstrom waits 10 s. " or "", options,
       late.evidence.effects[1] and "" or " to explore"))
-  elseif wait.is_too_large then
-    add("Not tried", "options", "This run is too large to repeat with a longer wait. To see "
-      .. "whether the values are only late, raise --quiet-time.")
+  elseif gap then
+    local is_stuck = finding.first(run.findings, "stuck")
+    add("Not tried", "options", ("%s: %s. To see, raise %s%s."):format(
+      is_stuck and "The nodes may recover later" or "The values may be late", gap,
+      is_stuck and "--recovery" or "--quiet-time",
+      options and wait.options["quiet-time"] and (" above %g"):format(wait.options["quiet-time"])
+        or ""), "not waited")
   elseif wait.unreached then
     add("Not tried", "options", ("The nodes are too busy for a wait until their timer of %d s. If "
       .. "that repairs this, raise --recovery and --quiet-time."):format(wait.unreached))
   end
-  if options and not wait.delay then
+  if options and not (wait.delay or gap) then
     add("Waited", timing.had_long_outage(run) and "options" or "history",
       ("It does not pass with %s either."):format(options))
   end

@@ -1,6 +1,7 @@
 --- Finds the defects that a run proves and that its checker overlooks. A mere suspicion is no
 --- defect; it stays a warning. A workload finds its own with `defects(result, proof)`.
 
+local anomalies = require "sim.diagnosis.anomalies"
 local ending = require "sim.diagnosis.ending"
 local extension = require "sim.base.extension"
 local faults = require "sim.nemesis.faults"
@@ -88,7 +89,7 @@ local function find_in_history(proof, result, report)
     local wrong = {}
     words[name].known(result, wrong)
     if wrong[1] then
-      proof:defect("workload", table.concat(wrong, ", "))
+      proof:defect("workload", anomalies(wrong))
     end
   end
   local prove = workloads.get(name).defects

@@ -14,38 +14,37 @@ local FIGURES = { -- name, kind, before, now, the line
 }
 
 -- A run with the figures of one column.
-local function run(column, verdict)
+local function run(column, verdict, evidence)
   local figures = {}
   for _, figure in ipairs(FIGURES) do
     figures[#figures + 1] = figure[column]
       and { name = figure[1], kind = figure[2], value = figure[column] } or nil
   end
-  return { fingerprint = tostring(column), figures = figures, verdict = verdict
-    or { mark = "VALID", valid = true, headline = "every echo came back", rows = {} } }
+  return { fingerprint = tostring(column), figures = figures, evidence = { { evidence } },
+    verdict = verdict or { mark = "VALID", valid = true, headline = "every echo came back" } }
 end
 
 describe("./sim watch", function()
   it("shows how much each figure has changed", function()
     local text = watch.render(run(3), run(4)):gsub(" +", " ")
-    assert.equal(" ✔ VALID every echo came back\n before now\n",
-      text:sub(1, text:find("now\n") + 3))
+    assert.matches("^ before now\n.*\n ✔ VALID every echo came back\n$", text)
     for _, figure in ipairs(FIGURES) do
       assert.matches("\n " .. figure[1] .. " " .. figure[5] .. "\n", text, 1, true)
     end
   end)
 
   it("shows a change of the verdict, and what handlers raised", function()
-    local bad = run(4, { mark = "INVALID", valid = false, headline = "3 echoes wrong",
-      rows = { { label = "Script errors", text = "n1: x.lua:3: boom", about = "nodes" } } })
-    assert.matches("^ ✘ INVALID %(was VALID%)  3 echoes wrong\n Script errors: n1: x.lua:3: boom\n",
+    local bad = run(4, { mark = "INVALID", valid = false, headline = "3 echoes wrong" },
+      "Script errors: n1: x.lua:3: boom")
+    assert.matches(" ✘ INVALID %(was VALID%)  3 echoes wrong\n Script errors: n1: x.lua:3: boom\n",
       watch.render(run(3), bad))
-    assert.matches("^ X INVALID  3 echoes wrong\n", watch.render(bad, bad, { ascii = true }))
+    assert.matches("\n X INVALID  3 echoes wrong\n", watch.render(bad, bad, { ascii = true }))
   end)
 
   it("breaks long errors between words, at the width of the terminal", function()
     local long = ("use a colon "):rep(20)
-    local text = watch.render(nil, run(4, { mark = "INVALID", valid = false, headline = long,
-      rows = { { label = "Script errors", text = long, about = "nodes" } } }), { width = 80 })
+    local text = watch.render(nil, run(4, { mark = "INVALID", valid = false, headline = long },
+      long), { width = 80 })
     for line in text:gmatch("[^\n]+") do
       assert(utf8.len(line) <= 80, line)
     end
@@ -53,7 +52,7 @@ describe("./sim watch", function()
   end)
 
   it("shows no figures when it is the same run", function()
-    assert.equal(" ✔ VALID  every echo came back\n the same run, to the last message\n",
+    assert.equal(" the same run, to the last message\n ✔ VALID  every echo came back\n",
       watch.render(run(3), run(3)))
   end)
 

@@ -32,7 +32,7 @@ local function delivered(time_us, id, src, dest, body)
 end
 
 describe("a value is lost because", function()
-  local ONCE = "n0 sent it to n1 once, at 5.000 s, %s, and never again"
+  local ONCE = "n0 sent it to n1 once, at 5.000 s, %s, and not again before the run ended"
   local CUT = "during a partition from 3.000 s to 7.400 s"
   local VALUE = '{"type":"news","values":[7]}'
 
@@ -66,7 +66,8 @@ describe("a value is lost because", function()
   end)
 
   it("its senders gave up", function()
-    assert.equal("n2 sent it to n1 2 times, last at 7.000 s, " .. CUT .. ", and never again; what "
+    assert.equal("n2 sent it to n1 2 times, last at 7.000 s, " .. CUT .. ", and not again "
+      .. "before the run ended; what "
       .. "n0 sent was lost too", cause(fault("partition", { cut = { n1 = { "n0", "n2" } } }),
       event(5000000, "send", 2, "n0", "n1", VALUE) .. delivered(5000000, 3, "n0", "n2", VALUE)
       .. event(6000000, "send", 4, "n2", "n1", VALUE)
@@ -75,7 +76,8 @@ describe("a value is lost because", function()
 
   it("it never reached the node that would have passed it on", function()
     assert.equal("nobody sent it to n1; n0 sent it to n2 once, at 5.000 s, " .. CUT
-      .. ", and never again", cause(fault("partition", { cut = { n2 = { "n0" } } }),
+      .. ", and not again before the run ended",
+      cause(fault("partition", { cut = { n2 = { "n0" } } }),
       delivered(1000000, 2, "n2", "n1", '{"values":[3]}')
       .. event(5000000, "send", 3, "n0", "n2", VALUE)))
   end)
@@ -89,7 +91,7 @@ describe("a value is lost because", function()
 
   it("the node that got it lost it", function()
     local got = delivered(5000000, 2, "n0", "n1", VALUE)
-    assert.equal("n1 got it from n0 at 5.000 s, in a message of the type news",
+    assert.equal('n1 got that number from n0 at 5.000 s, in {"type":"news","values":[7]}',
       cause({}, got))
     assert.equal("n1 got it from n0 at 5.000 s, and was killed at 6.000 s",
       cause({ { fault = "kill", from_us = 6000000, to_us = 7000000, silenced = { "n1" } } }, got))

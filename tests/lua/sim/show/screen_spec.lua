@@ -87,8 +87,6 @@ describe("the screen", function()
  25 nodes · grid · 100 operations/s for 20 s · latency 100 ms constant
  ──────────────────────────────────────────────────────────────────────────────
 
- ✔ VALID            35 values reached every reader: none lost, none twice
-
  Messages               per op      sent  received
  between servers          17.4     1,234     1,233
  with clients             56.3     4,000     3,999
@@ -111,6 +109,11 @@ describe("the screen", function()
  Run it again
    ./sim test -w broadcast --bin "./node challenges/broadcast_3e.lua" \
      --node-count 25 --rate 100 --time-limit 20 --latency 100 --seed 7
+ ──────────────────────────────────────────────────────────────────────────────
+ ✔ VALID            35 values reached every reader: none lost, none twice
+
+ See what happened
+   ./sim report --open store/broadcast/1
 ]], render(good_run()))
   end)
 
@@ -125,8 +128,11 @@ describe("the screen", function()
     has(text, "✘ INVALID 2 values lost")
     has(text, "value 2: n2 acknowledged it at 0.021 s; n4 still showed it at 0.100 s; the read at "
       .. "n5 that began at 0.200 s misses it.")
-    has(text, "value 3: n3 acknowledged it at 0.031 s; no read ever showed it; the read at n5")
-    assert.not_matches("value 1:", text)
+    assert.not_matches("value [13]:", text)
+    h = history.new()
+    h:did(30, "n3", "broadcast", 3)
+    h:did(200, "n5", "read", nil, {})
+    has(render(h.ops), "value 3: n3 acknowledged it at 0.031 s; no read ever showed it; the read")
   end)
 
   it("tells the events of a lost value in order, also if they overlap", function()
@@ -137,8 +143,9 @@ describe("the screen", function()
     h:did(200, "n4", "read", nil, {})
     local text = render(history.number(h.ops))
     local rest = "; no read that began later showed it; the read at n4 that began at 0.200 s misses"
-    has(text, "value 1: n3 showed it at 0.105 s" .. rest)
     has(text, "value 2: n2 acknowledged it at 0.101 s" .. rest)
+    h.ops[#h.ops].result = { 2 }
+    has(render(history.number(h.ops)), "value 1: n3 showed it at 0.105 s" .. rest)
   end)
 
   it("says what was twice, and what nobody sent", function()

@@ -1,0 +1,93 @@
+--- The timers and the waiting tasks of scripts at one instant, by line. A run that lacks values or
+--- replies lists them, and blames none.
+
+local facts = require "sim.diagnosis.facts"
+local format = require "sim.base.format"
+local schema = require "sim.base.schema"
+
+---@class sim.Pending all of one kind at one line
+---@field kind "timer"|"handler"|"task"
+---@field place string file and line
+---@field is_library boolean
+---@field count integer
+---@field node string the first that has one
+---@field node_count integer
+---@field time integer when they were counted, in nanoseconds since the load began
+---@field period_us integer? the longest
+---@field left_us integer? until the last one is due; nil if they have no time-out
+---@field age_us integer? of the youngest handler
+
+local pending = {}
+
+local whole, text = schema.integer, schema.text
+pending.schema = schema.list(schema.object(
+  { kind = text, place = text, count = whole, node = text, node_count = whole, time = whole },
+  { period_us = whole, left_us = whole }, schema.any))
+
+---@param a sim.Pending
+---@param b sim.Pending
+---@return boolean
+local function comes_first(a, b)
+  if a.is_library ~= b.is_library then
+    return b.is_library
+  elseif a.kind ~= b.kind then
+    return a.kind < b.kind
+  end
+  return #a.place < #b.place or #a.place == #b.place and a.place < b.place
+end
+
+---@param run sim.Driver
+---@return sim.Pending[]? all those of the user's files first; nil if there are none
+function pending.read(run)
+  local all, by_line, last_node = {}, {}, {}
+  for _, id in ipairs(run.opts.nodes) do
+    for _, wait in ipairs((select(3, run.world:timers(id)))) do
+      local key = wait.kind .. wait.line .. ":" .. wait.file
+      if not by_line[key] then
+        by_line[key] = { kind = wait.kind, place = facts.place(wait) or "?", count = 0, node = id,
+          node_count = 0, is_library = facts.is_librarys(wait), time = run:time_us() * 1000 }
+        table.insert(all, by_line[key])
+      end
+      local of = by_line[key]
+      of.count = of.count + 1
+      if last_node[key] ~= id then
+        last_node[key], of.node_count = id, of.node_count + 1
+      end
+      of.period_us = wait.period_us and math.max(of.period_us or 0, wait.period_us) or of.period_us
+      of.left_us = wait.left_us and math.max(of.left_us or 0, wait.left_us) or of.left_us
+      of.age_us = wait.age_us and math.min(of.age_us or wait.age_us, wait.age_us)
+    end
+  end
+  table.sort(all, comes_first)
+  return all[1] and all
+end
+
+---@param microseconds integer
+---@return string
+local function duration(microseconds)
+  local seconds = microseconds / 1e6
+  return (seconds >= 100 and format.whole(seconds) or ("%.3g"):format(seconds)) .. " s"
+end
+
+--- Such as "mine.lua:8: a timer every 200 s, on 5 nodes".
+---@param of sim.Pending
+---@return string
+function pending.describe(of)
+  local what = of.count == of.node_count and "a " .. of.kind or format.count(of.count, of.kind)
+  local how
+  if of.period_us then
+    how = "every " .. duration(of.period_us)
+  elseif of.left_us == 0 then
+    how = "waking up just now"
+  elseif of.kind == "timer" then
+    how = "due within " .. duration(of.left_us or 0)
+  elseif of.left_us then
+    how = ("waiting up to %s more"):format(duration(of.left_us))
+  else
+    how = "waiting without a time-out"
+  end
+  return format.clean(("%s: %s %s, on %s"):format(of.place, what, how,
+    of.node_count == 1 and of.node or format.count(of.node_count, "node")))
+end
+
+return pending

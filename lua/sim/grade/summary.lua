@@ -1,0 +1,89 @@
+--- The last screen of `challenge`: a table of its results, and one next command.
+
+local closing = require "sim.show.closing"
+local description = require "sim.options.description"
+local lists = require "sim.base.lists"
+local next_step = require "sim.show.next_step"
+local parser = require "sim.options.parser"
+local printer = require "sim.options.printer"
+local program = require "cli.program"
+local show = require "sim.grade.show"
+
+---@class sim.Graded
+---@field graded sim.Grade[]
+---@field missing string[]? in a repository: the challenges without a program
+---@field not_run sim.Entry[]? after an interrupt
+
+local WIDTH = 80
+
+-- Explains a failure or a doubt, or tries more runs after a pass.
+---@param result sim.Grade
+---@return sim.NextStep?
+local function step_of(result)
+  local attempt = result.is_passed and result.doubted or result.shown
+  if result.is_passed and not result.doubted then
+    return { heading = "Other runs may still break it. This searches for one",
+      command = printer.command(
+        description.only(assert(result.opts), { "bin", "native", "wasm", "real-time" }),
+        { command = "explore --challenge " .. result.task.name, any_seed = true }) }
+  end
+  return attempt and next_step.of(attempt.step, assert(parser.parse_run(attempt.arguments)),
+    { challenge = result.task.name })
+end
+
+---@param graded sim.Grade[]
+---@return string
+local function count(graded)
+  local passed = #lists.filter(graded, function(result) return result.is_passed end)
+  local doubted = #lists.filter(graded, function(result) return result.doubts[1] end)
+  local unjudged = #lists.filter(graded, function(result) return result.cannot_judge end)
+  return ("%d of %d passed%s%s."):format(passed, #graded,
+    doubted > 0 and (", %d with warnings"):format(doubted) or "",
+    unjudged > 0 and ("; %d could not be judged"):format(unjudged) or "")
+end
+
+---@param not_run sim.Entry[]
+---@return string
+local function interruption(not_run)
+  local left = {}
+  for _, entry in ipairs(not_run) do
+    if left[#left] ~= entry.task.name then
+      table.insert(left, entry.task.name)
+    end
+  end
+  return "Interrupted" .. (left[1] and " before a verdict for " .. table.concat(left, ", ") or "")
+    .. "."
+end
+
+-- The first failure, or else the first doubt, or else the last pass.
+---@param graded sim.Grade[]
+---@return sim.Grade?
+local function most_urgent(graded)
+  return lists.find(graded, function(result) return not (result.is_passed or result.problem) end)
+    or lists.find(graded, function(result) return result.problem or result.doubts[1] end)
+    or graded[#graded]
+end
+
+---@param all sim.Graded
+---@param style table see cli.terminal
+---@return string
+return function(all, style)
+  local graded, urgent = all.graded, most_urgent(all.graded)
+  local lines = { graded[2] and count(graded) }
+  if all.missing and all.missing[1] then
+    table.insert(lines, ("No program is named after %s."):format(table.concat(all.missing, ", ")))
+  end
+  if urgent and urgent.verdict.kind == "over the limits" and urgent.shown.verdict.valid == true then
+    table.insert(lines, program.sim .. " help variants compares ways to send less and be quicker.")
+  end
+  lists.append(lines, next_step.lines(urgent and step_of(urgent), style.width or WIDTH))
+  if all.not_run then
+    table.insert(lines, interruption(all.not_run))
+  end
+  local is_in_view = #graded == 1 and closing.room(
+    { show.text(graded[1], style, all.missing ~= nil), table.unpack(lines) }, style.width) >= 0
+  local rows = lists.map(is_in_view and {} or graded, function(result)
+    return show.row(result, style, graded[2] ~= nil)
+  end)
+  return table.concat(lists.map(lists.append(rows, lines), function(line) return line .. "\n" end))
+end

@@ -1,0 +1,75 @@
+--- Chooses the one command that follows a verdict.
+
+local challenges = require "sim.options.challenges"
+local escape = require "sim.base.escape"
+local finding = require "sim.verdict.finding"
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+local look_inside = require "sim.show.look_inside"
+local printer = require "sim.options.printer"
+local program = require "cli.program"
+local verdicts = require "sim.show.verdict"
+
+--- story: shrink the run. inside: dump its nodes. report: open its page.
+---@alias sim.StepKind "story"|"inside"|"report"
+
+---@class sim.NextStep
+---@field heading string
+---@field command string
+
+local next_step = {}
+
+---@type sim.Code[]
+local HAS_STORY = { "broken fact", "script error", "late", "late recovery", "stuck", "history",
+  "defect", "inconclusive", "availability", "diverged", "no success" }
+
+--- Returns nil after an interrupt, and for an error that shows its line.
+---@param run sim.Run
+---@param decision sim.Decision
+---@return sim.StepKind?
+function next_step.kind(run, decision)
+  local cause, engine = decision.cause, run.opts.engine or {}
+  local shows_line = finding.first(decision.findings, "endless loop") and engine.is_script
+    or finding.first(decision.findings, "script error")
+      and verdicts.excerpts(verdicts.of(run, decision))[1]
+  if shows_line or finding.first({ cause }, "interrupted") then
+    return nil
+  elseif not (cause and engine.is_virtual and look_inside.is_worth(run)) or run.interrupted then
+    return "report"
+  elseif engine.server or run.opts.load or cause.code == "exited" then
+    return "inside" -- servers take minutes to shrink, and a listed load is shrunk already
+  end
+  return lists.contains(HAS_STORY, cause.code) and "story" or "report"
+end
+
+---@param kind sim.StepKind?
+---@param opts sim.Description of the run
+---@param where {challenge: string?, store: string?} the user's --challenge, and the run's folder
+---@return sim.NextStep?
+function next_step.of(kind, opts, where)
+  local function command(words)
+    return printer.command(opts, { command = words, challenge = where.challenge,
+      presets = where.challenge and challenges.presets(where.challenge, opts.given) })
+  end
+  if kind == "story" then
+    return { heading = "See the steps that lead to this", command = command("shrink") }
+  elseif kind == "inside" then
+    return { heading = look_inside.HEADING,
+      command = assert(look_inside.command(opts, where.store)) }
+  end
+  return kind and { heading = "See what happened", command = where.store
+    and ("%s report --open %s"):format(program.sim, escape.path(where.store))
+    or command("test --open") }
+end
+
+--- A step in lines that can be copied.
+---@param step sim.NextStep?
+---@param width integer
+---@return string[]
+function next_step.lines(step, width)
+  return step and lists.append({ step.heading .. ":" },
+    lists.map(format.shell_lines(step.command, width - 2), function(line) return "  " .. line end))
+    or {}
+end
+
+return next_step
