@@ -1,23 +1,28 @@
 #include "unit.h"
 
+#include "callers.h"
+
 #include <stdlib.h>
 
-enum { MOST_TESTS = 32 };
-
-static struct CMUnitTest tests[MOST_TESTS];
+static struct CMUnitTest *tests;
 static size_t count;
 
-void assert_slice_equal(struct slice got, struct slice expected)
+void unit_compare(struct slice got, struct slice expected, const char *file, int line)
 {
-  if (!slice_equal(got, expected))
-    fail_msg("%.*s, expected %.*s", (int)got.length, got.data, (int)expected.length, expected.data);
+  if (slice_equal(got, expected))
+    return;
+  print_error("%.*s, expected %.*s\n", (int)got.length, got.data, (int)expected.length,
+              expected.data);
+  _fail(file, line);
 }
 
 void unit_add(const char *name, CMUnitTestFunction test)
 {
-  if (count == MOST_TESTS)
-    abort();
-  tests[count++] = (struct CMUnitTest){.name = name, .test_func = test};
+  struct CMUnitTest *more = realloc(tests, (count + 1) * sizeof *tests);
+  assert_non_null(more);
+  tests = more;
+  tests[count++] =
+    (struct CMUnitTest){.name = name, .test_func = test, .setup_func = callers_set_up};
 }
 
 int unit_run(void)

@@ -38,9 +38,10 @@
 #define COUNT_OF(array) (sizeof(array) / sizeof *(array))
 
 /* Compares a slice with another one, or with a zero-terminated text. */
-void assert_slice_equal(struct slice got, struct slice expected);
+#define assert_slice_equal(...) unit_compare(__VA_ARGS__, __FILE__, __LINE__)
 #define assert_slice(slice, text) assert_slice_equal(slice, slice_of(text))
 
+void unit_compare(struct slice got, struct slice expected, const char *file, int line);
 void unit_add(const char *name, CMUnitTestFunction test);
 
 /* Runs the tests. Returns the exit status. A program that needs a main function of its own calls it
