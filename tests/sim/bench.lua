@@ -52,24 +52,39 @@ function bench.verdict(run)
   return verdicts.line(verdicts.of(run))
 end
 
+-- Raises unless a condition holds, with the run's headline, its script's line and its command.
+function bench.expect(condition, run)
+  if condition then
+    return
+  end
+  local verdict = verdicts.of(run)
+  local lines = { verdicts.line(verdict) }
+  for _, row in ipairs(verdict.rows) do
+    if row.severity ~= "figure" then
+      table.insert(lines, (row.label == "" and "  " or row.label .. ": ") .. verdicts.text(row))
+    end
+  end
+  error(table.concat(lines, "\n", 1, math.min(#lines, 20)) .. "\n" .. run.command, 0)
+end
+
+-- Checks that a run is valid, and returns it.
+function bench.must_be_valid(run)
+  local beyond = (run.results.workload or {})["beyond-elle"] or {}
+  bench.expect(run.results["valid?"] == true and not run.problems[1] and not beyond[1], run)
+  return run
+end
+
 -- The same as bench.run, for a run that must be valid.
 function bench.valid(...)
-  local run = bench.run(...)
-  local problem = run.problems[1]
-  assert(not problem, problem and ("%s: %s: %s"):format(run.command, problem.node, problem.text))
-  local verdict = run.results["valid?"]
-  assert(verdict == true, ("%s: valid? %s"):format(run.command, tostring(verdict)))
-  local beyond = run.results.workload["beyond-elle"] or {}
-  assert(not beyond[1], ("%s: %s"):format(run.command, beyond[1]))
-  return run
+  return bench.must_be_valid(bench.run(...))
 end
 
 -- Checks the workload's verdict, and convergence if it was asked for. Ignores availability, since
 -- faults such as kills may let no operation succeed.
 function bench.kept(run)
   local cause = run.decision.mark == "INVALID" and run.decision.cause
-  assert(not cause or cause.code == "availability" or cause.code == "no success"
-    or cause.code == "nothing to judge", run.command)
+  bench.expect(not cause or cause.code == "availability" or cause.code == "no success"
+    or cause.code == "nothing to judge", run)
 end
 
 -- Runs a challenge with another line in place of the one that matches a pattern.

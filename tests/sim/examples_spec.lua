@@ -16,7 +16,7 @@ describe("the example", function()
       local results = json.decode(shell.output(("./sim test %s.lua -w %s_workload.lua --json "
         .. "--node-count 3 --time-limit 8 --rate 20 --seed 1 --strict --no-report --store %s "
         .. "--faults partition:n0@1-4,kill:n1@5-6"):format(path, path, sh:path("store"))))
-      assert.is_true(results["valid?"])
+      assert.is_true(results["valid?"], results["verdict-record"].headline)
     end)
   end
 

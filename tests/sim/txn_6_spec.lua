@@ -30,10 +30,7 @@ local function each_seed(count, script, options, judge)
   end
 end
 
-local function must_be_valid(run)
-  local beyond = run.results.workload["beyond-elle"] or {}
-  assert(run.results["valid?"] == true and not beyond[1] and not run.problems[1], run.command)
-end
+local must_be_valid = bench.must_be_valid
 
 describe("transactions on a single node (6a)", function()
   it("are strict-serializable", function()
