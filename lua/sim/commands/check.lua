@@ -6,6 +6,7 @@ local failure = require "sim.base.failure"
 local json = require "hearsay.json"
 local keys = require "sim.store.keys"
 local lone_history = require "sim.store.lone_history"
+local maelstrom_run = require "sim.store.maelstrom_run"
 local marks = require "sim.verdict.marks"
 local models = require "sim.checkers.txn.models"
 local results = require "sim.run.results"
@@ -85,15 +86,23 @@ local function open(opts)
 end
 
 function check.main(opts)
-  local run = open(opts)
+  local folder = opts.operand or "store/latest"
+  local logged = maelstrom_run.is_in(folder) and maelstrom_run.problems(folder) or {}
+  local run, why, status = failure.catch(open, opts)
+  if not run then -- a node that crashes at its start leaves no history
+    return nil, logged[1] and why .. "\n" .. logged[1].text or why, status
+  end
   local before = run.results
   run.results, run.details = results.build(run)
   local verdict = verdicts.of(run)
   for _, notice in ipairs(verdicts.limits(verdict)) do
     io.stdout:write("Simulator limit: ", notice, "\n")
   end
-  io.stdout:write(verdict.mark ~= marks.word(verdict.valid) and "! " or "", verdicts.line(verdict),
-    "\n")
+  local has_doubt = verdict.mark ~= marks.word(verdict.valid) or verdict.valid == true and logged[1]
+  io.stdout:write(has_doubt and "! " or "", verdicts.line(verdict), "\n")
+  for _, problem in ipairs(logged) do
+    io.stdout:write(table.concat({ problem.text, table.unpack(problem.excerpt) }, "\n  "), "\n")
+  end
   for _, row in ipairs(verdict.rows) do
     if row.severity ~= "figure" and row.severity ~= "limit" then
       io.stdout:write(row.label == "" and "  " or row.label .. ": ", verdicts.text(row, run.store),

@@ -4,6 +4,7 @@ local data = require "sim.report.data"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
+local lists = require "sim.base.lists"
 local lone_history = require "sim.store.lone_history"
 local maelstrom_run = require "sim.store.maelstrom_run"
 local results = require "sim.run.results"
@@ -26,13 +27,27 @@ local function joint_verdict(ours, theirs)
       or "Maelstrom left no verdict; see jepsen.log", ours.word:lower(), ours.headline) }
 end
 
+-- Puts what the logs show before the findings of the history.
+---@param built table
+---@param problems sim.LoggedProblem[]
+local function add_problems(built, problems)
+  local verdict = built.verdict
+  built.verdict = { mark = verdict.mark == "VALID" and "DEFECT" or verdict.mark,
+    word = verdict.word, headline = ("%s. %s"):format(problems[1].text, verdict.headline) }
+  built.anomalies = lists.append(lists.map(problems, function(problem)
+    return { label = problem.label, texts = lists.append({ problem.text }, problem.excerpt),
+      proofs = json.array() }
+  end), built.anomalies)
+end
+
 --- Raises a failure if the history is missing, or cannot be judged.
 ---@param folder string
 ---@return table data as from sim.report.data
 return function(folder)
   local path, stored = folder .. "/history.edn", maelstrom_run.read(folder)
-  failure.need(system.exists(path),
-    folder .. ": Maelstrom has stored no history for this run; see its jepsen.log and node-logs")
+  local problems = maelstrom_run.problems(folder)
+  failure.need(system.exists(path), folder .. ": Maelstrom has stored no history for this run; "
+    .. (problems[1] and problems[1].text or "see its jepsen.log and node-logs"))
   local run = lone_history.open(path, {})
   run.store, run.counts = folder, stored.counts or run.counts
   run.results, run.details = results.build(run)
@@ -42,6 +57,9 @@ return function(folder)
     load_us = math.min(run.duration_us, (stored.time_limit or math.huge) * 1e6),
     duration_us = run.duration_us }
   built.verdict = joint_verdict(built.verdict, stored.verdict)
+  if problems[1] then
+    add_problems(built, problems)
+  end
   built.faults = json.array(maelstrom_run.partitions(folder, run.duration_us))
   if not stored.counts then
     built.net, built.figures.servers = nil, stored.figures.servers

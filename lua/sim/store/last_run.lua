@@ -110,8 +110,8 @@ function last_run.remember(seen, opts)
     after = latest() }, true) .. "\n")
 end
 
---- Remembers the run that `challenge` has shown: the first failure, or else the first doubt, or else
---- the last pass.
+--- Remembers the run that `challenge` has shown: the first failure, or else the first doubt, or
+--- else the last pass.
 ---@param graded sim.Grade[]
 function last_run.remember_grades(graded)
   local result = lists.find(graded, function(one) return not (one.is_passed or one.problem) end)
@@ -142,10 +142,10 @@ end
 ---@return sim.LastRun?
 function last_run.read()
   local written = lists.find(places(), function(folder)
-    return system.run("test -w " .. escape.path(folder))
+    return system.run("test -w " .. escape.path(folder .. "/."))
   end)
   local last = json.decode(system.read((written or STORE) .. "/" .. NAME) or "null")
-  return not check(last) and last.after == latest() and last or nil
+  return type(last) == "table" and not check(last) and last.after == latest() and last or nil
 end
 
 --- The files that differ from those that a run has read.

@@ -1,12 +1,14 @@
 --- Reads the folder of a run that Maelstrom stored: its log, its results and its partitions.
 --- sim.store.lone_history reads the operations. The messages are in a binary format that we skip.
 
+local crashes = require "sim.program.crashes"
 local edn_reader = require "sim.store.edn_reader"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
 local system = require "sim.base.system"
+local tree = require "sim.program.tree"
 
 ---@class sim.MaelstromRun what the files say; a run that broke off lacks some of them
 ---@field arguments string? those of `maelstrom test`
@@ -16,6 +18,11 @@ local system = require "sim.base.system"
 ---@field lost number? values, of a broadcast or a set
 ---@field counts table? of messages, as in a run
 ---@field figures table some of those in sim.run.results
+
+---@class sim.LoggedProblem
+---@field label string
+---@field text string names the node
+---@field excerpt string[] the quoted lines of a script
 
 local maelstrom_run = {}
 
@@ -90,6 +97,44 @@ function maelstrom_run.read(folder)
       most = number_at(results, "workload", "stable-latencies", "1"), unit = "stable everywhere",
       ok = number_at(results, "availability", "ok-fraction") },
   }
+end
+
+-- A line of a script's log without its time and node.
+---@param line string
+---@return string
+local function unstamped(line)
+  return (line:gsub("^%s*%d+%.%d%d%d %S+ ", ""))
+end
+
+--- The nodes that jepsen.log reports as crashed, and then the errors in the other nodes' logs.
+---@param folder string
+---@return sim.LoggedProblem[]
+function maelstrom_run.problems(folder)
+  local problems, has_crashed = {}, {}
+  local function add(label, text, log)
+    table.insert(problems, { label = label, text = format.clean(text),
+      excerpt = lists.map(crashes.excerpt(log) or {}, format.clean) })
+  end
+  local jepsen_log = system.read(folder .. "/jepsen.log") or ""
+  for id, status in jepsen_log:gmatch("Node ([^%s/]+) crashed with exit status (%d+)") do
+    if not has_crashed[id] then
+      local log = system.read(("%s/node-logs/%s.log"):format(folder, id)) or ""
+      local words = crashes.last_words(log)
+      has_crashed[id] = true
+      add("Crashed nodes", ("%s crashed with exit status %s%s"):format(id, status,
+        words and "; it logged: " .. unstamped(words) or ""), log)
+    end
+  end
+  for _, path in ipairs(tree.glob(folder, { "node-logs/*.log" })) do
+    local id, log = tree.stem(tree.name(path)), system.read(path) or ""
+    local count, first = crashes.find(log)
+    if first and not has_crashed[id] then
+      add("Errors in the logs", ("%s logged %s: %s"):format(id,
+        count == 1 and "an error" or format.count(count, "error") .. ", first", unstamped(first)),
+        log)
+    end
+  end
+  return problems
 end
 
 --- The partitions in the history, with the fields of a fault that the page draws.
