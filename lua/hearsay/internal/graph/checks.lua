@@ -62,7 +62,10 @@ function checks.cleaned(made, ids, node_of)
       strangers[tostring(key)] = true
     end
   end
-  if next(strangers) then
+  if made[1] and type(made[1]) ~= "table" then
+    failure.raise(("expected a table from each id to its neighbours, such as { %s = { %q }, .. }, "
+      .. "and not one list"):format(ids[1], ids[#ids]))
+  elseif next(strangers) then
     failure.raise(checks.unknown(sorted.keys(strangers)[1], ids))
   end
   for _, id in ipairs(ids) do
