@@ -15,6 +15,7 @@ COMMANDS = {
     "partitioned": THREE_E + ["--nemesis", "partition"],
     "chosen": ["challenges/broadcast_3e.lua", "topology=random:4", "--challenge", "3d",
                "--time-limit", "2"],
+    "over": ["challenges/broadcast_3d.lua", "topology=tree4", "--challenge", "3d"],
     "long": ["challenges/broadcast_3b.lua", "--time-limit", "1",
              "--load", '[[0.1,0,"broadcast",123456789012]]'],
     "lossy": ["--bin", "challenges/broadcast_3b.lua", "--rate", "20", "--time-limit", "20",
