@@ -90,7 +90,27 @@ local function raft(bench)
     figure = medians[1], baseline = medians[2] })
 end
 
+-- Failing runs of 3e with their pages, beside the same script when it passes.
+local function failures(bench)
+  local function cost_of(parameter, status)
+    local command = ("./sim test tests/bench/scripts/whole_sets.lua %s --challenge 3e --store "
+      .. "%s/store; test $? = %d"):format(parameter, bench.folder, status)
+    return function()
+      return bench.measure("feed", "/dev/null", "sh -c " .. shell.quote(command)).cpu_s * 1e3
+    end
+  end
+  local medians = sample.interleaved(3,
+    { cost_of("skip=n24", 1), cost_of("period=100", 1), cost_of("", 0) })
+  for i, name in ipairs({ "failing run, lost values", "failing run, late values" }) do
+    bench.report({ group = "bench", name = name, unit = "ms", figure = medians[i],
+      baseline = medians[3] })
+  end
+end
+
 function simulation.run(bench)
+  if bench.wants("failing") then
+    failures(bench)
+  end
   if bench.wants("Raft") then
     raft(bench)
   end
