@@ -165,33 +165,27 @@ describe("one judge:", function()
     end
   end)
 
-  local CHALLENGES = { broadcast = "3c", counter = "4", g = "g-set", kafka = "5b", lin = "lin-kv",
-    raft = "lin-kv", txn = "6c", unique = "2" }
-  local IS_PART = { ["kafka_logs.lua"] = true, ["txn_db.lua"] = true }
-
   -- A heavy challenge is quick only for a node that fails at a tenth of its load.
   local function is_quick(name, path)
     return challenges.describe(challenges.tasks[name]).rate < 1000 or sim(
       ("test --no-report --rate 100 --challenge %s %s"):format(name, shell.quote(path))).status == 1
   end
 
-  for _, file in ipairs(shell.lines(shell.output("ls tests/sim/broken") .. "\n")) do
-    local name, path = CHALLENGES[file:match("^%a+")], sh.root .. "/tests/sim/broken/" .. file
-    if not IS_PART[file] then
-      it(file .. " #full", function()
-        local options = name and challenges.tasks[name].options .. " --rate 30 --time-limit 10"
-          or ""
-        if name and is_quick(name, path) then
-          local run = data_of("challenge --seeds 1", name .. " " .. shell.quote(path))
-            .challenges[1].runs[1]
-          assert.equal(run[KEY].kind, kind_of(run.command), run.command)
-        end
-        local command = ("sim test %s %s"):format(shell.quote(path), options)
-        local failed = explore(path, "--seeds 5 --no-shrink "
-          .. (name and "--rate 30 --time-limit 10 --challenge " .. name or "")).failures[1]
-        expect_everywhere(failed and failed[KEY].kind or kind_of(command),
-          failed and failed.command or command)
-      end)
-    end
+  for _, node in ipairs(dofile("tests/cli/broken_nodes.lua")(sh.root)) do
+    local name, path = node.challenge, node.path
+    it(node.file .. " #full", function()
+      local options = name and challenges.tasks[name].options .. " --rate 30 --time-limit 10"
+        or ""
+      if name and is_quick(name, path) then
+        local run = data_of("challenge --seeds 1", name .. " " .. shell.quote(path))
+          .challenges[1].runs[1]
+        assert.equal(run[KEY].kind, kind_of(run.command), run.command)
+      end
+      local command = ("sim test %s %s"):format(shell.quote(path), options)
+      local failed = explore(path, "--seeds 5 --no-shrink "
+        .. (name and "--rate 30 --time-limit 10 --challenge " .. name or "")).failures[1]
+      expect_everywhere(failed and failed[KEY].kind or kind_of(command),
+        failed and failed.command or command)
+    end)
   end
 end)

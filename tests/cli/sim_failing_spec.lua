@@ -1,0 +1,301 @@
+-- #slow
+-- A failing run is repeated at most once, states facts, and ends its screen with the cause.
+
+local finding = require "sim.verdict.finding"
+local json = require "hearsay.json"
+local next_steps = dofile("tests/cli/next_steps.lua")
+local shell = dofile("tests/cli/shell.lua")
+
+local KEY = "verdict-record"
+
+-- A broadcast node that sends nothing by itself. Line 6 is for its timers.
+local NODE = [[local node, values = require "hearsay", require("hearsay.seen").new()
+node.on("topology", function() return { type = "topology_ok" } end)
+node.on("read", function() return { type = "read_ok", messages = values } end)
+node.on("broadcast", function(m) values:add(m.body.message) return { type = "broadcast_ok" } end)
+node.on("news", function(m) values:merge(m.body.values) end) ]]
+  .. [[local function tell(news) for _, id in ipairs(node.peers) do ]]
+  .. [[node.send(id, { type = "news", values = news }) end end
+]]
+local LATE = NODE .. "node.every(40, function() tell(values) end) "
+local LOCKED = [[local node = require "hearsay"
+  local never = node.condition()
+  node.on("echo", function() never:wait() end)]]
+local SMALL = " --node-count 3 --time-limit 5"
+
+local sh = shell.open(teardown)
+os.execute(("ln -s %s/sim %s"):format(sh.root, sh.folder))
+
+local function run(command)
+  local ran = sh:run(command, { cwd = sh.folder })
+  ran.text = ran.out:gsub("%s+", " ")
+  return ran
+end
+
+local function sim(command, script, options)
+  sh:write("mine.lua", script)
+  return run(("./sim %s mine.lua %s"):format(command, options or SMALL))
+end
+
+-- The last 23 rows of a terminal of 80 columns, from the last mark on.
+local function ending_of(out)
+  local rows, lines = 0, shell.lines(out)
+  for at = #lines, 1, -1 do
+    rows = rows + math.max(1, math.ceil(utf8.len(lines[at]) / 80))
+    local sign = lines[at]:match("^ ?(%S+) ")
+    if rows <= 23 and (sign == "✔" or sign == "✘" or sign == "!" or sign == "?") then
+      return table.concat(lines, "\n", at) .. "\n"
+    end
+  end
+  error("no mark on the last screen of:\n" .. out)
+end
+
+describe("the repeat", function()
+  local follow_up = require "sim.run.follow_up"
+  local options = require "sim.options"
+  local runner = require "sim.run.runner"
+
+  -- Returns the run with its follow-up, and the repeats. `before` precedes each of them.
+  local function follow(script, before, ...)
+    local real, repeats = runner.run, {}
+    local opts = options.describe({ sh:write("mine.lua", script), "--node-count", "3",
+      "--time-limit", "5", ... })
+    local first = assert(real(opts))
+    local _ <close> = setmetatable({}, { __close = function() runner.run = real end })
+    function runner.run(...)
+      assert.error_matches(function() first.world:now_us() end, "closed")
+      if before then
+        before()
+      end
+      local other = real(...)
+      table.insert(repeats, other.world:work())
+      return other
+    end
+    return follow_up.of(first), repeats
+  end
+
+  it("is one run, after the first world has closed", function()
+    local late, repeats = follow(LATE)
+    assert.same({ "late", 1 }, { late.decision.cause.code, #repeats })
+  end)
+
+  it("reads early if the nodes are busy, and names a wait that passes", function()
+    local script = LATE .. "node.every(3000, print) node.every(0.02, node.now)"
+    local late = follow(script)
+    local quiet = late.wait.options["quiet-time"]
+    assert.same({ "late", true }, { late.decision.cause.code, quiet < 1000 })
+    assert.equal(0, sim("test", script, SMALL .. " --quiet-time " .. quiet).status)
+  end)
+
+  it("counts bytes as work", function()
+    local lost, repeats = follow(NODE .. [[local pad = ("x"):rep(100000)
+      node.on("pad", function() end)
+      node.every(0.5, function() node.send(node.peers[1], { type = "pad", pad = pad }) end)]])
+    assert.same({ "history", "bound" }, { lost.decision.cause.code, lost.wait.gap })
+    assert.is_true(repeats[1] < 3 * lost.work)
+  end)
+
+  it("ends within a burst of work, and says that the values may be late", function()
+    local ran = sim("test", NODE .. "node.after(30, function() node.every(1e-6, node.now) end)")
+    assert.matches("INVALID %d+ values lost.*may be late: a longer wait is too much work", ran.text)
+    assert.matches("may be late", run("./sim check").text)
+  end)
+
+  it("leaves the first verdict if it lacks memory", function()
+    local lost = follow(LATE, function() error("not enough memory", 0) end)
+    assert.same({ "history", "failed" }, { lost.decision.cause.code, lost.wait.gap })
+  end)
+
+  it("leaves the first verdict to be stored at an interrupt", function()
+    sh:write("mine.lua", NODE .. [[node.after(30, function()
+      node.every(0.001, function() for _ = 1, 1e6 do end end) end)]])
+    local ran = sh:interrupt("./sim test mine.lua" .. SMALL, { cwd = sh.folder, after = 1 })
+    assert.equal(1, ran.status)
+    assert.matches("values lost.*may be late.*interrupted", sh:read("store/latest/screen.txt"))
+  end)
+
+  it("does not follow a script error", function()
+    assert.same({}, select(2, follow(LATE .. "node.after(1, function() error('oh') end)")))
+  end)
+
+  it("does not call a user's workload or fault again", function()
+    for option, module in pairs({ ["-w"] = "workloads.broadcast",
+      ["--nemesis"] = "nemesis.faults.pause" }) do
+      local path = sh:write(module:match("%a+$") .. ".lua",
+        shell.read("lua/sim/" .. module:gsub("%.", "/") .. ".lua"))
+      local lost, repeats = follow(LATE, nil, option, path)
+      assert.same({ "own code", {} }, { lost.wait.gap, repeats })
+    end
+  end)
+end)
+
+describe("a failing run", function()
+  it("lists timers and sleeps of any length", function()
+    assert.matches("Pending at 15 s mine.lua:7: a task waiting up to 4,985 s more, on 3 nodes "
+      .. "mine.lua:6: a timer every 40 s, on 3 nodes", sim("test",
+      LATE .. "\nnode.spawn(function() node.sleep(5000) end)").text, 1, true)
+  end)
+
+  it("shows where handlers wait, and gives no advice about them", function()
+    local text = sim("test", LOCKED, "--node-count 1 --rate 100 --time-limit 10").text
+    assert.matches("mine.lua:3: %d handlers waiting without a time%-out, on n0", text)
+    assert.not_matches("must return", text)
+    assert.matches("waits for its reply Pending", text)
+  end)
+
+  it("is stuck if its probes wait for ever, though later ones succeed", function()
+    local text = sim("test", [[local node, count = require "hearsay", 0
+      local never = node.condition()
+      node.on("echo", function(msg)
+        count = count + 1
+        if count > 1 and count < 20 then never:wait() end
+        return { type = "echo_ok", echo = msg.body.echo }
+      end)]], "--node-count 1 --time-limit 2 --strict --recovery 20").text
+    assert.matches("INVALID n0 is stuck.*mine.lua:5: %d+ handlers", text)
+  end)
+
+  it("counts the requests that timed out in a storm", function()
+    assert.matches("The latest are 100%% news. [%d,]+ requests of the nodes timed out.", sim("test",
+      NODE .. [[node.after(1, function() while true do
+        node.rpc(node.peers[1], { type = "news", values = { 0 } }, 0.0005) end end)]]).text)
+  end)
+
+  it("quotes the line of an error once, and needs no next command", function()
+    for _, reply in ipairs({ "node.rpc(nil, msg.body)", "{ echo = msg.bdy.echo }" }) do
+      local script = ('local node = require "hearsay"\n'
+        .. 'node.on("echo", { echo = "any" }, function(msg) return %s end)'):format(reply)
+      for command, options in pairs({ test = SMALL, ["challenge 1"] = "--seeds 1" }) do
+        local ending = ending_of(sim(command, script, options).out)
+        assert.equal(1, select(2, ending:gsub("mine.lua:2 |", "")), ending)
+        assert.same({}, next_steps.find(ending))
+      end
+    end
+  end)
+
+  local NO_COMMITS = [[local node, entries = require "hearsay", require("hearsay.log").new()
+    node.on("send", function(m)
+      return { type = "send_ok", offset = entries:append(m.body.key, m.body.msg) } end)
+    node.on("poll", function(m)
+      local msgs = {}
+      for key, from in pairs(m.body.offsets) do msgs[key] = entries:read(key, from) end
+      return { type = "poll_ok", msgs = msgs }
+    end)
+    node.on("commit_offsets", function() node.sleep(1000) end)
+    node.on("list_committed_offsets", function() %s end)]]
+
+  it("keeps a long label apart from its text", function()
+    assert.matches("\n No list_committed_offsets\n +n",
+      sim("test", NO_COMMITS:format("error('oh')"):gsub("entries:", "nothing:"),
+        "--time-limit 3").out)
+  end)
+
+  it("is shrunk if failed commits hide its messages", function()
+    local script = NO_COMMITS:format('return { type = "list_committed_offsets_ok", offsets = {} }')
+    assert.not_matches("Retry", sim("test", script, "--challenge 5a").text)
+    local ran = sim("shrink", script, "--challenge 5a")
+    assert.equal(1, ran.status)
+    assert.matches("mine.lua:9: .* waiting .*✘ INVALID: .* never polled", ran.text)
+  end)
+
+  it("names three kinds of anomaly at most", function()
+    local anomalies = require "sim.diagnosis.anomalies"
+    assert.equal("a, b, c", anomalies({ "a", "b", "c" }))
+    assert.equal("a, b and 1 more kind", anomalies({ "a", "b", "c" }, 1))
+    assert.matches("INVALID %S+ %S+ %S+ %S+ %S+ %S+ and %d+ more kind", run("./sim test "
+      .. "challenges/txn_6a.lua -w txn-rw-register --node-count 3 --rate 200 --time-limit 5").text)
+  end)
+
+  it("of a spec says once that no topology came", function()
+    sh:write("two_spec.lua", ([[it("fails", function()
+      require("hearsay.testing").start("challenges/broadcast_3a.lua", { nodes = 2 })
+      assert(false)
+    end) ]]):rep(2))
+    assert.equal('hearsay.testing: note: The nodes got no "topology" message\n',
+      run("./sim test two_spec.lua").err)
+  end)
+end)
+
+describe("the last screen", function()
+  local GOOD = NODE .. "node.every(1, function() tell(values) end)"
+  local SHRINK = "^./sim shrink mine.lua %-%-challenge 3c %-%-seed 1$"
+  for _, case in ipairs({
+    { "test", NODE, "--challenge 3c", "✘", SHRINK },
+    { "test", GOOD, "--challenge 3c", "✔", " report %-%-open store/" },
+    { "test", GOOD, "--challenge 3d --time-limit 2", "!", " report %-%-open store/" },
+    { "challenge 3c", NODE, "--seeds 1", "✘", SHRINK },
+    { "challenge 3c", GOOD, "--seeds 1", "✔", " explore " },
+    { "explore", NODE, "--seeds 1", "✘", " test .*%-%-load" },
+    { "explore", NODE, "--seeds 1 --no-shrink", "✘", " shrink " },
+    { "explore", GOOD, "--seeds 1 --challenge 3b", "✔", "for 600 mine.lua %-%-challenge 3b$" },
+    { "shrink", NODE, "--challenge 3c", "✘", " test .*%-%-load" },
+    { "shrink", GOOD, "--challenge 3c", "✔", " test %-%-open" },
+  }) do
+    local command, script, options, sign, step = table.unpack(case)
+    it(("of %s %s has %s and one command"):format(command, options, sign), function()
+      local ending = ending_of(sim(command, script, options).out)
+      local steps = next_steps.find(ending)
+      assert.same({ sign, 1 }, { ending:match("%S+"), #steps })
+      assert.matches(step, steps[1])
+    end)
+  end
+
+  it("has one lost value, and the report has more", function()
+    assert.equal(1, select(2, sim("test", NODE).text:gsub("acknowledged it", "")))
+    assert.matches("All of them", sh:read("store/latest/report.html"))
+  end)
+
+  it("of several challenges is their table", function()
+    assert.matches("\n ✔ 3a 1 seed passed\n ✘ 3b INVALID: [^\n]*\n ✘ 3c [^\n]*\n ✘ 3d [^\n]*\n"
+      .. " ✘ 3e [^\n]*\n1 of 5 passed.\n[^\n]*\n  ./sim shrink mine.lua %-%-challenge 3b[^\n]*\n$",
+      sim("challenge 3", NODE, "--seeds 1").out)
+  end)
+
+  it("loses no evidence that does not fit", function()
+    local long, closing = ("x"):rep(21 * 80), require "sim.show.closing"
+    assert.same({ long, "", "mark", "first", "step" },
+      closing.lines({ mark = { "mark" }, evidence = { { "first" }, { long } }, step = { "step" } }))
+    assert.same({ long, long, "", "mark" },
+      closing.lines({ mark = { "mark" }, step = { long, long } }))
+  end)
+end)
+
+describe("the next command shows the same finding #full", function()
+  local function cause_of(verdict)
+    local found = finding.first(verdict.findings, verdict.kind) or { code = verdict.kind }
+    return finding.refutes_history(found) and "history" or found.code
+  end
+
+  local function verdict_of(command)
+    local ran = run(command:gsub(" test ", " test --json --no-report ", 1))
+    return assert(json.decode(ran.out), ran.err)[KEY]
+  end
+
+  -- A run that fails: that of its challenge, or else one that a search finds.
+  local function failing_command(node)
+    local command = ("./sim test %s --rate 30 --time-limit 10"):format(node.arguments)
+    if verdict_of(command).mark ~= "VALID" then
+      return command
+    end
+    local found = json.decode(run(("./sim explore %s --seeds 30 --no-shrink --json --threads 1")
+      :format(node.arguments)).out)
+    return found.failures[1] and found.failures[1].command or command
+  end
+
+  for _, node in ipairs(dofile("tests/cli/broken_nodes.lua")(sh.root)) do
+    it("for " .. node.file, function()
+      local command = failing_command(node)
+      local verdict = verdict_of(command)
+      local ending = ending_of(run(command .. " --no-report").out)
+      local step = next_steps.find(ending)[1]
+      if not step then
+        assert.matches("%.lua:%d+ |", ending)
+      elseif step:find("^./sim shrink") then
+        local commands = next_steps.find(run(step).out)
+        assert.equal(cause_of(verdict), cause_of(verdict_of(commands[#commands])), step)
+      else
+        assert.equal(0, run((assert(step:match("^./sim report .*")):gsub(" %-%-open", ""))).status)
+        assert.matches(('"kind":"%s"'):format(verdict.kind), sh:read("store/latest/report.html"))
+      end
+    end)
+  end
+end)
