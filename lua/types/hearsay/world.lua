@@ -244,14 +244,14 @@ function a_world:notes(id, kind) end
 
 ---Counts what a node has done so far.
 ---@param id string
----@return table # `syncs` of its disk, `stalls` of its threads, and `turns` of its program
+---@return table # `syncs` of its disk, `stalls` of its threads, `turns` of its program, and the `timeouts` of a script's requests since its start
 function a_world:activity(id) end
 
 ---The pending timers of a script.
 ---@param id string
 ---@return number[] # the seconds of each one's period, or else until it fires
 ---@return number[] # the seconds of its long timers, sleeps and time-outs since its start
----@return table[] # for each timer and waiting task, its `file` and `line`, and if it has them `left_us` and `period_us`
+---@return table[] # for each timer and waiting task, its `kind` ("timer", "handler" or "task"), `file` and `line`, and if it has them `left_us`, `period_us` and a handler's `age_us`
 function a_world:timers(id) end
 
 ---The memory that a script needs: its Lua state with its sets and logs, and its messages that have
