@@ -48,11 +48,12 @@ describe("./sim watch", function()
   end)
 
   -- Runs with steps in between; returns what it printed, a text a run.
-  local function watch(steps, arguments)
+  local function watch(steps, arguments, is_program)
     local script = TOOLS:gsub("%$SIM", quote(sh.root)):gsub("%$STEPS", (steps:gsub("%%", "%%%%")))
       :gsub("%$ARGUMENTS", arguments or "ours.lua --time-limit 2")
     local ran = sh:run("sh " .. sh:write("steps.sh", script), { cwd = sh.folder })
-    assert.same({ "status 0\n", "", "" }, { ran.out, ran.err, sh:read("err") })
+    assert.same({ "status 0\n", "", "" }, { ran.out, ran.err, (sh:read("err"):gsub("building [^\n]*\n", "")
+      :gsub("hearsay: [^\n]*\n", is_program and "" or "%0")) })
     local runs = {}
     for text in (sh:read("out") or ""):gmatch("(.-; ^C ends\n)\n") do
       runs[#runs + 1] = text
@@ -136,6 +137,68 @@ describe("./sim watch", function()
     ]], "ours.lua --time-limit 2 --log-stderr")
     assert.matches("script error on n%d: ours.lua:4: boom\n.* Script errors: %d+, first", runs[2])
     assert.matches("\n *[%d.]+ n1 here\n", runs[3])
+  end)
+
+  it("runs again when a graph, a policy or a module that it looked for appears", function()
+    local runs = watch([[
+      echo 'return require "later"' >policy.lua
+      await 2
+      echo 'return require "hearsay.gossip.hub"' >later.lua
+      await 3
+      echo 'local to = io.lines("to.txt")()
+        return function() return { n0 = { to }, [to] = { "n0" } } end' >graph.lua
+      await 4
+      echo n1 >to.txt
+      await 5
+    ]], "challenges/broadcast_3e.lua policy=./policy.lua topology=./graph.lua --node-count 2")
+    assert.matches("to.txt saved.* VALID", runs[5])
+  end)
+
+  it("cancels the run under way at a save", function()
+    sh:write("starts.lua", 'io.open("started", "w"):close() return { begin = function() end }')
+    local runs = watch([[
+      cp ours.lua good
+      rm started
+      echo 'node.every(1e-5, function() for _ = 1, 1e6 do end end)' >>ours.lua
+      until [ -e started ]; do sleep 0.05; done
+      sleep 0.5
+      mv good ours.lua
+      await 2
+    ]], "ours.lua --time-limit 20 --nemesis starts.lua")
+    assert.matches("the same run, to the last message", runs[2])
+    assert.equal(2, #runs)
+  end)
+
+  it("says how to see what a script prints", function()
+    local runs = watch("echo 'print(1)' >>ours.lua; await 2")
+    assert.not_matches("--log-stderr", runs[1], 1, true)
+    assert.matches("--log-stderr", runs[2], 1, true)
+  end)
+
+  it("follows the packages that a program in Go imports, and their new files", function()
+    if sh:run("command -v go").status ~= 0 then
+      return pending("needs Go")
+    end
+    sh:run("mkdir -p app/cmd app/part", { cwd = sh.folder })
+    sh:write("app/go.mod", "module app\n")
+    sh:write("app/cmd/main.go", 'package main\nimport "app/part"\nfunc main() { part.Run() }\n')
+    sh:write("app/part/a.go", "package part\nfunc Run() {}\n")
+    local runs = watch([[
+      echo 'package part; func Run() { help() }' >app/part/a.go
+      await 2
+      echo 'package part; func help() { panic("helped") }' >app/part/b.go
+      await 3
+    ]], "app/cmd -w echo --node-count 1 --time-limit 1", true)
+    assert.matches("a.go saved.*undefined: help", runs[2])
+    assert.matches("b.go saved.*helped", runs[3])
+  end)
+
+  it("leaves its last run to report", function()
+    watch("sed 's/msg.body.echo/1/' ours.lua >new; mv new ours.lua; await 2")
+    assert.is_nil(sh:read("store/latest/run.json"))
+    local ran = sh:run(quote(sh.root) .. "/sim report", { cwd = sh.folder })
+    assert.not_matches("warning", ran.err)
+    assert.matches("<title>INVALID", sh:read("store/latest/report.html"))
   end)
 
   it("looks at workloads that are files, too", function()

@@ -145,13 +145,13 @@ function challenge.main(opts)
   rounds.run(sheets, opts, shown)
   local is_interrupted = not machine.wait(0)
   local graded, not_run = shown.finish()
-  clone.print_note()
   last_run.remember_grades(graded)
   for _, result in ipairs(graded) do
     note_passed(result)
   end
   local failed = lists.filter(graded, function(result) return not result.is_passed end)
   if opts.json then
+    clone.print_note()
     io.stdout:write(results.encode({ format = FORMAT, passed = not failed[1] and not not_run[1],
       challenges = lists.map(graded, show.data), missing = json.array(missing or {}),
       interrupted = is_interrupted or nil }), "\n")

@@ -289,11 +289,11 @@ function explore.main(opts)
   totals[verdicts.KEY] = verdict
   local caveat = not opts.merge and opts.run.program.caveat or nil
   if opts.json then
+    clone.print_note()
     io.stdout:write(results.encode(totals), "\n")
   else
     screen.totals(totals, verdict, opts, caveat)
   end
-  clone.print_note()
   ci.write(opts, ci_search.suite(totals, opts.run.given.bin --[[@as string?]], verdict, caveat))
   return marks.status(verdict.valid)
 end

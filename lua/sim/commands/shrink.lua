@@ -3,7 +3,6 @@
 -- @module sim.commands.shrink
 
 local challenges = require "sim.options.challenges"
-local clone = require "sim.program.clone"
 local closing = require "sim.show.closing"
 local failure = require "sim.base.failure"
 local follow_up = require "sim.run.follow_up"
@@ -70,7 +69,6 @@ function shrink.main(opts)
   local shown <close> = progress.new("run")
   local found = shrinker.run(opts.run,
     { given = {}, args = opts.args, faults = nemesis.names(opts.run) }, shown)
-  clone.print_note()
   if not found then
     return print_verdict(opts)
   end

@@ -164,7 +164,9 @@ local function run_once(opts, seed)
   io.stdout:write(opts.json and results.encode(keys.with_record(run)) .. "\n"
     or screen.render(run, terminal.style(opts), { for_maelstrom = for_maelstrom(run, opts),
       challenge = opts.challenge, lines = extra_lines(run) }))
-  clone.print_note()
+  if opts.json then
+    clone.print_note()
+  end
   io.stdout:flush() -- the verdict need not wait for the page
   if run.has_report then
     _, unsaved = failure.catch(require("sim.report").make, run, opts.open)

@@ -140,8 +140,8 @@ end
 -- @tparam[opt] function show gets the result, and the run
 -- @treturn table verdict (see sim.verdict), figures, graph, policy, standing, fingerprint, log,
 --   evidence, step, hides_log, command, seconds (of processor time, unless other processes did the
---   work); or
---   `problem`, why it could not run. Both have `files` and `notes`. Nil after a save or ^C
+--   work); or `problem`, why it could not run. Both have `files`, and perhaps a `note`. Nil after a
+--   save or ^C
 function watch.run(opts, show)
   local start = os.clock()
   inputs.begin()
@@ -153,7 +153,7 @@ function watch.run(opts, show)
     return nil
   end
   local outcome = run and outcome_of(run, opts) or { problem = message }
-  outcome.files, outcome.notes = saves.files(), { clone.note() or saves.note() }
+  outcome.files, outcome.note = saves.files(), saves.note()
   outcome.seconds = run and not run.opts.engine.is_process and os.clock() - start or nil
   if show then
     show(outcome, run)
@@ -229,10 +229,17 @@ local function closing_lines(before, now, style)
   end
   local mark = terminal.signs(style)[verdict.mark] .. " " .. marks.word(verdict.valid)
     .. (was and " (was " .. was .. ")" or "")
+  local lines = { paint(style, verdict.mark, mark) .. "  "
+    .. wrapped(verdict.headline, style, format.columns(mark) + 2),
+    now.standing and wrapped(now.standing, style) }
+  if now.note then
+    table.insert(lines, paint(style, "yellow", wrapped("Note: " .. now.note, style)))
+  end
+  if now.hides_log then
+    table.insert(lines, paint(style, "dim", "the nodes printed something; --log-stderr shows it"))
+  end
   return closing.lines({
-    mark = { paint(style, verdict.mark, mark) .. "  "
-      .. wrapped(verdict.headline, style, format.columns(mark) + 2),
-      now.standing and wrapped(now.standing, style) },
+    mark = lines,
     evidence = lists.map(now.evidence or {}, function(block)
       return lists.map(block, function(sentence) return wrapped(sentence, style) end)
     end),
@@ -282,15 +289,10 @@ end
 
 -- Prints a result beside the last one that had a run.
 local function print_result(before, outcome, style)
-  if outcome.hides_log then
-    print_line(style, "dim", "the nodes printed something; --log-stderr shows it")
-  end
-  for _, note in ipairs(outcome.notes) do
-    print_line(style, "yellow", wrapped("Note: " .. note, style))
-  end
   if outcome.problem then
     print_line(style, "INVALID", terminal.signs(style).INVALID .. " "
       .. wrapped(outcome.problem, style, 2))
+    clone.print_note()
     return
   end
   io.stdout:write(outcome.log, watch.render(before, outcome, style))
@@ -298,7 +300,8 @@ end
 
 local function update_page(page, outcome, run)
   local _, why = failure.catch(page.show, page,
-    run or { title = "✘ It does not run", text = outcome.problem }, outcome.notes)
+    run or { title = "✘ It does not run", text = outcome.problem },
+    { clone.note() or outcome.note })
   if why then
     io.stderr:write("hearsay: ", why, "\n")
   end

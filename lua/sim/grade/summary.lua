@@ -1,5 +1,6 @@
 --- The last screen of `challenge`: a table of its results, and one next command.
 
+local clone = require "sim.program.clone"
 local closing = require "sim.show.closing"
 local description = require "sim.options.description"
 local lists = require "sim.base.lists"
@@ -69,7 +70,7 @@ end
 ---@return string
 return function(all, style)
   local graded, urgent = all.graded, most_urgent(all.graded)
-  local lines = { graded[2] and count(graded) }
+  local lines = lists.append(clone.lines(style.width), { graded[2] and count(graded) })
   if all.missing and all.missing[1] then
     table.insert(lines, ("No program is named after %s."):format(table.concat(all.missing, ", ")))
   end

@@ -52,12 +52,19 @@ function clone.note()
     others, bundle.name, root == "" and "./" or root)
 end
 
---- Prints that note, if there is one.
-function clone.print_note()
+--- That note in lines; none if there is no note.
+---@param width integer?
+---@return string[]
+function clone.lines(width)
   local note = clone.note()
-  if note then
+  return note and format.wrap("Note: " .. note, (width or COLUMNS) - 2) or {}
+end
+
+--- Prints that note to standard error, for output that has no mark.
+function clone.print_note()
+  for _, line in ipairs(clone.lines()) do
     io.stdout:flush()
-    io.stderr:write(table.concat(format.wrap("Note: " .. note, COLUMNS), "\n"), "\n")
+    io.stderr:write(line, "\n")
   end
 end
 

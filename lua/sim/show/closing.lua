@@ -1,6 +1,7 @@
 --- The end of a command's output: the mark with its cause, the evidence, and one next command. They
 --- fit a terminal of 24 rows, with the prompt. Evidence that does not fit comes before the mark.
 
+local clone = require "sim.program.clone"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 
@@ -33,6 +34,9 @@ end
 ---@return string[] lines
 function closing.lines(parts)
   local above, below, step = {}, lists.append({}, parts.mark), parts.step
+  for _, line in ipairs(clone.lines(parts.width)) do
+    table.insert(below, parts.mark[1]:match("^ *") .. line)
+  end
   local function fits(block)
     local all = lists.append(lists.append(lists.append({}, below), block), step)
     return closing.room(all, parts.width) >= (parts.spare or 0)

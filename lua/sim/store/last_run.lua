@@ -115,7 +115,8 @@ end
 ---@param graded sim.Grade[]
 function last_run.remember_grades(graded)
   local result = lists.find(graded, function(one) return not (one.is_passed or one.problem) end)
-    or lists.find(graded, function(one) return one.doubts[1] end) or graded[#graded]
+    or lists.find(graded, function(one) return one.problem or one.doubts[1] end)
+    or graded[#graded]
   if not result then
     return
   end
