@@ -102,8 +102,8 @@ describe("after an edit,", function()
     local same = installed("test")
     assert.not_matches("clone's", same.out .. same.err)
     sh:write("clone/lua/hearsay/gossip/hub.lua", "error 'edited'")
-    for _, command in ipairs({ "test", "challenge 3b --seeds 1", "explore --seeds 2",
-      "compare --seeds 1" }) do
+    for _, command in ipairs({ "test", "test --json", "shrink", "challenge 3b --seeds 1",
+      "explore --seeds 2", "compare --seeds 1" }) do
       local ran = installed(command)
       assert.equal(0, ran.status, ran.err)
       assert.matches("lua/hearsay/gossip/hub.lua did not run.*%./sim", ran.out .. ran.err)

@@ -74,8 +74,7 @@ describe("./sim watch", function()
     assert.matches("\n [^ ]+ VALID  every echo came back", runs[1])
     assert.matches("^ [%d:]+  ours.lua saved, in ", runs[2])
     assert.matches(" INVALID %(was VALID%)  ", runs[2])
-    assert.matches("\n to see more: ./sim test ours.lua %-%-time%-limit 2 %-%-seed 1\n",
-      runs[2])
+    assert.matches("\n +./sim shrink ours.lua %-%-time%-limit 2 %-%-seed 1\n", runs[2])
     assert.matches(" VALID %(was INVALID%)  ", runs[3])
   end)
 
