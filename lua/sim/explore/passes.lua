@@ -176,6 +176,11 @@ local function simpler_faults(state)
 end
 
 ---@type sim.Pass
+local function without_placeholders(state)
+  reduce.placeholders(state.trials, IF.nodes_may_go(state))
+end
+
+---@type sim.Pass
 local function write_load(state)
   local drawn = state.trials.best
   if #state.trials.run.history <= MAX_WRITTEN and reduce.fix_load(state.trials) then
@@ -278,6 +283,7 @@ local THOROUGH = all {
     when(IF.faults, { resample(LARGE), when(IF.redrawn, { PARTS }) }),
   }),
   when(IF.too_long_to_print, { back_to_drawn_load, PARTS }),
+  when(IF.retries_pay, { without_placeholders }),
   when(IF.clients_may_go, { step(reduce.clients) }),
 }
 

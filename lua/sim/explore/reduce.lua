@@ -6,12 +6,13 @@
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 local scenario = require "sim.explore.scenario"
+local timeline = require "sim.record.timeline"
 local verdicts = require "sim.show.verdict"
 
 local reduce = {}
 
 local EARLY_US = 500000 -- soon after the start, yet late enough for a cluster to have settled
-local MANY_SEEDS = 40
+local MANY_SEEDS, RARE_SEEDS = 40, 1000
 local LONG_FAULT = 20 -- seconds
 
 local function without(list, at, count)
@@ -250,6 +251,51 @@ local function has_one_busy_node(run)
   local load = lists.filter(run.history, function(op) return not op.final end)
   return load[1] ~= nil and run.counts.servers.sent == 0 and not run.opts.engine.server
     and not lists.find(load, function(op) return op.node ~= load[1].node end)
+end
+
+-- A scenario on its busy node alone.
+---@param self sim.Scenario
+---@param run sim.Run
+---@return sim.Scenario
+local function on_busy_node(self, run)
+  local nodes = lists.append({}, run.opts.nodes)
+  for place = 2, #nodes do
+    if nodes[place] == run.history[1].node then
+      self = scenario.swap(self, nodes, 1, place, 0)
+    end
+  end
+  while nodes[2] do
+    self = scenario.without_last(self, nodes)
+    table.remove(nodes)
+  end
+  return self
+end
+
+--- Removes the faults that have struck nothing. A fault draws its random numbers by its place in
+--- the list, so an idle one may seem needed. Some other seed then fails without it.
+---@param trials sim.Trials
+---@param may_remove_nodes boolean those that do nothing then go too
+function reduce.placeholders(trials, may_remove_nodes)
+  local best, run, work = trials.best, trials.run, trials.work
+  local rest = lists.filter(best.faults or {}, function(fault)
+    return not lists.find(run.faults, function(window)
+      return window.fault == fault.name and window.from_us == fault.from_us
+        and not timeline.has_struck(window)
+    end)
+  end)
+  if #rest == #(best.faults or {}) then
+    return
+  end
+  local candidate, seed = scenario.with(best, { faults = rest }), 0
+  if may_remove_nodes and trials.min_nodes == 1 and has_one_busy_node(run) then
+    candidate = on_busy_node(candidate, run)
+  end
+  trials.work = 0 -- it has a budget of its own
+  repeat
+    seed = seed + 1
+  until trials:try(scenario.with_options(candidate, { seed = seed }))
+    or seed == RARE_SEEDS or not trials:has_budget(0.25)
+  trials.work = work
 end
 
 --- Removes nodes.
