@@ -12,8 +12,6 @@ enum node_event {
   NODE_REPLY_COMES,  /* the task that has asked, which runs next */
   NODE_TASK_RUNS,    /* the task */
   NODE_TASK_STOPS,   /* the task, which waits or has ended */
-  NODE_TASK_SPAWNS,  /* the new task */
-  NODE_TIMER_IS_SET, /* the timer */
   NODE_TASK_RAISES   /* the text of the error, from the error handler */
 };
 

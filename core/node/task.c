@@ -252,7 +252,6 @@ struct task *task_spawn(lua_State *L)
   if (t != NULL && lua_checkstack(t->co, lua_gettop(L))) {
     lua_xmove(L, t->co, lua_gettop(L));
     note_spawner(t, L);
-    observer_note(t->node, NODE_TASK_SPAWNS, t);
     return t;
   }
   if (t != NULL)

@@ -82,7 +82,6 @@ void timer_push(struct node *n, lua_State *L, int index, int64_t delay_us, int64
   lua_pushvalue(L, -1); /* the registry keeps it alive while it is pending, under its address */
   lua_rawsetp(L, LUA_REGISTRYINDEX, t);
   n->timer_count++;
-  observer_note(n, NODE_TIMER_IS_SET, t);
   long_waits_note(&n->long_waits, period_us != 0 ? period_us : delay_us);
   heap_insert(&n->waiting, &t->waiter.item, n->now_us + delay_us);
 }

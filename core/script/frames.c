@@ -26,12 +26,17 @@ int frames_is_scripts(const lua_Debug *info)
   return info->source[0] == '@' && !chunks_is_library(info);
 }
 
-int frames_find_script(lua_State *L, int level, lua_Debug *frame)
+int frames_script_level(lua_State *L, int level, lua_Debug *frame)
 {
   for (; level < MAX_LEVELS && lua_getstack(L, level, frame); level++)
     if (lua_getinfo(L, "Sl", frame) && frames_is_scripts(frame))
-      return 1;
-  return 0;
+      return level;
+  return -1;
+}
+
+int frames_find_script(lua_State *L, int level, lua_Debug *frame)
+{
+  return frames_script_level(L, level, frame) >= 0;
 }
 
 int frames_at_least(lua_State *L, int count)

@@ -16,6 +16,9 @@ int frames_is_scripts(const lua_Debug *info);
 /* Finds the innermost call of such a function from `level` on, with "Sl". Returns 0 without one. */
 int frames_find_script(lua_State *L, int level, lua_Debug *frame);
 
+/* The same, but returns the level of that call, or -1. */
+int frames_script_level(lua_State *L, int level, lua_Debug *frame);
+
 /* Whether at least `count` calls are under way, from 1. O(count). */
 int frames_at_least(lua_State *L, int count);
 

@@ -46,6 +46,7 @@ struct state_data {
   struct state_mark array_mark, raw_mark; /* see value.h */
   struct state_mark lazy_mark;            /* see lazy.h */
   int name_key;                           /* the reference of the string "__name" */
+  int data_key;                           /* the same for "__hearsay_data" */
   struct bytes folders;                   /* the sandbox's search path: zero-terminated strings */
   struct state_modules *modules;          /* see state.h */
   struct chunk **chunks, *own_chunks;     /* see state.h */
@@ -56,7 +57,7 @@ struct state_data {
   struct tally lines; /* the coverage of its worlds, which may be collected at any time */
   void (*sample)(lua_State *L, int instructions); /* called as the watchdog counts; or NULL */
   struct tally *samples;                          /* for that function */
-  lua_Hook follow; /* gets lines and returns while the watchdog counts; or NULL */
+  lua_Hook follow; /* gets calls, lines and returns while the watchdog counts; or NULL */
   void (*warn)(void *owner, const char *text); /* logs a warning of the watchdog; or NULL */
   unsigned name_bits;
   struct state_name names[]; /* 2^name_bits of them */

@@ -54,6 +54,8 @@ void value_open(lua_State *L)
   lua_pop(L, 2);
   lua_pushliteral(L, "__name");
   d->name_key = luaL_ref(L, LUA_REGISTRYINDEX);
+  lua_pushliteral(L, "__hearsay_data");
+  d->data_key = luaL_ref(L, LUA_REGISTRYINDEX);
   for (int i = 0; i < 1 << d->name_bits; i++) { /* in a row, so the registry uses its array part */
     lua_pushboolean(L, 0);
     d->names[i].reference = luaL_ref(L, LUA_REGISTRYINDEX);

@@ -340,7 +340,9 @@ static void count(lua_State *L, lua_Debug *event)
     state_data(L)->sample(L, lua_gethookcount(L));
   call_interjected(L);
   check(L, STEP);
-  if (lua_gethookcount(L) != STEP)
+  /* Setting a hook resets Lua's count, so only now can the events of `follow` end unnoticed. */
+  if (lua_gethookcount(L) != STEP ||
+      (state_data(L)->follow == NULL && (lua_gethookmask(L) & LUA_MASKRET)))
     watchdog_count(L);
 }
 
@@ -357,7 +359,7 @@ void watchdog_count(lua_State *L)
   if (state_data(L)->coverage != NULL)
     mask |= LUA_MASKLINE;
   if (state_data(L)->follow != NULL)
-    mask |= LUA_MASKLINE | LUA_MASKRET;
+    mask |= LUA_MASKLINE | LUA_MASKCALL | LUA_MASKRET;
   lua_sethook(L, count, mask, STEP);
 }
 

@@ -36,6 +36,7 @@ local durable = {}
 ---@field logs hearsay.log.log each entry is a list of values
 local Set = {}
 Set.__index = Set
+Set.__hearsay_data = false
 
 -- Appends the values that came from other nodes.
 ---@param self hearsay.durable.Set
@@ -134,6 +135,7 @@ local PROGRESS <const> = "hearsay.progress"
 ---@field logs hearsay.log.log its one entry is the state
 local Replica = {}
 Replica.__index = Replica
+Replica.__hearsay_data = false
 
 ---@param self hearsay.durable.Replica
 local function append_state(self)

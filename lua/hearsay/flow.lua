@@ -87,6 +87,7 @@ local RTT <const> = "hearsay.rtt" -- a hearsay.flow.Rtt
 ---@field window hearsay.flow.Window
 local Flow = {}
 Flow.__index = Flow
+Flow.__hearsay_data = false
 
 local flow = {}
 

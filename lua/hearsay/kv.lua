@@ -38,6 +38,7 @@ local take_options = require "hearsay.take_options"
 
 local Store = { __name = "hearsay.kv" }
 Store.__index = Store
+Store.__hearsay_data = false
 
 -- Nobody writes this value, so a cas from it fails if the key exists.
 local NEVER_WRITTEN = "hearsay.kv: no key has this value"

@@ -65,6 +65,7 @@ local OPTIONS = {
 ---@field is_filling boolean whether a task is asking for links
 local View = {}
 View.__index = View
+View.__hearsay_data = false
 
 local membership = {}
 

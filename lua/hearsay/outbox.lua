@@ -71,6 +71,7 @@ local FIELDS = { session = "natural", of = "natural", from = "natural", entries 
 
 local Outbox = {}
 Outbox.__index = Outbox
+Outbox.__hearsay_data = false
 
 local Peer = {} -- a source for hearsay.internal.channel
 Peer.__index = Peer

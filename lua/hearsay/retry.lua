@@ -37,6 +37,7 @@ local BREAKER_OPTIONS = {
 
 local Backoff = { __name = "hearsay.backoff" }
 Backoff.__index = Backoff
+Backoff.__hearsay_data = false
 
 --- The next pause. The n-th is min(cap, first * factor^(n-1)), less a random part, so that nodes
 -- that failed together do not retry together.
@@ -122,6 +123,7 @@ end
 
 local Breaker = { __name = "hearsay.breaker" }
 Breaker.__index = Breaker
+Breaker.__hearsay_data = false
 
 function Breaker:is_cool()
   return self.now() - self.opened_at >= self.cooldown

@@ -87,6 +87,7 @@ local OPTIONS = {
 ---@field walk {at: integer, stride: integer, left: integer} through the peers
 local Detector = {}
 Detector.__index = Detector
+Detector.__hearsay_data = false
 
 local swim = {}
 

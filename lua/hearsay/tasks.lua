@@ -46,6 +46,7 @@ local tasks = {}
 ---@field spawned? integer dispatch.shortages, while the task of `spawn` has not begun
 local Lock = { __name = "hearsay.lock" }
 Lock.__index = Lock
+Lock.__hearsay_data = false
 
 --- Makes a lock for the tasks of this node.
 ---@return hearsay.tasks.Lock
@@ -138,6 +139,7 @@ end
 ---@field batches hearsay.internal.batches.Batches
 local Group = { __name = "hearsay.group_commit" }
 Group.__index = Group
+Group.__hearsay_data = false
 
 --- Makes a group commit. It collects items in batches, and flushes one batch at a time, in order.
 --- A batch takes items until its flush begins. The options are:

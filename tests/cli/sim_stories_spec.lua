@@ -20,12 +20,26 @@ describe("./sim explore", function()
     assert.not_matches("back after", ran.text)
   end)
 
-  it("says that the passing run has only spread the operations out", function()
-    at.sh:write("clock.lua", [[local node = require "hearsay"
-      node.on("generate", function() return { type = "generate_ok", id = node.now() // 1 } end)]])
+  local function story_of_program(work)
+    at.sh:write("clock.lua", ([[local node = require "hearsay"
+      node.on("generate", function()
+        local id = node.now() // 1 %s
+        return { type = "generate_ok", id = id }
+      end)]]):format(work))
     local ran = at:run([=[./sim shrink --bin "env $PWD/node $PWD/clock.lua" -w unique-ids \
       --node-count 1 --time-limit 1 --load '[[0.1,0,"generate",{}],[0.2,0,"generate",{}]]']=])
-    assert.matches("With the operations 2 s apart", (ran.text:gsub("%s+", " ")))
+    return (ran.text:gsub("%s+", " "))
+  end
+
+  it("says that the passing run has only spread the operations out", function()
+    assert.matches("the first difference: n0 sends write.*With the operations 2 s apart",
+      story_of_program('require("hearsay.kv").lin:write("last", id)'))
+  end)
+
+  it("does not take a reply to a client for the first difference", function()
+    local text = story_of_program("")
+    assert.matches("n0 gets generate", text)
+    assert.not_matches("first difference", text)
   end)
 
   it("draws enough nodes for a network that names some", function()

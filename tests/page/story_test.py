@@ -17,8 +17,20 @@ class Story(PageCase):
 
     def test_shows_the_lines_and_variables_of_a_script(self):
         self.open(runs.page("story"))
-        self.assertRegex(" ".join(self.all(".story .lines .place")), r"line \d+")
-        self.assertRegex(self.all(".story-state")[0], r"^At the end, n\d has \w+ = ")
+        self.assertRegex(" ".join(self.all(".story .lines .place")), r"\d+")
+        self.assertRegex(self.all(".story-state")[0], r"^At [\d.]+ s, n\d has \w+ = ")
+
+    def test_marks_the_lines_of_the_selected_step_in_the_source(self):
+        browser = self.open(runs.page("story"))
+        first = self.all(".story-source .is-marked .place")
+        browser.click(".story li.is-operation[tabindex] .lines")
+        marked = self.all(".story-source .is-marked .place")
+        self.assertNotEqual(first, marked)
+        self.assertLessEqual(set(self.all(".story [aria-current] .place")), set(marked))
+        unrun = self.all(".story-source .is-unrun .place")
+        self.assertTrue(unrun)
+        self.assertFalse(set(unrun) & set(self.all(".story .place")))
+        self.assertNotIn('require "hearsay"', " ".join(self.all(".story-source .is-unrun")))
 
     @unittest.skipUnless(os.path.exists(runs.ROOT + "/build/native/supervisor"), "no supervisor")
     def test_calls_nodes_by_their_roles(self):

@@ -19,7 +19,7 @@ describe("a recorded run", function()
     return run
   end
 
-  -- The main part is line 1, and the handler's work begins at line 3.
+  -- The main part is line 1, and the handler's work begins at line 3. Bars separate the columns.
   local function steps_of(main, work, options)
     local run = record(sh:write("mine.lua", ([[local node = require "hearsay" %s
       node.on("echo", function(msg)
@@ -30,7 +30,8 @@ describe("a recorded run", function()
     local world <close> = run.world
     local steps, gaps = list_steps(run, math.huge)
     local lines = lists.map(steps, function(step) return table.concat(step.lines, "\n") end)
-    return table.concat(lists.append(lines, gaps), "\n"), world:describe("n0")
+    local text = table.concat(lists.append(lines, gaps), "\n"):gsub("\n +", "\n"):gsub("  +", " | ")
+    return text, world:describe("n0")
   end
 
   local function has(text, part)
@@ -56,22 +57,23 @@ describe("a recorded run", function()
 
   it("gives a change to the line that makes it, also after a call", function()
     has(steps_of("local t = {} local function five() return 5 end", "t.x = five()\nt.x = nil"),
-      "3  t.x = 5\n   4  t.x = nil")
+      "3 | t.x = five() | t.x = 5\n")
   end)
 
   it("gives a reply to the handler's return, not to that of its helper", function()
     has(steps_of("local function same(x) return x end",
-      'do return { type = "echo_ok", echo = same(msg.body.echo) } end'), "3  replies echo_ok")
+      'do return { type = "echo_ok", echo = same(msg.body.echo) } end'),
+      "same(msg.body.echo) } end | replies echo_ok")
   end)
 
   it("has the script's own fields of node", function()
     local text, description = steps_of("node.count = 0", "node.count = 1")
-    has(text, "3  node.count = 1")
+    has(text, "3 | node.count = 1 | node.count = 1")
     assert.matches("variables:\n  node.count = 1\n$", description)
   end)
 
   it("keeps the line of a tail call that waits", function()
-    assert.matches("3  sends read {key=1} to lin%-kv\n.*\n   3  replies error",
+    assert.matches("\n3 %b|| sends read {key=1} to lin%-kv\n.*\n3 %b|| replies error",
       (steps_of("", 'do return node.rpc("lin-kv", { type = "read", key = 1 }) end')))
   end)
 
@@ -80,8 +82,8 @@ describe("a recorded run", function()
     local text = steps_of([[rawset(_G, "total", 0) local help = require "helper"
       local s = { set = require("hearsay.seen").new(), log = require("hearsay.log").new() }]],
       'total = 1\ns.set:add("v")\ns.log:append("k", 1)\nhelp()')
-    has(text, '3  total = 1\n   4  s.set gains "v"\n   5  s.log.k = {count = 1, last = 0}\n'
-      .. "helper.lua:3  calls = 1")
+    assert.matches('| total = 1\n4 %b|| s.set gains "v"\n5 %b|| s.log.k = {count = 1, last = 0}\n'
+      .. "6 | help..\nhelper.lua:3 %b|| calls = 1", text)
   end)
 
   it("names the files of two variables with one name", function()
@@ -94,7 +96,7 @@ describe("a recorded run", function()
   it("calls no metamethod, and ends at a cycle", function()
     local text, description = steps_of([[local t = setmetatable({}, { __index = error,
       __len = error, __pairs = error, __tostring = error, __eq = error })]], "t.me = t")
-    has(text, "3  t.me = (cycle)")
+    has(text, "3 | t.me = t | t.me = (cycle)")
     has(description, "variables:\n  t = {me = (cycle)}\n")
   end)
 
@@ -103,21 +105,66 @@ describe("a recorded run", function()
   end)
 
   it("has the line and the locals of an error", function()
-    assert.matches("4  the task ends with an error: [^\n]*no way.*locals: x = 7",
+    assert.matches("| x = 7\n4 %b|| the task ends with an error: [^\n]*no way",
       (steps_of("", "local x = 7\nerror('no way')")))
   end)
 
   it("starts anew after a kill", function()
-    assert.matches("n = 2.*n0 starts\n +n = 0.*3  n = 1",
+    assert.matches("n = 2.*n0 starts\nn = 0.*| n = 1",
       (steps_of("local n = 0", "n = n + 1", "--rate 20 --faults kill:n0@1-1.001")))
   end)
 
-  it("is short for a million entries, and says what it lacks", function()
+  it("is bounded for a million entries, and says what it lacks", function()
     local text, description = steps_of("local big = {}", "for i = 1, 1e6 do big[i] = i end")
-    assert.is_true(#text < 10000)
+    assert.is_true(#text < 100000)
     has(text, "a long step")
     has(text, "watched only in part")
     has(description, "big = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, ..} (1000000 entries)")
+  end)
+
+  it("gives each call of a recursion its own values", function()
+    has(steps_of("", "local function depth(n)\nlocal d = n > 0 and depth(n - 1) + 1 or 0\n"
+      .. "return d\nend\ndepth(1)"), table.concat({ "3 | local function depth(n) | n = 1",
+      "4 | local d = n > 0 and depth(n - 1) + 1 or 0 | d = 1",
+      "3 | local function depth(n) | n = 0",
+      "4 | local d = n > 0 and depth(n - 1) + 1 or 0 | d = 0",
+      "5 | return d | returns 0", "5 | return d | returns 1" }, "\n"))
+  end)
+
+  it("goes on at the right line after a caught error, and after a yield", function()
+    local text = steps_of("local function fail() error('no') end "
+      .. "local function give() coroutine.yield(4) end",
+      "local ok = pcall(fail)\nlocal got = coroutine.wrap(give)()")
+    has(text, "3 | local ok = pcall(fail) | ok = false\n")
+    has(text, "4 | local got = coroutine.wrap(give)() | got = 4\n")
+  end)
+
+  it("does not give a waiting line the changes of another task", function()
+    local text = steps_of("", "local t = {}\nnode.spawn(function() t.x = 1 end)\nnode.sleep(0.1)")
+    assert.equal(1, select(2, text:gsub("| t.x = 1", "")))
+    has(text, "end) | t.x = 1")
+  end)
+
+  it("has a change in the last line of a block", function()
+    has(steps_of("", "do local t = {}\nt.x = 2\nend"), "4 | t.x = 2 | t.x = 2")
+  end)
+
+  it("says when a variable gets a function or a protocol", function()
+    has(steps_of("local f, lock", 'f, lock = print, require("hearsay.tasks").lock()'),
+      "| f = function; lock = (library object)")
+  end)
+
+  it("has the contents of our data types, and of a class with one of our functions", function()
+    local text = steps_of([[local clock = require("hearsay.clock.lamport").new()
+      local own = setmetatable({ n = 0 }, { __index = { log = node.log } })]],
+      "clock:tick()\nown.n = 1")
+    has(text, "| clock.time = 1\n4 | own.n = 1 | own.n = 1")
+  end)
+
+  it("ends an endless loop at the same place, though the hook comes off", function()
+    local text = steps_of("", "local n = 0\nwhile true do\nn = n + 1\nn = n - 1\nend")
+    has(text, "on, lines were not recorded")
+    has(text, "an endless loop?")
   end)
 
   it("says from when it is full #full", function()

@@ -1,13 +1,12 @@
 #include "node/inspect/snapshot.h"
 
 #include "base/hash.h"
-#include "script/chunks.h"
 #include "script/lazy.h"
 
 #include <lauxlib.h>
 
 enum { MAX_FIELDS = 1000, MAX_ENTRIES = 8000, MAX_TEXT_BYTES = 80, MAX_HASHED_BYTES = 4096 };
-enum { MAX_COUNTED = 20000000 };
+enum { MAX_COUNTED = 20000000, LONG_TEXT_BYTES = 200 };
 
 /* The values of `classes`. That of a set or a log also says where its struct collection is. */
 enum { CLASS_DATA = 1, CLASS_CODE, CLASS_COLLECTION };
@@ -56,7 +55,7 @@ static int is_our_module(const char *name)
 int snapshot_context_init(struct snapshot_context *c, struct node *n, lua_State *L)
 {
   int result = 0;
-  *c = (struct snapshot_context){.node = n};
+  *c = (struct snapshot_context){.node = n, .depth = SNAPSHOT_DEPTH};
   lua_pushvalue(L, LUA_REGISTRYINDEX);
   if (snapshot_push_field(L, LUA_LOADED_TABLE) == LUA_TTABLE)
     for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1)) // registry loaded name module
@@ -72,43 +71,31 @@ void snapshot_context_free(struct snapshot_context *c)
   map_free(&c->classes);
 }
 
-/* Whether the function at the top belongs to a protocol of the library, and not to a data type. */
-static int is_of_protocol(lua_State *L)
-{
-  static const char *const data_types[] = {"hearsay/crdt/", "hearsay/registers", "hearsay/codes",
-                                           "hearsay/errors", "hearsay/synced_log"};
-  lua_Debug function;
-  lua_pushvalue(L, -1);
-  (void)lua_getinfo(L, ">S", &function);
-  for (size_t i = 0; i < sizeof data_types / sizeof *data_types; i++)
-    if (strstr(function.source, data_types[i]) != NULL)
-      return strstr(function.source, "crdt/gossip") != NULL;
-  return chunks_is_library(&function);
-}
-
 /* These two have an object and its metatable at the top. */
 static uintptr_t classify_table(lua_State *L)
 {
-  int is_code = snapshot_push_field(L, "__newindex") == LUA_TFUNCTION && is_of_protocol(L);
-  lua_pop(L, 1);
-  if (snapshot_push_field(L, "__index") == LUA_TTABLE)
-    for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1))
-      is_code |= lua_isfunction(L, -1) && is_of_protocol(L);
+  lua_rawgeti(L, LUA_REGISTRYINDEX, state_data(L)->data_key);
+  const int is_code = lua_rawget(L, -2) == LUA_TBOOLEAN && !lua_toboolean(L, -1);
   lua_pop(L, 1);
   return is_code ? CLASS_CODE : CLASS_DATA;
 }
 
-static uintptr_t classify_userdata(lua_State *L, const struct node *n)
+static uintptr_t classify_userdata(lua_State *L, struct snapshot_context *context)
 {
   const uintptr_t start = (uintptr_t)lua_touserdata(L, -2);
-  for (const struct collection *c = n->collections; c != NULL; c = c->next)
-    if ((uintptr_t)c - start < lua_rawlen(L, -2))
-      return CLASS_COLLECTION + ((uintptr_t)c - start);
-  return CLASS_DATA;
+  uintptr_t class = (uintptr_t)map_get(&context->classes, address_of(L, -1));
+  for (const struct collection *c = context->node->collections; c != NULL && class == 0;
+       c = c->next) {
+    context->work++;
+    if ((uintptr_t)c - start < lua_rawlen(L, -2)) {
+      class = CLASS_COLLECTION + ((uintptr_t)c - start);
+      (void)map_set(&context->classes, address_of(L, -1), (void *)class); /* only a cache */
+    }
+  }
+  return class != 0 ? class : CLASS_DATA;
 }
 
-/* Of the table or userdata at the top. Scripts' own classes may be collected, and their addresses
- * reused, so only ours are remembered. */
+/* Of the table or userdata at the top. */
 static uintptr_t class_of(struct copier *c)
 {
   lua_State *L = c->L;
@@ -116,14 +103,9 @@ static uintptr_t class_of(struct copier *c)
     return CLASS_CODE;
   if (!lua_getmetatable(L, -1))
     return CLASS_DATA;
-  uintptr_t class = (uintptr_t)map_get(&c->context->classes, address_of(L, -1));
-  if (class == 0) {
-    class = lua_istable(L, -2) ? classify_table(L) : classify_userdata(L, c->context->node);
-    if (class != CLASS_DATA)
-      c->result |= map_set(&c->context->classes, address_of(L, -1), (void *)class);
-  }
+  const uintptr_t class = lua_istable(L, -2) ? classify_table(L) : classify_userdata(L, c->context);
   lua_pop(L, 1);
-  return class;
+  return class == CLASS_CODE && c->context->opens_protocols ? CLASS_DATA : class;
 }
 
 static int is_lazy(lua_State *L)
@@ -140,7 +122,8 @@ static int is_lazy(lua_State *L)
 static struct snapshot_atom text_atom(struct copier *c, enum snapshot_type type, struct slice text)
 {
   const size_t hashed = text.length < MAX_HASHED_BYTES ? text.length : MAX_HASHED_BYTES;
-  size_t kept = text.length < MAX_TEXT_BYTES ? text.length : MAX_TEXT_BYTES;
+  const size_t max_bytes = c->context->is_thorough ? LONG_TEXT_BYTES : MAX_TEXT_BYTES;
+  size_t kept = text.length < max_bytes ? text.length : max_bytes;
   while (kept > 0 && kept < text.length && (text.data[kept] & 0xc0) == 0x80)
     kept--;
   const struct snapshot_atom atom = {hash_bytes(text.data, hashed, text.length),
@@ -226,12 +209,12 @@ static void copy_table(struct copier *c, struct snapshot_entry *e, int depth)
   e->value.type = SNAPSHOT_TABLE;
   c->parents[depth] = e->value.bits;
   for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1)) { // table key value
-    if (++e->count <= MAX_FIELDS && depth + 1 < SNAPSHOT_DEPTH && entry_count(c) < MAX_ENTRIES) {
+    if (++e->count <= MAX_FIELDS && depth + 1 < c->context->depth && entry_count(c) < MAX_ENTRIES) {
       copy(c, atom_at(c, -2), depth + 1);
       continue;
     }
     c->to->is_partial = 1;
-    if (!c->context->counts_all || ++c->context->work > MAX_COUNTED) {
+    if (!c->context->is_thorough || ++c->context->work > MAX_COUNTED) {
       lua_pop(L, 2);
       e->value.is_cut = 1;
       return;

@@ -1,5 +1,8 @@
 /* snapshot.h - a bounded copy of a Lua value, outside of Lua. It can be printed, and compared with
- * a later one. Taking it calls no metamethod and allocates nothing in the state. */
+ * a later one. Taking it calls no metamethod and allocates nothing in the state.
+ *
+ * A table is data, unless it is one of our modules or its metatable has `__hearsay_data = false`.
+ * The library's protocols declare that, and then only their sets and logs are copied. */
 #ifndef HEARSAY_NODE_INSPECT_SNAPSHOT_H
 #define HEARSAY_NODE_INSPECT_SNAPSHOT_H
 
@@ -41,10 +44,12 @@ struct snapshot {
 /* What all snapshots of one node share. */
 struct snapshot_context {
   struct node *node;
-  struct map modules; /* addresses of the tables that count as code */
-  struct map classes; /* by the address of a metatable: what its objects are */
-  uint64_t work;      /* entries visited so far */
-  int counts_all;     /* it counts the fields of large tables, too */
+  struct map modules;  /* addresses of the tables that count as code */
+  struct map classes;  /* by the address of a metatable: what its objects are */
+  uint64_t work;       /* entries visited so far */
+  int depth;           /* at most SNAPSHOT_DEPTH; each level less needs two slots less */
+  int opens_protocols; /* it treats their objects as data */
+  int is_thorough;     /* it counts the fields of large tables, and keeps more of strings */
 };
 
 /* Both need SNAPSHOT_SLOTS free slots. They return 0, or -1 on out of memory. */

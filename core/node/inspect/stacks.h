@@ -1,4 +1,4 @@
-/* stacks.h - describes the tasks of a node for a person: their calls, and the variables of each.
+/* stacks.h - describes the calls and the values on a task's stack for a person.
  *
  * This runs no Lua code and makes no Lua object, so the node goes on as if nobody had looked. */
 #ifndef HEARSAY_NODE_INSPECT_STACKS_H
@@ -14,10 +14,7 @@ int stacks_value(lua_State *L, struct bytes *to);
 /* A line for each of the innermost calls of Lua functions, without variables. */
 int stacks_calls(lua_State *co, const char *indent, struct bytes *to);
 
-/* All tasks that wait. No task may be running. */
-int stacks_of_waiting(struct node *n, struct bytes *to);
-
-/* The running task, from within its error handler. */
-int stacks_of_current(struct node *n, struct bytes *to);
+/* One such line. `frame` is from lua_getinfo with "Sln". */
+int stacks_call(const char *indent, const lua_Debug *frame, struct bytes *to);
 
 #endif

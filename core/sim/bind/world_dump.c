@@ -2,9 +2,9 @@
  * @module hearsay.world */
 #include "bind/bind.h"
 #include "node/inspect/describe.h"
-#include "node/inspect/stacks.h"
 #include "sim/bind/world_box.h"
 #include "sim/recorder/profile.h"
+#include "sim/recorder/task_dump.h"
 #include "sim/recorder/variables.h"
 
 static void push_bytes(lua_State *L, const struct bytes *b)
@@ -42,7 +42,7 @@ static int stacks(lua_State *L)
   if (m->vtable != &member_of_node)
     return 0;
   text->length = 0;
-  if (member_node(m) != NULL && stacks_of_waiting(member_node(m), text) != 0)
+  if (member_node(m) != NULL && task_dump_waiting(member_node(m), text) != 0)
     return luaL_error(L, "out of memory");
   push_bytes(L, text);
   push_bytes(L, &m->failed_task);
@@ -138,8 +138,10 @@ static int record_steps(lua_State *L)
   w->steps.has_lines = lua_toboolean(L, 2);
   w->steps.effort = (uint64_t)effort;
   for (const struct member *m = w->members; m != NULL; m = m->next)
-    if (member_node(m) != NULL)
+    if (member_node(m) != NULL) {
       steps_start(member_node(m), m->name, &w->steps);
+      steps_note_loaded(member_node(m));
+    }
   return 0;
 }
 

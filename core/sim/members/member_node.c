@@ -1,10 +1,10 @@
 /* A Lua node in this process. Its platform has a wall clock, a random stream named after the node,
  * and a monotonic clock with a random offset, as if each machine had booted at another time. */
 #include "base/hash.h"
-#include "node/inspect/stacks.h"
 #include "node/node.h"
 #include "sim/members/disk.h"
 #include "sim/recorder/profile.h"
+#include "sim/recorder/task_dump.h"
 #include "sim/recorder/variables.h"
 #include "sim/world.h"
 
@@ -85,7 +85,7 @@ static void uncaught(void *ctx)
   struct member *m = &v->member;
   if (m->world->is_inspected && v->node != NULL) {
     m->failed_task.length = 0;
-    (void)stacks_of_current(v->node, &m->failed_task); /* out of memory only costs the evidence */
+    (void)task_dump_current(v->node, &m->failed_task); /* out of memory only costs the evidence */
   }
   (void)world_excuse(m);
 }
@@ -268,14 +268,16 @@ static int start(struct member *m, struct error *e)
     return -1;
   if (w->is_profiled)
     profile_start(v->node, &w->profile);
+  if (w->steps.effort > 0)
+    steps_start(v->node, m->name, &w->steps);
   if (node_load(v->node, m->words[0], m->word_count - 1, m->words + 1, e) == 0) {
     if (!w->network.options.is_large) /* in each run, so that a later look changes no address */
       (void)variables_prepare(v->node);
-    if (w->steps.effort > 0)
-      steps_start(v->node, m->name, &w->steps);
+    steps_note_loaded(v->node);
     follow(m);
     return 0;
   }
+  steps_stop(v->node);
   node_free(v->node);
   v->node = NULL;
   return -1;

@@ -36,11 +36,11 @@ static void report(struct comparison *c, struct snapshot_change change)
 }
 
 /* `e` is NULL for nil. */
-static void report_value(struct comparison *c, const struct snapshot_entry *e)
+static void report_value(struct comparison *c, const struct snapshot_entry *e, uint64_t field)
 {
   c->result |= e == NULL ? bytes_append_slice(&c->value, SLICE("nil"))
                          : snapshot_print(c->after, e, VALUE_BYTES, &c->value);
-  report(c, (struct snapshot_change){.is_float = e != NULL && e->value.type == SNAPSHOT_FLOAT});
+  report(c, (struct snapshot_change){.field = field});
 }
 
 static void report_added(struct comparison *c, const struct snapshot_entry *set, uint32_t added)
@@ -52,7 +52,7 @@ static void report_added(struct comparison *c, const struct snapshot_entry *set,
   }
   if (known < added)
     c->result |= bytes_format(&c->value, " and %lu more", (unsigned long)(added - known));
-  report(c, (struct snapshot_change){.is_added = 1});
+  report(c, (struct snapshot_change){.is_added = 1, .field = set->value.bits});
 }
 
 static uint64_t key_of(const struct snapshot_entry *e)
@@ -98,10 +98,10 @@ static struct pairs changed_fields(struct comparison *c, const struct snapshot_e
 
 // NOLINTNEXTLINE(misc-no-recursion): SNAPSHOT_DEPTH ends it
 static void compare(struct comparison *c, const struct snapshot_entry *old,
-                    const struct snapshot_entry *new)
+                    const struct snapshot_entry *new, uint64_t field)
 {
   if (old == NULL || new == NULL || !is_same_atom(old->value, new->value)) {
-    report_value(c, new);
+    report_value(c, new, field);
     return;
   }
   if (new->value.type == SNAPSHOT_SET &&new->count > old->count) {
@@ -110,14 +110,15 @@ static void compare(struct comparison *c, const struct snapshot_entry *old,
   }
   const struct pairs changed = changed_fields(c, old, new);
   if (changed.count > MAX_CHANGED_FIELDS || (new->value.type == SNAPSHOT_LOG &&new->span == 1)) {
-    report_value(c, new);
+    report_value(c, new, new->value.bits);
     return;
   }
   const size_t length = c->path.length;
   for (size_t i = 0; i < changed.count; i++) {
     c->result |= changed.new[i] != NULL ? snapshot_print_index(c->after, changed.new[i], &c->path)
                                         : snapshot_print_index(c->before, changed.old[i], &c->path);
-    compare(c, changed.old[i], changed.new[i]);
+    const uint64_t key = key_of(changed.new[i] != NULL ? changed.new[i] : changed.old[i]);
+    compare(c, changed.old[i], changed.new[i], new->value.bits ^ key);
     c->path.length = length;
   }
 }
@@ -130,7 +131,7 @@ int snapshot_changes(const struct snapshot *before, const struct snapshot *after
   if (old != NULL && is_same(old, snapshot_root(after)))
     return 0;
   c.result = bytes_reserve(&c.path, 1);
-  compare(&c, old, snapshot_root(after));
+  compare(&c, old, snapshot_root(after), 0);
   bytes_free(&c.path);
   bytes_free(&c.value);
   return c.result;

@@ -8,7 +8,7 @@ struct snapshot_change {
   struct slice path;  /* indexes from the root; empty for the root */
   struct slice value; /* "nil" if it is gone */
   int is_added;       /* the path has a set, and `value` lists its new values */
-  int is_float;
+  uint64_t field;     /* the same under each name of the table or set; 0 if the root is replaced */
 };
 
 /* Calls fn for each difference. A table with many is one change. Returns 0, or -1. */

@@ -223,6 +223,7 @@ static void each_function(struct search *s, void (*take)(struct search *, struct
   lua_pushvalue(s->found->stack, LUA_REGISTRYINDEX);
   visit_and_pop(s, 1);
   map_free(&s->depths);
+  s->found->context.work += s->visits;
 }
 
 /* Takes the fields of the table at the top, except for `ours`, which ends with NULL. */
@@ -331,7 +332,7 @@ int variables_describe(struct node *n, struct bytes *to)
   struct snapshot value = {0};
   const char *heading = "variables:\n";
   int result = variables_find(&v, n);
-  v.context.counts_all = 1;
+  v.context.is_thorough = 1;
   for (size_t i = 0; i < v.count && result == 0; i++) {
     result = variables_copy(&v, i, &value);
     if (result != 0 || snapshot_root(&value)->value.type == SNAPSHOT_CODE)

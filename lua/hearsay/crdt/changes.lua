@@ -25,6 +25,7 @@ local POLL = 0.05 -- seconds from one look at a set of hearsay.seen to the next
 ---@field planned_at? number when a task was spawned that has not begun
 local Changes = {}
 Changes.__index = Changes
+Changes.__hearsay_data = false
 
 local changes = {}
 

@@ -34,6 +34,7 @@ local MAP_WINDOW = 0.1 -- seconds
 
 local Gossip = {}
 Gossip.__index = Gossip
+Gossip.__hearsay_data = false
 
 local gossip = {}
 

@@ -42,6 +42,7 @@ local JITTER = 0.25 -- part of the window
 
 local AntiEntropy = {}
 AntiEntropy.__index = AntiEntropy
+AntiEntropy.__hearsay_data = false
 
 local anti_entropy = { repairs = true }
 

@@ -42,6 +42,7 @@ local OPTIONS = {
 ---@field wake_successor function|false that `on_add`
 local Batch = {}
 Batch.__index = Batch
+Batch.__hearsay_data = false
 
 local batch = { repairs = true }
 

@@ -29,6 +29,7 @@ local take_options = require "hearsay.take_options"
 
 local Direct = {}
 Direct.__index = Direct
+Direct.__hearsay_data = false
 
 local direct = { repairs = true, sends_to_all = true } -- the second gives a topology a note
 

@@ -15,6 +15,7 @@ local take_options = require "hearsay.take_options"
 
 local Flood = {}
 Flood.__index = Flood
+Flood.__hearsay_data = false
 
 local flood = {}
 

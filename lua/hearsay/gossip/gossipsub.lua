@@ -60,6 +60,7 @@ local OPTIONS = {
 ---@field count integer of its own values
 local Mesh = {}
 Mesh.__index = Mesh
+Mesh.__hearsay_data = false
 
 local gossipsub = {}
 

@@ -41,6 +41,7 @@ local hub = { repairs = true }
 -- `self.hub` is the link to the hub, and `self.here` stands for this node.
 local Hub = {}
 Hub.__index = Hub
+Hub.__hearsay_data = false
 
 --- Adds a value from a client.
 -- @param value any JSON value

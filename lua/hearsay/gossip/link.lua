@@ -95,6 +95,7 @@ local DELIVERY <const> = "hearsay.delivery"
 local Link = { confirmed = 0, sent = 0, got = 0, told = 0, sent_at = -math.huge,
   heard_at = -math.huge }
 Link.__index = Link
+Link.__hearsay_data = false
 
 local link = {
   always_greet = nil, -- true in a durable node: each new link greets

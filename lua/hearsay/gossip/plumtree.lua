@@ -73,6 +73,7 @@ local OPTIONS = {
 ---@field is_waiting boolean whether a timer will look at the missing values
 local Plumtree = {}
 Plumtree.__index = Plumtree
+Plumtree.__hearsay_data = false
 
 local plumtree = { repairs = true }
 

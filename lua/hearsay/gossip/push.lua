@@ -26,6 +26,7 @@ local QUIET = 0.5 -- seconds from one look whether to greet the neighbours to th
 
 local Push = {}
 Push.__index = Push
+Push.__hearsay_data = false
 
 local push = { repairs = true }
 

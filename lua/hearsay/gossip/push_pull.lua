@@ -34,6 +34,7 @@ local OPTIONS = {
 ---@class hearsay.gossip.push_pull.PushPull: hearsay.gossip.spread
 local PushPull = {}
 PushPull.__index = PushPull
+PushPull.__hearsay_data = false
 
 local push_pull = { repairs = true }
 

@@ -46,6 +46,7 @@ local OPTIONS = {
 ---@field is_fresh table<string, true?> by the text of a value, during its grace
 local Rumor = {}
 Rumor.__index = Rumor
+Rumor.__hearsay_data = false
 
 local rumor = {}
 

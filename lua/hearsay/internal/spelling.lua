@@ -53,6 +53,7 @@ function spelling.alias(object, is_settable, watcher)
     return found
   end
   return setmetatable(object, {
+    __hearsay_data = false,
     __hearsay_watch = watcher and true,
     __index = setmetatable({}, { __index = find }),
     __newindex = function(_, key, value)

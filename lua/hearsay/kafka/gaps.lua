@@ -20,6 +20,7 @@ local MIN_TIMEOUT, MAX_TIMEOUT, PING_TIMEOUT, PAUSE = 1, 120, 5, 0.1 -- seconds
 ---@field timeout number follows the link, or the retries alone would fill a slow one
 local Gaps = {}
 Gaps.__index = Gaps
+Gaps.__hearsay_data = false
 
 local gaps = {}
 

@@ -59,6 +59,7 @@ local IS_PRIVATE = { [STABLE] = true, [BEHIND] = true, [CONFLICT] = true }
 ---@field changed hearsay.condition
 local Recovery = {}
 Recovery.__index = Recovery
+Recovery.__hearsay_data = false
 
 local recovery = {}
 

@@ -26,6 +26,7 @@ local NAME, DUE, SERIAL, TEXT = 1, 2, 3, 4
 ---@field last_name string that of the last such call
 local Schedule = {}
 Schedule.__index = Schedule
+Schedule.__hearsay_data = false
 
 local schedule = {}
 

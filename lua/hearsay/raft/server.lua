@@ -134,6 +134,7 @@ local POLL_INTERVAL = 1 -- seconds
 ---@field status raft.Status It writes the node's log and measures.
 local Server = {}
 Server.__index = Server
+Server.__hearsay_data = false
 
 local has_group = false
 

@@ -40,7 +40,7 @@ local replay = {
       .. "differs from the original, it lists the programs and search paths that have changed "
       .. "since.",
     "With --steps it prints what Lua scripts do, in place of the messages: what wakes each task, "
-      .. "and at which line it changes a variable, sends, waits or ends.",
+      .. "each line that it runs, and what that line changes or sends.",
     "With --dump it saves the state of the nodes at the failure: their files, their calls to the "
       .. "disk, core files or Lua stacks and variables, and the packets of servers. That does "
       .. "not change the run.",
@@ -176,7 +176,8 @@ local function steps_of(run, style, until_us, script_steps)
     local outcomes = {} -- they follow the steps of their instant
     each_event(run, say, function(...) table.insert(outcomes, { ... }) end)
     for _, step in ipairs(script_steps) do
-      add(step.time_us, table.concat(lists.map(step.lines, cut), "\n" .. (" "):rep(TIME)))
+      step.lines[1] = cut(step.lines[1])
+      add(step.time_us, table.concat(step.lines, "\n" .. (" "):rep(TIME)))
     end
     for _, outcome in ipairs(outcomes) do
       say(table.unpack(outcome))
@@ -211,7 +212,8 @@ end
 local function print_script_steps(first, style, until_us)
   local run = failure.need(recording.repeat_run(first, EFFORT))
   local _ <close> = run.world
-  local script_steps, gaps = list_steps(run, until_us or math.huge)
+  local script_steps, gaps = list_steps(run, until_us or math.huge,
+    style.columns and style.columns - TIME)
   print_lines(steps_of(run, style, until_us, script_steps))
   print_lines(gaps)
   return run.interrupted

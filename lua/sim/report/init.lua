@@ -10,9 +10,9 @@ local page = require "sim.report.page"
 local system = require "sim.base.system"
 
 local PANELS = {
-  "run", "verdict", "anomalies", "story", "sequence", "operations", "views", "measures", "reach",
-  "time", "gauges", "distribution", "load", "mesh", "layout", "values", "spread", "lamport",
-  "details",
+  "run", "verdict", "anomalies", "story_source", "story", "sequence", "operations", "views",
+  "measures", "reach", "time", "gauges", "distribution", "load", "mesh", "layout", "values",
+  "spread", "lamport", "details",
 }
 
 -- A large cluster has too many messages to show.

@@ -31,7 +31,7 @@ function page.render(title, panels, data, journal)
   end
   local parts = {
     title = title:gsub("[&<>]", ENTITIES),
-    style = piece("page.css") .. piece("diagrams.css"),
+    style = piece("page.css") .. piece("diagrams.css") .. piece("story.css"),
     data = embed(json.encode(data, true)),
     journal = embed(journal or "[]"),
     scripts = table.concat(scripts, "\n"),

@@ -56,6 +56,7 @@ end
 --   - starts_as_maelstrom: whether `init` has only Maelstrom's fields, also for a script
 --   - regions: by id, for a script's graph file
 --   - warn: called with the kind, node and text of each warning, see sim.base.warnings
+--   - on_world: called with the world before it has nodes
 --   - note: called with each incident, see sim.record.incidents
 -- @return a cluster with `world`, `nodes`, `opts` and `events`; or nil and why the script does
 --   not load
@@ -76,6 +77,8 @@ function cluster.new(options)
   })
   if not ok_world then
     return nil, world
+  elseif options.on_world then
+    options.on_world(world)
   end
   local warn, note = options.warn or function() end, options.note or function() end
   local stale_answers, why = failure.catch(engine.set_up, world, options, note)

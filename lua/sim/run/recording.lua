@@ -14,7 +14,7 @@ function recording.has_scripts(opts)
   end) ~= nil
 end
 
---- The hook that finds the line of each change moves allocations of Lua (core/sim/recorder/steps.h). If a
+--- The hook that sees each line moves allocations of Lua (core/sim/recorder/steps.h). If a
 --- script notices that, as under `low-memory`, the run is recorded without the hook.
 ---@param first sim.Run
 ---@param effort integer? multiplies the limits of the record
@@ -24,6 +24,7 @@ function recording.repeat_run(first, effort)
   local function record(has_lines)
     return runner.run(first.opts, function(world)
       world:journal() -- turns it on
+    end, false, false, function(world)
       world:record_steps(has_lines, effort or 1)
     end)
   end

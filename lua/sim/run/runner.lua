@@ -164,7 +164,7 @@ local function is_maelstroms(opts)
     and not nemeses.has(opts, function(fault) return fault.maelstrom ~= "nemesis" end)
 end
 
-local function new_cluster(opts, folder, layout, log)
+local function new_cluster(opts, folder, layout, log, on_world)
   local engine = opts.engine
   local is_beyond_maelstrom = not engine.is_simulated or opts.recovery ~= nil
     or not is_maelstroms(opts)
@@ -177,7 +177,7 @@ local function new_cluster(opts, folder, layout, log)
     starts_as_maelstrom = not is_beyond_maelstrom and has_maelstroms_options(opts),
     lenient = is_beyond_maelstrom, regions = layout.net and layout.net.region_of,
     warn = function(kind, node, text) warnings.add(log.warnings, kind, node, nil, text) end,
-    note = function(incident) incidents.add(log, incident) end,
+    note = function(incident) incidents.add(log, incident) end, on_world = on_world,
   }, { __index = opts }))
 end
 
@@ -203,7 +203,7 @@ local function new_control(run, folder)
   return controls.new(run.opts, {
     start = function(opts)
       local layout, log = options.check(opts), new_log()
-      local cluster = failure.need(new_cluster(opts, folder, layout, log))
+      local cluster = failure.need(new_cluster(opts, folder, layout, log, on_world))
       local rules = workloads.get_apart(run.workload)
       local calm = new_driver(opts, run.workload, rules, layout, cluster, log)
       calm.is_control, calm.without_spread, calm.is_maelstroms = true, true, run.is_maelstroms
@@ -244,16 +244,17 @@ local runner = {}
 -- @tparam[opt] boolean without_spread saves the work for the true figures and the measures
 -- @tparam[opt] boolean without_second_chance the caller ignores kinds of operations that never
 --   succeeded, see sim.run.settle.second_chance
+-- @tparam[opt] function on_world gets the world before any node is loaded
 -- @treturn[1] table the frozen record of the run, see sim/run/types.lua
 -- @treturn[2] nil, and why it could not run
-function runner.run(opts, on_start, without_spread, without_second_chance)
+function runner.run(opts, on_start, without_spread, without_second_chance, on_world)
   local layout, wrong = failure.catch(options.check, opts)
   if not layout then
     return nil, wrong
   end
   local log = new_log()
   local folder <close> = data_folder.new()
-  local cluster, message = new_cluster(opts, folder, layout, log)
+  local cluster, message = new_cluster(opts, folder, layout, log, on_world)
   if not cluster then
     return nil, message
   end
@@ -262,7 +263,7 @@ function runner.run(opts, on_start, without_spread, without_second_chance)
   if file then
     local _ <close> = world
     local run, why = runner.run(description.vary(opts, { topology = file }), on_start,
-      without_spread, without_second_chance)
+      without_spread, without_second_chance, on_world)
     if run and opts.given.topology then
       own_topology.warn(run, opts.topology, file)
     end

@@ -5,7 +5,8 @@
 --
 -- The budget is in seeds, so the result is the same on every machine. OPTIONS go to explore. Exits
 -- with status 1 if a bug is missed that is not known to be hard, if a program without a bug fails,
--- if a shrunk command fails without its bug, or if a verdict names a false cause. QUICK takes only
+-- if a shrunk command fails without its bug, if recording changes a failing run, or if a verdict
+-- names a false cause. QUICK takes only
 -- the bugs that are not hard, does not shrink, and has facts only for a bug that needs them. It
 -- also fails if one of the styles that this score rests on gets no seed.
 --
@@ -60,6 +61,16 @@ end
 
 local function test(sh, command)
   return sh:run(command .. " --json --no-report", { cwd = sh.folder })
+end
+
+-- Whether a failing run stays the same while its lines are recorded. Also true without scripts.
+local function is_recordable(sh, bug, command, facts)
+  local words = command:match(" test (.*)")
+  return plant.with(sh, bug, function()
+    return sh:run(("./node --lua %s %s"):format(
+      shell.quote(sh.root .. "/tests/findings/planted/record.lua"), words),
+      { cwd = sh.folder }).status == 0
+  end, facts == "without")
 end
 
 -- Whether a story has the message of a mark at a time. A node may act a little after the arrival.
@@ -155,6 +166,10 @@ local function try(sh, bug)
         { facts = column, first = FIRST, count = SEEDS, shrinks = not IS_QUICK })
       local shrunk = not bug.is_unchanged and found.failures[1] and found.failures[1].shrunk
       found.story = shrunk and judge_story(sh, bug, shrunk, column)
+      if found.failures[1] and not is_recordable(sh, bug, found.failures[1].command, column) then
+        print("Recording changes this run: " .. found.failures[1].command)
+        is_fine = false
+      end
       local fixed = shrunk and not bug.may_fail and shrunk.command:gsub(" bug=[%w_]+", "")
       unfair = unfair or fixed and test(sh, fixed).status ~= 0 and fixed
     end

@@ -19,6 +19,7 @@ local MAX_FALL = 2 -- seconds
 ---@field late? number the upper median
 local Clocks = {}
 Clocks.__index = Clocks
+Clocks.__hearsay_data = false
 
 local map_clocks = {}
 

@@ -40,6 +40,7 @@ local UNKNOWN_LAG = 1 << 40 -- seconds; the entries of such a record lose no tim
 ---@field syncing hearsay.tasks.Lock held while the timer waits for the disk
 local Disk = {}
 Disk.__index = Disk
+Disk.__hearsay_data = false
 
 --- The script's object. It may keep fields of its own there.
 ---@class hearsay.crdt.map.disk.Stored

@@ -22,6 +22,7 @@ local MIN_AHEAD, MIN_BEHIND = 2, 60
 ---@field hidden table<hearsay.crdt.map.store.Cell, true?> those that seem expired, and may return
 local Recovery = {}
 Recovery.__index = Recovery
+Recovery.__hearsay_data = false
 
 local map_recovery = {}
 

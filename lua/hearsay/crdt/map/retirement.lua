@@ -20,6 +20,7 @@ local GRACE = 30 -- seconds
 ---@field has_goal table<string, boolean?> by peer
 local Retirement = {}
 Retirement.__index = Retirement
+Retirement.__hearsay_data = false
 
 local retirement = {}
 

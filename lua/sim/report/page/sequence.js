@@ -2,10 +2,11 @@
 // of events, so that a millisecond and a minute are equally easy to read.
 
 /** @typedef {{src: string, dest: string, kind: string, sent: number, received?: number}} Arrow */
-/** @typedef {{text: string, line?: number, file?: string, "is-source"?: boolean}} ScriptLine */
 /**
+ * @typedef {{text: string, line?: number, file?: string, "is-source"?: boolean,
+ *   values?: string}} ScriptLine
  * @typedef {{time: number, kind: string, text: string, node?: string, arrows?: Arrow[],
- *   lines?: ScriptLine[]}} Told
+ *   lines?: ScriptLine[], ran?: Place[], files?: StoryFile[]}} Told
  */
 
 /**

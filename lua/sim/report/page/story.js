@@ -24,15 +24,41 @@ hearsay.panel({
 
     /** @param {ScriptLine[]} lines */
     const listLines = (lines) => h("span", { class: "lines" }, lines.map((one) => [
-      h("span", { class: "place" },
-        one.line ? `${one.file ? `${one.file}:` : "line "}${one.line}` : ""),
-      h("span", { class: one["is-source"] ? "is-source" : "" }, one.text)]));
+      h("span", { class: "place" }, `${one.file ? `${one.file}:` : ""}${one.line ?? ""}`),
+      h("span", { class: `${one["is-source"] ? "is-source" : ""} ${one.values ? "" : "is-wide"}` },
+        one.text),
+      one.values && h("span", { class: "line-values" }, one.values)]));
 
-    root.append(h("ol", { class: "story" }, events.map(({ time, kind, text, lines }, i) =>
+    /** @type {HTMLElement[]} */
+    const items = events.map(({ time, kind, text, lines }, i) =>
       h("li", { class: `is-${kind}` }, h("span", { class: "number", "aria-hidden": "true" }, i + 1),
         shared.button(seconds(time / 1000), () => showAround(time / 1000),
           { title: "Show the messages of that time" }),
-        h("span", {}, kind === "broken" ? h("b", {}, text) : text, lines && listLines(lines))))));
+        h("span", {}, kind === "broken" ? h("b", {}, text) : text), lines && listLines(lines)));
+    const list = h("ol", { class: "story" }, items);
+
+    /** @param {StoryFile[]} files */
+    function drawBesideSource(files) {
+      const source = hearsay.storySource(files, shared);
+      /** @param {number} at */
+      function select(at) {
+        list.querySelector("[aria-current]")?.removeAttribute("aria-current");
+        items[at].setAttribute("aria-current", "step");
+        source.mark(events[at].ran ?? []);
+      }
+      events.forEach(({ ran }, at) => {
+        if (!ran) return;
+        items[at].tabIndex = 0;
+        for (const type of ["click", "focusin"]) items[at].addEventListener(type, () => select(at));
+      });
+      root.append(h("p", { class: "story-note" }, "Select a step to mark its lines."),
+        h("div", { class: "story-beside" }, list, source.element));
+      select(events.findIndex(({ ran }) => ran));
+    }
+
+    const files = all.find((event) => event.files)?.files;
+    if (files && events.some(({ ran }) => ran)) drawBesideSource(files);
+    else root.append(list);
     root.append(...all.filter((event) => !shared.isTimed(event))
       .map(({ kind, text }) => h("p", { class: `story-${kind}` }, text)));
 

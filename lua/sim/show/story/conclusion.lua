@@ -30,7 +30,7 @@ end
 local function explanations(run, told)
   return lists.map(verdicts.of(run).rows, function(row)
     local is_of_nodes = row.about == "nodes" and row.severity ~= "remark"
-      and not lists.contains({ "no success", "journal", "node warnings" }, row.kind)
+      and not lists.contains({ "no success", "journal", "node warnings", "pending" }, row.kind)
     local is_of_history = row.about == "history" and row.severity == "error"
       and (type(row.case) ~= "table" or row.case.stale)
     return row ~= told and row.label ~= "" and (is_of_nodes or is_of_history) and row or nil

@@ -24,6 +24,7 @@ local roles = require "sim.server.roles"
 local script = require "sim.show.story.script"
 local servers = require "sim.show.story.servers"
 local sockets = require "sim.show.story.sockets"
+local sources = require "sim.show.story.script.source"
 local steps = require "sim.diagnosis.steps"
 
 ---@class sim.Event
@@ -34,6 +35,8 @@ local steps = require "sim.diagnosis.steps"
 ---@field node string? where it happened
 ---@field arrows sim.Arrow[]? the messages of which it tells
 ---@field lines sim.StoryLine[]? what a script did then
+---@field ran sim.Place[]? all lines that it ran then
+---@field files sim.StoryFile[]? of the note that ends a script's story
 ---@field is-folded true? it is a message or a claim of the library, see sim.show.story.library
 
 --- Nearly the same run, in which the rule holds.
@@ -42,13 +45,27 @@ local steps = require "sim.diagnosis.steps"
 ---@field log sim.LogLine[]? of servers
 ---@field condition string how it differs, such as "Without the partition at 1.000 s"
 
+--- A story that is being told.
+---@class sim.Telling
+---@field run sim.Run
+---@field is_open boolean
+---@field passing sim.Passing?
+---@field fails_without_reloads boolean?
+---@field journal sim.Journal
+---@field evidence sim.Row[]
+---@field proof sim.Witness
+---@field problem_us integer? when a problem has ended the run
+---@field events sim.Event[]
+---@field add sim.Add
+---@field operations sim.Operation[] of the load, once they are told
+
 local story = {}
 
 local MAX_ANCHORS = 4 -- operations whose messages are told
 -- The order of events at one time.
 local RANKS = { mix = 0, fault = 1, operation = 1, claim = 2, log = 2, difference = 3,
   message = 3, broken = 4 }
-local RANKS_WITH_STEPS = { mix = 0, fault = 1, operation = 2, step = 2, difference = 2, message = 2,
+local RANKS_WITH_STEPS = { mix = 0, fault = 1, operation = 2, step = 2, message = 2,
   claim = 3, log = 3, broken = 4 }
 
 -- The events at which the rule broke: the statements, the problem, or the last replies to clients.
@@ -73,12 +90,11 @@ local function anchors_of(run, operations)
   return anchors
 end
 
----@param run sim.Run
+---@param self sim.Telling
 ---@param teller sim.MessageTeller
----@param anchors sim.Anchor[]
----@param proof sim.Witness
 ---@param passing sim.Passing?
-local function tell_messages(run, teller, anchors, proof, passing)
+local function tell_messages(self, teller, passing)
+  local run, proof, anchors = self.run, self.proof, anchors_of(self.run, self.operations)
   local problem, reached, end_us = proofs.problem(run), anchors, -math.huge
   local is_stuck = problem and problem.rule == "stuck"
   if is_stuck or not anchors[1] or not problem and run.rules.final then -- the end shows the failure
@@ -90,7 +106,6 @@ local function tell_messages(run, teller, anchors, proof, passing)
     end_us = math.max(end_us, anchor.time_us)
   end
   if passing then
-    teller:first_difference(passing, run)
     local last = lists.filter(run.history, function(op) return op.complete_us == end_us end)[1]
     teller:differences(reached, run,
       last and run.rules.operations[last.f].is_read and last.invoke_us or math.huge)
@@ -109,12 +124,11 @@ end
 ---@param proof sim.Witness
 ---@return sim.Focus
 local function focus_of(run, proof)
-  local problem, op, fault = proofs.problem(run), run.history[1], run.faults[1]
+  local problem, op = proofs.problem(run), run.history[1]
   local proving = lists.filter(run.history, function(one) return proof.has[one] end)
   return { run = run, witness = proof.has, last = proving[#proving],
     anchors = problem and anchors_of(run, {}) or {},
-    is_stuck = problem ~= nil and problem.rule == "stuck",
-    from_us = op and math.min(op.invoke_us, fault and fault.from_us or math.huge) or 0,
+    from_us = op and op.invoke_us or 0,
     end_us = proof.end_us or problem and problem.time // 1000 or run.duration_us }
 end
 
@@ -153,6 +167,128 @@ function story.failure_us(run)
   return cause and proofs.witness(run, proofs.evidence(run)).end_us
 end
 
+-- Tells the faults and the operations.
+---@param self sim.Telling
+---@param teller sim.MessageTeller
+---@return table<sim.Operation, sim.ToldOperation>
+local function tell_outline(self, teller)
+  local run, read = self.run, teller.journal
+  for _, sentence in ipairs(mixed.sentences(run.layout.groups)) do
+    self.add(0, "mix", sentence)
+  end
+  local windows = fault_events.tell(run, { journal = read,
+    between_servers = lists.filter(read.messages, function(m) return not m.is_clients end) },
+    self.problem_us or self.proof.end_us or math.huge, self.add)
+  local told
+  self.operations, told = operation_events.tell(run, self.proof, self.add)
+  for _, window in ipairs(windows) do
+    teller:struck(window, read.by_id[run.fault_origins[window.number].caught],
+      faults.get(window.fault).adversary)
+  end
+  operation_events.tell_recovery(run, self.add)
+  return told
+end
+
+-- Returns the requests that were answered late.
+---@param self sim.Telling
+---@param teller sim.MessageTeller
+---@return sim.Message[]
+local function tell_retries(self, teller)
+  local has = self.proof.has
+  local failed = lists.last(lists.filter(self.run.history, function(op) return has[op] end),
+    operation_events.MAX)
+  lists.append(failed, lists.filter(lists.last(self.operations, MAX_ANCHORS), function(op)
+    return not has[op]
+  end))
+  return retries.tell(teller, failed, self.run)
+end
+
+-- Tells what the nodes have claimed, and the rule that was broken.
+---@param self sim.Telling
+local function tell_outcome(self)
+  local run, end_us = self.run, self.proof.end_us
+  claim_events.tell(run, self.is_open and run.world:facts("claim") or {}, self.add)
+  claim_events.tell_reloads(run, end_us or math.huge, self.fails_without_reloads, self.add)
+  conclusion.tell(run, self.evidence, end_us or run.duration_us, self.add)
+end
+
+-- Adds the logs near the events so far, and folds the library's messages.
+---@param self sim.Telling
+local function tell_background(self)
+  logs.tell(self.is_open and logs.read(self.run) or {}, self.events, self.add)
+  library.fold(self.run, self.events, self.journal,
+    self.problem_us or self.proof.end_us or math.huge, self.add)
+end
+
+---@param self sim.Telling
+---@return sim.MessageTeller
+local function comparing_teller(self)
+  return messages_of.new(self.journal, self.add,
+    self.passing and difference.find(self.journal, journal.read(self.passing.run)))
+end
+
+-- The steps tell their own messages. The others are the library's, or another program's.
+---@param self sim.Telling
+---@param record sim.Steps
+local function tell_script(self, record)
+  local run, teller, places = self.run, comparing_teller(self), {}
+  for _, message in ipairs(self.journal.messages) do
+    if script.covers(record, message, run) then
+      teller:leave_out(message)
+    end
+  end
+  local told = tell_outline(self, teller)
+  tell_messages(self, teller, self.passing)
+  local closing = script.tell({ record = record, focus = focus_of(run, self.proof), told = told,
+    source = sources.new(run.opts.program.words[1]), add = self.add, places = places })
+  tell_outcome(self)
+  tell_background(self)
+  sort(self.events, RANKS_WITH_STEPS, places)
+  for _, event in ipairs(closing) do
+    event.time = self.events[#self.events].time
+    table.insert(self.events, event)
+  end
+end
+
+-- Of other programs, only the messages are known.
+---@param self sim.Telling
+local function tell_program(self)
+  local teller = comparing_teller(self)
+  tell_outline(self, teller)
+  local answered_late = tell_retries(self, teller)
+  if self.passing then
+    teller:first_difference(self.passing, self.run)
+  end
+  tell_messages(self, teller, self.passing)
+  for _, message in ipairs(answered_late) do
+    teller:exchange(message, self.run)
+  end
+  tell_outcome(self)
+  tell_background(self)
+  sort(self.events, RANKS, {})
+end
+
+-- Of servers, only the logs are compared with those of the run that passes.
+---@param self sim.Telling
+local function tell_servers(self)
+  local run, has, problem = self.run, self.proof.has, proofs.problem(self.run)
+  local teller = messages_of.new(sockets.condense(self.journal), self.add)
+  tell_outline(self, teller)
+  if not run.opts.roles then -- or else their requests say more
+    tell_messages(self, teller)
+  end
+  tell_outcome(self)
+  servers.tell({ run = run, is_open = self.is_open, segments = self.journal,
+    condensed = teller.journal, operations = self.operations, passing = self.passing,
+    stuck = problem and problem.rule == "stuck" and problem.node or nil,
+    witness = lists.filter(run.history, function(op)
+      return has[op] or not next(has) and #self.operations <= MAX_ANCHORS
+        and lists.contains(self.operations, op)
+    end),
+    end_us = self.problem_us or self.proof.end_us or run.duration_us }, self.add)
+  sort(self.events, RANKS, {})
+end
+
 --- Tells the story of a run that fails.
 ---@param run sim.Run from sim.run.recording; or else the story has no steps or no messages
 ---@param is_open boolean whether its world is open
@@ -160,82 +296,29 @@ end
 ---@param fails_without_reloads boolean? see sim.diagnosis.reloads
 ---@return sim.Event[] events in the order of time
 function story.tell(run, is_open, passing, fails_without_reloads)
-  local read, evidence, problem = journal.read(run), proofs.evidence(run), proofs.problem(run)
-  local proof, events, places, is_told = proofs.witness(run, evidence), {}, {}, {}
-  local end_us = proof.end_us or math.huge
-  local record = is_open and steps.read(run, read) or nil
-  record = record and record.list[1] and record or nil
+  local evidence, problem = proofs.evidence(run), proofs.problem(run)
+  local proof, events, is_told = proofs.witness(run, evidence), {}, {}
   local function add(time_us, kind, text, node, arrows)
-    local message = (kind == "message" or kind == "difference") and arrows
-      and read.by_id[arrows[1].id]
-    local is_summary = problem and problem.rule == "stuck" and time_us >= run.duration_us
-    if record and not is_summary and (message and script.covers(record, message, run)
-      or kind == "difference" and not message) then
-      return nil
-    end
     text = kind == "fault" and roles.in_text(text, run.opts.roles) or text
     local line = time_us .. " " .. text -- two clients may well do the same at once
-    if time_us <= end_us and (kind == "operation" or kind == "step" or not is_told[line]) then
+    if time_us <= (proof.end_us or math.huge)
+      and (kind == "operation" or kind == "step" or not is_told[line]) then
       events[#events + 1] = { time = time_us * 1000, kind = kind, text = format.clean(text),
         node = node, arrows = arrows }
       is_told[line] = true
       return events[#events]
     end
   end
-  local segments = run.opts.engine.server and read
-  read = segments and sockets.condense(segments) or read
-  local compared = not segments and passing or nil -- of servers, only the logs are compared
-  local teller = messages_of.new(read, add,
-    compared and difference.find(read, journal.read(compared.run)))
-  local told = { journal = read,
-    between_servers = lists.filter(read.messages, function(m) return not m.is_clients end) }
-  for _, sentence in ipairs(mixed.sentences(run.layout.groups)) do
-    add(0, "mix", sentence)
-  end
-  local windows = fault_events.tell(run, told, problem and problem.time // 1000 or end_us, add)
-  local operations, told_operations = operation_events.tell(run, proof, add)
-  for _, window in ipairs(windows) do
-    teller:struck(window, read.by_id[run.fault_origins[window.number].caught],
-      faults.get(window.fault).adversary)
-  end
-  operation_events.tell_recovery(run, add)
-  local answered_late = {}
-  if not segments then
-    local failed = lists.last(lists.filter(run.history, function(op) return proof.has[op] end),
-      operation_events.MAX)
-    lists.append(failed, lists.filter(lists.last(operations, MAX_ANCHORS), function(op)
-      return not proof.has[op]
-    end))
-    answered_late = retries.tell(teller, failed, run)
-  end
-  if not run.opts.roles then -- or else their requests say more
-    tell_messages(run, teller, anchors_of(run, operations), proof, compared)
-  end
-  for _, message in ipairs(answered_late) do
-    teller:exchange(message, run)
-  end
-  local closing = record and script.tell({ record = record, focus = focus_of(run, proof),
-    told = told_operations, add = add, places = places })
-  claim_events.tell(run, is_open and run.world:facts("claim") or {}, add)
-  claim_events.tell_reloads(run, end_us, fails_without_reloads, add)
-  conclusion.tell(run, evidence, proof.end_us or run.duration_us, add)
-  if segments then
-    servers.tell({ run = run, is_open = is_open, segments = segments, condensed = read,
-      operations = operations, passing = passing,
-      stuck = problem and problem.rule == "stuck" and problem.node or nil,
-      witness = lists.filter(run.history, function(op)
-        return proof.has[op] or not next(proof.has) and #operations <= MAX_ANCHORS
-          and lists.contains(operations, op)
-      end),
-      end_us = problem and problem.time // 1000 or proof.end_us or run.duration_us }, add)
+  local self = { run = run, is_open = is_open, passing = passing, journal = journal.read(run),
+    fails_without_reloads = fails_without_reloads, evidence = evidence, proof = proof,
+    problem_us = problem and problem.time // 1000, events = events, add = add, operations = {} }
+  local record = is_open and steps.read(run, self.journal)
+  if run.opts.engine.server then
+    tell_servers(self)
+  elseif record and record.list[1] then
+    tell_script(self, record)
   else
-    logs.tell(is_open and logs.read(run) or {}, events, add)
-    library.fold(run, events, read, problem and problem.time // 1000 or end_us, add)
-  end
-  sort(events, record and RANKS_WITH_STEPS or RANKS, places)
-  for _, event in ipairs(closing or {}) do
-    event.time = events[#events].time
-    table.insert(events, event)
+    tell_program(self)
   end
   return events
 end

@@ -8,7 +8,7 @@ local layout = { COLUMNS = 80 }
 
 local COLORS = { fault = "yellow", operation = "bold", difference = "yellow", broken = "red",
   note = "dim" }
-local TIME, NUMBER = 10, 4 -- columns
+local TIME, NUMBER, VALUES = 10, 6, 48 -- columns
 
 -- Breaks a text at spaces, but not before a unit or around the sign of an assignment.
 ---@param text string without control characters
@@ -19,12 +19,61 @@ local function wrap(text, width)
   return lists.map(format.wrap(tied, width), function(line) return (line:gsub("\1", " ")) end)
 end
 
---- The place of a step's line, with the gap after it.
+-- Wraps a text, and also breaks words that are wider than a row.
+---@param text string
+---@param width integer
+---@return string[]
+local function fold(text, width)
+  local rows = {}
+  for _, row in ipairs(format.columns(text) <= width and { text } or wrap(text, width)) do
+    while (utf8.len(row) or 0) > width do
+      table.insert(rows, row:sub(1, utf8.offset(row, width + 1) - 1))
+      row = row:sub(#rows[#rows] + 1)
+    end
+    table.insert(rows, row)
+  end
+  return rows
+end
+
+--- A line of a step. Its values stand in a column, or below a source that leaves no room. A line
+--- that only sends gives up its source instead.
 ---@param line sim.StoryLine
----@return string
-function layout.margin(line)
-  local file = line.file and line.file .. ":" or ""
-  return format.pad_left(file .. (line.line or ""), NUMBER) .. "  "
+---@param file string? how the margin names its file
+---@param width integer
+---@param style table see cli.terminal
+---@return string[]
+function layout.line(line, file, width, style)
+  local margin = format.pad_left((file and file .. ":" or "") .. (line.line or ""), NUMBER) .. "  "
+  local left, text, values = format.columns(margin), line.text, line.values
+  local room, color = math.max(width - left, 20), line["is-source"] and "cyan"
+  local function fits(source, beside)
+    return format.columns(source) + 2 + format.columns(beside) <= room
+  end
+  if values and line.brief and not fits(text, values) then
+    if fits(text, line.brief) then
+      values = line.brief
+    else
+      text, values, color = values, nil, nil
+    end
+  end
+  local parts, rows = fold(text, room), {}
+  for i, part in ipairs(parts) do
+    rows[i] = (i == 1 and terminal.paint(style, "dim", margin) or (" "):rep(left))
+      .. (color and terminal.paint(style, color, part) or part)
+  end
+  if not values then
+    return rows
+  end
+  local column = math.max(math.min(VALUES, left + room - format.columns(values)), left + 4)
+  if parts[1] and fits(parts[#parts], values) then
+    local gap = math.max(column - left - format.columns(parts[#parts]), 2)
+    rows[#rows] = rows[#rows] .. (" "):rep(gap) .. values
+    return rows
+  end
+  for _, part in ipairs(fold(values, left + room - column)) do
+    table.insert(rows, (" "):rep(column) .. part)
+  end
+  return rows
 end
 
 ---@param event sim.Event
@@ -36,8 +85,9 @@ end
 ---@param event sim.Event
 ---@param width integer
 ---@param style table see cli.terminal
+---@param letters table<string|integer, string> the files named so far, and by name their letters
 ---@return string[]
-function layout.event(event, width, style)
+local function event_rows(event, width, style, letters)
   local lines, indent = {}, (" "):rep(TIME + 2)
   local function add(first, rest, text, color, is_cut)
     local room = math.max(width - #rest, 20)
@@ -54,9 +104,12 @@ function layout.event(event, width, style)
       COLORS[event.kind])
   end
   for _, line in ipairs(event.lines or {}) do
-    local margin = layout.margin(line)
-    add(indent .. terminal.paint(style, "dim", margin), indent .. (" "):rep(format.columns(margin)),
-      line.text, line["is-source"] and "cyan", true)
+    if line.file and not letters[line.file] then
+      table.insert(letters, line.file)
+      letters[line.file] = #letters <= 26 and string.char(96 + #letters) or line.file
+      add(indent, indent, ("(%s: is %s)"):format(letters[line.file], line.file), "dim")
+    end
+    lists.append(lines, layout.line(line, letters[line.file], width, style))
   end
   return lines
 end
@@ -66,12 +119,12 @@ end
 ---@param style table see cli.terminal
 ---@return string[]
 function layout.story(events, width, style)
-  local lines = {}
+  local lines, letters = {}, {}
   for i, event in ipairs(events) do
     if i > 1 and is_closing(event) and not is_closing(events[i - 1]) then
       table.insert(lines, "")
     end
-    lists.append(lines, layout.event(event, width, style))
+    lists.append(lines, event_rows(event, width, style, letters))
   end
   return lines
 end

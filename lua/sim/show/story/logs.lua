@@ -55,7 +55,8 @@ function logs.read(run)
   local lines = {}
   for _, id in ipairs(run.opts.nodes) do
     for _, line in ipairs(run.world:timed_log(id)) do
-      local text = without_stamp(line.text:gsub("\27%[[%d;]*m", ""):match("[^\r\n]*"), id)
+      local text = without_stamp(line.text:gsub("\27%[[%d;]*m", ""):gsub("\t", " ")
+        :match("[^\r\n]*"), id)
       local time_us = line.time_us - run.start_us
       if text:find("%S") and text:sub(1, #OWN) ~= OWN and not is_at_crash(run, id, time_us) then
         lines[#lines + 1] = { node = id, time_us = time_us, text = text, place = #lines }

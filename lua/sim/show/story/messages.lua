@@ -29,7 +29,7 @@ local value = require "sim.base.value"
 ---@field private describe fun(message: sim.Message, twin: sim.Message?): string
 ---@field private difference sim.Difference? from a run that passes
 ---@field is_told table<sim.Message, true>
----@field is_struck table<sim.Message, true> told as the only message of a fault
+---@field is_struck table<sim.Message, true> told as the only message of a fault, or left out
 local Teller = {}
 Teller.__index = Teller
 
@@ -72,6 +72,12 @@ end
 function messages.new(journal, add, difference)
   return setmetatable({ journal = journal, add = add, is_told = {}, is_struck = {},
     difference = difference, describe = fields.describer(journal.messages) }, Teller)
+end
+
+--- Leaves a message and its copies to another part of the story.
+---@param message sim.Message
+function Teller:leave_out(message)
+  self.is_told[message], self.is_struck[message] = true, true
 end
 
 --- Whether the run that passes has no message like this one.
@@ -195,7 +201,7 @@ end
 ---@param passing sim.Passing
 ---@param run sim.Run
 function Teller:first_difference(passing, run)
-  local first = self.difference.messages[1]
+  local first = lists.find(self.difference.messages, function(one) return not one.is_clients end)
   if not first then
     return
   end
@@ -206,17 +212,14 @@ function Teller:first_difference(passing, run)
     end
   end
   local twin = self.difference.twin_of(first)
-  if twin and not first.is_clients and math.abs(twin.sent_us - first.sent_us) > LATE_US then
+  if twin and math.abs(twin.sent_us - first.sent_us) > LATE_US then
     twin = nil
   end
-  local what, arrows = "answers " .. self:words(first), nil
-  if not first.is_clients then
-    local answer = self:answer_to(first, "which")
-    arrows = answer ~= "" and arrows_of(first) or { arrow_of(first) }
-    what = ("sends %s to %s%s%s"):format(self:words(first), first.dest, answer,
-      first.received_us and fate_of(first, answer ~= "" and first.reply or first, run)
-        or ", which is lost")
-  end
+  local answer = self:answer_to(first, "which")
+  local arrows = answer ~= "" and arrows_of(first) or { arrow_of(first) }
+  local what = ("sends %s to %s%s%s"):format(self:words(first), first.dest, answer,
+    first.received_us and fate_of(first, answer ~= "" and first.reply or first, run)
+      or ", which is lost")
   self.add(first.sent_us, "difference", ("the first difference: %s %s. %s, %s"):format(first.src,
     what, passing.condition,
     twin and "that is " .. self.describe(twin, first) or "it sends no such message"),

@@ -1,276 +1,195 @@
---- Chooses the steps that a story has room for. A step weighs more the more it does, and the closer
---- it is to the operations that prove the failure. The weights only select; they claim nothing.
+--- Chooses the steps of a story, and the lines to quote. It ranks nothing. A step is shown if it is
+--- the first to do something, if it changes state, or if it serves an operation of the story.
 
-local folds = require "sim.show.story.script.folds"
 local lists = require "sim.base.lists"
+local rows_of = require "sim.show.story.script.rows"
 local services = require "sim.services"
 local words = require "sim.show.story.script.words"
 
---- What a story is about.
----@class sim.Focus
----@field run sim.Run
----@field witness table<sim.Operation, true> the operations that prove the failure
----@field last sim.Operation? the last of those
----@field anchors sim.Anchor[] where a rule broke or a problem arose, apart from operations
----@field is_stuck boolean the problem is a state, and no single step
----@field from_us number the first fault or operation
----@field end_us number
+---@class sim.Chosen
+---@field step sim.ScriptStep
+---@field rows sim.StepRow[]
+---@field is_quoted table<sim.StepRow, boolean>
+---@field shape string is equal for the steps of a node that take the same way
+---@field is_brief boolean?
+---@field is_shown boolean?
+---@field count integer with the steps of its shape that follow and are not shown
+---@field last_us integer of the last of those
 
 local choice = {}
 
--- What a step does; the highest counts.
-local DOES = { error = 150, hangs = 60, interruption = 55, change = 40, restart = 40, ignores = 30,
-  settles = 24, late = 25, gives_up = 25, timeout = 23, skips = 38, loss = 15, send = 10 }
--- How it is related to the failure; these add up.
-local IS = { cause = 60, reply = 60, source = 75, carrier = 25, effect = 20, last_change = 15,
-  load = 10, victim = 5 }
+local LONG_SERIES, SERIES_START = 6, 2 -- steps; the last one is shown too
 
-local MIN_WEIGHT, VITAL_WEIGHT = 15, 60
-local AGAIN, VITAL_AGAIN = 0.6, 0.9 -- of a weight remains for each chosen step of the same shape
-local LINES, VITAL_LINES = 20, 30
-local LONG_SLEEP_US = 5000000
-local HOPS, SOURCES, CANDIDATES, OF_ONE_SHAPE = 3, 3, 300, 8
-
--- The steps that have led to the replies of the witness, or to the broken rule.
----@param steps sim.ScriptStep[]
----@param record sim.Steps
----@param focus sim.Focus
----@return table<sim.ScriptStep, true>
----@return table<sim.ScriptStep, boolean> replies the last one, and those from another task
----@return sim.ScriptStep? failing the step at which the failure shows
-local function causes_of(steps, record, focus)
-  local is_cause, is_reply, failing = {}, {}, nil
-  local function follow(step)
-    for _ = 1, HOPS do
-      if step then
-        is_cause[step], step = true, step.parent or step.previous
-      end
-    end
-  end
-  for op in pairs(focus.witness) do
-    local reply = record.request_of[op] and record.request_of[op].reply
-    local step = reply and record.sender[reply.id]
-    if step then
-      follow(step)
-      is_reply[step] = op == focus.last or step.op ~= op
-      failing = op == focus.last and step or failing
-    end
-  end
-  for _, anchor in ipairs(focus.is_stuck and {} or focus.anchors) do
-    local before = lists.filter(steps, function(step)
-      return step.node == anchor.node and step.time_us <= anchor.time_us
-    end)
-    follow(before[#before])
-    failing = failing or before[#before]
-  end
-  return is_cause, is_reply, failing
-end
-
--- The cause may travel through a variable. So these are the last steps of other tasks that have
--- changed what the failing step can read.
----@param steps sim.ScriptStep[]
----@param failing sim.ScriptStep?
----@return table<sim.ScriptStep, true>
-local function sources_of(steps, failing)
-  local is_source, is_wanted = {}, {}
-  if not failing then
-    return is_source
-  end
-  for _, name in ipairs(failing.uses) do
-    is_wanted[name] = true
-  end
-  local left = SOURCES
-  for at = #steps, 1, -1 do
-    local step = steps[at]
-    local is_earlier = step.node == failing.node and step.number < failing.number
-      and step.task ~= failing.task and (step.cause ~= "start" or step.time_us > 0)
-    for _, action in ipairs(is_earlier and left > 0 and step.events or {}) do
-      if action.whole and is_wanted[action.name] and not action.is_float then
-        left = is_source[step] and left or left - 1
-        is_source[step], is_wanted[action.name] = true, nil
-      end
-    end
-  end
-  return is_source
-end
-
--- Whether a step gets or sends a value of the witness, such as the one that was lost.
----@param step sim.ScriptStep
----@param patterns string[]
+---@param message sim.Message?
 ---@return boolean
-local function carries(step, patterns)
-  local function has_value(of)
-    return of.message and not of.message.is_clients and lists.find(patterns, function(pattern)
-      return folds.body_of(of.message):find(pattern)
-    end)
-  end
-  return patterns[1] ~= nil and (has_value(step) or lists.find(step.events, has_value)) ~= nil
+local function is_write(message)
+  return message ~= nil and message.kind ~= "read" and lists.contains(services.names, message.dest)
 end
 
--- Whether a step works for a node, or tries to reach it.
----@param step sim.ScriptStep
----@param id string
+--- Whether some actions change the state of a node, or ask a service to change its own.
+---@param actions sim.Action[]
 ---@return boolean
-local function concerns(step, id)
-  if step.cause == "message" and step.message and step.message.reply and not step.op then
-    return step.message.src == id
-  end
-  local request = step.previous and step.previous.request
-  return step.node == id or step.cause == "timeout" and request ~= nil and request.dest == id
-    or lists.find(step.events, function(action)
-      return action.message and action.message.dest == id and not action.message.received_us
-    end) ~= nil
+local function has_change(actions)
+  return lists.find(actions, function(one) return one.is_state or is_write(one.message) end) ~= nil
 end
 
----@param fold sim.Fold
+---@param place sim.Place
+---@return string
+local function key_of(place)
+  return (place.file or "") .. ":" .. (place.line or "")
+end
+
+-- Names what goes wrong in a step, each with its node and line.
+---@param step sim.ScriptStep
 ---@param run sim.Run
----@return integer
-local function weight_of_deeds(fold, run)
-  local step, weight = fold.step, 0
-  local function does(name, condition)
-    weight = condition and math.max(weight, DOES[name]) or weight
+---@return string[]
+local function mishaps_of(step, run)
+  local found = {}
+  local function note(condition, name, place)
+    if condition then
+      table.insert(found, ("%s %s %s"):format(name, step.node, key_of(place)))
+    end
   end
+  note(step.cause == "timeout", "timeout", step)
+  note(step.asker, "unawaited", step.asker and step.asker.events[#step.asker.events])
+  note(words.is_late(step, run), step.is_copy and "copy" or "late",
+    step.line and step or step.events[1])
   for _, action in ipairs(step.events) do
-    does("error", action.kind == "raise")
-    does("send", action.message and not action.message.is_clients)
-    does("change", action.message and lists.contains(services.names, action.message.dest)
-      and action.message.kind ~= "read")
-    does("hangs", not step.next and (action.kind == "wait" and step.op
-      or action.kind == "sleep" and action.duration_us >= LONG_SLEEP_US))
-    does("loss", action.message and words.is_lost(action.message, run))
-    does("gives_up", action.kind == "end" and step.cause == "resume")
+    note(action.message and words.is_lost(action.message, run), "lost", action)
+    note(action.kind == "raise" or action.kind == "wait" and not step.next, action.kind, action)
   end
-  does("timeout", words.is_setback(step))
-  does("interruption", step.cause == "timeout" and lists.find(step.previous.events, function(action)
-    return action.whole
-  end))
-  does("change", fold.has_change)
-  does("ignores", step.cause == "message" and step.message and step.message.body.msg_id
-    and not step.message.reply)
-  does("skips", step.skipping and fold.count == 1)
-  does("restart", step.cause == "start")
-  does("late", words.is_late(step, run))
-  does("settles", fold.is_settled and fold.count > 1)
-  return weight
+  return found
 end
 
----@param steps sim.ScriptStep[]
----@param focus sim.Focus
----@return table<sim.ScriptStep, true> last_changes of each variable at the nodes of the witness
----@return string[] patterns that find its values
-local function traces_of(steps, focus)
-  local is_involved, patterns, by_variable, is_last = {}, {}, {}, {}
-  for op in pairs(focus.witness) do
-    is_involved[op.node] = true
-    if math.type(op.value) == "integer" and op.value >= 0 then
-      table.insert(patterns, '[[,:"]' .. op.value .. '[],}"]')
+---@param step sim.ScriptStep
+---@param telling sim.ScriptTelling
+---@return sim.Chosen
+local function candidate(step, telling)
+  local rows, shape, has = rows_of(step, telling.source), mishaps_of(step, telling.focus.run), {}
+  for _, row in ipairs(rows) do
+    local part = (row.line or 0) .. (has_change(row.actions) and "!" or "")
+    if not has[part] then
+      has[part], shape[#shape + 1] = true, part
     end
   end
-  for _, step in ipairs(steps) do
-    for _, action in ipairs(step.events) do
-      if action.whole and is_involved[step.node] then
-        by_variable[step.node .. " " .. action.name] = step
+  lists.append(shape, { step.node, step.cause, step.message and step.message.kind })
+  return { step = step, rows = rows, is_quoted = {}, shape = table.concat(shape, " "), count = 1,
+    last_us = step.time_us }
+end
+
+-- Steps before the load come last, so that an idle round of a timer does not use up its lines.
+---@param all sim.Chosen[]
+---@param focus sim.Focus
+---@param is_brief boolean
+local function show_firsts(all, focus, is_brief)
+  local is_seen, early, ways = {}, {}, {}
+  local function is_first(one, key)
+    local is_new = not is_seen[key]
+    is_seen[key], one.is_shown = true, one.is_shown or is_new
+    return is_new
+  end
+  local function is_first_turn(one, row) -- from the way that its node took in an earlier step
+    local key = one.step.node .. key_of(row)
+    local before = ways[key] or { to = row.to }
+    if not row.to or before.step == one.step then
+      return false
+    end
+    ways[key] = { to = row.to, step = one.step }
+    return before.to ~= row.to
+      and is_first(one, ("%s %d>%d"):format(key_of(row), before.to, row.to))
+  end
+  local function visit(one, tells_ways)
+    for _, row in ipairs(one.rows) do
+      if row.line and (not is_brief or has_change(row.actions)) then
+        local is_new_line = is_first(one, key_of(row))
+        local way = row.to or row.is_resumed and not one.step.next and 0
+        local is_new_way = tells_ways and way and is_first(one, key_of(row) .. ">" .. way)
+        one.is_quoted[row] = tells_ways and is_first_turn(one, row) or is_new_way or is_new_line
       end
     end
+    for _, mishap in ipairs(mishaps_of(one.step, focus.run)) do
+      is_first(one, mishap)
+    end
   end
-  for _, step in pairs(by_variable) do
-    is_last[step] = true
+  for _, one in ipairs(all) do
+    if one.step.time_us >= focus.from_us or has_change(one.step.events) then
+      visit(one, true)
+    elseif one.rows[2] then
+      table.insert(early, one)
+    end
   end
-  return is_last, patterns
+  for _, one in ipairs(early) do
+    visit(one, false)
+  end
 end
 
---- Folds steps, and weighs them.
+-- An operation ends the series of its node, since the same lines then meet other values.
+---@param all sim.Chosen[]
+---@param telling sim.ScriptTelling
+---@param is_brief boolean
+local function show_changes(all, telling, is_brief)
+  local series, operations = {}, {}
+  for _, one in ipairs(all) do
+    local step = one.step
+    if telling.told[step.op] and not step.previous and not is_brief then
+      operations[step.node] = step.number
+    end
+    if has_change(step.events) or step.previous and is_write(step.previous.request)
+      or telling.told[step.op] and not is_brief then
+      lists.add(series, one.shape .. " " .. (operations[step.node] or 0), one)
+    end
+  end
+  for _, list in pairs(series) do
+    for at, one in ipairs(list) do
+      one.is_shown = one.is_shown or #list < LONG_SERIES or at <= SERIES_START or at == #list
+    end
+  end
+end
+
+-- The step at which the failure shows has its locals, even if its lines have run before.
+---@param one sim.Chosen
+local function show_failing(one)
+  local is_seen = {}
+  one.is_shown = true
+  for _, row in ipairs(one.rows) do
+    if lists.find(row.actions, function(action) return action.name and not action.is_state end) then
+      one.is_quoted[row] = one.is_quoted[row] or not is_seen[key_of(row)]
+      is_seen[key_of(row)] = true
+    end
+  end
+end
+
 ---@param steps sim.ScriptStep[] up to the failure
----@param record sim.Steps
----@param focus sim.Focus
----@param is_routine fun(action: sim.Action): boolean
----@return table<sim.Fold, number> weights
----@return table<sim.ScriptStep, sim.Fold>
-function choice.weigh(steps, record, focus, is_routine)
-  local is_cause, is_reply, failing = causes_of(steps, record, focus)
-  local is_source, is_effect, weights = sources_of(steps, failing), {}, {}
-  local is_last_change, patterns = traces_of(steps, focus)
-  for _, step in ipairs(record.list) do
-    is_effect[step] = focus.witness[step.op] or is_effect[step.parent] or is_effect[step.previous]
+---@param telling sim.ScriptTelling
+---@param failing sim.ScriptStep?
+---@param is_brief boolean it leaves out the lines and steps that change no state
+---@return sim.Chosen[] in their true order
+function choice.take(steps, telling, failing, is_brief)
+  local all, by_step, latest = {}, {}, {}
+  for at, step in ipairs(steps) do
+    all[at] = candidate(step, telling)
+    by_step[step], all[at].is_brief = all[at], is_brief
   end
-  local list, fold_of = folds.find(steps, is_routine, function(step)
-    return is_cause[step] or is_source[step] or step.op ~= nil and not step.previous
-      or step.time_us < focus.from_us
-  end)
-  for _, fold in ipairs(list) do
-    local step, weight = fold.step, weight_of_deeds(fold, focus.run)
-    local is = { cause = is_cause[step] or focus.witness[step.op], reply = is_reply[step],
-      carrier = carries(step, patterns), last_change = fold.has_change and is_last_change[step],
-      load = step.op and not step.op.final,
-      victim = focus.last and concerns(step, focus.last.node) }
-    is.effect, is.source = is_effect[step] and not is.cause, is_source[step] and not is.cause
-    if step.time_us >= focus.from_us or is.cause or is.source or weight == DOES.error then
-      for name, more in pairs(IS) do
-        weight = weight + (is[name] and more or 0)
-      end
-      weights[fold] = weight
+  show_firsts(all, telling.focus, is_brief)
+  show_changes(all, telling, is_brief)
+  if by_step[failing] then
+    show_failing(by_step[failing])
+  end
+  for _, one in ipairs(all) do -- an answer or a time-out needs its request
+    local asking = by_step[one.step.asker or one.step.previous]
+    if one.is_shown and not is_brief and asking and asking.step.request then
+      asking.is_shown = asking.is_shown or asking.step.cause ~= "timeout"
     end
   end
-  return weights, fold_of
-end
-
--- The earlier step that a reader needs for a time-out, a late message or the effect of a reply.
----@param fold sim.Fold
----@param run sim.Run
----@return sim.ScriptStep?
-local function origin_of(fold, run)
-  local step = fold.step
-  if step.cause == "timeout" or step.cause == "reply" and fold.has_change and not step.op then
-    return step.previous
-  end
-  return words.is_late(step, run) and step.parent or nil
-end
-
---- Takes the heaviest folds that fit, each with its origin.
----@param weights table<sim.Fold, number>
----@param fold_of table<sim.ScriptStep, sim.Fold>
----@param run sim.Run
----@param lines_of fun(fold: sim.Fold): integer
----@return sim.Fold[] chosen in their true order
-function choice.take(weights, fold_of, run, lines_of)
-  local left, chosen, is_chosen, shapes, used = {}, {}, {}, {}, 0
-  for fold in pairs(weights) do
-    table.insert(left, fold)
-  end
-  local function weight_of(fold)
-    local again = weights[fold] >= IS.cause + DOES.change and VITAL_AGAIN or AGAIN
-    return weights[fold] * again ^ (shapes[fold.shape] or 0)
-  end
-  local function is_heavier(a, b)
-    local x, y = weight_of(a), weight_of(b)
-    return x > y or x == y and a.step.number < b.step.number
-  end
-  table.sort(left, is_heavier)
-  local counts = {}
-  left = table.move(lists.filter(left, function(fold)
-    counts[fold.shape] = (counts[fold.shape] or 0) + 1
-    return counts[fold.shape] <= OF_ONE_SHAPE
-  end), 1, CANDIDATES, 1, {})
-  while left[1] and weight_of(left[1]) >= MIN_WEIGHT do
-    local fold, lines = table.remove(left, 1), 0
-    local asking = fold_of[origin_of(fold, run)]
-    local new = lists.filter({ fold, asking ~= fold and asking or nil }, function(one)
-      return not is_chosen[one]
-    end)
-    for _, one in ipairs(new) do
-      lines = lines + lines_of(one)
-    end
-    if used + lines <= (weight_of(fold) >= VITAL_WEIGHT and VITAL_LINES or LINES) then
-      used = used + lines
-      for _, one in ipairs(new) do
-        is_chosen[one], shapes[one.shape] = true, (shapes[one.shape] or 0) + 1
-        table.insert(chosen, one)
-      end
-      table.sort(left, is_heavier)
+  for _, one in ipairs(all) do
+    local like = latest[one.shape]
+    if one.is_shown then
+      latest[one.shape] = one
+    elseif like then
+      like.count, like.last_us = like.count + 1, one.last_us
     end
   end
-  table.sort(chosen, function(a, b) return a.step.number < b.step.number end)
-  return chosen
+  return lists.filter(all, function(one) return one.is_shown end)
 end
 
 return choice

@@ -15,10 +15,13 @@ local MAX_NODES, COLUMNS = 3, 125
 local function state_of(steps, id)
   local values, changed_at = {}, {}
   for _, step in ipairs(steps) do
+    if step.node == id and step.cause == "start" then
+      values = {}
+    end
     for _, action in ipairs(step.events) do
       if step.node == id and action.whole then
         values[action.name] = action.whole
-        changed_at[action.name] = action.is_float and 0 or step.number
+        changed_at[action.name] = step.number
       end
     end
   end
@@ -38,13 +41,18 @@ local function state_of(steps, id)
 end
 
 --- A sentence for each of the first few nodes.
----@param steps sim.ScriptStep[] up to the failure
+---@param record sim.Steps
 ---@param ids string[]
+---@param end_us number
 ---@return string[]
-function ending.states(steps, ids)
+function ending.states(record, ids, end_us)
+  if math.min(record.blind_us or math.huge, record.full_us or math.huge) <= end_us + 1 then
+    return {}
+  end
+  local steps = lists.filter(record.list, function(step) return step.time_us <= end_us end)
   return lists.map(ids, function(id)
     local state = state_of(steps, id)
-    return state and ("At the end, %s has %s"):format(id, state)
+    return state and ("At %s, %s has %s"):format(format.seconds(end_us * 1000), id, state)
   end, MAX_NODES)
 end
 
@@ -55,14 +63,14 @@ end
 function ending.gaps(record, end_us)
   local gaps = {}
   local function note(time_us, text)
-    if time_us and time_us <= end_us then
+    if time_us and time_us <= end_us + 1 then
       table.insert(gaps, text:format(format.seconds(time_us * 1000)))
     end
   end
   if not record.has_lines then
-    table.insert(gaps, "Changes have no lines, since this run depends on the layout of memory.")
+    table.insert(gaps, "Lines were not recorded, since this run depends on the layout of memory.")
   end
-  note(record.coarse_us, "From %s on, changes have no lines: finding them would take too long.")
+  note(record.coarse_us, "From %s on, lines were not recorded: that would take too long.")
   note(record.blind_us, "From %s on, variables were not watched.")
   note(record.full_us, "The record was full at %s, and has no later steps.")
   if record.has_large_tables then

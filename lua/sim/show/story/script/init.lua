@@ -2,13 +2,13 @@
 
 local choice = require "sim.show.story.script.choice"
 local ending = require "sim.show.story.script.ending"
-local folds = require "sim.show.story.script.folds"
+local files_of = require "sim.show.story.script.files"
 local format = require "sim.base.format"
 local layout = require "sim.show.story.layout"
 local library = require "sim.show.story.library"
+local lines_of = require "sim.show.story.script.lines"
 local lists = require "sim.base.lists"
 local messages = require "sim.show.story.messages"
-local sorted = require "hearsay.sorted"
 local words_of = require "sim.show.story.script.words"
 
 --- An operation that the story tells.
@@ -17,7 +17,17 @@ local words_of = require "sim.show.story.script.words"
 ---@field request string
 ---@field outcome string
 
+--- What a story is about.
+---@class sim.Focus
+---@field run sim.Run
+---@field witness table<sim.Operation, true> the operations that prove the failure
+---@field last sim.Operation? the last of those
+---@field anchors sim.Anchor[] where a rule broke or a problem arose, apart from operations
+---@field from_us number the first operation
+---@field end_us number
+
 ---@class sim.ScriptTelling
+---@field source sim.Source
 ---@field record sim.Steps
 ---@field focus sim.Focus
 ---@field told table<sim.Operation, sim.ToldOperation>
@@ -26,9 +36,9 @@ local words_of = require "sim.show.story.script.words"
 
 local script = {}
 
-local MAX_LINES, FEW_LINES = 10, 4 -- of one step
-local VALUE_COLUMNS = 44 -- in a message
-local LINE_COLUMNS = 62 -- of a change, if its step has more than a few lines
+local MAX_ROWS = 120 -- of the steps, before only their changes are shown
+local MAX_ARROWS = 20 -- of one step
+local VALUE_COLUMNS = 56
 
 --- Whether the steps tell of a message, since a line of a script has sent it or asked for it.
 ---@param record sim.Steps
@@ -73,62 +83,63 @@ local function replying_step(self, op)
   return request and request.reply and self.record.sender[request.reply.id]
 end
 
+-- The step at which the failure shows.
 ---@param self sim.ScriptTelling
----@param step sim.ScriptStep
----@return boolean
-local function has_failed(self, step)
-  for op in pairs(self.told) do
-    if (op == self.focus.last or op.error and self.focus.witness[op])
-      and replying_step(self, op) == step then
-      return true
-    end
+---@param steps sim.ScriptStep[]
+---@return sim.ScriptStep?
+local function failing_step(self, steps)
+  local anchor = self.focus.anchors[1]
+  if not anchor then
+    return replying_step(self, self.focus.last)
   end
-  return lists.find(step.events, function(action) return action.kind == "raise" end) ~= nil
+  return table.remove(lists.filter(steps, function(step)
+    return step.node == anchor.node and step.time_us == anchor.time_us
+  end))
 end
 
--- Cuts long changes. Of too many lines it keeps the first ones, and the last that are no changes.
----@param lines sim.StoryLine[]
----@return sim.StoryLine[]
-local function shortened(lines)
-  for _, line in ipairs(lines) do
-    line.text = line["is-change"] and words_of.cut(line.text, LINE_COLUMNS) or line.text
-  end
-  if #lines <= MAX_LINES then
-    return lines
-  end
-  local kept = table.move(lines, 1, MAX_LINES // 2, 1, {})
-  local rest = lists.filter(table.move(lines, #kept + 1, #lines, 1, {}), function(line)
-    return not line["is-change"]
-  end)
-  rest = lists.last(rest, FEW_LINES)
-  table.insert(kept, { text = ("(%d more lines)"):format(#lines - #kept - #rest) })
-  return lists.append(kept, rest)
-end
-
--- The heading and the lines of a fold.
+-- The heading and the lines of each step.
 ---@param self sim.ScriptTelling
----@param fold sim.Fold
+---@param chosen sim.Chosen[]
 ---@param words sim.StepWords
----@param is_routine fun(action: sim.Action): boolean
----@return sim.Event
-local function draft(self, fold, words, is_routine)
-  local step = fold.step
-  local lines = words:lines(step, { has_locals = has_failed(self, step), hides = function(action)
-    local message = action.message
-    if message and message.is_clients then -- the line of the operation has a plain outcome
-      return begins_operation(self, step) and message.request == step.message
-        and step.op.result == true
-    end
-    return is_routine(action) or message ~= nil and library.folds(self.focus.run, message)
-      or action.serial ~= nil and not action.line
-  end })
-  lines = #lines > FEW_LINES and shortened(lines) or lines
-  local text = words:heading(step, name_of(self, step.node, step.op))
-  if fold.count > 1 then
-    text = ("%s (%s times, until %s)"):format(text, format.whole(fold.count),
-      format.seconds(fold.last.time_us * 1000))
+---@return sim.Event[]
+local function draft(self, chosen, words)
+  local quotes_answer = {}
+  for _, one in ipairs(chosen) do
+    quotes_answer[one.step] = one.is_quoted[one.rows[1]]
   end
-  return { time = step.time_us * 1000, kind = "step", text = text, lines = lines }
+  return lists.map(chosen, function(one)
+    local step = one.step
+    local lines = lines_of(one, words, function(message)
+      if message.is_clients then -- the line of the operation has a plain outcome
+        return message.kind == "init_ok"
+          or begins_operation(self, step) and message.request == step.message
+          and step.op.result == true
+      end
+      return library.folds(self.focus.run, message)
+    end, quotes_answer[step.next])
+    local text = words:heading(step, name_of(self, step.node, step.op))
+    if one.count > 1 then
+      text = ("%s (%s more like it until %s)"):format(text, format.whole(one.count - 1),
+        format.seconds(one.last_us * 1000))
+    end
+    return { time = step.time_us * 1000, kind = "step", text = format.clean(text),
+      lines = lines[1] and lines }
+  end)
+end
+
+-- All lines of a step, each once.
+---@param self sim.ScriptTelling
+---@param rows sim.StepRow[]
+---@return sim.Place[]?
+local function places_of(self, rows)
+  local places, has = {}, {}
+  for _, row in ipairs(rows) do
+    if row.line and not has[row.line .. row.file] then
+      has[row.line .. row.file] = true
+      table.insert(places, { file = self.source:name(row.file), line = row.line })
+    end
+  end
+  return places[1] and places
 end
 
 ---@param step sim.ScriptStep
@@ -136,14 +147,16 @@ end
 ---@param is_drawn table<sim.Message, true> by earlier steps
 ---@return sim.Arrow[]?
 local function arrows_of(step, run, is_drawn)
-  local arrows = lists.map(lists.append({ step }, step.events), function(of)
+  local parts = lists.append({ step }, step.events)
+  table.insert(parts, { message = step.message and step.message.reply }) -- perhaps after a wait
+  local arrows = lists.map(parts, function(of)
     local message = of.message
     if message and not (is_drawn[message] or message.is_clients or library.folds(run, message)) then
       is_drawn[message] = true
       return messages.arrow(message)
     end
   end)
-  return arrows[1] and table.move(arrows, 1, 2 * MAX_LINES, 1, {})
+  return arrows[1] and table.move(arrows, 1, MAX_ARROWS, 1, {})
 end
 
 -- An operation's line has no outcome if a step shows its reply.
@@ -175,7 +188,7 @@ end
 
 -- The nodes of the failure. If those are fewer than two, the steps add some.
 ---@param self sim.ScriptTelling
----@param chosen sim.Fold[]
+---@param chosen sim.Chosen[]
 ---@return string[]
 local function involved(self, chosen)
   local is_involved = {}
@@ -186,59 +199,48 @@ local function involved(self, chosen)
     is_involved[anchor.node] = true
   end
   local ids = lists.filter(self.focus.run.opts.nodes, function(id) return is_involved[id] end)
-  for _, fold in ipairs(chosen) do
-    if not ids[2] and ids[1] ~= fold.step.node then
-      table.insert(ids, fold.step.node)
+  for _, one in ipairs(chosen) do
+    if not ids[2] and ids[1] ~= one.step.node then
+      table.insert(ids, one.step.node)
     end
   end
   return ids
 end
 
 ---@param self sim.ScriptTelling
----@param steps sim.ScriptStep[]
----@param chosen sim.Fold[]
----@param hidden table<string, true> the names of variables whose changes are not shown
+---@param chosen sim.Chosen[]
+---@param left_out string
 ---@return sim.Event[]
-local function closing(self, steps, chosen, hidden)
-  local record, end_us, left, events = self.record, self.focus.end_us, #steps, {}
-  local function add(kind, text)
-    table.insert(events, { kind = kind, text = format.clean(text) })
-  end
-  if math.min(record.blind_us or math.huge, record.full_us or math.huge) > end_us then
-    lists.map(ending.states(steps, involved(self, chosen)), function(text) add("state", text) end)
-  end
-  for _, fold in ipairs(chosen) do
-    left = left - fold.count
-  end
-  local notes, names = ending.gaps(record, end_us), sorted.keys(hidden)
-  if left > 0 then
-    table.insert(notes, 1, ("Left out: %s%s. replay --steps shows all."):format(
-      format.count(left, "step"),
-      names[1] and ", and the changes of " .. format.join(names, " and ") or ""))
-  end
-  if notes[1] then
-    add("note", table.concat(notes, " "))
-  end
+local function closing(self, chosen, left_out)
+  local record, end_us = self.record, self.focus.end_us
+  local events = lists.map(ending.states(record, involved(self, chosen), end_us), function(text)
+    return { kind = "state", text = format.clean(text) }
+  end)
+  local notes = lists.append({ left_out, "replay --steps shows all." }, ending.gaps(record, end_us))
+  table.insert(events, { kind = "note", text = table.concat(notes, " "),
+    files = files_of(record, self.source) })
   return events
 end
 
---- Tells the steps that matter.
+--- Tells the steps.
 ---@param self sim.ScriptTelling
 ---@return sim.Event[] closing the events that follow all others; they have no time yet
 function script.tell(self)
   local run, record = self.focus.run, self.record
   local steps = lists.filter(record.list, function(step)
-    local is_late_reply = step.message and step.message.request and step.cause == "message"
-      and script.covers(record, step.message.request, run)
+    local is_late_reply = step.asker and script.covers(record, step.message.request, run)
     return step.time_us <= self.focus.end_us and (step.is_scripts or is_late_reply)
+      and (step.cause ~= "start" or step.time_us > 0)
   end)
-  local words, is_routine = words_of.new(run, record, VALUE_COLUMNS), folds.routine(steps)
-  local weights, fold_of = choice.weigh(steps, record, self.focus, is_routine)
-  local chosen = choice.take(weights, fold_of, run, function(fold)
-    local event = draft(self, fold, words, is_routine)
-    event.text = begins_operation(self, fold.step) and "" or event.text
-    return #layout.event(event, layout.COLUMNS, {})
-  end)
+  local words = words_of.new(run, record, self.source, VALUE_COLUMNS)
+  local failing, left_out = failing_step(self, steps), "Lines that run as before are left out;"
+  local chosen = choice.take(steps, self, failing, false)
+  local drafts = draft(self, chosen, words)
+  if #layout.story(drafts, layout.COLUMNS, {}) > MAX_ROWS then
+    chosen = choice.take(steps, self, failing, true)
+    drafts = draft(self, chosen, words)
+    left_out = "This long story has only the lines that change state;"
+  end
   for op, told in pairs(self.told) do
     local request = record.request_of[op]
     self.places[told.event] = request and request.id
@@ -246,20 +248,17 @@ function script.tell(self)
       told.request = words.describe(request)
     end
   end
-  local is_shown, is_drawn, hidden = {}, {}, {}
-  for _, fold in ipairs(chosen) do
-    local step, drafted = fold.step, draft(self, fold, words, is_routine)
+  local is_shown, is_drawn = {}, {}
+  for at, one in ipairs(chosen) do
+    local step, drafted = one.step, drafts[at]
     local event = begins_operation(self, step) and self.told[step.op].event
       or assert(self.add(step.time_us, "step", drafted.text, step.node))
     event.time, event.arrows = drafted.time, arrows_of(step, run, is_drawn)
-    event.lines = drafted.lines[1] and drafted.lines
+    event.lines, event.ran = drafted.lines, places_of(self, one.rows)
     self.places[event], is_shown[step] = step.next_id - 1 + step.number / (#record.list + 1), true
-    for _, action in ipairs(lists.filter(step.events, is_routine)) do
-      hidden[action.name] = true
-    end
   end
   reword_operations(self, is_shown)
-  return closing(self, steps, chosen, hidden)
+  return closing(self, chosen, left_out)
 end
 
 return script

@@ -5,6 +5,8 @@ local format = require "sim.base.format"
 local journal = require "sim.diagnosis.journal"
 local layout = require "sim.show.story.layout"
 local lists = require "sim.base.lists"
+local rows_of = require "sim.show.story.script.rows"
+local sources = require "sim.show.story.script.source"
 local steps = require "sim.diagnosis.steps"
 local words_of = require "sim.show.story.script.words"
 
@@ -16,19 +18,23 @@ local VALUE_COLUMNS = 2000
 
 ---@param run sim.Run from sim.run.recording
 ---@param until_us number
+---@param width integer? at which lines are wrapped
 ---@return sim.ListedStep[]
 ---@return string[] gaps sentences about what the record lacks
-return function(run, until_us)
+return function(run, until_us, width)
   local record = steps.read(run, journal.read(run))
   until_us = math.min(until_us, run.duration_us) -- later probes are not in the journal
-  local words = words_of.new(run, record, VALUE_COLUMNS)
+  local source = sources.new(run.opts.program.words[1])
+  local words = words_of.new(run, record, source, VALUE_COLUMNS)
   return lists.map(record.list, function(step)
     if step.time_us > until_us or not (step.is_scripts or step.message or step.events[2]) then
       return nil
     end
     local lines = { format.clean(words:heading(step)) }
-    for _, line in ipairs(words:lines(step, { has_locals = true })) do
-      table.insert(lines, layout.margin(line) .. line.text)
+    for _, row in ipairs(rows_of(step, source)) do
+      local line = words:line(row, row.actions, step, true)
+      line.brief = nil -- the source stays, also if that takes two rows
+      lists.append(lines, layout.line(line, line.file, width or math.maxinteger, {}))
     end
     return { time_us = step.time_us, lines = lines }
   end), ending.gaps(record, until_us)

@@ -5,39 +5,34 @@ local fields = require "sim.show.story.fields"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local messages = require "sim.show.story.messages"
-local system = require "sim.base.system"
 
 ---@class sim.StoryLine
----@field text string
+---@field text string the source of the line, or else what it did
 ---@field line integer?
 ---@field file string? its name, unless it is the node's script
----@field is-change true? of a variable
+---@field is-change true? of state
 ---@field is-source true? the text quotes the line
-
----@class sim.StepOptions
----@field has_locals boolean?
----@field hides (fun(action: sim.Action): boolean)?
+---@field values string? what a quoted line did
+---@field brief string? the same without what the source says, if the line only sends
 
 ---@class sim.StepWords
 ---@field private run sim.Run
 ---@field private record sim.Steps
----@field private sources table<string, string[]>
+---@field source sim.Source
+---@field private columns integer
 ---@field describe fun(message: sim.Message): string
 local Words = {}
 Words.__index = Words
 
 local words = {}
 
-local SOURCE_COLUMNS, LOCAL_COLUMNS, LOCALS_COLUMNS = 120, 70, 240
-local SHARED_COLUMNS = 60 -- of several changes on one line
-local DECIDING_LINES = 2
-
 ---@param run sim.Run
 ---@param record sim.Steps
----@param columns integer of a value in a message
+---@param source sim.Source
+---@param columns integer of a value
 ---@return sim.StepWords
-function words.new(run, record, columns)
-  return setmetatable({ run = run, record = record, sources = {},
+function words.new(run, record, source, columns)
+  return setmetatable({ run = run, record = record, source = source, columns = columns,
     describe = fields.describer({}, columns) }, Words)
 end
 
@@ -45,10 +40,18 @@ end
 ---@param text string
 ---@param columns integer
 ---@return string
-function words.cut(text, columns)
+local function cut(text, columns)
   local short = format.cut(text, columns)
   local fields_before = short ~= text and short:match("^(.*{.*, )")
   return fields_before and fields_before .. "..}" or short
+end
+
+-- Leaves out a reply's id, and all of an error but its name. The step's heading has the message.
+---@param value string
+---@return string
+local function without_noise(value)
+  return (value:gsub("([{ ])in_reply_to = %d+", "%1..")
+    :gsub('^{code = %d+, definite = %a+, (name = "[%w_]+"), text = .*}$', "{%1, ..}"))
 end
 
 --- Whether a message has not arrived, though the run has left it the time.
@@ -70,40 +73,12 @@ function words.is_late(step, run)
     and (step.is_copy or messages.is_late(step.time_us - step.message.sent_us, run))
 end
 
---- Whether a step begins with a time-out or with an error in a reply.
----@param step sim.ScriptStep
----@return boolean
-function words.is_setback(step)
-  return step.cause == "timeout"
-    or step.cause == "reply" and step.message ~= nil and step.message.body.type == "error"
-end
-
----@private
----@param place sim.Place
----@return string?
-function Words:file_of(place)
-  if place.file and place.file ~= self.run.opts.program.words[1] then
-    return format.clean(place.file:match("[^/]*$"))
-  end
-end
-
 ---@private
 ---@param place sim.Place
 ---@return string
 function Words:at(place)
-  local file = self:file_of(place)
+  local file = self.source:name(place.file)
   return place.line and (" at %s%d"):format(file and file .. ":" or "line ", place.line) or ""
-end
-
----@private
----@param place sim.Place
----@return string
-function Words:source(place)
-  local file = assert(place.file)
-  self.sources[file] = self.sources[file]
-    or lists.matches((system.read(file) or "") .. "\n", "([^\n]*)\n")
-  local text = (self.sources[file][place.line] or "runs"):gsub("%s+", " "):match("^ ?(.-) ?$")
-  return format.cut(format.clean(text), SOURCE_COLUMNS)
 end
 
 ---@private
@@ -138,7 +113,8 @@ function Words:heading(step, who)
     return ("%s gets %s"):format(who, self:arrival(step))
   elseif not previous then
     local what = cause == "timer" and "timer" or "task"
-    return ("%s: %s %s"):format(who, step.line and "the " .. what .. self:at(step)
+    local start = cause == "spawn" and not step.line and step.events[1] or step
+    return ("%s: %s %s"):format(who, start.line and "the " .. what .. self:at(start)
       or ("a %s of the library"):format(what), cause == "timer" and "fires" or "starts")
   elseif cause == "timeout" then
     local request = previous.request
@@ -153,6 +129,7 @@ end
 ---@private
 ---@param sent sim.Message[]
 ---@return string
+---@return string brief
 function Words:sending(sent)
   local first = sent[1]
   local function receivers(list)
@@ -161,22 +138,25 @@ function Words:sending(sent)
   local lost = lists.filter(sent, function(message) return words.is_lost(message, self.run) end)
   local fate = #lost == #sent and ", which is lost"
     or lost[1] and ", which is lost for " .. receivers(lost) or ""
+  local text = self.describe(first)
+  local body = text:match(" {.*") or ""
   if first.request and not sent[2] then
-    return ("replies %s%s"):format(self.describe(first), fate)
+    return "replies " .. text .. fate, "replies" .. body .. fate
   end
-  return ("sends %s to %s%s"):format(self.describe(first), receivers(sent), fate)
+  return ("sends %s to %s%s"):format(text, receivers(sent), fate), "to " .. receivers(sent) .. fate
 end
 
 ---@private
 ---@param action sim.Action
 ---@param step sim.ScriptStep
----@return string?
+---@return string
 function Words:effect(action, step)
   local kind = action.kind
-  if kind == "set" then
-    return ("%s%s = %s"):format(action.name, action.path, action.value)
-  elseif kind == "add" then
-    return ("%s%s gains %s"):format(action.name, action.path, action.value)
+  local value = cut(without_noise(action.value or ""), self.columns)
+  if kind == "set" or kind == "add" then
+    return ("%s%s %s %s"):format(action.name, action.path, kind == "set" and "=" or "gains", value)
+  elseif kind == "return" then
+    return "returns " .. value
   elseif kind == "raise" then
     return "the task ends with an error: " .. action.value
   elseif kind == "sleep" then
@@ -184,104 +164,78 @@ function Words:effect(action, step)
   elseif kind == "wait" then
     return (step.next or self.record.full_us) and "waits" or "waits, and is not woken in this run"
   end
-  return ({ spawn = "spawns a task", after = "sets a timer", every = "sets a periodic timer",
-    send = "sends a message" })[kind]
+  return kind == "cut" and "(a long step: its later lines were not recorded)" or "sends a message"
 end
 
--- The lines whose source shows why a task did nothing, or what it made of a setback.
----@param step sim.ScriptStep
----@return table<sim.Action, true>
-local function deciding_lines(step)
-  local trail, has_effect, is_quoted, last = {}, {}, {}, step.events[#step.events]
-  for _, action in ipairs(step.events) do
-    if action.kind == "line" then
-      table.insert(trail, action)
-    elseif action.kind ~= "end" and (action.line or action.whole) then
-      has_effect[action.line or 0] = true
-    end
-  end
-  local function quote(action)
-    if action and action.line and not has_effect[action.line] then
-      is_quoted[action], has_effect[action.line] = true, true
-    end
-  end
-  local is_idle = not next(has_effect)
-  if step.cause == "timeout" or words.is_setback(step) and last.kind == "end" then
-    lists.map(trail, quote, DECIDING_LINES)
-  elseif step.skipping then
-    quote(step.skipping)
-    return is_quoted
-  elseif is_idle and trail[2] and trail[#trail].line == last.line
-    and trail[#trail - 1].line == last.line - 1 then
-    quote(trail[#trail - 1]) -- the condition of a `return` on a line of its own
-  end
-  if last and last.kind == "end" and (is_idle or words.is_setback(step)) then
-    quote(last)
-  end
-  return is_quoted
+---@param a sim.Message?
+---@param b sim.Message?
+---@return boolean
+function words.are_one_broadcast(a, b)
+  return a ~= nil and b ~= nil and a.dest ~= b.dest and fields.substance(a) == fields.substance(b)
 end
 
+-- Also returns the brief words, if the actions are one send.
+---@private
+---@param actions sim.Action[]
 ---@param step sim.ScriptStep
----@return string?
-local function locals_of(step)
-  local texts = {}
-  for _, action in ipairs(step.events) do
-    local text = action.kind == "local" and not action.is_message and action.name ~= "_"
-      and ("%s = %s"):format(action.name, words.cut(assert(action.value), LOCAL_COLUMNS))
-    if text and not lists.contains(texts, text) then
-      table.insert(texts, text)
-    end
-  end
-  return texts[1] and format.cut("locals: " .. table.concat(texts, ", "), LOCALS_COLUMNS)
-end
-
---- What the task did. The effects of one line of the script share a line.
----@param step sim.ScriptStep
----@param options sim.StepOptions
----@return sim.StoryLine[]
-function Words:lines(step, options)
-  local lines, is_quoted, sent = {}, deciding_lines(step), {}
-  local function add(place, text, is_source)
-    table.insert(lines, { line = place.line, file = self:file_of(place),
-      text = format.clean(text), ["is-source"] = is_source, ["is-change"] = place.whole and true })
-  end
-  local latest = {} -- the action of the last line
-  for _, action in ipairs(step.events) do
-    local message, text = action.message, self:effect(action, step)
-    local is_same_line = latest.line == action.line and latest.file == action.file
-    if is_quoted[action] then
-      add(action, self:source(action), true)
-      latest = {}
-    elseif text and not (options.hides and options.hides(action)) then
-      if message and is_same_line and latest.message and latest.message.dest ~= message.dest
-        and fields.substance(latest.message) == fields.substance(message) then
-        table.insert(sent, message)
-        lines[#lines].text = format.clean(self:sending(sent))
-      elseif message then
-        sent = { message }
-        add(action, self:sending(sent))
-      elseif is_same_line and action.whole and latest.whole
-        and #lines[#lines].text + #text <= SHARED_COLUMNS then
-        lines[#lines].text = lines[#lines].text .. "; " .. format.clean(text)
-      elseif not (is_same_line and lines[1] and lines[#lines].text == text) then
-        add(action, text)
+---@return string[]
+---@return string? brief
+function Words:effects(actions, step)
+  local texts, sent, brief = {}, {}, nil
+  for at, action in ipairs(actions) do
+    if action.message then
+      table.insert(sent, action.message)
+      if not words.are_one_broadcast(sent[1], actions[at + 1] and actions[at + 1].message) then
+        texts[#texts + 1], brief = self:sending(sent)
+        sent = {}
       end
-      latest = action
+    else
+      table.insert(texts, self:effect(action, step))
     end
   end
-  local last = step.events[#step.events]
-  if step.previous and last.kind == "end" and step.cause ~= "reply" and lines[1]
-    and lines[#lines]["is-source"] then
-    add({}, "the task ends")
+  return texts, not texts[2] and brief or nil
+end
+
+-- Whether the source of a row, or its message, already says what an action does.
+---@private
+---@param action sim.Action
+---@param row sim.StepRow
+---@return boolean
+function Words:is_obvious(action, row)
+  if action.kind ~= "return" then
+    return false
   end
-  local locals = options.has_locals and locals_of(step)
-  if locals then
-    add({}, locals)
+  return lists.find(row.actions, function(other) return other.message end) ~= nil
+    or self.source:at(row).quote:gsub(" ", ""):gsub("%-%-.*", "")
+      == "return" .. action.value:gsub(" ", "")
+end
+
+--- A row with some of its actions.
+---@param row sim.StepRow
+---@param actions sim.Action[]
+---@param step sim.ScriptStep
+---@param is_quoted boolean?
+---@param has_gap boolean? the line that follows is not the next one shown
+---@return sim.StoryLine
+function Words:line(row, actions, step, is_quoted, has_gap)
+  local code = self.source:at(row)
+  local texts, brief = self:effects(lists.filter(actions, function(action)
+    return not self:is_obvious(action, row)
+  end), step)
+  local line = { line = row.line, file = self.source:name(row.file),
+    ["is-change"] = lists.find(actions, function(action) return action.is_state end) and true }
+  if not (is_quoted and row.line) then
+    line.text = format.clean(table.concat(texts, "; "))
+    return line
   end
-  if step.is_cut then
-    add({}, "(a long step: its later changes are merged, and have no lines)")
+  if code.is_branch and row.to and not texts[1]
+    and (has_gap or row.to ~= self.source:after(row)) then
+    texts[1] = row.to > 0 and "goes to " .. row.to or "the function ends"
   end
-  return lines
+  line.text, line["is-source"] = code.quote, true
+  line.values = texts[1] and format.clean(table.concat(texts, "; "))
+  line.brief = code.is_send and brief and format.clean(brief) or nil
+  return line
 end
 
 return words

@@ -1,0 +1,48 @@
+--- The user's files, which the report shows beside a story.
+
+local format = require "sim.base.format"
+local json = require "hearsay.json"
+local sorted = require "hearsay.sorted"
+
+---@class sim.StoryFile
+---@field title string
+---@field file string? as in the lines of the story
+---@field text string[] its lines
+---@field unrun integer[]? the lines that never ran, if the record has all that did
+
+-- Lua has no instruction for some lines, such as the head of a function.
+---@param line sim.SourceLine
+---@return boolean
+local function can_run(line)
+  return not (line.is_empty or line.quote:find("^#!") or line.quote:find("%f[%w_]function%f[^%w_]")
+    or line.quote:find("^local [%w_, ]*$") or line.quote:find("^while true do"))
+end
+
+---@param record sim.Steps
+---@param source sim.Source
+---@return sim.StoryFile[]
+return function(record, source)
+  local ran, files = {}, json.array()
+  local is_whole = record.has_lines and not (record.coarse_us or record.full_us)
+  for _, step in ipairs(record.list) do
+    for _, action in ipairs(step.events) do
+      is_whole = is_whole and action.kind ~= "cut"
+      if action.file then
+        ran[action.file] = ran[action.file] or {}
+        ran[action.file][action.line] = true
+      end
+    end
+  end
+  for _, path in ipairs(sorted.keys(ran)) do
+    local name, text, unrun = source:name(path), json.array(), json.array()
+    for number, line in ipairs(source:lines(path)) do
+      text[number] = line.text
+      if not ran[path][number] and can_run(line) then
+        table.insert(unrun, number)
+      end
+    end
+    table.insert(files, name and #files + 1 or 1, { file = name, text = text,
+      title = name or format.clean(path:match("[^/]*$")), unrun = is_whole and unrun or nil })
+  end
+  return files
+end

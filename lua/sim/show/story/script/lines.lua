@@ -1,0 +1,91 @@
+--- The lines of a chosen step: the quoted ones whole, and of the others only their effects.
+
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+local words_of = require "sim.show.story.script.words"
+
+local MAX_REPEATS = 4 -- rows of a line in one step; the last one is shown too
+
+-- The latest assignments to the locals that quoted lines name. Without them, a reader would take
+-- the values from the first time that those assignments ran.
+---@param chosen sim.Chosen
+---@param source sim.Source
+---@return table<sim.Action, true>
+local function inputs_of(chosen, source)
+  local is_input, by_call = {}, {}
+  for _, row in ipairs(chosen.rows) do
+    local latest = by_call[row.siblings] or {}
+    by_call[row.siblings] = latest
+    if chosen.is_quoted[row] and not chosen.is_brief then
+      for name in source:at(row).quote:gsub("^for .-[=(]", ""):gmatch("%f[%w_.][%w_]+") do
+        is_input[latest[name] or false] = true
+      end
+    end
+    for _, action in ipairs(row.actions) do
+      if action.path == "" then
+        latest[action.name] = action
+      end
+    end
+  end
+  return is_input
+end
+
+---@alias sim.ShownRow {row: sim.StepRow, actions: sim.Action[], is_quoted: boolean?}
+
+-- A row that is not quoted keeps only its effects outside the task. A broadcast takes one row.
+---@param chosen sim.Chosen
+---@param source sim.Source
+---@param hides fun(message: sim.Message): boolean
+---@return sim.ShownRow[]
+---@return table<integer, sim.ShownRow[]> by_line
+local function shown_rows(chosen, source, hides)
+  local shown, by_line, is_input = {}, {}, inputs_of(chosen, source)
+  for _, row in ipairs(chosen.rows) do
+    local is_quoted = chosen.is_quoted[row]
+    local actions = lists.filter(row.actions, function(action)
+      if action.message then
+        return not hides(action.message)
+      elseif action.kind == "wait" and chosen.step.next then
+        return is_quoted
+      end
+      return is_quoted or action.is_state or is_input[action]
+        or not (action.name or action.kind == "return")
+    end)
+    local same = by_line[row.line] or {}
+    local before = same[#same] and same[#same].actions or {}
+    if not is_quoted and #actions == 1 and before[1]
+      and words_of.are_one_broadcast(before[#before].message, actions[1].message) then
+      table.insert(before, actions[1])
+    elseif actions[1] or is_quoted and not source:at(row).is_empty then
+      table.insert(shown, { row = row, actions = actions, is_quoted = is_quoted })
+      lists.add(by_line, row.line or 0, shown[#shown])
+    end
+  end
+  return shown, by_line
+end
+
+--- A request's source is left to the step that gets the answer.
+---@param chosen sim.Chosen
+---@param words sim.StepWords
+---@param hides fun(message: sim.Message): boolean
+---@param is_answered boolean the story has that step
+---@return sim.StoryLine[]
+return function(chosen, words, hides, is_answered)
+  local step, lines, counts = chosen.step, {}, {}
+  local shown, by_line = shown_rows(chosen, words.source, hides)
+  for at, one in ipairs(shown) do
+    local row, same = one.row, by_line[one.row.line or 0]
+    local is_asking = is_answered and step.request
+      and lists.find(one.actions, function(action) return action.message == step.request end)
+    counts[same] = (counts[same] or 0) + 1
+    if one.is_quoted or counts[same] < MAX_REPEATS or #same <= MAX_REPEATS + 1
+      or one == same[#same] then
+      table.insert(lines, words:line(row, one.actions, step, one.is_quoted and not is_asking,
+        not shown[at + 1] or shown[at + 1].row.line ~= row.to))
+    elseif counts[same] == MAX_REPEATS then
+      table.insert(lines, { line = row.line, file = words.source:name(row.file),
+        text = ("(%s times in all)"):format(format.whole(#same)) })
+    end
+  end
+  return lines
+end

@@ -1,0 +1,135 @@
+--- Arranges a step in rows: one for each time that a line runs, with all that the line does. The
+--- rows of a call follow that of its caller, which also gets what happens after the return.
+--- Only a caller that then sends comes after them.
+
+local lists = require "sim.base.lists"
+
+---@class sim.StepRow: sim.Place
+---@field actions sim.Action[]
+---@field siblings sim.StepRow[] the rows of its call in this step
+---@field order integer
+---@field to integer? the line that follows in its call; 0 if that returns; nil if it is not known
+---@field is_head boolean? the first line of a function, which has only got its arguments
+---@field is_resumed boolean? it has begun in an earlier step
+
+---@class sim.RowBuilder
+---@field source sim.Source
+---@field rows sim.StepRow[]
+---@field calls table<integer, sim.StepRow[]> that are under way
+---@field count integer of the actions so far
+
+local SILENT = { load = true, request = true, ["end"] = true }
+
+-- Lua goes back and forth between the lines of one statement. Returns the row that it is back at.
+---@param call sim.StepRow[]
+---@param line integer
+---@param source sim.Source
+---@return sim.StepRow?
+local function reentered(call, line, source)
+  local last = call[#call]
+  if last.line == line then
+    return (last.is_head or source:at(last).opens > 0) and last or nil
+  end
+  local end_line = source:statement_end({ file = last.file, line = line })
+  for at = #call, 1, -1 do
+    if call[at].line == line then
+      return call[at]
+    elseif call[at].line < line or call[at].line > end_line then
+      return nil
+    end
+  end
+end
+
+---@param self sim.RowBuilder
+---@param place sim.Place
+---@return sim.StepRow
+local function add(self, place)
+  local call = self.calls[place.call or 0] or {}
+  local row = { file = place.file, line = place.line, actions = {}, siblings = call,
+    order = self.count }
+  self.rows[#self.rows + 1], call[#call + 1], self.calls[place.call or 0] = row, row, call
+  return row
+end
+
+---@param self sim.RowBuilder
+---@param action sim.Action
+local function enter_line(self, action)
+  local call = self.calls[action.call]
+  if self.source:at(action).is_empty then
+    return
+  end
+  local row = call and reentered(call, action.line, self.source)
+  if row then
+    row.is_head, row.to, call[#call + 1] = nil, nil, row
+    return
+  elseif call then
+    call[#call].to = action.line
+  end
+  add(self, action)
+end
+
+-- The row of an action's line, or of the statement that ends there.
+---@param self sim.RowBuilder
+---@param action sim.Action
+---@return sim.StepRow
+local function row_of(self, action)
+  local call = (action.call or 0) > 0 and self.calls[action.call]
+  local last = self.rows[#self.rows]
+  if not call then
+    return last and last.line == action.line and last.file == action.file and last
+      or add(self, action)
+  elseif call[#call].line == action.line then
+    return call[#call]
+  end
+  for at = #call, 1, -1 do
+    if not call[at].is_head and self.source:statement_end(call[at]) == action.line then
+      return call[at]
+    end
+  end
+  return add(self, action)
+end
+
+---@param self sim.RowBuilder
+---@param action sim.Action
+local function take(self, action)
+  local call = self.calls[action.call]
+  if action.kind == "return" and call then
+    call[#call].to = 0
+  end
+  local is_self = action.name == "self" and action.path == "" and not action.is_state
+  if is_self or action.kind == "return" and not action.value then
+    return
+  end
+  local row = row_of(self, action)
+  table.insert(row.actions, action)
+  if action.kind == "send" and not row.is_resumed and self.source:at(row).opens == 0 then
+    row.order = self.count
+  end
+end
+
+---@param step sim.ScriptStep
+---@param source sim.Source
+---@return sim.StepRow[]
+return function(step, source)
+  local self = { source = source, rows = {}, calls = {}, count = 0 }
+  if step.previous and step.line then
+    add(self, step).is_resumed = true
+  end
+  for at, action in ipairs(step.events) do
+    self.count = at
+    if action.kind == "call" then
+      self.calls[action.call] = nil
+      add(self, action).is_head = true
+    elseif action.kind == "line" then
+      enter_line(self, action)
+    elseif not SILENT[action.kind] then
+      take(self, action)
+    end
+  end
+  table.sort(self.rows, function(a, b) return a.order < b.order end)
+  return lists.filter(self.rows, function(row)
+    local code = source:at(row)
+    local is_after_sleep = row.is_resumed and step.cause == "resume" and not code.is_branch
+    return row.actions[1] or not (row.is_head or is_after_sleep or code.is_empty)
+  end)
+end

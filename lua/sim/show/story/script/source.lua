@@ -1,0 +1,96 @@
+--- The user's files, as a story quotes them. The look of a line only decides its layout.
+
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+local system = require "sim.base.system"
+
+---@class sim.SourceLine
+---@field text string with its indentation
+---@field quote string without it
+---@field is_empty boolean it has no code, or only words such as `end` and `else`
+---@field is_branch boolean
+---@field is_send boolean it begins with a send or a return
+---@field opens integer the brackets that it leaves open
+
+---@class sim.Source
+---@field private script string
+---@field private files table<string, sim.SourceLine[]>
+local Source = {}
+Source.__index = Source
+
+local source = {}
+
+local BRANCHES = { "if", "elseif", "while", "until", "for" }
+local SENDS = { "^return%s*{", "^node%.send", "^node%.reply",
+  '^node%.on%("", function%b() return {' }
+local FILLERS = { ["end"] = "", ["else"] = "", ["do"] = "", ["then"] = "", ["repeat"] = "" }
+
+---@param raw string
+---@return sim.SourceLine
+local function line_of(raw)
+  local text = format.clean((raw:gsub("\t", "  "):gsub("\r$", "")))
+  local quote = text:match("%S.*%S") or text:match("%S?$")
+  local code = quote:gsub('"[^"]*"', '""'):gsub("%-%-.*", "")
+  return { text = text, quote = quote,
+    is_empty = not code:gsub("%w+", FILLERS):find("[^%s)},;]") or code:find("^end%s*,") ~= nil,
+    is_branch = lists.contains(BRANCHES, code:match("^[%w_]+")),
+    is_send = lists.find(SENDS, function(pattern) return code:find(pattern) end) ~= nil,
+    opens = #code:gsub("[^({]", "") - #code:gsub("[^)}]", "") }
+end
+
+local MISSING = line_of("(no source)")
+
+---@param script string the path of the nodes' script
+---@return sim.Source
+function source.new(script)
+  return setmetatable({ script = script, files = {} }, Source)
+end
+
+---@param file string
+---@return sim.SourceLine[]
+function Source:lines(file)
+  if not self.files[file] then
+    local text = (system.read(file) or ""):gsub("[^\n]$", "%0\n")
+    self.files[file] = lists.map(lists.matches(text, "([^\n]*)\n"), line_of)
+  end
+  return self.files[file]
+end
+
+---@param place sim.Place
+---@return sim.SourceLine
+function Source:at(place)
+  return place.file and self:lines(place.file)[place.line] or MISSING
+end
+
+--- The short name of a file; nil for the script itself.
+---@param file string?
+---@return string?
+function Source:name(file)
+  if file and file ~= self.script then
+    return format.clean(file:match("[^/]*/init%.lua$") or file:match("[^/]*$"))
+  end
+end
+
+--- The last line of the statement that begins at a place, by its brackets.
+---@param place sim.Place
+---@return integer
+function Source:statement_end(place)
+  local lines, line, open = self:lines(place.file), assert(place.line), self:at(place).opens
+  while open > 0 and lines[line + 1] do
+    line, open = line + 1, open + lines[line + 1].opens
+  end
+  return line
+end
+
+--- The next line that has code.
+---@param place sim.Place
+---@return integer
+function Source:after(place)
+  local lines, line = self:lines(place.file), place.line + 1
+  while lines[line] and lines[line].is_empty do
+    line = line + 1
+  end
+  return line
+end
+
+return source

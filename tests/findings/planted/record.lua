@@ -1,0 +1,13 @@
+-- Takes the arguments of `test`. Fails if the run changes while each of its lines is recorded.
+
+local options = require "sim.options"
+local recording = require "sim.run.recording"
+local runner = require "sim.run.runner"
+
+local opts = options.describe({ ... })
+if recording.has_scripts(opts) then
+  local plain = assert(runner.run(opts))
+  local recorded = assert(recording.repeat_run(plain))
+  local _, limits = recorded.world:steps()
+  os.exit(recorded.fingerprint == plain.fingerprint and limits.has_lines)
+end
