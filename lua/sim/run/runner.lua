@@ -203,7 +203,7 @@ local function new_control(run, folder)
   return controls.new(run.opts, {
     start = function(opts)
       local layout, log = options.check(opts), new_log()
-      local cluster = failure.need(new_cluster(opts, folder, layout, log, on_world))
+      local cluster = failure.need(new_cluster(opts, folder, layout, log))
       local rules = workloads.get_apart(run.workload)
       local calm = new_driver(opts, run.workload, rules, layout, cluster, log)
       calm.is_control, calm.without_spread, calm.is_maelstroms = true, true, run.is_maelstroms
