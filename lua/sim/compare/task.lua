@@ -27,6 +27,7 @@ end
 ---@type sim.Task
 return {
   summarize = function(run, challenge)
+    local notes = lists.append(fidelity.warnings(run), own_topology.notes(run)) -- needs the world
     run = run_results.for_challenge(follow_up.of(run), challenge)
     local results = run.results
     local verdict = verdicts.plain(verdicts.of(run))
@@ -42,7 +43,7 @@ return {
       end),
       unused_topology = own_topology.warning(run),
       policy = run.spread and run.spread.policy,
-      notes = lists.append(fidelity.warnings(run), own_topology.notes(run)),
+      notes = notes,
       has_only_misses = has_only_misses(run) or verdict.mark == "VALID",
       failure = verdict.mark == "INVALID" and { seed = run.opts.seed, command = run.command,
         text = verdict.headline, faults = json.array(reach.kinds(run)) }
