@@ -113,7 +113,9 @@ function shrunk.render(found, style, shows_all)
   if found["look-inside"] and not (found.parting or has_steps) then
     lists.append(lines, { look_inside.HEADING .. ":", "  " .. format.clean(found["look-inside"]) })
   end
-  lists.append(lines, shrunk.closing(found, style, { "  " .. format.clean(found.command) }))
+  local step = { style.width and "Run it again after a fix:" } -- parts it from a wrapped cause
+  table.insert(step, "  " .. format.clean(found.command))
+  lists.append(lines, shrunk.closing(found, style, step))
   return table.concat(lines, "\n") .. "\n"
 end
 

@@ -15,7 +15,7 @@ local system = require "sim.base.system"
 
 local reruns = {}
 
-local TIMES, FLOOR = 2, 40000 -- a budget: this multiple of the first run's work, and at least this
+local TIMES, FLOOR = 2, 15000 -- a budget: this multiple of the first run's work, and at least this
 local RESERVE = 1.5 -- times the budget; the final reads must end within that
 
 ---@param run sim.Run

@@ -22,9 +22,12 @@ local GAPS = {
 ---@return string
 function words.delay(_, run)
   local delay = assert(run.wait.delay)
-  local text = ("%s %s %s s after the load, %s"):format(
-    delay.is_of_values and "values are late: they arrive" or "the nodes recover late: they serve",
-    delay.is_at_most and "within" or "about",
+  local what = delay.is_of_values and "values are late: they arrive"
+    or "the nodes recover late: they serve"
+  if delay.is_at_most then
+    return what .. " only in a repeat that waits longer"
+  end
+  local text = ("%s about %s s after the load, %s"):format(what,
     format.whole(math.floor(delay.seconds + 0.5)), timeline.is_calm(run) and "without any fault"
       or ("which had an outage of %g s"):format(math.ceil(timing.outage(run) * 10) / 10))
   return delay.needs_no_fault and text .. ". Without the faults they do not arrive in time either"
@@ -69,11 +72,10 @@ function words.rows(run)
       late.evidence.effects[1] and "" or " to explore"))
   elseif gap then
     local is_stuck = finding.first(run.findings, "stuck")
-    add("Not tried", "options", ("%s: %s. To see, raise %s%s."):format(
-      is_stuck and "The nodes may recover later" or "The values may be late", gap,
-      is_stuck and "--recovery" or "--quiet-time",
-      options and wait.options["quiet-time"] and (" above %g"):format(wait.options["quiet-time"])
-        or ""), "not waited")
+    add("Not tried", "options", ("%s: %s%s. To see, raise %s."):format(
+      is_stuck and "The nodes may recover later" or "The values may be late",
+      options and options .. " is not enough, and " or "", gap,
+      is_stuck and "--recovery" or "--quiet-time"), "not waited")
   elseif wait.unreached then
     add("Not tried", "options", ("The nodes are too busy for a wait until their timer of %d s. If "
       .. "that repairs this, raise --recovery and --quiet-time."):format(wait.unreached))
