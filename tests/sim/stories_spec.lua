@@ -27,6 +27,16 @@ describe("the screen", function()
     end)
   end
 
+  it("of a long story has only the changes, folds their series, and says so", function()
+    sh:write("long.lua", 'local node, ticks = require "hearsay", 0\n'
+      .. 'node.every(0.01, function() ticks = ticks + 1 end)\nnode.on("generate", function()\n'
+      .. ("math.abs(1)\n"):rep(130) .. 'return { type = "generate_ok", id = 1 } end)')
+    local screen = sim("shrink long.lua --node-count 1 --time-limit 1 --seed 1 "
+      .. [=[--load '[[0.5,0,"generate"],[0.9,0,"generate"]]']=])
+    assert.matches("ticks = 1\n.*more like it.*has only the lines that change state", screen)
+    assert.not_matches("math.abs", screen)
+  end)
+
   local DIES = "test tries.lua die=true -w g-set --node-count 2 --time-limit 3 --no-report "
     .. [=[--load '[[1,0,"add",7]]' --faults ]=]
 
