@@ -53,7 +53,8 @@ function sequenceFigure(events, title, data, shared) {
     const isLost = arrow.received === undefined, part = isLost ? LOST : 1;
     const x1 = x(arrow.src), x2 = x1 + (x(arrow.dest) - x1) * part, y1 = y(row);
     const y2 = isLost ? y1 + ROW / 2 : Math.max(y(rowAt(arrow.received ?? 0)), y1);
-    const angle = Math.atan2(y2 - y1, x2 - x1) * 180 / Math.PI, way = Math.sign(x2 - x1);
+    const angle = Math.atan2(y2 - y1, x2 - x1) * 180 / Math.PI;
+    const way = Math.sign(x2 - x1) || (arrow.src === lanes[0] ? 1 : -1);
     const end = isLost ? "M-4,-4L4,4M-4,4L4,-4" : "M-9,-3.5L-1,0L-9,3.5Z";
     return s("g", { class: `flight is-${kind}${isLost ? " is-lost" : ""}` },
       s("title", {}, `${arrow.kind} from ${arrow.src} to ${arrow.dest}`),

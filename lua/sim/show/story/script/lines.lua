@@ -75,7 +75,7 @@ return function(chosen, words, hides, is_answered)
   local shown, by_line = shown_rows(chosen, words.source, hides)
   for at, one in ipairs(shown) do
     local row, same = one.row, by_line[one.row.line or 0]
-    local is_asking = is_answered and step.request
+    local is_asking = is_answered and step.request and words.source:at(row).opens == 0
       and lists.find(one.actions, function(action) return action.message == step.request end)
     counts[same] = (counts[same] or 0) + 1
     if one.is_quoted or counts[same] < MAX_REPEATS or #same <= MAX_REPEATS + 1

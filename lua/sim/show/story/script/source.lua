@@ -9,7 +9,7 @@ local system = require "sim.base.system"
 ---@field quote string without it
 ---@field is_empty boolean it has no code, or only words such as `end` and `else`
 ---@field is_branch boolean
----@field is_send boolean it begins with a send or a return
+---@field is_send boolean it only sends or returns a body, whose fields it does not compute
 ---@field opens integer the brackets that it leaves open
 
 ---@class sim.Source
@@ -25,6 +25,12 @@ local SENDS = { "^return%s*{", "^node%.send", "^node%.reply",
   '^node%.on%("", function%b() return {' }
 local FILLERS = { ["end"] = "", ["else"] = "", ["do"] = "", ["then"] = "", ["repeat"] = "" }
 
+---@param body string? nil if it is not on one line
+---@return boolean
+local function computes(body)
+  return not body or (body:find("[-+*/%%#([]") or body:find("%.%.") or body:find(" or ")) ~= nil
+end
+
 ---@param raw string
 ---@return sim.SourceLine
 local function line_of(raw)
@@ -34,7 +40,8 @@ local function line_of(raw)
   return { text = text, quote = quote,
     is_empty = not code:gsub("%w+", FILLERS):find("[^%s)},;]") or code:find("^end%s*,") ~= nil,
     is_branch = lists.contains(BRANCHES, code:match("^[%w_]+")),
-    is_send = lists.find(SENDS, function(pattern) return code:find(pattern) end) ~= nil,
+    is_send = lists.find(SENDS, function(pattern) return code:find(pattern) end) ~= nil
+      and not computes(code:match("{.*}")),
     opens = #code:gsub("[^({]", "") - #code:gsub("[^)}]", "") }
 end
 
