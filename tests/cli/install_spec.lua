@@ -109,7 +109,7 @@ describe("make install", function()
     local ran = sh:run(hearsay .. " test --time-limit 2 --seed 3 --bin hearsay -- node "
       .. "challenges/broadcast_3c.lua", { cwd = sh.folder })
     assert.same({ 0, "" }, { ran.status, ran.err })
-    local again = ran.out:match("Run it again\n +(hearsay test .*)")
+    local again = shell.again(ran.out):match("^hearsay test .*")
     local rerun = sh:run(("PATH=%s:$PATH; %s"):format(quote(prefix .. "/bin"), again),
       { cwd = sh.folder })
     local fingerprint = "Fingerprint +(%x+)"

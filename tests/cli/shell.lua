@@ -30,6 +30,11 @@ function shell.lines(text)
   return lines
 end
 
+--- The command that a screen of `test` has for repeating its run, in one line.
+function shell.again(screen)
+  return (screen:gsub(" \\\n +", " "):match("Run it again\n +([^\n]*)"))
+end
+
 --- What a command prints, without the last newline.
 function shell.output(command)
   local pipe <close> = assert(io.popen(command))

@@ -152,7 +152,7 @@ describe("./sim challenge in a folder", function()
     assert.matches("2  Unique ids in ./unique_ids.lua: passes at a tenth of the load (provisional)",
       ran.err, 1, true)
     assert.equal(1, ran.status)
-    assert.matches("0 of 1 seed passed.*%-%-rate 1000 ", ran.out)
+    assert.matches("0 of 1 seed passed.*%-%-challenge 2 %-%-seed 1\n", ran.out)
   end)
 
   it("judges the 25 nodes of 3e after the light runs of later challenges", function()

@@ -25,7 +25,7 @@ describe("./sim challenge", function()
     assert.equal(1, ran.status)
     assert.matches("^ ✘ 3e .* max ms +✘ %d,%d+ +2,000 ", ran.out)
     local again = ran.out:match("\n  (%./sim test .*)$"):gsub(" \\\n +", " ")
-    assert.matches("^./sim test %-%-open %-%-challenge 3e %S+_3d.lua window=3 .*\n$", again)
+    assert.matches("^./sim test %-%-open %S+_3d.lua window=3 %-%-challenge 3e .*\n$", again)
     ran = challenge("")
     assert.matches("\n 3c +Broadcast through partitions\n 3d .* passed by "
       .. "challenges/broadcast_3d.lua\n 3e .* not passed by challenges/broadcast_3d.lua\n", ran.out)
@@ -51,7 +51,7 @@ describe("./sim challenge", function()
     assert.same({ 0, "2" }, { ran.status, ran.out:match("^ ✔ (%w+) [^✔✘]*$") })
     ran = challenge("3 challenges/broadcast_3b.lua --seeds 1")
     local verdicts = {}
-    for mark, name in ran.out:gmatch(" ([^%s%w]+) (3%l) ") do
+    for mark, name in ran.out:match(".*\n\n(.*)"):gmatch(" ([^%s%w]+) (3%l) ") do
       verdicts[#verdicts + 1] = name .. mark
     end
     assert.same({ "3a✔", "3b✔", "3c✘", "3d✘", "3e✘" }, verdicts)
@@ -107,7 +107,7 @@ describe("./sim challenge", function()
       result.runs[1].passed })
     local ran = challenge("echo moody.lua")
     assert.matches(("^ ✘ 1  Echo\n +%d of 10 seeds passed"):format(result["passed-count"]), ran.out)
-    assert.equal(1, again(ran.out:match("\n  (%./sim test .*)\n$"):gsub("%-%-open", "")).status)
+    assert.equal(1, again(ran.out:match("\n  (%./sim shrink .*)\n$")).status)
     local one = graded("1 moody.lua --seed 7 --seeds 1")
     assert.same({ 1, 7, result.runs[7].passed }, { #one.runs, one.runs[1].seed, one.passed })
   end)

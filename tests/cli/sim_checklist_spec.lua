@@ -85,7 +85,7 @@ describe("a search", function()
 
   it("gives the clock its ✔ only if the program reads it", function()
     local ran = at:run("./sim explore challenges/unique_ids_2.lua --seeds 40")
-    assert.matches("pause clock nodes ✔ ✔ ✔ No failure", ran.text, 1, true)
+    assert.matches("pause clock nodes ✔ ✔ .* ✔ No failure", ran.text)
   end)
 
   it("says what it has not tried in place of ✔, and keeps status 0", function()

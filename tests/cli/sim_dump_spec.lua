@@ -59,14 +59,20 @@ describe("./sim replay --dump", function()
       sh:read("disk/n0/disk.txt"))
   end)
 
-  it("is the last command of test and shrink, and has the task that raised an error", function()
-    for command, folder in pairs({ test = "store/latest/dump", shrink = "dump" }) do
-      local out = sim(command .. " " .. RUN).out
-      local ran = sim(assert(out:match("To look inside the nodes:?\n +%S*sim (replay .*)\n$"), out))
-      assert.equal(0, ran.status, ran.err)
-      assert.matches('the latest error\n.*mine.lua:16: .*local echo = "bad"',
-        sh:read(folder .. "/n0/tasks.txt"))
-    end
+  it("has the task that raised an error", function()
+    sim("test " .. RUN)
+    local ran = sim("replay store/latest --dump dump")
+    assert.equal(0, ran.status, ran.err)
+    assert.matches('the latest error\n.*mine.lua:16: .*local echo = "bad"',
+      sh:read("dump/n0/tasks.txt"))
+  end)
+
+  it("is the last command after a shrunk run", function()
+    local out = sim("test challenges/broadcast_3a.lua --node-count 2 --time-limit 1 --strict "
+      .. [=[--load '[[0.1,0,"broadcast",7]]']=]).out
+    local ran = sim(assert(out:match("To look inside the nodes\n +%S*sim (replay .*)\n$"), out))
+    assert.equal(0, ran.status, ran.err)
+    assert.is_string(sh:read("store/latest/dump/n0/tasks.txt"))
     assert.not_matches("look inside", sim("test mine.lua --time-limit 1").out)
   end)
 

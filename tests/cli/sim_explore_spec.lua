@@ -56,8 +56,7 @@ describe("./sim explore", function()
   it("prints the failure as it was found with --no-shrink", function()
     local ran = sh:run("./sim explore --nemesis loss --seeds 50 --no-shrink " .. FLOOD)
     local lost, command, shrink = ran.out:match("^seed %d+: INVALID: .-(%d+) values? lost"
-      .. "[^\n]*\n  (%./sim test [^\n]+)\n%d+ seeds?: %d+ valid, 1 invalid, .*:\n  ([^\n]+)\n"
-      .. "To look inside the nodes:\n  %./sim replay %-%-dump dump [^\n]+\n$")
+      .. "[^\n]*\n  (%./sim test [^\n]+)\n%d+ seeds?: %d+ valid, 1 invalid, .*:\n  ([^\n]+)\n$")
     assert.equal(command, (shrink:gsub("^%./sim shrink", "./sim test")))
     assert.equal(tonumber(lost), test(command).workload["lost-count"])
   end)

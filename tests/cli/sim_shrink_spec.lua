@@ -95,7 +95,8 @@ describe("./sim shrink", function()
   end)
 
   it("has nothing to do where nothing fails", function()
-    assert.same({ out = "This run does not fail: there is nothing to shrink.\n", err = "",
-      status = 0 }, sh:run("./sim shrink challenges/echo_1.lua --time-limit 5"))
+    local ran = sh:run("./sim shrink challenges/echo_1.lua --time-limit 5")
+    assert.same({ "", 0 }, { ran.err, ran.status })
+    assert.matches("^This run does not fail: there is nothing to shrink.\n✔ VALID", ran.out)
   end)
 end)

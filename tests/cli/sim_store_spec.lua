@@ -146,7 +146,7 @@ describe("./sim test stores", function()
       assert.matches(fingerprint, first("results.json"), 1, true)
       assert.not_matches(fingerprint, other("results.json"), 1, true)
       -- The printed command gives the same run again.
-      local command = ran.out:match("\n Run it again\n(.*)"):gsub("\\\n", "")
+      local command = shell.again(ran.out)
       assert.matches(fingerprint, sh:run(command .. " --store " .. quote(sh:path("again"))).out, 1,
         true)
     end)

@@ -59,7 +59,7 @@ describe("--mix", function()
 
   it("prints a command that repeats the run, and is stored", function()
     local results = test(TELLER .. " --mix '40%:delay=0.1 share=1' --mix n1:" .. TELLER)
-    local command = sh:read("store/latest/screen.txt"):match("Run it again\n(.*%S)")
+    local command = shell.again(sh:read("store/latest/screen.txt"))
     local again = sh:run(command .. " --json --store " .. sh:path("other"))
     assert.equal(results.fingerprint, json.decode(again.out).fingerprint)
     assert.matches("results.json has the same",

@@ -164,7 +164,10 @@ describe("a message storm", function()
   end)
 
   it("is explained by its most frequent messages", function()
-    local explain = require("sim.diagnosis.storms").explain
+    local function explain(lines)
+      return require("sim.diagnosis.storms").explain({ opts = { nodes = {} },
+        world = { samples = function() return lines end } })
+    end
     local wrong = '{"dest":"n1","body":{"type":"error","in_reply_to":1,"text":"unknown type"}}'
     local reply = '{"dest":"n1","body":{"type":"ack","in_reply_to":1}}'
     assert.matches([[67%% error and 33%% ack. The nodes answer each other's errors %("unknown]],
