@@ -63,16 +63,6 @@ local function test(sh, command)
   return sh:run(command .. " --json --no-report", { cwd = sh.folder })
 end
 
--- Whether a failing run stays the same while its lines are recorded. Also true without scripts.
-local function is_recordable(sh, bug, command, facts)
-  local words = command:match(" test (.*)")
-  return plant.with(sh, bug, function()
-    return sh:run(("./node --lua %s %s"):format(
-      shell.quote(sh.root .. "/tests/findings/planted/record.lua"), words),
-      { cwd = sh.folder }).status == 0
-  end, facts == "without")
-end
-
 -- Whether a story has the message of a mark at a time. A node may act a little after the arrival.
 local function has_message(story, name, time_us)
   local how, src, dest, kind = name:match("^(%l+) (%S+) (%S+) (%S+)$")
@@ -166,7 +156,8 @@ local function try(sh, bug)
         { facts = column, first = FIRST, count = SEEDS, shrinks = not IS_QUICK })
       local shrunk = not bug.is_unchanged and found.failures[1] and found.failures[1].shrunk
       found.story = shrunk and judge_story(sh, bug, shrunk, column)
-      if found.failures[1] and not is_recordable(sh, bug, found.failures[1].command, column) then
+      local words = found.failures[1] and found.failures[1].command:match(" test (.*)")
+      if words and not plant.is_recordable(sh, bug, words, column == "without") then
         print("Recording changes this run: " .. found.failures[1].command)
         is_fine = false
       end

@@ -34,8 +34,8 @@ end
 
 -- Copies what the simulator needs into the folder of a shell.
 function plant.copy(sh)
-  assert(sh:run(('to=%s && cp -R sim lua challenges "$to" && ln -s "$PWD/tests" "$PWD/build" "$to"')
-    :format(shell.quote(sh.folder))).status == 0)
+  assert(sh:run(('to=%s && cp -R node sim lua challenges "$to" '
+    .. '&& ln -s "$PWD/tests" "$PWD/build" "$to"'):format(shell.quote(sh.folder))).status == 0)
 end
 
 -- Calls a function while the copy has a bug, and returns its result.
@@ -53,6 +53,15 @@ function plant.with(sh, bug, fn, is_without_facts)
     sh:write(path, shell.read(path))
   end
   return result
+end
+
+-- Whether the run with these arguments of `test` stays the same while its lines are recorded.
+function plant.is_recordable(sh, bug, arguments, is_without_facts)
+  local ran = plant.with(sh, bug, function()
+    return sh:run("./node --lua tests/findings/planted/record.lua " .. arguments,
+      { cwd = sh.folder })
+  end, is_without_facts)
+  return ran.status == 0, ran.err
 end
 
 return plant
