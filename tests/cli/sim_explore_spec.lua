@@ -180,7 +180,7 @@ describe("./sim explore", function()
     end
     local ran = interrupt("explore --seeds 100000")
     assert.equal(2, ran.status)
-    assert.matches("\nInterrupted.\n$", ran.out)
+    assert.matches("\n%? Interrupted.\n$", ran.out)
     assert.same({ out = "", err = "hearsay: interrupted\n", status = 2 }, interrupt("compare"))
   end)
 end)

@@ -114,6 +114,11 @@ describe("the repeat", function()
     assert.matches("values lost.*may be late.*interrupted", sh:read("store/latest/screen.txt"))
   end)
 
+  it("names an error that only it reaches", function()
+    assert.matches("either: script error on n.: mine.lua:6: oh",
+      sim("test", NODE .. "node.every(500, function() error('oh') end)").text)
+  end)
+
   it("does not follow a script error", function()
     assert.same({}, select(2, follow(LATE .. "node.after(1, function() error('oh') end)")))
   end)
@@ -134,6 +139,11 @@ describe("a failing run", function()
     assert.matches("Pending at 15 s mine.lua:7: a task waiting up to 4,985 s more, on 3 nodes "
       .. "mine.lua:6: a timer every 40 s, on 3 nodes", sim("test",
       LATE .. "\nnode.spawn(function() node.sleep(5000) end)").text, 1, true)
+  end)
+
+  it("gives the range of periods that differ", function()
+    assert.matches("a timer every 40 s to 90 s, on 3 nodes", sim("test", NODE
+      .. "node.on_init(function() node.every(node.id == 'n1' and 90 or 40, print) end)").text)
   end)
 
   it("shows where handlers wait, and gives no advice about them", function()

@@ -14,6 +14,7 @@ local schema = require "sim.base.schema"
 ---@field node_count integer
 ---@field time integer when they were counted, in nanoseconds since the load began
 ---@field period_us integer? the longest
+---@field min_period_us integer? the shortest
 ---@field left_us integer? until the last one is due; nil if they have no time-out
 ---@field age_us integer? of the youngest handler
 
@@ -22,7 +23,7 @@ local pending = {}
 local whole, text = schema.integer, schema.text
 pending.schema = schema.list(schema.object(
   { kind = text, place = text, count = whole, node = text, node_count = whole, time = whole },
-  { period_us = whole, left_us = whole }, schema.any))
+  { period_us = whole, min_period_us = whole, left_us = whole }, schema.any))
 
 ---@param a sim.Pending
 ---@param b sim.Pending
@@ -53,7 +54,10 @@ function pending.read(run)
       if last_node[key] ~= id then
         last_node[key], of.node_count = id, of.node_count + 1
       end
-      of.period_us = wait.period_us and math.max(of.period_us or 0, wait.period_us) or of.period_us
+      if wait.period_us then
+        of.period_us = math.max(of.period_us or 0, wait.period_us)
+        of.min_period_us = math.min(of.min_period_us or wait.period_us, wait.period_us)
+      end
       of.left_us = wait.left_us and math.max(of.left_us or 0, wait.left_us) or of.left_us
       of.age_us = wait.age_us and math.min(of.age_us or wait.age_us, wait.age_us)
     end
@@ -76,7 +80,8 @@ function pending.describe(of)
   local what = of.count == of.node_count and "a " .. of.kind or format.count(of.count, of.kind)
   local how
   if of.period_us then
-    how = "every " .. duration(of.period_us)
+    local shortest, longest = duration(of.min_period_us or of.period_us), duration(of.period_us)
+    how = "every " .. (shortest == longest and longest or shortest .. " to " .. longest)
   elseif of.left_us == 0 then
     how = "waking up just now"
   elseif of.kind == "timer" then

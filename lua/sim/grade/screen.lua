@@ -63,7 +63,7 @@ function screen.new(sheets, opts, has_program, shows_problems)
       is_covered[fellow] = true
     end
     io.stderr:write(has_briefs and "\n" or "")
-    io.stdout:write(show.text(result, style, has_program)):flush()
+    io.stdout:write(show.text(result, style, has_program, #sheets == 1)):flush()
     has_briefs = false
   end
 

@@ -97,7 +97,7 @@ function show.command(command, width)
   return lists.map(format.shell_lines(command, width - 2), function(line) return "  " .. line end)
 end
 
-local function details(result, style)
+local function details(result, style, is_alone)
   local signs, width = terminal.signs(style), math.min(WIDTH, style.width or WIDTH)
   local shown, lines = result.shown, {}
   local function say(text)
@@ -135,11 +135,17 @@ local function details(result, style)
   end
   for i, doubt in ipairs(result.doubts) do
     say("Warning: " .. doubt.text)
-    local attempt = lists.find(result.attempts, function(one) return one.doubt == doubt.text end)
-    for _, line in ipairs(attempt and verdicts.excerpts(attempt.verdict) or {}) do
-      say(line)
+    local attempt = result.doubted
+    if i == 1 then
+      for _, line in ipairs(verdicts.excerpts(attempt.verdict)) do
+        say(line)
+      end
+      for _, line in ipairs(verdicts.pending(attempt.verdict)) do
+        say(line)
+      end
     end
-    if doubt.command ~= (result.doubts[i + 1] or {}).command then
+    local is_next = is_alone and attempt.step and doubt.command == attempt.command
+    if not is_next and doubt.command ~= (result.doubts[i + 1] or {}).command then
       lists.append(lines, show.command(doubt.command, width - INDENT))
     end
   end
@@ -212,9 +218,10 @@ end
 ---@param result sim.Grade
 ---@param style table see cli.terminal
 ---@param has_program boolean whether to name the program
+---@param is_alone boolean? the next command follows, which is about this grade
 ---@return string
-function show.text(result, style, has_program)
-  local lines = result.problem and problem_lines(result.problem) or details(result, style)
+function show.text(result, style, has_program, is_alone)
+  local lines = result.problem and problem_lines(result.problem) or details(result, style, is_alone)
   if has_program then
     table.insert(lines, 1, "program: " .. format.clean(result.bin))
   end

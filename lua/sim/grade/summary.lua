@@ -27,9 +27,12 @@ local function step_of(result)
       command = printer.command(
         description.only(assert(result.opts), { "bin", "native", "wasm", "real-time" }),
         { command = "explore --challenge " .. result.task.name, any_seed = true }) }
+  elseif not attempt then
+    return nil
   end
-  return attempt and next_step.of(attempt.step, assert(parser.parse_run(attempt.arguments)),
-    { challenge = result.task.name })
+  local opts = description.vary(assert(parser.parse_run(attempt.arguments)),
+    { engine = result.opts.engine })
+  return next_step.of(attempt.step, opts, { challenge = result.task.name })
 end
 
 ---@param graded sim.Grade[]
@@ -82,7 +85,8 @@ return function(all, style)
     table.insert(lines, interruption(all.not_run))
   end
   local is_in_view = #graded == 1 and closing.room(
-    { show.text(graded[1], style, all.missing ~= nil), table.unpack(lines) }, style.width) >= 0
+    { show.text(graded[1], style, all.missing ~= nil, true), table.unpack(lines) },
+    style.width) >= 0
   local rows = lists.map(is_in_view and {} or graded, function(result)
     return show.row(result, style, graded[2] ~= nil)
   end)

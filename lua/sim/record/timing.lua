@@ -9,6 +9,7 @@ local timeline = require "sim.record.timeline"
 ---@field delay sim.Delay? if they came then
 ---@field unreached integer? seconds of a timer for which the nodes are too busy to wait
 ---@field is_too_large true? the run was not repeated
+---@field crash string? of a node, which only the repeat has reached
 ---@field gap sim.WaitGap? why a longer wait might still bring them
 
 --- "own code": a repeat would call the user's workload or fault again.
@@ -38,7 +39,7 @@ local any, number, text = schema.any, schema.number, schema.text
 local CURED = schema.list(schema.object({ code = text }, { location = text }, any))
 
 timing.wait_schema = schema.object({}, { options = schema.map(number), unreached = schema.integer,
-  gap = text, delay = schema.object({ seconds = number, cured = CURED },
+  gap = text, crash = text, delay = schema.object({ seconds = number, cured = CURED },
     { timer = schema.object({ seconds = number, place = text }) }, any) }, any)
 
 timing.slow_reply_schema = schema.object({ f = text, node = text, invoke_us = schema.integer,

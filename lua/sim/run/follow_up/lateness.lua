@@ -113,10 +113,14 @@ local function wait_longer(run, cause, options, allowed, budget)
     options["quiet-time"], gap = budget.quiet_time, "bound"
   end
   if not is_cured(run, cause, patient) then
-    local has_failed = budget and lists.find(patient.findings, function(found)
+    local ended = budget and lists.find(patient.findings, function(found)
       return (found.class == "limit" or found.class == "crash") and not reruns.shows(run, found)
     end)
-    return has_failed and { gap = "failed" } or { options = options, gap = gap }
+    if ended and ended.class == "limit" then
+      return { gap = "failed" }
+    end
+    return { options = options, gap = not ended and gap or nil,
+      crash = ended and (ended.evidence.summary or ended.code) }
   end
   local delay = { seconds = waited_in(patient), cured = reruns.cured(run, patient),
     is_of_values = options["quiet-time"] ~= nil or patient.history[#patient.history].round ~= nil }

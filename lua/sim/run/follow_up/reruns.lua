@@ -11,17 +11,18 @@ local system = require "sim.base.system"
 --- Bounds a repeat. Events and bytes count, so it ends alike on every machine.
 ---@class sim.Budget
 ---@field work number after which the quiet time ends
+---@field max_work integer within which the final reads must end too
 ---@field quiet_time integer? seconds that it has lasted, if it has ended so
 
 local reruns = {}
 
-local TIMES, FLOOR = 2, 15000 -- a budget: this multiple of the first run's work, and at least this
-local RESERVE = 1.5 -- times the budget; the final reads must end within that
+local TIMES, FLOOR = 2, 50000 -- a budget: this multiple of the first run's work, and at least this
 
 ---@param run sim.Run
 ---@return sim.Budget
 function reruns.budget(run)
-  return { work = math.max(FLOOR, TIMES * run.work) }
+  local work = math.max(FLOOR, TIMES * run.work)
+  return { work = work, max_work = work + math.max(FLOOR, run.work) }
 end
 
 --- Closes the world of a run, and repeats the run with other options.
@@ -39,7 +40,7 @@ function reruns.run(run, changes, how)
   local function on_start(world, _, get_run)
     second = world
     if how.budget then
-      world:limit_work(math.floor(RESERVE * how.budget.work))
+      world:limit_work(how.budget.max_work)
     end
     world:after(0, function()
       get_run().budget = how.budget

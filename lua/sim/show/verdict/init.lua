@@ -161,7 +161,7 @@ function verdicts.text(row, store)
 end
 
 --- The rows for a screen, in blocks that each begin with a label. Of the cases of one kind that our
---- checkers have found, only the first is there.
+--- checkers have found, only the first is there. Remarks on the conditions of the run come last.
 ---@param run sim.Run
 ---@return sim.Row[][]
 function verdicts.blocks(run)
@@ -178,7 +178,12 @@ function verdicts.blocks(run)
       table.insert(block, row)
     end
   end
-  return blocks
+  local function is_aside(block)
+    return block[1].severity == "remark" and block[1].about == "nodes"
+      and block[1].kind ~= "dead tasks"
+  end
+  return lists.append(lists.filter(blocks, function(block) return not is_aside(block) end),
+    lists.filter(blocks, is_aside))
 end
 
 --- A row as a sentence, with its label.

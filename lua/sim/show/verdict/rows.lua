@@ -22,7 +22,7 @@ local workloads = require "sim.workloads"
 ---@alias sim.AddRow fun(label: string, severity: sim.Severity, text: string, more: table)
 
 local QUOTED = 600 -- characters of a node's output
-local SILENCES, PENDING = 4, 6 -- that get a row
+local SILENCES, PENDING = 4, 10 -- that get a row
 
 -- Kinds of warnings that say nothing against the program.
 local REMARKS = { "idle faults", "lower rate", "checks off", "logged errors", "late values",

@@ -15,7 +15,7 @@ local GAPS = {
   ["own code"] = "a run with your own workload or fault is not repeated",
   bound = "a longer wait is too much work",
   interrupted = "the repeat with a longer wait was interrupted",
-  failed = "the repeat with a longer wait crashed or lacked memory",
+  failed = "the repeat with a longer wait lacked memory, or met another limit",
 }
 
 ---@param run sim.Run
@@ -82,7 +82,8 @@ function words.rows(run)
   end
   if options and not (wait.delay or gap) then
     add("Waited", timing.had_long_outage(run) and "options" or "history",
-      ("It does not pass with %s either."):format(options))
+      ("It does not pass with %s either%s"):format(options,
+        wait.crash and ": " .. format.clean(wait.crash) or "."))
   end
   return rows
 end
