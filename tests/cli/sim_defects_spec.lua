@@ -43,7 +43,7 @@ describe("a node whose final read lacks values", function()
 
   it("is marked by watch", function()
     local opts = arguments.read(require("sim.base.kinds").command_words(RUN), "watch")
-    assert.matches("^ ?! VALID .*" .. LACKS,
+    assert.matches(" ! VALID .*" .. LACKS,
       (watch.render(nil, watch.run(opts)):gsub("%s+", " ")))
   end)
 

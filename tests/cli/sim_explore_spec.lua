@@ -88,7 +88,7 @@ describe("./sim explore", function()
       node.on("never", function() node.sometimes(true, "dead code") end)]], [[
       node.sometimes(true, "an echo") node.sometimes(msg.src == "", "a nameless client")]]))
     assert.equal(0, ran.status)
-    assert.matches("\nNo run reached these situations:\n  a nameless client\n  dead code\n$",
+    assert.matches("\nNo run reached these situations:\n  a nameless client\n  dead code\n%S",
       ran.out)
   end)
 

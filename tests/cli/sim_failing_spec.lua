@@ -75,7 +75,7 @@ describe("the repeat", function()
   end
 
   it("is one run, after the first world has closed", function()
-    local late, repeats = follow(LATE)
+    local late, repeats = follow(LATE, nil, "--strict")
     assert.same({ "late", 1 }, { late.decision.cause.code, #repeats })
   end)
 
@@ -109,7 +109,8 @@ describe("the repeat", function()
   it("leaves the first verdict to be stored at an interrupt", function()
     sh:write("mine.lua", NODE .. [[node.after(30, function()
       node.every(0.001, function() for _ = 1, 1e6 do end end) end)]])
-    local ran = sh:interrupt("./sim test mine.lua" .. SMALL, { cwd = sh.folder, after = 1 })
+    local ran = sh:interrupt("./sim test mine.lua --strict" .. SMALL,
+      { cwd = sh.folder, after = 1 })
     assert.equal(1, ran.status)
     assert.matches("values lost.*may be late.*interrupted", sh:read("store/latest/screen.txt"))
   end)
@@ -150,7 +151,7 @@ describe("a failing run", function()
     local text = sim("test", LOCKED, "--node-count 1 --rate 100 --time-limit 10").text
     assert.matches("mine.lua:3: %d handlers waiting without a time%-out, on n0", text)
     assert.not_matches("must return", text)
-    assert.matches("waits for its reply Pending", text)
+    assert.matches("waits for its reply See", text)
   end)
 
   it("is stuck if its probes wait for ever, though later ones succeed", function()
@@ -230,6 +231,7 @@ describe("the last screen", function()
   local SHRINK = "^./sim shrink mine.lua %-%-challenge 3c %-%-seed 1$"
   for _, case in ipairs({
     { "test", NODE, "--challenge 3c", "✘", SHRINK },
+    { "test", NODE, "--challenge 3c --test-count 2", "✘", SHRINK },
     { "test", GOOD, "--challenge 3c", "✔", " report %-%-open store/" },
     { "test", GOOD, "--challenge 3d --time-limit 2", "!", " report %-%-open store/" },
     { "challenge 3c", NODE, "--seeds 1", "✘", SHRINK },

@@ -16,6 +16,7 @@ local look_inside = require "sim.show.look_inside"
 local machine = require "hearsay.machine"
 local maelstrom_start = require "sim.options.maelstrom_start"
 local marks = require "sim.verdict.marks"
+local next_step = require "sim.show.next_step"
 local profile = require "sim.show.profile"
 local program = require "cli.program"
 local progress = require "sim.base.progress"
@@ -25,6 +26,7 @@ local stage = require "sim.run.stage"
 local screen = require "sim.show.screen"
 local store = require "sim.store"
 local terminal = require "cli.terminal"
+local verdicts = require "sim.show.verdict"
 
 local INVALID = 1
 local PROFILE_ROWS = 10
@@ -174,6 +176,16 @@ local function run_once(opts, seed)
   return run, unsaved, is_interrupted
 end
 
+-- After several runs, since the last one may have passed.
+local function print_failed(failed, opts)
+  local style, first = terminal.style(opts), failed[1]
+  local lines = format.wrap(("%s %d of %d runs failed, first seed %d: %s"):format(
+    terminal.signs(style).INVALID, #failed, opts.test_count, first.seed, first.headline),
+    style.width or math.huge)
+  lists.append(lines, next_step.lines(first.step, style.width or math.huge))
+  io.stdout:write("\n", table.concat(lines, "\n"), "\n")
+end
+
 --- Runs several specs, if the arguments name nothing else.
 function test.shortcut(args)
   local paths, busteds = busted.find(args)
@@ -190,7 +202,7 @@ function test.main(opts)
   end)
   failure.need(has_script or not opts.profile,
     "--profile: only for Lua scripts in the simulator's sandbox", failure.BAD_OPTIONS)
-  local worst = 0
+  local worst, failed = 0, {}
   for i = 1, opts.test_count do
     local run, unsaved, is_interrupted = run_once(opts, opts.run.seed + i - 1)
     local status = marks.status(run.decision.valid)
@@ -199,7 +211,14 @@ function test.main(opts)
       return nil, unsaved, worst == INVALID and INVALID or failure.COULD_NOT_RUN
     elseif is_interrupted then
       return worst
+    elseif status == INVALID then
+      table.insert(failed, { seed = run.opts.seed, headline = verdicts.of(run).headline,
+        step = next_step.of(next_step.kind(run, run.decision), run.opts,
+          { challenge = opts.challenge, store = run.store }) })
     end
+  end
+  if failed[1] and opts.test_count > 1 and not opts.json then
+    print_failed(failed, opts)
   end
   return worst
 end

@@ -44,8 +44,8 @@ end
 ---@return sim.Wait? reason for a run that lacks values
 local function own_terms(run)
   local opts = run.opts
-  local is_printed = opts.strict or opts.load
-  if opts.engine.server or not (opts.engine.is_script or is_printed) then
+  local is_printed = opts.load or opts.strict and (opts.recovery or opts.operations)
+  if opts.engine.server or not (opts.engine.is_script or opts.strict or is_printed) then
     return nil
   elseif run.turns * opts.engine.cost > MAX_WORK then
     return nil, { is_too_large = true }

@@ -324,7 +324,7 @@ function story.tell(run, is_open, passing, fails_without_reloads)
 end
 
 --- Tells the story of a run that was not recorded. It repeats the run if that has scripts.
----@param run sim.Run with a journal and an open world
+---@param run sim.Run with a journal; its world may be closed
 ---@return sim.Event[]
 function story.retell(run)
   local again = recording.has_scripts(run.opts) and not run.interrupted
@@ -333,7 +333,7 @@ function story.retell(run)
   if again and again.fingerprint == run.fingerprint then
     return story.tell(records.extend(run, { world = again.world, journal = again.journal }), true)
   end
-  return story.tell(run, true)
+  return story.tell(run, (pcall(run.world.now_us, run.world)))
 end
 
 return story
