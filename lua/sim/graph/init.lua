@@ -7,6 +7,7 @@ local format = require "sim.base.format"
 local graphs = require "hearsay.internal.graph"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
+local machine = require "hearsay.machine"
 local sources = require "sim.base.sources"
 local topology = require "hearsay.topology"
 local topology_names = require "hearsay.topology.names"
@@ -85,12 +86,40 @@ function graph.listed(places, ids)
     .. (#places > NAMED and (" and %s more"):format(format.whole(#places - NAMED)) or "")
 end
 
+local function stop_if_interrupted()
+  if not machine.wait(0) then
+    error("interrupted", 2)
+  end
+end
+
+-- Calls the code of a graph file, which may loop for ever, so that ^C or a save can end it.
+---@param fn function
+---@return any ...
+local function call_interruptibly(fn, ...)
+  if debug.gethook() then -- the caller sees to that
+    return fn(...)
+  end
+  local _ <close> = setmetatable({}, { __close = function() debug.sethook() end })
+  debug.sethook(stop_if_interrupted, "", 1000000)
+  return fn(...)
+end
+
+---@param path string
+---@return any graph a table, or a function that returns one
+local function run_file(path)
+  local made = call_interruptibly(sources.run, path)
+  if type(made) ~= "function" then
+    return made
+  end
+  return function(...) return call_interruptibly(made, ...) end
+end
+
 --- The simulator as a host of hearsay.internal.graph: it keeps the files for the run's folder.
 ---@param seed integer?
 ---@param regions? table<string, string>
 ---@return hearsay.internal.graph.Host
 function graph.host(seed, regions)
-  return { read = sources.read, run = sources.run, seed = seed, regions = regions,
+  return { read = sources.read, run = run_file, seed = seed, regions = regions,
     excerpt = require "hearsay.excerpt" }
 end
 
