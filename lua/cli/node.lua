@@ -38,8 +38,8 @@ local node = {
     .. "messages, one a line, on standard input and output, and logs to standard error. It finds "
     .. "the scripts in challenges/ from any folder. The script gets the arguments after "
     .. "its name. At SIGUSR1 the node logs what it waits for, and goes on.",
-    "To try it by hand, type this init on one line. Only a request with a msg_id gets a reply.",
-    '{"src":"c1","dest":"n1","body":{"type":"init","msg_id":1, "node_id":"n1","node_ids":["n1"]}}',
+    'By hand, begin with this, on one line: {"src":"c1", "dest":"n1", "body":{"type":"init", '
+      .. '"msg_id":1, "node_id":"n1", "node_ids":["n1"]}}',
     "To run a whole cluster of it: " .. program.sim .. " test SCRIPT" },
   examples = {
     { "a node that reads messages from the terminal", "challenges/echo_1.lua" },
