@@ -52,8 +52,8 @@ describe("./sim watch", function()
     local script = TOOLS:gsub("%$SIM", quote(sh.root)):gsub("%$STEPS", (steps:gsub("%%", "%%%%")))
       :gsub("%$ARGUMENTS", arguments or "ours.lua --time-limit 2")
     local ran = sh:run("sh " .. sh:write("steps.sh", script), { cwd = sh.folder })
-    assert.same({ "status 0\n", "", "" }, { ran.out, ran.err, (sh:read("err"):gsub("building [^\n]*\n", "")
-      :gsub("hearsay: [^\n]*\n", is_program and "" or "%0")) })
+    assert.same({ "status 0\n", "" }, { ran.out, ran.err })
+    assert(is_program or sh:read("err") == "", sh:read("err")) -- a build says what it does
     local runs = {}
     for text in (sh:read("out") or ""):gmatch("(.-; ^C ends\n)\n") do
       runs[#runs + 1] = text
@@ -166,6 +166,25 @@ describe("./sim watch", function()
     ]], "ours.lua --time-limit 20 --nemesis starts.lua")
     assert.matches("the same run, to the last message", runs[2])
     assert.equal(2, #runs)
+  end)
+
+  it("cancels a graph function that never returns", function()
+    sh:write("links.lua", "return require('hearsay.topology').line")
+    local runs = watch([[
+      cp links.lua good
+      echo 'return function() io.open("loops", "w"):close() while true do end end' >links.lua
+      until [ -e loops ]; do sleep 0.05; done
+      mv good links.lua
+      await 2
+    ]], "challenges/broadcast_3e.lua topology=./links.lua --time-limit 2")
+    assert.matches("the same run, to the last message", runs[2])
+  end)
+
+  it("takes a node that is added to the file of --topology", function()
+    sh:write("cities.txt", "a b\n")
+    local runs = watch("echo b c >>cities.txt; await 2",
+      "challenges/broadcast_3b.lua --topology cities.txt --time-limit 2")
+    assert.matches("2 links.* VALID", runs[2])
   end)
 
   it("says how to see what a script prints", function()

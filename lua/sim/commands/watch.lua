@@ -11,6 +11,7 @@ local failure = require "sim.base.failure"
 local follow_up = require "sim.run.follow_up"
 local format = require "sim.base.format"
 local gauges = require "sim.base.gauges"
+local graphs = require "sim.graph"
 local headline = require "sim.show.verdict.headline"
 local inputs = require "hearsay.inputs"
 local last_run = require "sim.store.last_run"
@@ -90,13 +91,16 @@ local function main_file(opts)
   return opts.program.source or scripts[1] or command[1]
 end
 
--- The run without the nodes that a script's graph has named, since a save may change them.
+-- The run without the nodes that a graph has named at the start, since a save may change them.
 local function as_asked(opts)
-  local asked = opts.asked
-  if not asked or asked.nodes or asked["node-count"] or not opts.run.engine.is_script then
+  local asked, unnamed = opts.asked, { nodes = false, ["node-count"] = false }
+  if opts.has_nodes_of_file then
+    return options.with_nodes(description.vary(opts.run, unnamed),
+      (failure.catch(graphs.nodes_in, opts.run.topology)))
+  elseif not asked or asked.nodes or asked["node-count"] or not opts.run.engine.is_script then
     return opts.run
   end
-  return description.vary(opts.run, { nodes = false, ["node-count"] = false })
+  return description.vary(opts.run, unnamed)
 end
 
 -- Returns a judged run, whose world may be open. Raises a failure if there is none.
@@ -119,13 +123,14 @@ end
 
 local function outcome_of(run, opts)
   local logs = lists.map(run.opts.nodes, function(id) return run.logs[id] end)
+  local kind = next_step.kind(run, run.decision)
+  local is_on_page = opts.open and kind == "report"
   return {
     verdict = verdicts.plain(verdicts.of(run)), figures = figures_of(run),
     evidence = lists.map(verdicts.blocks(run), function(block)
       return block[1].severity ~= "figure" and lists.map(block, verdicts.sentence) or nil
     end),
-    step = next_step.of(next_step.kind(run, run.decision), run.opts,
-      { challenge = opts.challenge }),
+    step = not is_on_page and next_step.of(kind, run.opts, { challenge = opts.challenge }) or nil,
     standing = headline.standing(run),
     graph = run.spread and run.spread.graph, fingerprint = run.fingerprint,
     policy = run.spread and run.spread.policy,
@@ -236,7 +241,7 @@ local function closing_lines(before, now, style)
     table.insert(lines, paint(style, "yellow", wrapped("Note: " .. now.note, style)))
   end
   if now.hides_log then
-    table.insert(lines, paint(style, "dim", "the nodes printed something; --log-stderr shows it"))
+    table.insert(lines, paint(style, "dim", "the nodes logged something; --log-stderr shows it"))
   end
   return closing.lines({
     mark = lines,
@@ -332,7 +337,7 @@ function watch.main(opts)
   end
 
   while occasion do
-    io.stdout:write(is_live and erase .. " running .." or ""):flush()
+    io.stdout:write(is_live and erase .. " running .. " or ""):flush()
     if page then
       page:announce("running")
     end

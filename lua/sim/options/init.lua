@@ -64,12 +64,11 @@ local function with_named_nodes(opts, notes)
   return counted
 end
 
--- Without --nodes and --node-count, a script's own table or graph file names the nodes.
----@param opts sim.Description with its program
+--- A run with the nodes that a graph names, if it names any.
+---@param opts sim.Description without --nodes and --node-count
+---@param ids string[]?
 ---@return sim.Description
-local function with_nodes_of_script(opts)
-  local found = probe(description.command(opts), opts.program.limits)
-  local ids = found and declared.nodes(found.graphs)
+function options.with_nodes(opts, ids)
   if not (ids and ids[1]) then
     return opts
   end
@@ -78,6 +77,14 @@ local function with_nodes_of_script(opts)
     return description.vary(opts, { [option] = #ids })
   end
   return description.vary(opts, { nodes = node_ids.kind(text), ["node-count"] = false })
+end
+
+-- Without --nodes and --node-count, a script's own table or graph file names the nodes.
+---@param opts sim.Description with its program
+---@return sim.Description
+local function with_nodes_of_script(opts)
+  local found = probe(description.command(opts), opts.program.limits)
+  return options.with_nodes(opts, found and declared.nodes(found.graphs))
 end
 
 --- A note if a script gets arguments that it has no way to read.

@@ -174,6 +174,7 @@ local function take_nodes_of_file(opts, command)
     local ids = failure.catch(graph.nodes_in, files[1]) or opts.nodes
     local option, text = graph.nodes_option(ids, opts.nodes)
     take_option(opts, flags_of(command)["--" .. option], text)
+    opts.has_nodes_of_file = true
   end
 end
 

@@ -37,6 +37,16 @@ function tree.stem(path)
   return (path:gsub("([^/])%.%w+$", "%1"))
 end
 
+--- The same paths without the working folder in front, for the user.
+---@param paths string[]
+---@return string[]
+function tree.shortened(paths)
+  local here = (system.run("pwd -P") or ".") .. "/"
+  return lists.map(paths, function(path)
+    return path:sub(1, #here) == here and path:sub(#here + 1) or (path:gsub("^%./", ""))
+  end)
+end
+
 --- Whether two paths lead to the same file.
 ---@param a string
 ---@param b string

@@ -7,6 +7,7 @@ local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local program_files = require "sim.program.files"
 local sorted = require "hearsay.sorted"
+local tree = require "sim.program.tree"
 
 local LOOK = 0.05 -- seconds between two looks at the files
 local SEARCH = 2 -- seconds between two searches for a program's new files, which take a process
@@ -80,7 +81,7 @@ function saves.await(failed)
     end
     if saved[1] and machine.wait(LOOK) then -- an editor may first remove a file, and then write it
       outdated = outdated or lists.find(saved, is_loaded_here)
-      return distinct(saved)
+      return distinct(tree.shortened(saved))
     end
   until not machine.wait(LOOK)
   return nil
