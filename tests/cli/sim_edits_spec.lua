@@ -67,6 +67,20 @@ describe("after an edit,", function()
     end
   end)
 
+  it("report says that a stored run is from before the edit", function()
+    sim("test mine.lua --time-limit 2")
+    assert.not_matches("changed", select(2, report()))
+    choose("ring")
+    for _, text in ipairs({ report() }) do
+      assert.matches("mine.lua changed after test ran", text)
+    end
+  end)
+
+  it("report does not repeat a run with another library", function()
+    run(("%s/%s challenge 3b mine.lua --seeds 1"):format(sh.root, built.executable))
+    assert.matches("cannot be repeated.*use hearsay report", (report()))
+  end)
+
   it("report says that a run cannot be repeated, and shows no older one", function()
     sim("test mine.lua --time-limit 2")
     sim("challenge 3b mine.lua --seeds 1")
@@ -108,6 +122,9 @@ describe("after an edit,", function()
       assert.equal(0, ran.status, ran.err)
       assert.matches("lua/hearsay/gossip/hub.lua did not run.*%./sim", ran.out .. ran.err)
     end
+    sh:write("clone/lua/hearsay/gossip/hub.lua", "error 'edited again'")
+    assert.matches("hub.lua changed.*hub.lua did not run",
+      sh:run(("%s/%s report"):format(sh.root, built.executable), { cwd = sh:path("clone") }).err)
   end)
 
   it("the policy that 3e recommends is within its limits", function()

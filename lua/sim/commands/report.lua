@@ -46,12 +46,12 @@ local function find_folder(operand)
   return system.is_folder(folder .. "/latest") and folder .. "/latest" or folder
 end
 
--- Says why the repeat of a run may not be the run that the user saw.
+-- Says why a page may not show what the user expects.
 local function difference(last, run)
   local changed = last_run.changed_files(last)
   if changed[1] then
-    return ("%s changed after %s ran, so this is a new run of the files as they are now"):format(
-      table.concat(changed, ", "), last.by)
+    return ("%s changed after %s ran, so this is %s"):format(table.concat(changed, ", "), last.by,
+      last.is_stored and "a run from before that edit" or "a new run of the files as they are now")
   elseif last.fingerprint and last.fingerprint ~= run.fingerprint then
     return ("the run of %s did not repeat exactly, so this is a new run"):format(last.by)
   end
@@ -67,11 +67,11 @@ local function write_page(folder, opts, last)
   for name, text in pairs(opts.edn and jepsen_history.texts(run) or {}) do
     failure.need(system.write(run.store .. "/" .. name, text))
   end
-  local note = last and difference(last, run)
-  if note then
+  local notes = last and lists.append({ difference(last, run) }, { last.note }) or {}
+  for _, note in ipairs(notes) do
     io.stderr:write("hearsay: warning: ", note, "\n")
   end
-  return require("sim.report").make(run, opts.open, note), run
+  return require("sim.report").make(run, opts.open, notes), run
 end
 
 local function show_stored(folder, opts, last)
@@ -85,6 +85,9 @@ end
 
 -- Stores a remembered run by way of `test`. Returns why that failed, or nil.
 local function store_again(last, root)
+  if last.program ~= program.sim then
+    return ("%s made it, and has its own library; use %s report"):format(last.program, last.program)
+  end
   io.stderr:write(("Repeating the last run of %s\n"):format(last.by))
   local words = lists.append(program.words("sim"), { "test", "--no-report", "--store", root })
   local _, why = system.run(("%s >/dev/null; test $? -le %d"):format(
@@ -97,6 +100,7 @@ local function show_remembered(last, opts)
   local root = last_run.folder() or failure.need(system.run("mktemp -d"))
   local why = last.problem or store_again(last, root)
   if not why then
+    last.note = (last_run.read() or last).note -- that of the repeat
     return show_stored(root .. "/latest", opts, last)
   end
   local title, lines = ("The last run of %s cannot be repeated"):format(last.by), { why }
@@ -118,9 +122,9 @@ local function show_remembered(last, opts)
 end
 
 function report.main(opts)
-  local last = not opts.operand and last_run.read()
-  io.stdout:write(last and show_remembered(last, opts)
-    or show_stored(find_folder(opts.operand), opts), "\n")
+  local last = not opts.operand and last_run.read() or nil
+  io.stdout:write(last and not last.is_stored and show_remembered(last, opts)
+    or show_stored(find_folder(opts.operand), opts, last), "\n")
   return 0
 end
 

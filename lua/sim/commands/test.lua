@@ -11,6 +11,7 @@ local follow_up = require "sim.run.follow_up"
 local format = require "sim.base.format"
 local keys = require "sim.store.keys"
 local kinds = require "sim.base.kinds"
+local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
 local look_inside = require "sim.show.look_inside"
 local machine = require "hearsay.machine"
@@ -170,6 +171,9 @@ local function run_once(opts, seed)
     clone.print_note()
   end
   io.stdout:flush() -- the verdict need not wait for the page
+  if opts.store == "store" and not unsaved then
+    last_run.remember({ by = "test", is_stored = true }, run.opts)
+  end
   if run.has_report then
     _, unsaved = failure.catch(require("sim.report").make, run, opts.open)
   end

@@ -40,6 +40,9 @@ function clone.note()
   for _, name in ipairs(loaded_files()) do
     local theirs = system.read(root .. name)
     local ours = theirs and bundle.read(bundle.root .. "/" .. name)
+    if ours then
+      inputs.note(root .. name) -- so that `watch` answers a save with this note
+    end
     if ours and ours ~= theirs and not lists.contains(edited, root .. name) then
       table.insert(edited, root .. name)
     end

@@ -27,7 +27,7 @@ local HISTORY_PANELS = {
 
 ---@class sim.PageExtras
 ---@field notes string[]? stand beside the mark
----@field follow {script: string, version: string}? see sim.report.live
+---@field follow {script: string, version: string, time: string}? see sim.report.live
 
 ---@class sim.PageProblem
 ---@field title string
@@ -93,8 +93,8 @@ function report.write(path, html, is_shown)
 end
 
 --- Writes report.html into the folder of a run, see report.write.
-function report.make(run, is_shown, note)
-  local notes = lists.append({ note }, { run.world and clone.note() })
+function report.make(run, is_shown, notes)
+  notes = notes or { run.world and clone.note() }
   return report.write(run.store .. "/report.html", report.render(run, { notes = notes }), is_shown)
 end
 

@@ -2,6 +2,7 @@
 --- page polls that script, and so needs no server. See page/follow.js.
 
 local digest = require "hearsay.digest"
+local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
 local json = require "hearsay.json"
 local last_run = require "sim.store.last_run"
@@ -19,12 +20,15 @@ Live.__index = Live
 
 local live = {}
 
---- Chooses the page's files. Raises a failure if no folder can be written.
+--- Chooses the page's files, and removes those of earlier days. Raises a failure if no folder can
+--- be written.
 ---@param command string of the run; two commands in one folder have a page each
 ---@return sim.LivePage
 function live.new(command)
   local folder = last_run.folder() or failure.need(system.run("mktemp -d"))
   local name = ("watch-%06x"):format(digest.bytes(command) & 0xffffff)
+  system.run(("find %s/watch-??????.html %s/watch-??????.js -mtime +1 -exec rm -f {} +")
+    :format(escape.path(folder), escape.path(folder)))
   return setmetatable({ folder = folder, path = ("%s/%s.html"):format(folder, name),
     script = name .. ".js" }, Live)
 end
@@ -43,7 +47,8 @@ end
 ---@param notes string[]
 function Live:show(shown, notes)
   local is_first, version = not self.version, ("%.6f"):format(machine.now())
-  local extras = { notes = notes, follow = { script = self.script, version = version } }
+  local extras = { notes = notes,
+    follow = { script = self.script, version = version, time = os.date("%H:%M:%S") } }
   local render = shown.opts and report.render or report.render_problem
   last_run.folder() -- the user may have removed the store
   report.write(self.path, render(shown, extras))

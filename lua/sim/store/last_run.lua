@@ -1,6 +1,8 @@
---- Remembers the run that a command has shown without storing it, so that `report` can repeat it.
+--- Remembers the run that the user saw last, and its files, so that `report` can show that run.
 
 local assets = require "sim.base.assets"
+local bundle = require "hearsay.bundle"
+local clone = require "sim.program.clone"
 local digest = require "hearsay.digest"
 local escape = require "sim.base.escape"
 local groups = require "sim.options.groups"
@@ -13,6 +15,7 @@ local program_files = require "sim.program.files"
 local schema = require "sim.base.schema"
 local sorted = require "hearsay.sorted"
 local system = require "sim.base.system"
+local tree = require "sim.program.tree"
 
 local STORE, NAME, FORMAT = "store", "last-run.json", 1
 
@@ -22,19 +25,24 @@ local STORE, NAME, FORMAT = "store", "last-run.json", 1
 ---@field challenge string? whose limits count
 ---@field fingerprint string?
 ---@field problem string? why there was no run
+---@field is_stored boolean? as store/latest
 
 ---@class sim.LastRun
 ---@field by string
 ---@field arguments string[]? those of `test`
 ---@field fingerprint string?
 ---@field problem string? why it cannot be repeated
+---@field is_stored boolean?
+---@field program string such as "./sim"
+---@field note string? see sim.program.clone
 ---@field files table<string, string> the hash of each file that it read or looked for
 ---@field after string where store/latest led at that time
 
 local text = schema.text
 local check = schema.object(
-  { format = schema.exactly(FORMAT), by = text, files = schema.map(text), after = text },
-  { arguments = schema.list(text), fingerprint = text, problem = text }, schema.any)
+  { format = schema.exactly(FORMAT), by = text, program = text, files = schema.map(text),
+    after = text },
+  { arguments = schema.list(text), fingerprint = text, problem = text, note = text }, schema.any)
 
 local last_run = {}
 
@@ -70,7 +78,9 @@ end
 local function hashes_of_inputs()
   local hashes = {}
   for _, path in ipairs(lists.filter(inputs.all(), utf8.len)) do
-    hashes[path] = hash_of((system.read(path)))
+    if not (bundle.is_embedded and tree.is_below(path, bundle.root)) then
+      hashes[path] = hash_of((system.read(path)))
+    end
   end
   for _, path in ipairs(lists.filter(inputs.changed(), utf8.len)) do
     hashes[path] = "changed during the run"
@@ -104,10 +114,12 @@ function last_run.remember(seen, opts)
       problem = "it ran in real time"
     end
   end
-  system.write(folder .. "/" .. NAME, json.encode({ format = FORMAT, by = seen.by,
+  local note = clone.note() -- adds to the inputs
+  local is_text, encoded = pcall(json.encode, { format = FORMAT, by = seen.by,
     arguments = arguments_of(seen), fingerprint = seen.fingerprint,
     problem = problem and escape.terminal(problem), files = hashes_of_inputs(),
-    after = latest() }, true) .. "\n")
+    is_stored = seen.is_stored, program = program.sim, note = note, after = latest() }, true)
+  system.write(folder .. "/" .. NAME, is_text and encoded .. "\n" or "")
 end
 
 --- Remembers the run that `challenge` has shown: the first failure, or else the first doubt, or
@@ -153,9 +165,14 @@ end
 ---@param last sim.LastRun
 ---@return string[]
 function last_run.changed_files(last)
-  return lists.filter(sorted.keys(last.files), function(path)
+  local changed = lists.filter(sorted.keys(last.files), function(path)
     return hash_of((system.read(path))) ~= last.files[path]
   end)
+  local is_named = {}
+  for _, path in ipairs(tree.shortened(changed)) do
+    is_named[path] = true
+  end
+  return sorted.keys(is_named)
 end
 
 return last_run

@@ -3,7 +3,8 @@
 if (history.state?.theme) document.documentElement.dataset.theme = history.state.theme;
 addEventListener("DOMContentLoaded", () => {
   const POLL_MS = 100;
-  const { h, data } = hearsay, { dataset } = document.documentElement;
+  const shared = /** @type {any} */ (hearsay); // panels add their own fields
+  const { h, data } = shared, { dataset } = document.documentElement;
   const result = document.querySelector("#verdict h1")?.textContent;
   const badge = h("p", { id: "follow", class: "no-print", role: "status" }, result);
   document.body.append(badge);
@@ -16,8 +17,8 @@ addEventListener("DOMContentLoaded", () => {
 
   let isLeaving = false;
   /** @param {{version: string, state: "running" | "waiting" | "ended"}} now */
-  hearsay.follow = ({ version, state }) => {
-    const text = { running: "Running…", waiting: `${result} · follows each save`,
+  shared.follow = ({ version, state }) => {
+    const text = { running: "Running…", waiting: `${result} · run at ${data.follow.time}`,
       ended: "watch has ended, so this page no longer follows your edits" }[state];
     if (version !== data.follow.version) {
       isLeaving = true;
