@@ -93,6 +93,19 @@ describe("a recorded run", function()
     has(description, ".lua:n = 2")
   end)
 
+  it("has a module's table once, with its data first and its floats exact", function()
+    sh:write("sums.lua", "local sums = { x = 0.1 }\nfunction sums.add() sums.x = sums.x + 0.2 end\n"
+      .. "return sums")
+    local text, description = steps_of('local sums = require "sums"', "sums.add()")
+    has(text, "end | sums.x = 0.30000000000000004\n")
+    assert.matches("variables:\n  sums = {x = [%d.]+, add = function}\n$", description)
+  end)
+
+  it("has a callback before the message that it decides", function()
+    assert.matches("returns 5\n3 %b|| sends cas",
+      (steps_of("", 'require("hearsay.kv").lin:update("k", function()\nreturn 2 + 3\nend, 0)')))
+  end)
+
   it("calls no metamethod, and ends at a cycle", function()
     local text, description = steps_of([[local t = setmetatable({}, { __index = error,
       __len = error, __pairs = error, __tostring = error, __eq = error })]], "t.me = t")
@@ -159,6 +172,11 @@ describe("a recorded run", function()
       local own = setmetatable({ n = 0 }, { __index = { log = node.log } })]],
       "clock:tick()\nown.n = 1")
     has(text, "| clock.time = 1\n4 | own.n = 1 | own.n = 1")
+  end)
+
+  it("goes on after a long loop", function()
+    assert.matches("a long step[^\n]*n = 9000\n6 | n = 0 | n = 0\n7 %b|| replies",
+      (steps_of("local n = 0", "for _ = 1, 9000 do\nn = n + 1\nend\nn = 0")))
   end)
 
   it("ends an endless loop at the same place, though the hook comes off", function()

@@ -4,6 +4,7 @@
 #include "wire/utf8.h"
 
 #include <math.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 enum { MAX_SHOWN = 10 }; /* fields of a table */
@@ -31,6 +32,17 @@ static struct slice text_of(const struct printer *p, struct snapshot_atom atom)
   return (struct slice){p->snapshot->texts.data + atom.start, atom.length};
 }
 
+/* As many as Lua prints, or more if that would be another number. */
+static int digits_of(double number)
+{
+  char text[32];
+  int digits = 14;
+  for (; digits < 17; digits++)
+    if (snprintf(text, sizeof text, "%.*g", digits, number) > 0 && strtod(text, NULL) == number)
+      break;
+  return digits;
+}
+
 static void put_float(struct printer *p, uint64_t bits)
 {
   double number;
@@ -42,7 +54,7 @@ static void put_float(struct printer *p, uint64_t bits)
   else if (number == floor(number) && fabs(number) < 1e19)
     p->result |= bytes_format(p->to, "%.1f", number);
   else
-    p->result |= bytes_format(p->to, "%.14g", number);
+    p->result |= bytes_format(p->to, "%.*g", digits_of(number), number);
 }
 
 static void put_words(struct printer *p, struct slice text)
@@ -102,6 +114,9 @@ static int by_key(const void *left, const void *right)
   const struct snapshot_atom x = a->entry->key, y = b->entry->key;
   if (x.type != y.type)
     return x.type - y.type;
+  const int is_code = a->entry->value.type == SNAPSHOT_CODE;
+  if (x.type == SNAPSHOT_STRING && is_code != (b->entry->value.type == SNAPSHOT_CODE))
+    return is_code ? 1 : -1; /* so that a cut keeps the data */
   const int order = slice_compare(&a->key, &b->key);
   return order != 0 ? order
                     : ((int64_t)x.bits > (int64_t)y.bits) - ((int64_t)x.bits < (int64_t)y.bits);

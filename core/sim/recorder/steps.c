@@ -11,7 +11,8 @@
 
 /* A unit of work is about that of copying one field. Lines end at the first limits. */
 enum { LINES_BYTES = 4 << 20, LINES_WORK = 8000000, MAX_BYTES = 7 << 20, MAX_WORK = 12000000 };
-enum { STEP_EVENTS = 3000, STEP_WORK = 1000000, HOOK_WORK = 2, ERROR_BYTES = 300 };
+enum { STEP_EVENTS = 3000, STEP_WORK = 1000000, LATER_PARTS = 10 };
+enum { HOOK_WORK = 2, ERROR_BYTES = 300 };
 
 struct steps {
   struct node_observer observer; /* must be first */
@@ -20,17 +21,18 @@ struct steps {
   struct steps_record *record;
   struct step_text text;
   struct watch watch;
-  struct map serials;      /* of coroutines, by address */
-  struct map loaded_lines; /* that the main part has run */
+  struct map serials; /* of coroutines, by address */
+  struct map lines;   /* by their hashes: the number of the latest step that has run them */
+  uintptr_t number;
   int is_loading;
   enum node_event waker; /* the latest event; before a step it names the cause */
 
   /* The step that is under way. */
   int is_open;
-  int is_traced; /* the hook has seen all its lines so far */
-  uint64_t first_work;
-  struct step_place at;   /* the script's line that runs, or has called the library */
-  struct step_place exit; /* at which its outermost function has returned or raised */
+  int is_traced;                 /* its lines are being recorded */
+  uint64_t max_work, max_events; /* at which that pauses, until a new line runs */
+  struct step_place at;          /* the script's line that runs, or has called the library */
+  struct step_place exit;        /* at which its outermost function has returned a value */
 
   /* The call whose locals are watched. */
   lua_State *thread; /* NULL: none */
@@ -57,9 +59,8 @@ static void spend(struct steps *s, uint64_t work)
   mark_if(r, bytes > MAX_BYTES * r->effort || s->text.result != 0, &r->full_us);
   if (r->coarse_us != 0 || r->full_us != 0)
     state_data(s->node->L)->follow = NULL;
-  if (s->is_traced &&
-      (state_data(s->node->L)->follow == NULL || s->text.events > STEP_EVENTS * r->effort ||
-       r->work - s->first_work > STEP_WORK * r->effort)) {
+  if (s->is_traced && (state_data(s->node->L)->follow == NULL || s->text.events > s->max_events ||
+                       r->work > s->max_work)) {
     step_text_event(&s->text, "cut", NULL);
     s->is_traced = s->at.line = s->exit.line = 0;
   }
@@ -161,8 +162,11 @@ static void follow_return(struct steps *s, lua_State *L, lua_Debug *event)
 {
   settle(s, L);
   step_text_event(&s->text, "return", &s->at);
+  (void)lua_getinfo(L, "r", event);
   watch_results(&s->watch, L, event);
   s->exit = s->at;
+  if (event->ntransfer == 0) /* a later reply is the library's own */
+    s->exit.line = 0;
   go_back(s, L, 1);
 }
 
@@ -177,45 +181,59 @@ static void follow_other_return(struct steps *s, lua_State *L)
   }
 }
 
-static void note_loaded_line(struct steps *s, const lua_Debug *event)
+/* Whether this step runs a line for the first time. */
+static int is_new_line(struct steps *s, const lua_Debug *event)
 {
-  struct step_place at;
   const uint64_t key = hash_bytes(event->source, event->srclen, 0) + (uint64_t)event->currentline;
-  if (event->event != LUA_HOOKLINE || map_get(&s->loaded_lines, key) != NULL)
-    return;
-  s->text.result |= map_set(&s->loaded_lines, key, s);
-  set_place(&at, event, event->currentline);
-  step_text_event(&s->text, "load", &at);
+  s->record->work += HOOK_WORK;
+  if (event->event != LUA_HOOKLINE || (uintptr_t)map_get(&s->lines, key) == s->number)
+    return 0;
+  s->text.result |= map_set(&s->lines, key, (void *)s->number);
+  return 1;
+}
+
+/* Records lines from now on, for one of so many `parts` of a step's limits. */
+static void trace(struct steps *s, uint64_t parts)
+{
+  s->is_traced = state_data(s->node->L)->follow != NULL;
+  s->thread = NULL;
+  s->at.line = s->exit.line = 0;
+  s->max_work = s->record->work + STEP_WORK * s->record->effort / parts;
+  s->max_events = s->text.events + STEP_EVENTS * s->record->effort / parts;
 }
 
 static void follow(lua_State *L, lua_Debug *event)
 {
   struct steps *s = (struct steps *)node_of(L)->observer;
   spend(s, HOOK_WORK);
-  if (!s->is_traced && !s->is_loading)
-    return;
   (void)lua_getinfo(L, "S", event);
   if (!frames_is_scripts(event)) {
     if (s->is_traced && event->event == LUA_HOOKRET)
       follow_other_return(s, L);
-  } else if (s->is_loading) {
-    note_loaded_line(s, event);
-  } else if (event->event == LUA_HOOKLINE) {
-    follow_line(s, L, event);
-  } else if (event->event == LUA_HOOKRET) {
-    follow_return(s, L, event);
-  } else {
-    follow_call(s, L, event);
+    return;
   }
+  const int is_new = is_new_line(s, event);
+  if (is_new && s->is_loading) {
+    set_place(&s->at, event, event->currentline);
+    step_text_event(&s->text, "load", &s->at);
+  } else if (is_new && s->is_open && !s->is_traced) {
+    trace(s, LATER_PARTS);
+  }
+  if (!s->is_traced)
+    return;
+  if (event->event == LUA_HOOKLINE)
+    follow_line(s, L, event);
+  else if (event->event == LUA_HOOKRET)
+    follow_return(s, L, event);
+  else
+    follow_call(s, L, event);
 }
 
 /* --- steps --------------------------------------------------------------------- */
 
 static void open_step(struct steps *s, const char *cause)
 {
-  s->at.line = s->exit.line = 0;
-  s->thread = NULL;
-  s->first_work = s->record->work;
+  s->number++;
   step_text_open(&s->text, cause);
   step_text_string(&s->text, "node", slice_of(s->name));
   step_text_number(&s->text, "time_us", *s->record->now_us);
@@ -281,7 +299,7 @@ static void begin_step(struct steps *s, const struct task *t)
   spend(s, 0);
   open_step(s, cause_of(s, t));
   s->is_open = 1;
-  s->is_traced = state_data(t->co)->follow != NULL;
+  trace(s, 1);
   if (is_new ? t->kind == TASK_MESSAGE : s->waker == NODE_REPLY_COMES)
     step_text_number(&s->text, "id", (int64_t)*s->record->delivered_id);
   step_text_number(&s->text, "task", serial_of(s, t->co));
@@ -409,7 +427,7 @@ void steps_stop(struct node *n)
   state_data(n->L)->follow = NULL;
   watch_free(&s->watch);
   map_free(&s->serials);
-  map_free(&s->loaded_lines);
+  map_free(&s->lines);
   bytes_free(&s->text.out);
   free(s);
 }

@@ -110,6 +110,19 @@ static int is_one_of_many(struct search *s, struct extent function, const char *
   return 1;
 }
 
+/* Whether a variable of this name has the table at the top, as a module and its user both do. */
+static int has_twin(const struct variables *v, const char *name)
+{
+  int is_found = 0;
+  for (size_t i = 0; i < v->count && !is_found && lua_istable(v->stack, -1); i++)
+    if (strcmp(v->all[i].name, name) == 0) {
+      (void)lua_getupvalue(v->stack, v->all[i].holder, v->all[i].upvalue);
+      is_found = lua_rawequal(v->stack, -1, -2);
+      lua_pop(v->stack, 1);
+    }
+  return is_found;
+}
+
 /* A function within another has only that one's upvalues, and locals of one of its calls. */
 static void take_upvalues(struct search *s, struct extent function)
 {
@@ -121,7 +134,7 @@ static void take_upvalues(struct search *s, struct extent function)
   for (int i = 1, holder = 0; (name = lua_getupvalue(L, -1, i)) != NULL; i++) { // function value
     void *id = lua_upvalueid(L, -2, i);
     if (!is_code(s->found) && map_get(&s->upvalues, (uintptr_t)id) == NULL &&
-        !is_one_of_many(s, function, name, id)) {
+        !has_twin(s->found, name) && !is_one_of_many(s, function, name, id)) {
       s->result |= map_set(&s->upvalues, (uintptr_t)id, s);
       holder = holder != 0 ? holder : hold(s, -2);
       add(s->found, "", name,

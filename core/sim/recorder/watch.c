@@ -176,7 +176,6 @@ void watch_call(struct watch *w, lua_State *L, lua_Debug *call, const struct ste
 
 void watch_results(struct watch *w, lua_State *L, lua_Debug *call)
 {
-  (void)lua_getinfo(L, "r", call);
   w->printed.length = 0;
   for (int i = 0; i < call->ntransfer; i++) {
     w->text->result |= bytes_append_slice(&w->printed, slice_of(i > 0 ? ", " : ""));

@@ -36,7 +36,7 @@ void watch_enter(struct watch *w, lua_State *L, lua_Debug *call, const struct st
  * it has reported is not reported again under a local's name. */
 void watch_call(struct watch *w, lua_State *L, lua_Debug *call, const struct step_place *at);
 
-/* From a return hook: adds the results to the latest event. */
+/* From a return hook, after lua_getinfo with "r": adds the results to the latest event. */
 void watch_results(struct watch *w, lua_State *L, lua_Debug *call);
 
 void watch_free(struct watch *w);

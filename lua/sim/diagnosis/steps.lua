@@ -13,7 +13,7 @@ local lists = require "sim.base.lists"
 ---  |"request"|"sleep"|"wait"|"end"
 
 --- One thing that a step does. Its last one is a request, a sleep, a wait or the end of the task.
---- "load" is a line of the main part. After "cut", the step's lines were not recorded.
+--- "load" is a line of the main part. After "cut", lines are missing until a new one runs.
 ---@class sim.Action: sim.Place
 ---@field kind sim.ActionKind
 ---@field name string? of a variable

@@ -39,7 +39,7 @@ hearsay.panel({
 
     /** @param {StoryFile[]} files */
     function drawBesideSource(files) {
-      const source = hearsay.storySource(files, shared);
+      const source = shared.storySource(files, shared);
       /** @param {number} at */
       function select(at) {
         list.querySelector("[aria-current]")?.removeAttribute("aria-current");

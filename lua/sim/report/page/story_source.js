@@ -8,7 +8,7 @@
  * @param {any} shared see base.js
  * @returns {{element: HTMLElement, mark: (places: Place[]) => void}}
  */
-hearsay.storySource = (files, shared) => {
+function storySource(files, shared) {
   const { h } = shared;
   /** @type {Map<string | undefined, HTMLElement[]>} */
   const rowsOf = new Map();
@@ -29,4 +29,6 @@ hearsay.storySource = (files, shared) => {
     if (rows.length) element.scrollTop = rows[0].offsetTop - element.clientHeight / 3;
   }
   return { element, mark };
-};
+}
+
+Object.assign(hearsay, { storySource });

@@ -88,7 +88,8 @@ local function attempt(run, progress)
       ("no %s succeeds there, %g s after the %s"):format(stuck.f, seconds,
         timeline.is_calm(run) and "load" or "last fault"),
       ("no %s has succeeded for %g s without faults; the last one got %s"):format(stuck.f, seconds,
-        stuck.err and tostring(stuck.err) or "no reply"))
+        stuck.err and (getmetatable(stuck.err) and tostring(stuck.err)
+          or "this error: " .. stuck.err.text) or "no reply"))
     local is_served = probing.are_all_served({ stuck }, probes)
     problem.is_refusal = is_served and stuck.err and stuck.err.definite or nil
     run.unserved = { began_us = began_us, timers = set_timers, probe = stuck }

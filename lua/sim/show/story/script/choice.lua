@@ -6,12 +6,13 @@ local rows_of = require "sim.show.story.script.rows"
 local services = require "sim.services"
 local words = require "sim.show.story.script.words"
 
----@class sim.Chosen
+---@class sim.ChosenStep
 ---@field step sim.ScriptStep
 ---@field rows sim.StepRow[]
 ---@field is_quoted table<sim.StepRow, boolean>
 ---@field shape string is equal for the steps of a node that take the same way
 ---@field is_brief boolean?
+---@field is_racing boolean? its task then waits, while another one serves a client too
 ---@field is_shown boolean?
 ---@field count integer with the steps of its shape that follow and are not shown
 ---@field last_us integer of the last of those
@@ -63,7 +64,7 @@ end
 
 ---@param step sim.ScriptStep
 ---@param telling sim.ScriptTelling
----@return sim.Chosen
+---@return sim.ChosenStep
 local function candidate(step, telling)
   local rows, shape, has = rows_of(step, telling.source), mishaps_of(step, telling.focus.run), {}
   for _, row in ipairs(rows) do
@@ -78,7 +79,7 @@ local function candidate(step, telling)
 end
 
 -- Steps before the load come last, so that an idle round of a timer does not use up its lines.
----@param all sim.Chosen[]
+---@param all sim.ChosenStep[]
 ---@param focus sim.Focus
 ---@param is_brief boolean
 local function show_firsts(all, focus, is_brief)
@@ -100,7 +101,7 @@ local function show_firsts(all, focus, is_brief)
   end
   local function visit(one, tells_ways)
     for _, row in ipairs(one.rows) do
-      if row.line and (not is_brief or has_change(row.actions)) then
+      if row.line and not row.is_next_round and (not is_brief or has_change(row.actions)) then
         local is_new_line = is_first(one, key_of(row))
         local way = row.to or row.is_resumed and not one.step.next and 0
         local is_new_way = tells_ways and way and is_first(one, key_of(row) .. ">" .. way)
@@ -124,7 +125,7 @@ local function show_firsts(all, focus, is_brief)
 end
 
 -- An operation ends the series of its node, since the same lines then meet other values.
----@param all sim.Chosen[]
+---@param all sim.ChosenStep[]
 ---@param telling sim.ScriptTelling
 ---@param is_brief boolean
 local function show_changes(all, telling, is_brief)
@@ -146,14 +147,30 @@ local function show_changes(all, telling, is_brief)
   end
 end
 
--- The step at which the failure shows has its locals, even if its lines have run before.
----@param one sim.Chosen
-local function show_failing(one)
+---@param row sim.StepRow
+---@return string? values of the locals that it changes
+local function locals_of(row)
+  local values = lists.map(row.actions, function(action)
+    return action.name and not action.is_state and action.value or nil
+  end)
+  return values[1] and key_of(row) .. " " .. table.concat(values, " ")
+end
+
+-- The step at which the failure shows has its locals, unless the story has those values already.
+---@param failing sim.ChosenStep
+---@param all sim.ChosenStep[]
+local function show_failing(failing, all)
   local is_seen = {}
-  one.is_shown = true
-  for _, row in ipairs(one.rows) do
-    if lists.find(row.actions, function(action) return action.name and not action.is_state end) then
-      one.is_quoted[row] = one.is_quoted[row] or not is_seen[key_of(row)]
+  for _, one in ipairs(all) do
+    for row, is_quoted in pairs(one.is_quoted) do
+      is_seen[is_quoted and locals_of(row) or ""] = true
+    end
+  end
+  failing.is_shown = true
+  for _, row in ipairs(failing.rows) do
+    local values = locals_of(row)
+    if values and not is_seen[key_of(row)] then
+      failing.is_quoted[row] = failing.is_quoted[row] or not is_seen[values]
       is_seen[key_of(row)] = true
     end
   end
@@ -163,7 +180,7 @@ end
 ---@param telling sim.ScriptTelling
 ---@param failing sim.ScriptStep?
 ---@param is_brief boolean it leaves out the lines and steps that change no state
----@return sim.Chosen[] in their true order
+---@return sim.ChosenStep[] in their true order
 function choice.take(steps, telling, failing, is_brief)
   local all, by_step, latest = {}, {}, {}
   for at, step in ipairs(steps) do
@@ -173,7 +190,7 @@ function choice.take(steps, telling, failing, is_brief)
   show_firsts(all, telling.focus, is_brief)
   show_changes(all, telling, is_brief)
   if by_step[failing] then
-    show_failing(by_step[failing])
+    show_failing(by_step[failing], all)
   end
   for _, one in ipairs(all) do -- an answer or a time-out needs its request
     local asking = by_step[one.step.asker or one.step.previous]

@@ -6,9 +6,9 @@ local sorted = require "hearsay.sorted"
 
 local ending = {}
 
-local MAX_NODES, COLUMNS = 3, 125
+local MAX_NODES, COLUMNS = 3, 190
 
---- The variables of a node. If they do not all fit, those come first that have changed last.
+--- The variables of a node. If they do not all fit, those come first that any node changed last.
 ---@param steps sim.ScriptStep[]
 ---@param id string
 ---@return string?
@@ -21,7 +21,10 @@ local function state_of(steps, id)
     for _, action in ipairs(step.events) do
       if step.node == id and action.whole then
         values[action.name] = action.whole
-        changed_at[action.name] = step.number
+      end
+      if action.whole then
+        changed_at[action.name] = step.cause == "start" and (changed_at[action.name] or 0)
+          or step.number
       end
     end
   end

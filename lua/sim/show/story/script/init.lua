@@ -38,7 +38,7 @@ local script = {}
 
 local MAX_ROWS = 120 -- of the steps, before only their changes are shown
 local MAX_ARROWS = 20 -- of one step
-local VALUE_COLUMNS = 56
+local VALUE_COLUMNS = 56 -- in a message
 
 --- Whether the steps tell of a message, since a line of a script has sent it or asked for it.
 ---@param record sim.Steps
@@ -99,16 +99,19 @@ end
 
 -- The heading and the lines of each step.
 ---@param self sim.ScriptTelling
----@param chosen sim.Chosen[]
+---@param chosen sim.ChosenStep[]
 ---@param words sim.StepWords
 ---@return sim.Event[]
 local function draft(self, chosen, words)
   local quotes_answer = {}
   for _, one in ipairs(chosen) do
-    quotes_answer[one.step] = one.is_quoted[one.rows[1]]
+    quotes_answer[one.step] = lists.find(one.rows, function(row)
+      return row.is_resumed and one.is_quoted[row]
+    end) ~= nil
   end
   return lists.map(chosen, function(one)
     local step = one.step
+    one.is_racing = step.next ~= nil and name_of(self, step.node, step.op) ~= step.node
     local lines = lines_of(one, words, function(message)
       if message.is_clients then -- the line of the operation has a plain outcome
         return message.kind == "init_ok"
@@ -172,7 +175,7 @@ local function reword_operations(self, is_shown)
   for op, told in pairs(self.told) do
     local replying = replying_step(self, op)
     local has_reply = replying and is_shown[replying] and replying.op == op
-      and op.outcome ~= "info" and (op.complete_us or 0) >= replying.time_us
+      and (not op.complete_us or op.outcome ~= "info" and op.complete_us >= replying.time_us)
       and not (begins_operation(self, replying) and op.result == true)
     local text = is_delayed[op]
       and ("client %d sends %s to %s"):format(op.process, told.request, op.node)
@@ -188,7 +191,7 @@ end
 
 -- The nodes of the failure. If those are fewer than two, the steps add some.
 ---@param self sim.ScriptTelling
----@param chosen sim.Chosen[]
+---@param chosen sim.ChosenStep[]
 ---@return string[]
 local function involved(self, chosen)
   local is_involved = {}
@@ -208,7 +211,7 @@ local function involved(self, chosen)
 end
 
 ---@param self sim.ScriptTelling
----@param chosen sim.Chosen[]
+---@param chosen sim.ChosenStep[]
 ---@param left_out string
 ---@return sim.Event[]
 local function closing(self, chosen, left_out)

@@ -1,24 +1,31 @@
 --- The lines of a chosen step: the quoted ones whole, and of the others only their effects.
 
-local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local words_of = require "sim.show.story.script.words"
 
 local MAX_REPEATS = 4 -- rows of a line in one step; the last one is shown too
 
--- The latest assignments to the locals that quoted lines name. Without them, a reader would take
--- the values from the first time that those assignments ran.
----@param chosen sim.Chosen
+-- The latest assignments to the locals that quoted lines name, and to those of their loops. Without
+-- them, a reader would take the values from the first time that those assignments ran. A racing
+-- task also shows the locals with which it waits, since those may be stale when it goes on.
+---@param chosen sim.ChosenStep
 ---@param source sim.Source
 ---@return table<sim.Action, true>
 local function inputs_of(chosen, source)
-  local is_input, by_call = {}, {}
+  local is_input, by_call, latest, loop_of = {}, {}, {}, {}
   for _, row in ipairs(chosen.rows) do
-    local latest = by_call[row.siblings] or {}
+    local quote = source:at(row).quote
+    latest = by_call[row.siblings] or {}
     by_call[row.siblings] = latest
-    if chosen.is_quoted[row] and not chosen.is_brief then
-      for name in source:at(row).quote:gsub("^for .-[=(]", ""):gmatch("%f[%w_.][%w_]+") do
+    if quote:find("^for ") then
+      loop_of[latest] = row.actions
+    end
+    if chosen.is_quoted[row] then
+      for name in quote:gsub("^for .-[=(]", ""):gmatch("%f[%w_.][%w_]+") do
         is_input[latest[name] or false] = true
+      end
+      for _, action in ipairs(loop_of[latest] or {}) do
+        is_input[action] = true
       end
     end
     for _, action in ipairs(row.actions) do
@@ -27,19 +34,24 @@ local function inputs_of(chosen, source)
       end
     end
   end
+  if chosen.is_racing then
+    for _, action in pairs(latest) do
+      is_input[action] = true
+    end
+  end
   return is_input
 end
 
 ---@alias sim.ShownRow {row: sim.StepRow, actions: sim.Action[], is_quoted: boolean?}
 
 -- A row that is not quoted keeps only its effects outside the task. A broadcast takes one row.
----@param chosen sim.Chosen
+---@param chosen sim.ChosenStep
 ---@param source sim.Source
 ---@param hides fun(message: sim.Message): boolean
 ---@return sim.ShownRow[]
 ---@return table<integer, sim.ShownRow[]> by_line
 local function shown_rows(chosen, source, hides)
-  local shown, by_line, is_input = {}, {}, inputs_of(chosen, source)
+  local shown, by_line, is_input = {}, {}, chosen.is_brief and {} or inputs_of(chosen, source)
   for _, row in ipairs(chosen.rows) do
     local is_quoted = chosen.is_quoted[row]
     local actions = lists.filter(row.actions, function(action)
@@ -65,7 +77,7 @@ local function shown_rows(chosen, source, hides)
 end
 
 --- A request's source is left to the step that gets the answer.
----@param chosen sim.Chosen
+---@param chosen sim.ChosenStep
 ---@param words sim.StepWords
 ---@param hides fun(message: sim.Message): boolean
 ---@param is_answered boolean the story has that step
@@ -84,7 +96,7 @@ return function(chosen, words, hides, is_answered)
         not shown[at + 1] or shown[at + 1].row.line ~= row.to))
     elseif counts[same] == MAX_REPEATS then
       table.insert(lines, { line = row.line, file = words.source:name(row.file),
-        text = ("(%s times in all)"):format(format.whole(#same)) })
+        text = "(more rounds)" })
     end
   end
   return lines

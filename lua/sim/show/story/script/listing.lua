@@ -5,6 +5,7 @@ local format = require "sim.base.format"
 local journal = require "sim.diagnosis.journal"
 local layout = require "sim.show.story.layout"
 local lists = require "sim.base.lists"
+local proofs = require "sim.show.story.proofs"
 local rows_of = require "sim.show.story.script.rows"
 local sources = require "sim.show.story.script.source"
 local steps = require "sim.diagnosis.steps"
@@ -23,7 +24,8 @@ local VALUE_COLUMNS = 2000
 ---@return string[] gaps sentences about what the record lacks
 return function(run, until_us, width)
   local record = steps.read(run, journal.read(run))
-  until_us = math.min(until_us, run.duration_us) -- later probes are not in the journal
+  local problem = proofs.problem(run) -- without one, later probes are not in the journal
+  until_us = math.min(until_us, math.max(run.duration_us, problem and problem.time // 1000 or 0))
   local source = sources.new(run.opts.program.words[1])
   local words = words_of.new(run, record, source, VALUE_COLUMNS)
   return lists.map(record.list, function(step)

@@ -10,6 +10,7 @@ local lists = require "sim.base.lists"
 ---@field order integer
 ---@field to integer? the line that follows in its call; 0 if that returns; nil if it is not known
 ---@field is_head boolean? the first line of a function, which has only got its arguments
+---@field is_next_round boolean? of a `for` that has run before in this call and step
 ---@field is_resumed boolean? it has begun in an earlier step
 
 ---@class sim.RowBuilder
@@ -65,7 +66,10 @@ local function enter_line(self, action)
   elseif call then
     call[#call].to = action.line
   end
-  add(self, action)
+  local is_next_round = call and self.source:at(action).quote:find("^for ")
+    and call[#call].line >= action.line
+    and lists.find(call, function(earlier) return earlier.line == action.line end) ~= nil
+  add(self, action).is_next_round = is_next_round
 end
 
 -- The row of an action's line, or of the statement that ends there.
@@ -95,6 +99,8 @@ local function take(self, action)
   local call = self.calls[action.call]
   if action.kind == "return" and call then
     call[#call].to = 0
+  elseif action.kind == "cut" then
+    self.calls = {}
   end
   local is_self = action.name == "self" and action.path == "" and not action.is_state
   if is_self or action.kind == "return" and not action.value then
@@ -102,7 +108,7 @@ local function take(self, action)
   end
   local row = row_of(self, action)
   table.insert(row.actions, action)
-  if action.kind == "send" and not row.is_resumed and self.source:at(row).opens == 0 then
+  if action.kind == "send" and (row.is_resumed or self.source:at(row).opens == 0) then
     row.order = self.count
   end
 end

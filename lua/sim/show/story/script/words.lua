@@ -19,7 +19,6 @@ local messages = require "sim.show.story.messages"
 ---@field private run sim.Run
 ---@field private record sim.Steps
 ---@field source sim.Source
----@field private columns integer
 ---@field describe fun(message: sim.Message): string
 local Words = {}
 Words.__index = Words
@@ -29,28 +28,18 @@ local words = {}
 ---@param run sim.Run
 ---@param record sim.Steps
 ---@param source sim.Source
----@param columns integer of a value
+---@param columns integer of a value in a message
 ---@return sim.StepWords
 function words.new(run, record, source, columns)
-  return setmetatable({ run = run, record = record, source = source, columns = columns,
+  return setmetatable({ run = run, record = record, source = source,
     describe = fields.describer({}, columns) }, Words)
-end
-
---- Shortens a value, after a whole field if it has one.
----@param text string
----@param columns integer
----@return string
-local function cut(text, columns)
-  local short = format.cut(text, columns)
-  local fields_before = short ~= text and short:match("^(.*{.*, )")
-  return fields_before and fields_before .. "..}" or short
 end
 
 -- Leaves out a reply's id, and all of an error but its name. The step's heading has the message.
 ---@param value string
 ---@return string
 local function without_noise(value)
-  return (value:gsub("([{ ])in_reply_to = %d+", "%1..")
+  return (value:gsub("^({[^{}]-)in_reply_to = %d+, (.*[^.])}$", "%1%2, ..}")
     :gsub('^{code = %d+, definite = %a+, (name = "[%w_]+"), text = .*}$', "{%1, ..}"))
 end
 
@@ -152,7 +141,7 @@ end
 ---@return string
 function Words:effect(action, step)
   local kind = action.kind
-  local value = cut(without_noise(action.value or ""), self.columns)
+  local value = without_noise(action.value or "")
   if kind == "set" or kind == "add" then
     return ("%s%s %s %s"):format(action.name, action.path, kind == "set" and "=" or "gains", value)
   elseif kind == "return" then
@@ -164,7 +153,7 @@ function Words:effect(action, step)
   elseif kind == "wait" then
     return (step.next or self.record.full_us) and "waits" or "waits, and is not woken in this run"
   end
-  return kind == "cut" and "(a long step: its later lines were not recorded)" or "sends a message"
+  return kind == "cut" and "(a long step: further rounds were not recorded)" or "sends a message"
 end
 
 ---@param a sim.Message?
