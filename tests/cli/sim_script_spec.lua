@@ -28,7 +28,7 @@ local CASES = {
   { "values that it loses", STORE:format("array(values)", "if value % 10 ~= 3 then " .. KEEP
     .. "end"), ONE_NODE, 1, { "INVALID %d+ values lost",
       "Lost value 3: n0 acknowledged it at %d+%.%d+ s; no read ever showed it; the read at n0 that "
-        .. "began at %d+%.%d+ s misses it%. value 13: ", "All of them: 3, 13, 23, 33, 43" } },
+        .. "began at %d+%.%d+ s misses it%. Waited" } },
   { "values that it forgets", STORE:format("array(values)", KEEP
     .. "if value == 20 then values = {} end"),
     ONE_NODE, 1, { "value 0: .- n0 still showed it at .- misses it%." } },

@@ -137,7 +137,7 @@ describe("in a terminal", function()
     for _, row in ipairs(rows) do
       assert(utf8.len(row) <= 80, row)
     end
-    assert.matches("✔ 3e .* limit .*✔ VALID .*partition lost %d+ messages.*Next:", output)
+    assert.matches("✔ 3e .* limit .*partition lost %d+ messages.*✔ VALID .*Next:", output)
     local page = sh:read("store/latest/report.html")
     assert.matches('"star with detours"', page)
     assert.not_matches('"challenge":', page) -- its limits are for runs without faults

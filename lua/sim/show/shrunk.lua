@@ -64,8 +64,9 @@ function shrunk.closing(found, style, step)
   local function wrapped(text)
     return table.concat(format.wrap(format.clean(text), (style.width or math.huge) - 2), "\n  ")
   end
-  local sign = terminal.paint(style, "INVALID", terminal.signs(style).INVALID)
   local record = type(found[verdicts.KEY]) == "table" and found[verdicts.KEY] or {}
+  local mark = record.mark or "INVALID" -- after an interrupt, a defect may lack its --strict
+  local sign = terminal.paint(style, mark, terminal.signs(style)[mark])
   return lists.append(lists.map(verdicts.pending(record), wrapped), closing.lines({
     mark = { sign .. " " .. wrapped(found.verdict) }, step = step, width = style.width }))
 end
