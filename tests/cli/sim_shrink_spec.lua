@@ -33,8 +33,8 @@ describe("./sim shrink", function()
         .. "(%d+) nodes?, (%d+) faults?, (%d+) operations?%.$"))))
     end
     assert.matches("^ +%d+%.%d%d%d s  %S", lines[3])
-    found.verdict = lines[#lines - 3]
-    found.command = lines[#lines - 2]:match("^  (%./sim test .*)$")
+    found.verdict = lines[#lines - 1]
+    found.command = lines[#lines]:match("^  (%./sim test .*)$")
     local results, operations = test(found.command)
     assert.same({ false, found.operations }, { results["valid?"], operations })
     return found, results

@@ -45,8 +45,8 @@ describe("./sim test", function()
   it("exits with the worst verdict of its runs: invalid, then unknown, then valid", function()
     local arguments = "challenges/broadcast_3a.lua --rate 0.1 --time-limit 20 --node-count 2 "
     local statuses, of_word = {}, { VALID = 0, INVALID = 1, UNKNOWN = 2 }
-    for word, seed in sim(arguments .. "--test-count 31").out:gmatch(
-      "\n [^ ]+ (%u+) .-%-%-seed (%d+)\n") do
+    for seed, word in sim(arguments .. "--test-count 31").out:gmatch(
+      "Run it again.-%-%-seed (%d+)\n.-\n [^ ]+ (%u+) ") do
       statuses[tonumber(seed)] = of_word[word]
     end
     assert.equal(31, #statuses)
