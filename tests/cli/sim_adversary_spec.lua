@@ -36,7 +36,8 @@ describe("a story", function()
       end)]])
     local ran = at:run("./sim explore vote.lua --node-count 3")
     for _, id in ipairs({ "n0", "n1" }) do
-      assert.matches("n2 gets vote {term=7} from " .. id .. " 4 replies voted {term=7}", ran.text)
+      assert.matches("n2 gets vote {term=7} from " .. id .. " [^:]* replies voted {term=7}",
+        ran.text)
       assert.matches("n2 logs: [^:]*I vote for " .. id, ran.text)
     end
   end)

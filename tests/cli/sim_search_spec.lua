@@ -63,7 +63,7 @@ describe("a search", function()
       local story = story_of("replicas.lua --node-count 3 --latency 10 --time-limit 2 --strict "
         .. [=[--faults cut:n0/n2@0-1 --load '[[0.1,0,"write",{"key":7,"value":1}],]=]
         .. [=[[1.2,1,"read",{"key":7}],[1.4,2,"read",{"key":7}]]']=])
-      assert.matches("its copy to n%d times out after 0.200 s 13 replies error", story)
+      assert.matches("its copy to n%d times out after 0.200 s .- 13 [^:]*replies error", story)
       assert.matches("sends copy {entry.key=7, entry.value=1} to n%d, which is lost", story)
       assert.not_matches("15:04:05", story)
     end)
@@ -120,7 +120,7 @@ describe("a search", function()
         return { type = "echo_ok", echo = msg.body.echo }
       end)]])
     local story = story_of("deaf.lua --node-count 2 --time-limit 1 --recovery 10")
-    assert.matches("n1 gets ask from n0.- 2 sends here to n0", story)
+    assert.matches("n1 gets ask from n0.- 2 node.on[^:]* sends here to n0", story)
   end)
 
   it("reports a failure of one node alone, and goes on to that of a cluster", function()

@@ -18,7 +18,7 @@ class Story(PageCase):
     def test_shows_the_lines_and_variables_of_a_script(self):
         self.open(runs.page("story"))
         self.assertRegex(" ".join(self.all(".story .lines .place")), r"\d+")
-        self.assertRegex(self.all(".story-state")[0], r"^At [\d.]+ s, n\d has \w+ = ")
+        self.assertRegex(self.all(".story-state")[-1], r"^At [\d.]+ s, n\d has \w+ = ")
 
     def test_marks_the_lines_of_the_selected_step_in_the_source(self):
         browser = self.open(runs.page("story"))

@@ -135,8 +135,10 @@ local function show_changes(all, telling, is_brief)
     if telling.told[step.op] and not step.previous and not is_brief then
       operations[step.node] = step.number
     end
+    local sender = telling.record.sender[step.id]
+    local serves = telling.told[step.op] or sender and telling.told[sender.op]
     if has_change(step.events) or step.previous and is_write(step.previous.request)
-      or telling.told[step.op] and not is_brief then
+      or serves and not is_brief then
       lists.add(series, one.shape .. " " .. (operations[step.node] or 0), one)
     end
   end
@@ -147,30 +149,14 @@ local function show_changes(all, telling, is_brief)
   end
 end
 
----@param row sim.StepRow
----@return string? values of the locals that it changes
-local function locals_of(row)
-  local values = lists.map(row.actions, function(action)
-    return action.name and not action.is_state and action.value or nil
-  end)
-  return values[1] and key_of(row) .. " " .. table.concat(values, " ")
-end
-
--- The step at which the failure shows has its locals, unless the story has those values already.
----@param failing sim.ChosenStep
----@param all sim.ChosenStep[]
-local function show_failing(failing, all)
+-- The step at which the failure shows has its locals. That a value repeats may be the failure.
+---@param one sim.ChosenStep
+local function show_failing(one)
   local is_seen = {}
-  for _, one in ipairs(all) do
-    for row, is_quoted in pairs(one.is_quoted) do
-      is_seen[is_quoted and locals_of(row) or ""] = true
-    end
-  end
-  failing.is_shown = true
-  for _, row in ipairs(failing.rows) do
-    local values = locals_of(row)
-    if values and not is_seen[key_of(row)] then
-      failing.is_quoted[row] = failing.is_quoted[row] or not is_seen[values]
+  one.is_shown = true
+  for _, row in ipairs(one.rows) do
+    if lists.find(row.actions, function(action) return action.name and not action.is_state end) then
+      one.is_quoted[row] = one.is_quoted[row] or not is_seen[key_of(row)]
       is_seen[key_of(row)] = true
     end
   end
@@ -190,7 +176,7 @@ function choice.take(steps, telling, failing, is_brief)
   show_firsts(all, telling.focus, is_brief)
   show_changes(all, telling, is_brief)
   if by_step[failing] then
-    show_failing(by_step[failing], all)
+    show_failing(by_step[failing])
   end
   for _, one in ipairs(all) do -- an answer or a time-out needs its request
     local asking = by_step[one.step.asker or one.step.previous]

@@ -43,7 +43,27 @@ local function state_of(steps, id)
     .. (#shown < #names and (", and %d more"):format(#names - #shown) or "")
 end
 
---- A sentence for each of the first few nodes.
+-- The main part is no step. So this has the plain values that it gave to variables that change.
+---@param steps sim.ScriptStep[]
+---@return string?
+local function start_of(steps)
+  local has_changed = {}
+  for _, step in ipairs(steps) do
+    for _, action in ipairs(step.events) do
+      if action.whole and step.cause ~= "start" then
+        has_changed[action.name] = true
+      end
+    end
+  end
+  local texts = lists.map(steps[1] and steps[1].events or {}, function(action)
+    if has_changed[action.name] and action.value ~= "nil" and not action.value:find("{") then
+      return ("%s = %s"):format(action.name, action.value)
+    end
+  end)
+  return texts[1] and ("%s began with %s"):format(steps[1].node, table.concat(texts, ", "))
+end
+
+--- A sentence about the start, and one for each of the first few nodes.
 ---@param record sim.Steps
 ---@param ids string[]
 ---@param end_us number
@@ -53,10 +73,10 @@ function ending.states(record, ids, end_us)
     return {}
   end
   local steps = lists.filter(record.list, function(step) return step.time_us <= end_us end)
-  return lists.map(ids, function(id)
+  return lists.append({ start_of(steps) }, lists.map(ids, function(id)
     local state = state_of(steps, id)
     return state and ("At %s, %s has %s"):format(format.seconds(end_us * 1000), id, state)
-  end, MAX_NODES)
+  end, MAX_NODES))
 end
 
 --- Sentences about what the record lacks up to a time.
