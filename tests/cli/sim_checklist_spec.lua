@@ -5,6 +5,10 @@ local desk = dofile("tests/findings/verdicts/desk.lua")
 local json = require "hearsay.json"
 
 local FILES = {
+  ["seldom.lua"] = [[local node = require "hearsay"
+    node.on("echo", function(msg) return { type = "echo_ok", echo = msg.body.echo } end)
+    node.on("hello", function() end)
+    node.every(6, function() node.send(node.ids[1], { type = "hello" }) end)]],
   ["forgetful.lua"] = [[local node, count = require "hearsay", 0
     node.on("next", function()
       count = count + 1
@@ -81,6 +85,10 @@ describe("a search", function()
       assert.matches("        cut off  pause  clock\n nodes     ✔       ✔      0\n", text, 1, true)
     end
     assert.matches("✔ No failure in 32 seeds, with up to 12 nodes and 3,%d+ operations", ran.out)
+  end)
+
+  it("cuts off nodes that talk only every few seconds", function()
+    assert.matches("cut off pause", at:run("./sim explore seldom.lua --seeds 2").text)
   end)
 
   it("gives the clock its ✔ only if the program reads it", function()

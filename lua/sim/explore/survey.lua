@@ -180,6 +180,9 @@ local function observe(opts, changes, tick)
   found.sometimes = declared_in(opts.engine.is_script
     and lists.append({ opts.program.words[1] }, run.world:sources()) or {})
   if opts.engine.is_simulated and found.is_known then
+    if found.is_virtual and opts.nodes[2] and not (found.has_sockets or next(seen.sent)) then
+      run.world:run(math.max(0, timers.SLOW - run.world:now_us() / 1e6)) -- they may send on a timer
+    end
     traffic.describe(seen, run.start_us, found)
   end
   if found.has_sockets and found.is_known and not found.may_refuse then
