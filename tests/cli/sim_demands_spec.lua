@@ -149,19 +149,17 @@ describe("beyond the command of a challenge,", function()
   end)
 
   it("a node that keeps listing an old commit is noticed", function()
-    local ran = sim("test --node-count 2 --time-limit 2 --converge --json --no-report --store "
+    local ran = sim("test --challenge 5b --time-limit 2 --converge --json --no-report --store "
       .. shell.quote(sh:path("store")), KAFKA, "cached")
     assert.matches('"code":"different commits"', ran.out)
   end)
 
-  it("challenge 5b says if it could not compare the commits", function()
-    local out = sim("challenge 5b --seeds 1", KAFKA, "polled").out
-    assert.matches("^ ✔ 5b.*Not checked: the committed offsets", out)
-    assert.not_matches("agree", out)
+  it("challenge 5b accepts a node that ignores commits of logs that nobody has polled", function()
+    assert.matches("^ ✔ 5b.*agree", sim("challenge 5b --seeds 1", KAFKA, "polled").out)
   end)
 
   it("different commits leave a test valid, and stale reads of seq-kv are none", function()
-    local test = "test --node-count 3 --converge --strict --json --no-report --store "
+    local test = "test --node-count 3 --rate 50 --converge --strict --json --no-report --store "
       .. shell.quote(sh:path("store"))
     for how, kind in pairs({ ["local"] = "different commits", ["seq-kv"] = "valid" }) do
       local ran = sim(test, KAFKA, how)

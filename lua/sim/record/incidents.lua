@@ -12,7 +12,7 @@ local warnings = require "sim.base.warnings"
 ---| "script error" # a node logged an uncaught error
 ---| "broken fact"
 ---| "different graphs" # see sim.diagnosis.fidelity
----| "different commits" # see sim.run.settle.commits
+---| "different commits" # see sim.run.settle.final_lists
 ---| "graph fails"
 ---| "other program"
 ---| "no handler"

@@ -31,7 +31,9 @@ local timeline = require "sim.record.timeline"
 ---@field timeout number seconds that a client waits
 ---@field cured sim.Finding[] the outlines of the findings that patient clients remove
 
-local timing = {}
+local timing = {
+  QUIET = 10, -- seconds from the end of the load to the final reads, as in Maelstrom
+}
 
 local BRIEF = 20 -- seconds of Maelstrom's longest partition
 

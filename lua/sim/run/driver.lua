@@ -28,6 +28,7 @@ local workloads = require "sim.workloads"
 ---@field has_begun boolean? the load has begun
 ---@field without_spread boolean? nobody needs `spread`, `picture` and `measures`
 ---@field budget sim.Budget? of a repeat
+---@field uncounted {from: table, to: table}? the counts around requests that Maelstrom lacks
 local Driver = {}
 Driver.__index = Driver
 
@@ -81,6 +82,18 @@ function Driver:await(seconds, start)
     self:wait(seconds)
     is_waiting = false
   end
+end
+
+--- The counts of the world, without the messages of requests that Maelstrom lacks.
+---@return table
+function Driver:count_messages()
+  local counts = self.world:counts()
+  for _, kind in ipairs(self.uncounted and { "clients", "servers" } or {}) do
+    for way, count in pairs(counts[kind]) do
+      counts[kind][way] = count - (self.uncounted.to[kind][way] - self.uncounted.from[kind][way])
+    end
+  end
+  return counts
 end
 
 --- The time since the load began.

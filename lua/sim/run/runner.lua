@@ -104,7 +104,7 @@ local function drive(run)
   local world = run.world
   laboratory.start(run)
   local message = why_failed(make_history, run)
-  run.counts, run.duration_us = world:counts(), run.duration_us or run:time_us()
+  run.counts, run.duration_us = run:count_messages(), run.duration_us or run:time_us()
   laboratory.finish(run) -- like the counts, its figures leave out the operations that follow
   local control <close> = run.control
   if not message then
@@ -118,9 +118,6 @@ local function drive(run)
   run.journal = world:journal()
   run.fingerprint = run.opts.engine.is_virtual and world:fingerprint() or nil
   run.programs = provenance.programs(run)
-  if not message then
-    settle.run(run, "unrecorded")
-  end
 end
 
 -- Returns the record of a run, with its findings and results.

@@ -135,8 +135,8 @@ finding.CODES = {
   entry("different graphs", "violation", "two nodes disagree on a link of the script's graph"),
   entry("graph fails", "violation", "a script's graph file runs in the simulator, but not on a "
     .. "real node"),
-  entry("different commits", "violation", "under `--converge`, a kafka node never lists an offset "
-    .. "that was committed at another"),
+  entry("different commits", "violation", "under `--converge`, a kafka node lacks a committed "
+    .. "offset before the final polls"),
   entry("no handler", "violation", "a script had no handler for a message of a node"),
   entry("bad field", "violation", "a message from a node lacked a field that its handler declares"),
   entry("endless retries", "hang", "a node repeats a failing request without a pause"),

@@ -470,13 +470,7 @@ function kafka.defects(result, proof)
   if lost[1] then
     proof:defect("lost commits", format.count(#lost, "list lacks", "lists lack")
       .. " a committed offset")
-    examples(proof, "Committed", lost, function(case)
-      return ("key %s: %s acknowledged the commit of offset %d at %s, and %slists %s at %s.")
-        :format(format.short(case.key), case.writer.node, case.offset,
-          format.seconds(case.writer.time),
-          case.op.node ~= case.writer.node and case.op.node .. " " or "", case.listed or "none",
-          format.seconds(case.op.time))
-    end, EXAMPLES)
+    examples(proof, "Committed", lost, commits.describe, EXAMPLES)
   end
   local cases = not result["bad-error-types"][1] and behind.find(proof.run.history) or {}
   if cases[1] then

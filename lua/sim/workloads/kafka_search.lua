@@ -60,7 +60,7 @@ function search.list_commits(_, history)
     local reader = readers[op.worker]
     local first = reader.keys[1]
     reader.keys = lists.filter(reader.keys, function(key)
-      return op.outcome ~= "ok" or (op.result[key] or -math.huge) < floors[key].offset
+      return op.outcome ~= "ok" or (op.result[key] or 0) < floors[key].offset
     end)
     reader.tries = reader.keys[1] == first and reader.tries + 1 or 0
   end

@@ -5,6 +5,8 @@
 --                        some nodes list the last offset that was read, and others the next one
 --   committed-backwards  a node lists an offset, and later a lower one or none
 --
+-- Offset 0 and a missing key are the same, as for Maelstrom's client and in a map of Go.
+--
 -- A node may keep the highest committed offset or the latest one, and nodes may hear of each
 -- other's commits late. So a listed offset may go back if a lower commit can have arrived after the
 -- higher one. Only lists of the same node are compared.
@@ -14,6 +16,7 @@
 -- @module sim.checkers.kafka.commits
 
 local calm = require "sim.checkers.calm"
+local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 
@@ -56,12 +59,13 @@ local function judge_key(op, key, before, list, errors)
       end
     end
   end
-  if offset and offset - 1 > (highest or -math.huge) then
+  if offset and offset ~= 0 and offset - 1 > (highest or -math.huge) then
     errors:add("committed-above", op, { key = key, offset = offset, committed = highest, op = op },
       offset - (highest or 0))
-  elseif before and (offset or -math.huge) < before.offset then
-    for _, commit in ipairs(offset and list or {}) do
-      if commit.offset <= offset and commit.from < op.complete_index and commit.to > since then
+  elseif before and (offset or 0) < before.offset then
+    for _, commit in ipairs(list) do
+      if commit.offset <= (offset or 0) and commit.from < op.complete_index
+        and commit.to > since then
         return
       end
     end
@@ -134,14 +138,14 @@ local function case_of(key, writer, list)
     writer = event(writer, writer.complete_us), op = event(list, list.invoke_us) }
 end
 
--- The keys of which a node has listed too little in all its final lists.
-local function lost_in_the_end(history)
+--- The keys of which a node has listed too little in all its final lists.
+function commits.lost_in_the_end(history)
   local floors, short, cases = nil, {}, {} -- short: those lists, by node and key
   for _, op in ipairs(history) do
     if op.final and op.outcome == "ok" and commits.is_list(op) then
       floors = floors or commits.floors(history)
       for _, key in ipairs(op.value.keys) do
-        if floors[key] and (op.result[key] or -math.huge) < floors[key].offset then
+        if floors[key] and (op.result[key] or 0) < floors[key].offset then
           lists.add(short, op.node .. " " .. key, case_of(key, floors[key].op, op))
         end
       end
@@ -155,6 +159,21 @@ local function lost_in_the_end(history)
   return cases
 end
 
+--- Such a case in a sentence.
+function commits.describe(case)
+  return ("key %s: %s acknowledged the commit of offset %d at %s, and %slists %s at %s."):format(
+    format.short(case.key), case.writer.node, case.offset, format.seconds(case.writer.time),
+    case.op.node ~= case.writer.node and case.op.node .. " " or "", case.listed or "none",
+    format.seconds(case.op.time))
+end
+
+-- Whether a commit of offset 0 can have come after that of a poll.
+local function may_be_zero(list, poll)
+  return lists.find(list, function(commit)
+    return commit.offset == 0 and commit.to > poll.invoke_index
+  end)
+end
+
 --- Finds lists that lack a key, long after the same node has acknowledged a commit of it; and
 --- final lists that lack a commit of any node.
 ---@param history sim.Operation[]
@@ -162,24 +181,26 @@ end
 ---@return {key: string, offset: integer, listed: integer?, writer: table, op: table}[] cases
 function commits.lost(history, faults)
   local cases, firsts = {}, {} -- firsts: by node and key, the first poll that committed
+  local by_key = collect(history)
   for _, op in ipairs(history) do
     local first_of = firsts[op.node] or {}
     firsts[op.node] = first_of
     if op.outcome == "ok" and op.commit then
-      for key in pairs(op.commit) do
-        first_of[key] = first_of[key] or op
+      for key, offset in pairs(op.commit) do
+        first_of[key] = first_of[key] or offset > 0 and op
       end
     elseif op.outcome == "ok" and commits.is_list(op) and not op.final then
       local due_us = calm.due_before(op, faults)
       for _, key in ipairs(op.value.keys) do
         local first = first_of[key]
-        if first and first.complete_us <= due_us and not op.result[key] then
+        if first and first.complete_us <= due_us and (op.result[key] or 0) == 0
+          and not may_be_zero(by_key[key], first) then
           table.insert(cases, case_of(key, first, op))
         end
       end
     end
   end
-  return lists.append(cases, lost_in_the_end(history))
+  return lists.append(cases, commits.lost_in_the_end(history))
 end
 
 return commits

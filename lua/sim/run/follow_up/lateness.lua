@@ -15,7 +15,6 @@ local timing = require "sim.record.timing"
 
 local lateness = {}
 
-local QUIET = 10 -- seconds after which Maelstrom reads
 local MINUTE = 60
 local PRECISION = 1.05 -- of a delay that takes several runs to measure
 
@@ -38,7 +37,7 @@ end
 ---@return number seconds
 local function waited_in(run)
   local waited = run.waited
-  local is_long = waited and waited.to_us - waited.from_us > QUIET * 1e6
+  local is_long = waited and waited.to_us - waited.from_us > timing.QUIET * 1e6
   return waited and is_long and waited.to_us / 1e6 - run.opts.time_limit or 0
 end
 
@@ -82,7 +81,7 @@ end
 ---@param allowed number seconds
 ---@return number enough seconds; exact only if that exceeds what is allowed
 local function bisect_quiet(run, cause, options, allowed)
-  local low, high = run.opts.quiet_time or QUIET, options["quiet-time"]
+  local low, high = run.opts.quiet_time or timing.QUIET, options["quiet-time"]
   while high > math.max(allowed, low + 2, low * PRECISION) do
     local middle = low < allowed and allowed or math.ceil(math.sqrt(math.max(1, low) * high))
     local other = reruns.run(run, { recovery = options.recovery, ["quiet-time"] = middle })

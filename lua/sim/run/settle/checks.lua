@@ -11,7 +11,6 @@ local timeline = require "sim.record.timeline"
 ---@alias sim.CheckPhase
 ---| "history" # its operations go into the history
 ---| "probes" # its operations and messages are not counted
----| "unrecorded" # nor are they in the journal or the fingerprint
 ---| "judged" # it depends on the first verdict
 
 ---@class sim.Check
@@ -142,15 +141,6 @@ return {
     demand = "a fault is blamed for a stuck node only if the run without faults has none",
     applies = function(run) return run.control end,
     steps = require "sim.run.settle.stuck" },
-
-  { name = "commits", phase = "unrecorded",
-    demand = "with `--converge` on kafka, all nodes list a new commit. Servers are not asked",
-    applies = function(run)
-      return run.workload == "kafka" and run.contents and run.contents[2]
-        and run.opts.engine.is_simulated and not run.cluster.servers
-    end,
-    seconds = function(run) return not run.opts.engine.is_virtual and 5 or nil end,
-    steps = require "sim.run.settle.commits" },
 
   { name = "second chance", phase = "judged",
     demand = "a kind of operation that always failed in a short load succeeds somewhere",

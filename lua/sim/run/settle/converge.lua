@@ -11,6 +11,7 @@ local ending = require "sim.diagnosis.ending"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local requests = require "sim.run.requests"
+local timing = require "sim.record.timing"
 local warnings = require "sim.base.warnings"
 
 ---@class sim.Contents
@@ -18,7 +19,6 @@ local warnings = require "sim.base.warnings"
 ---@field values any[][] pairs of a name and a value
 ---@field error string? why it did not show all its data
 
-local QUIET = 10 -- seconds before nodes are asked
 local LIMIT = 1e6 -- seconds; each request has a time-out of its own
 
 -- Asks a node for its data, one operation after the other. Fills `found`, and then calls done().
@@ -79,7 +79,7 @@ end
 ---@param progress sim.Progress
 ---@return boolean
 local function attempt(run, progress)
-  run:wait(QUIET)
+  run:wait(timing.QUIET)
   local all = ask_all(run, progress.seconds)
   if not ending.has_majority(run) then
     all = lists.filter(all, function(found) return not found.error end)

@@ -3,6 +3,7 @@
 --- are repeated while a value is missing, and after a fault also until each node has answered.
 
 local ending = require "sim.diagnosis.ending"
+local final_lists = require "sim.run.settle.final_lists"
 local format = require "sim.base.format"
 local histories = require "sim.record.history"
 local lists = require "sim.base.lists"
@@ -10,9 +11,9 @@ local mistakes = require "sim.workloads.mistakes"
 local randoms = require "hearsay.random"
 local requests = require "sim.run.requests"
 local timeline = require "sim.record.timeline"
+local timing = require "sim.record.timing"
 local warnings = require "sim.base.warnings"
 
-local QUIET = 10 -- seconds between the end of faults and the final operations
 local FINAL_LIMIT = 10 -- seconds in which final operations may begin
 local MAX_AT_ONCE = 100000 -- final operations at one instant, in a run without latency
 
@@ -97,7 +98,13 @@ local function attempt(run, progress)
   if not opts.engine.is_virtual then
     run.world:pipe_time(0) -- without load Maelstrom's pipes are about as quick as the real ones
   end
-  run:be_quiet(opts.quiet_time or QUIET)
+  local quiet = opts.quiet_time or timing.QUIET
+  if final_lists.applies(run) then
+    run:be_quiet(math.max(0, quiet - final_lists.SECONDS))
+    final_lists.check(run, math.min(quiet, final_lists.SECONDS))
+  else
+    run:be_quiet(quiet)
+  end
   if opts.recovery and run.rules.before_final and not progress.has_read then
     perform(run, lists.filter(run.workers, function(worker)
       return worker == run:worker_at(worker.node)

@@ -68,7 +68,7 @@ function words.rows(run)
   local gap = GAPS[wait.is_too_large and "bound" or wait.gap]
   if late then
     add("If intended", "options", ("%sTo allow this delay, add %s%s."):format(
-      late.code == "late" and "Maelstrom waits 10 s. " or "", options,
+      late.code == "late" and ("Maelstrom waits %d s. "):format(timing.QUIET) or "", options,
       late.evidence.effects[1] and "" or " to explore"))
   elseif gap then
     local is_stuck = finding.first(run.findings, "stuck")

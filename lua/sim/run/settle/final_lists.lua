@@ -1,0 +1,71 @@
+--- For --converge on kafka: each node lists its committed offsets, before the final polls commit
+--- them all again. With --recovery these lists are part of the history. Here they stay out of it and
+--- of the counts, and lie within the quiet time, so that Maelstrom's figures stay as they are.
+
+local commits = require "sim.checkers.kafka.commits"
+local ending = require "sim.diagnosis.ending"
+local incidents = require "sim.record.incidents"
+local lists = require "sim.base.lists"
+local requests = require "sim.run.requests"
+local warnings = require "sim.base.warnings"
+
+local final_lists = {
+  SECONDS = 1, -- at the end of the quiet time
+}
+
+local LIMIT = 10 -- seconds in which lists may begin
+
+---@param run sim.Driver
+---@return boolean?
+function final_lists.applies(run)
+  local opts = run.opts
+  return run.workload == "kafka" and opts.converge and not opts.recovery
+    and opts.engine.is_simulated and not run.cluster.servers
+end
+
+---@param run sim.Driver
+---@return sim.Operation[] asked
+---@return string? gap why some offsets were not compared
+local function ask_nodes(run)
+  local generate, observe = run.rules.before_final(run.workload_opts, run.history)
+  local asked, limit_us, gap = {}, run:time_us() + LIMIT * 1e6, nil
+  local function ask(node, client, finish, last)
+    local f, value = generate({ index = node })
+    if not f or run:time_us() >= limit_us then
+      gap = (f or last and last.outcome ~= "ok") and node .. " did not list them all" or gap
+      return finish()
+    end
+    local op = { f = f, value = value, node = node, worker = node, final = true,
+      invoke_us = run:time_us() }
+    table.insert(asked, op)
+    requests.perform(run, client, op, {}, function(result, err)
+      op.result, op.outcome = result, err and "fail" or "ok"
+      observe(op)
+      ask(node, client, finish, op)
+    end)
+  end
+  run:await(LIMIT + run:longest_operation(), function(done)
+    requests.all(ending.live_nodes(run), function(node, finish)
+      ask(node, run.cluster:client(), finish)
+    end, done)
+  end)
+  return asked, not asked[1] and "the load committed none" or gap
+end
+
+---@param run sim.Driver
+---@param seconds number that are left of the quiet time
+function final_lists.check(run, seconds)
+  local end_us, before = run:time_us() + seconds * 1e6, run.world:counts()
+  local asked, gap = ask_nodes(run)
+  run.uncounted = { from = before, to = run.world:counts() }
+  local lost = commits.lost_in_the_end(lists.append(lists.append({}, run.history), asked))[1]
+  if lost then
+    incidents.add(run, { kind = "different commits", node = lost.op.node,
+      summary = "a node lacks committed offsets in the end", text = commits.describe(lost) })
+  elseif gap then
+    warnings.add(run.warnings, "checks off", "the committed offsets", nil, gap)
+  end
+  run:wait(math.max(0, end_us - run:time_us()) / 1e6)
+end
+
+return final_lists
