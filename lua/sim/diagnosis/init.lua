@@ -70,6 +70,23 @@ local function warn_of_early_messages(run)
   end
 end
 
+---@param run sim.Run
+---@param id string
+---@param log string
+local function collect_race(run, id, log)
+  local accesses = not run.opts.engine.is_script and require("sim.program.races").first(log)
+  if accesses then
+    local a, b = accesses[1], accesses[2]
+    incidents.add(run, { kind = "data race", node = id,
+      summary = format.clean(("a %s at %s races with a %s at %s"):format(a.verb, a.place, b.verb,
+        b.place)),
+      text = "Go's race detector has reported it; that needs GOFLAGS=-race",
+      excerpt = lists.map(accesses, function(access)
+        return access.source and access.place .. " | " .. access.source
+      end) })
+  end
+end
+
 -- Collects warnings from the world of a run: nodes that are no longer read, errors in logs, a
 -- storm that did not end the run, a full journal.
 ---@param run sim.Run
@@ -91,6 +108,7 @@ local function collect_warnings(run)
       incidents.add(run, { kind = "script error", node = id, text = assert(first), count = count,
         excerpt = crashes.excerpt(world:unexcused_log(id)) })
     end
+    collect_race(run, id, log)
     local own = log:find(OWN_WARNING, 1, true) and log:match(OWN_WARNING .. "([^\r\n]+)")
     if own then
       warnings.add(list, "node warnings", id, nil, own)

@@ -39,10 +39,10 @@ end
 function traces.go(lines, at)
   local frames = {}
   for i = at + 1, math.min(#lines, at + LONGEST) do
-    local file, line = lines[i]:match("^\t(.-%.go):(%d+)")
+    local file, line = lines[i]:match("^%s+(.-%.go):(%d+)")
     if file then
       local found = frame(file, line, { "@v%d", "/vendor/", "%f[%w]runtime/[%w_/]+%.go$" })
-      local package = lines[i - 1]:match("^([%w_/]+)%.") -- of the standard library, it has no dot
+      local package = lines[i - 1]:match("^ *([%w_/]+)%.") -- a standard one has no dot
       found.is_own = found.is_own and not (package and package ~= "main"
         and file:find("/src/" .. package .. "/[^/]+$") and file:find("go[^/]*/[%w.]*/?src/"))
       frames[#frames + 1] = found

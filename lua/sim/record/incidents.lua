@@ -13,6 +13,7 @@ local warnings = require "sim.base.warnings"
 ---| "broken fact"
 ---| "different graphs" # see sim.diagnosis.fidelity
 ---| "different commits" # see sim.run.settle.final_lists
+---| "data race" # see sim.program.races
 ---| "graph fails"
 ---| "other program"
 ---| "no handler"
@@ -52,7 +53,7 @@ incidents.LABELS = {
   ["endless retries"] = "endless retries", ["ignored node"] = "ignored nodes",
   ["malformed reply"] = "malformed replies", ["second reply"] = "second replies",
   ["unknown request"] = "unknown requests", ["degraded"] = "degraded", ["limit"] = "limit",
-  ["different commits"] = "different commits",
+  ["different commits"] = "different commits", ["data race"] = "data races",
 }
 
 local text, integer = schema.text, schema.integer

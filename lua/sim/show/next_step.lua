@@ -10,8 +10,9 @@ local printer = require "sim.options.printer"
 local program = require "cli.program"
 local verdicts = require "sim.show.verdict"
 
---- story: shrink the run. inside: dump its nodes. report: open its page.
----@alias sim.StepKind "story"|"inside"|"report"
+--- story: shrink the run. inside: dump its nodes. report: open its page. pass: the same,
+--- unless the race detector can check the program.
+---@alias sim.StepKind "story"|"inside"|"report"|"pass"
 
 ---@class sim.NextStep
 ---@field heading string
@@ -32,9 +33,11 @@ function next_step.kind(run, decision)
   local shows_line = finding.first(decision.findings, "endless loop") and engine.is_script
     or finding.first(decision.findings, "script error")
       and verdicts.excerpts(verdicts.of(run, decision))[1]
-  if shows_line or finding.first({ cause }, "interrupted") then
+  if shows_line or finding.first({ cause }, "interrupted", "data race") then
     return nil
-  elseif not (cause and engine.is_virtual and look_inside.is_worth(run)) or run.interrupted then
+  elseif not cause then
+    return "pass"
+  elseif not (engine.is_virtual and look_inside.is_worth(run)) or run.interrupted then
     return "report"
   elseif engine.server or run.opts.load or cause.code == "exited" then
     return "inside" -- servers take minutes to shrink, and a listed load is shrunk already
@@ -42,16 +45,37 @@ function next_step.kind(run, decision)
   return lists.contains(HAS_STORY, cause.code) and "story" or "report"
 end
 
+--- The step after Go source has passed; nil for any other program.
+---@param opts sim.Description
+---@param form sim.CommandForm of the command that has passed
+---@return sim.NextStep?
+function next_step.race_detector(opts, form)
+  local source = opts.program and not opts.wasm and opts.program.source
+  local variables, has_compiler
+  if source then
+    variables, has_compiler = require("sim.program.races").variables(source)
+  end
+  return variables and { command = variables .. " " .. printer.command(opts, form),
+    heading = "To check for data races"
+      .. (has_compiler and "" or ", install a C compiler for Go's detector, and run") }
+end
+
 ---@param kind sim.StepKind?
 ---@param opts sim.Description of the run
 ---@param where {challenge: string?, store: string?} the user's --challenge, and the run's folder
 ---@return sim.NextStep?
 function next_step.of(kind, opts, where)
-  local function command(words)
-    return printer.command(opts, { command = words, challenge = where.challenge,
-      presets = where.challenge and challenges.presets(where.challenge, opts.given) })
+  local function form(words)
+    return { command = words, challenge = where.challenge,
+      presets = where.challenge and challenges.presets(where.challenge, opts.given) }
   end
-  if kind == "story" then
+  local function command(words)
+    return printer.command(opts, form(words))
+  end
+  local detector = kind == "pass" and next_step.race_detector(opts, form("test"))
+  if detector then
+    return detector
+  elseif kind == "story" then
     return { heading = "See the steps that lead to this", command = command("shrink") }
   elseif kind == "inside" then
     return { heading = look_inside.HEADING,

@@ -33,6 +33,7 @@ local lists = require "sim.base.lists"
 ---| "different graphs"
 ---| "graph fails"
 ---| "different commits"
+---| "data race"
 ---| "no handler"
 ---| "bad field"
 ---| "endless retries"
@@ -137,6 +138,7 @@ finding.CODES = {
     .. "real node"),
   entry("different commits", "violation", "under `--converge`, a kafka node lacks a committed "
     .. "offset before the final polls"),
+  entry("data race", "violation", "Go's race detector wrote a report to a node's log"),
   entry("no handler", "violation", "a script had no handler for a message of a node"),
   entry("bad field", "violation", "a message from a node lacked a field that its handler declares"),
   entry("endless retries", "hang", "a node repeats a failing request without a pause"),

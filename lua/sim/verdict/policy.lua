@@ -56,6 +56,7 @@ local MAELSTROM = {
   ["different graphs"] = "DOUBT",
   ["graph fails"] = "DOUBT",
   ["different commits"] = "DOUBT",
+  ["data race"] = "DOUBT",
   ["no handler"] = "DOUBT",
   ["bad field"] = "DOUBT",
   ["endless retries"] = "DOUBT",

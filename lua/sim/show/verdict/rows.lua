@@ -27,7 +27,8 @@ local SILENCES, PENDING = 4, 10 -- that get a row
 -- Kinds of warnings that say nothing against the program.
 local REMARKS = { "idle faults", "lower rate", "checks off", "logged errors", "late values",
   "slow start" }
-local FROM_LOGS = { "script errors", "logged errors", "restarts", "exits", "crashes" }
+local FROM_LOGS = { "script errors", "logged errors", "restarts", "exits", "crashes",
+  "data races" }
 
 ---@param text string
 ---@return string

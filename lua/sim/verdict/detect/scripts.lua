@@ -1,11 +1,11 @@
---- Finds the mistakes of Lua scripts whose incident says all, such as a message without a handler.
+--- Finds the mistakes of programs whose incident says all, such as a message without a handler.
 
 local fidelity = require "sim.diagnosis.fidelity"
 local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 local refusals = require "sim.diagnosis.refusals"
 
-local KINDS = lists.append(lists.append({}, refusals.KINDS), fidelity.KINDS)
+local KINDS = lists.append(lists.append({ "data race" }, refusals.KINDS), fidelity.KINDS)
 
 ---@param run sim.Run
 ---@param report sim.Report

@@ -1,0 +1,82 @@
+--- Go's race detector: how to turn it on, and the reports that it writes to a node's log.
+
+local format = require "sim.base.format"
+local go = require "sim.program.languages.go"
+local lists = require "sim.base.lists"
+local system = require "sim.base.system"
+local traces = require "sim.program.traces"
+
+---@class sim.RacingAccess
+---@field verb string "read" or "write"
+---@field place string the deepest line of the user's code, or else of all
+---@field source string? the text of that line
+---@field is_init boolean Maelstrom's library stores the node's id there
+
+local races = {}
+
+local START = "WARNING: DATA RACE\n"
+local REPORT_BYTES = 32768 -- that are read of a report
+local LIBRARY = "maelstrom/demo/go%."
+
+---@param frame sim.Frame
+---@return string?
+local function source_of(frame)
+  local lines = lists.matches(system.is_file(frame.file) and system.read(frame.file) or "",
+    "[ \t]*([^\n]*)\n")
+  local line = lines[tonumber(frame.line)]
+  return line and format.cut(line:gsub("%s+", " "), 120)
+end
+
+-- A stack has a heading, and two lines for each call. Go may have lost that of the earlier access.
+---@param stack string
+---@return sim.RacingAccess
+local function access_of(stack)
+  local lines = lists.matches(stack, "[^\n]+")
+  local frames, own = traces.go(lines, 1), nil
+  for at = 3, #lines, 2 do
+    local frame = traces.go({ "", lines[at - 1], lines[at] }, 1)[1]
+    if not own and frame and frame.is_own and not lines[at - 1]:find(LIBRARY) then
+      own = frame
+    end
+  end
+  local shown = own or frames[1]
+  return { verb = lines[1]:lower():match("write") or "read", source = own and source_of(own),
+    place = shown and shown.file:match("[^/]*$") .. ":" .. shown.line or "an unknown line",
+    is_init = not own and stack:find(LIBRARY .. "%(%*Node%)%.handleInitMessage") ~= nil }
+end
+
+--- The first race in a log, as its two accesses. One with the library's `init` does not count:
+--- a timer that asks for the node's id cannot avoid it.
+---@param log string
+---@return sim.RacingAccess[]?
+function races.first(log)
+  local _, at = log:find(START, 1, true)
+  while at do
+    local later, earlier = log:sub(at + 1, at + REPORT_BYTES):match("^(%S.-)\n\n(%S.-)\n\n")
+    local accesses = later and { access_of(earlier), access_of(later) }
+    if accesses and not (accesses[1].is_init or accesses[2].is_init) then
+      return accesses
+    end
+    _, at = log:find(START, at, true)
+  end
+  return nil
+end
+
+--- The variables that turn the detector on for a source; nil if it is not Go, or they are set.
+---@param source string?
+---@return string? variables for a shell
+---@return boolean? has_compiler for C, which the detector needs
+function races.variables(source)
+  if not (source and go.find(source)) or (os.getenv("GOFLAGS") or ""):find("-race", 1, true) then
+    return nil
+  end
+  local variables = "CGO_ENABLED=1 GOFLAGS=-race"
+  if system.run(go.set .. '\nset -- $(go env CC) && command -v "$1"') then
+    return variables, true
+  elseif system.run("command -v cc") then -- Go may name the compiler of its own build
+    return "CC=cc " .. variables, true
+  end
+  return variables, false
+end
+
+return races
