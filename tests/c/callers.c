@@ -17,22 +17,26 @@ enum { MAX_FRAMES = 100 };
 
 static pid_t tester;
 
-/* Returns a pipe with "file:line" for each call in tests/c, the innermost first; or NULL. */
-static FILE *open_callers(void)
+/* Returns a "file:line" for each call in this executable, one a line, the innermost first. */
+static char *list_calls(void)
 {
+  static char text[1 << 16], words[MAX_FRAMES + 3][32] = {"addr2line", "-ie"};
+  char *argv[MAX_FRAMES + 4] = {words[0], words[1], words[2]};
   void *frames[MAX_FRAMES];
-  char command[MAX_FRAMES * 20 + 200];
-  int length = snprintf(command, sizeof command, "addr2line -i -e /proc/%d/exe 0", (int)tester);
+  int argc = 3;
+  (void)snprintf(words[2], sizeof *words, "/proc/%d/exe", (int)tester);
   for (int i = 0, count = backtrace(frames, MAX_FRAMES); i < count; i++) {
     Dl_info info;
     struct link_map *object;
-    if (dladdr1(frames[i], &info, (void **)&object, RTLD_DL_LINKMAP) != 0 && object->l_prev == NULL)
-      length += snprintf(command + length, sizeof command - (size_t)length, " %zx",
-                         (size_t)((uintptr_t)frames[i] - 1 - object->l_addr));
+    if (dladdr1(frames[i], &info, (void **)&object, RTLD_DL_LINKMAP) == 0 || object->l_prev != NULL)
+      continue;
+    argv[argc] = words[argc];
+    (void)snprintf(words[argc++], sizeof *words, "%zx",
+                   (size_t)((uintptr_t)frames[i] - 1 - object->l_addr));
   }
-  (void)snprintf(command + length, sizeof command - (size_t)length,
-                 " | grep -o 'tests/c/[^ ]*:[1-9][0-9]*' | grep -v '/unit.c\\|/callers.c'");
-  return popen(command, "r");
+  if (argc > 3) /* else it would read addresses from the terminal */
+    unit_output_of(argv, text, sizeof text);
+  return text;
 }
 
 static void end_test(int signal_number)
@@ -40,21 +44,23 @@ static void end_test(int signal_number)
   (void)signal_number;
   if (getpid() != tester) /* a test's child ends, as abort has it */
     return;
-  char call[256], place[sizeof call] = ""; /* the innermost call in the test's own file */
-  FILE *callers = open_callers();
+  const char *test_file = "unknown"; /* with the innermost call in the test's own file */
+  int test_line = 0;
   print_error("\n");
-  while (callers != NULL && fgets(call, sizeof call, callers) != NULL) {
-    print_error("  at %s", call);
-    if (place[0] == '\0' && strstr(call, "/test_") != NULL)
-      memcpy(place, call, sizeof place);
+  for (char *rest = list_calls(); rest != NULL;) {
+    char *place = strstr(strsep(&rest, "\n"), "tests/c/");
+    const char *file = strsep(&place, ":");
+    if (place == NULL || strstr(file, "/unit.c") != NULL || strstr(file, "/callers.c") != NULL)
+      continue;
+    const int line = (int)strtol(place, NULL, 10);
+    print_error("  at %s:%d\n", file, line);
+    if (test_line == 0 && strstr(file, "/test_") != NULL) {
+      test_file = file;
+      test_line = line;
+    }
   }
-  if (callers != NULL)
-    (void)pclose(callers);
-  const size_t colon = strcspn(place, ":");
-  const int line = place[colon] == ':' ? (int)strtol(place + colon + 1, NULL, 10) : 0;
-  place[colon] = '\0';
   (void)unsetenv("CMOCKA_TEST_ABORT");
-  _fail(place, line);
+  _fail(test_file, test_line);
 }
 #endif
 

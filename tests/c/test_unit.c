@@ -37,15 +37,11 @@ static void assert_names_line(const char *output, int line)
 TEST(names_the_line_of_each_failing_test_and_runs_all_others)
 {
   static char output[1 << 15];
-  char command[100];
+  static char words[][32] = {"env", "CMOCKA_MESSAGE_OUTPUT=STDOUT", "", "fail"};
   if (is_failing)
     return;
-  (void)snprintf(command, sizeof command, "CMOCKA_MESSAGE_OUTPUT=STDOUT /proc/%d/exe fail 2>&1",
-                 (int)getpid());
-  FILE *child = popen(command, "r");
-  assert_non_null(child);
-  assert_true(fread(output, 1, sizeof output - 1, child) > 0);
-  assert_int_not_equal(pclose(child), 0);
+  (void)snprintf(words[2], sizeof *words, "/proc/%d/exe", (int)getpid());
+  unit_output_of((char *[]){words[0], words[1], words[2], words[3], NULL}, output, sizeof output);
   assert_non_null(strstr(output, "PASSED  ] 101 test"));
   assert_names_line(output, SLICE_LINE);
 #ifdef __GLIBC__

@@ -2,7 +2,10 @@
 
 #include "callers.h"
 
+#include <stdio.h>
 #include <stdlib.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 static struct CMUnitTest *tests;
 static size_t count;
@@ -23,6 +26,23 @@ void unit_add(const char *name, CMUnitTestFunction test)
   tests = more;
   tests[count++] =
     (struct CMUnitTest){.name = name, .test_func = test, .setup_func = callers_set_up};
+}
+
+void unit_output_of(char *const argv[], char *text, size_t size)
+{
+  FILE *output = tmpfile();
+  text[0] = '\0';
+  if (output == NULL)
+    return;
+  const pid_t child = fork();
+  if (child == 0) {
+    if (dup2(fileno(output), STDOUT_FILENO) >= 0 && dup2(fileno(output), STDERR_FILENO) >= 0)
+      execvp(argv[0], argv);
+    _exit(1);
+  }
+  if (child > 0 && waitpid(child, NULL, 0) == child && fseek(output, 0, SEEK_SET) == 0)
+    text[fread(text, 1, size - 1, output)] = '\0';
+  (void)fclose(output);
 }
 
 int unit_run(void)

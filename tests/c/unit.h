@@ -44,6 +44,10 @@
 void unit_compare(struct slice got, struct slice expected, const char *file, int line);
 void unit_add(const char *name, CMUnitTestFunction test);
 
+/* Runs a program to its end, and puts the start of its output and errors into `text`, with a zero
+ * byte. The text is empty if it cannot start. */
+void unit_output_of(char *const argv[], char *text, size_t size);
+
 /* Runs the tests. Returns the exit status. A program that needs a main function of its own calls it
  * there. */
 int unit_run(void);
