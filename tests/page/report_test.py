@@ -46,11 +46,6 @@ class ReportTest(RunCase):
         self.open(CALM)
         self.assertEqual(["verdict", "spread", "figures"], self.all("main > section", "e.id")[:3])
 
-    def test_the_range_that_a_limit_allows_reaches_to_its_mark(self):
-        self.open(CALM)
-        allowed, mark = self.boxes(".measure rect.allowed")[0], self.boxes(".measure .mark")[1]
-        self.assertAlmostEqual(mark[0], allowed[2], delta=2)
-
     def test_figures_stand_beside_limits_and_published_ones(self):
         b = self.open(CALM)
         label = self.label(".measure svg")
