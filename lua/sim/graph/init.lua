@@ -94,6 +94,7 @@ end
 
 -- Calls the code of a graph file, which may loop for ever, so that ^C or a save can end it.
 ---@param fn function
+---@param ... any
 ---@return any ...
 local function call_interruptibly(fn, ...)
   if debug.gethook() then -- the caller sees to that
