@@ -169,7 +169,8 @@ describe("after an edit,", function()
       assert.matches("n1 logged an error: raises.lua:1: boom", text)
     end
     run("rm theirs/history.edn")
-    assert.matches("n0 crashed", sim("report theirs").err)
+    sh:write("theirs/node-logs/n0.log", sh:run("./node " .. sh:write("typo.lua", "x x")).err)
+    assert.matches("n0 crashed.*typo.lua:1: syntax error", sim("report theirs").err)
     assert.matches("n0 crashed", sim("check theirs").err)
   end)
 

@@ -90,7 +90,8 @@ function check.main(opts)
   local logged = maelstrom_run.is_in(folder) and maelstrom_run.problems(folder) or {}
   local run, why, status = failure.catch(open, opts)
   if not run then -- a node that crashes at its start leaves no history
-    return nil, logged[1] and why .. "\n" .. logged[1].text or why, status
+    return nil, logged[1] and not lone_history.find(folder)
+      and ("%s has no history: %s"):format(folder, logged[1].text) or why, status
   end
   local before = run.results
   run.results, run.details = results.build(run)

@@ -119,7 +119,7 @@ function maelstrom_run.problems(folder)
   for id, status in jepsen_log:gmatch("Node ([^%s/]+) crashed with exit status (%d+)") do
     if not has_crashed[id] then
       local log = system.read(("%s/node-logs/%s.log"):format(folder, id)) or ""
-      local words = crashes.last_words(log)
+      local words = crashes.last_words((log:gsub("\n\t> [^\n]*", ""))) -- without excerpts
       has_crashed[id] = true
       add("Crashed nodes", ("%s crashed with exit status %s%s"):format(id, status,
         words and "; it logged: " .. unstamped(words) or ""), log)
