@@ -240,14 +240,16 @@ static int activity(lua_State *L)
   return 1;
 }
 
-/* work(): see world_work. */
+/*** The work so far, in events and bytes. It is the same on every machine.
+ * @treturn integer */
 static int work(lua_State *L)
 {
   lua_pushinteger(L, (lua_Integer)world_work(world_check(L)->world));
   return 1;
 }
 
-/* limit_work(max): more work interrupts the run. */
+/*** Interrupts the run once it has done more work than that.
+ * @tparam integer max */
 static int limit_work(lua_State *L)
 {
   world_check(L)->world->max_work = (uint64_t)luaL_checkinteger(L, 2);

@@ -247,6 +247,14 @@ function a_world:notes(id, kind) end
 ---@return table # `syncs` of its disk, `stalls` of its threads, `turns` of its program, and the `timeouts` of a script's requests since its start
 function a_world:activity(id) end
 
+---The work so far, in events and bytes. It is the same on every machine.
+---@return integer
+function a_world:work() end
+
+---Interrupts the run once it has done more work than that.
+---@param max integer
+function a_world:limit_work(max) end
+
 ---The pending timers of a script.
 ---@param id string
 ---@return number[] # the seconds of each one's period, or else until it fires

@@ -1,6 +1,6 @@
 --- For --converge on kafka: each node lists its committed offsets, before the final polls commit
---- them all again. With --recovery these lists are part of the history. Here they stay out of it and
---- of the counts, and lie within the quiet time, so that Maelstrom's figures stay as they are.
+--- them all again. With --recovery these lists are part of the history. Here they stay out of it
+--- and of the counts, and lie within the quiet time, so that Maelstrom's figures stay the same.
 
 local commits = require "sim.checkers.kafka.commits"
 local ending = require "sim.diagnosis.ending"
