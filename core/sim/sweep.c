@@ -172,10 +172,16 @@ static int hand_over(lua_State *L, struct slot *slot)
  * running. Returns as sweep_run, or NO_WORKER without pushing an error. */
 static int take_all(struct state *s, lua_State *L)
 {
-  while (s->taken < s->sweep->count && !interrupt_came()) {
+  while (s->taken < s->sweep->count) {
+    if (!s->is_over && interrupt_came()) {
+      if (!s->sweep->drains)
+        break;
+      s->is_over = 1;
+      (void)pthread_cond_broadcast(&s->changed);
+    }
     struct slot *slot = next_result(s);
     if (slot == NULL && s->working == 0)
-      return NO_WORKER;
+      return s->is_over ? 0 : NO_WORKER;
     if (slot == NULL && (await_news(s) || !s->sweep->is_eager))
       continue;
     (void)pthread_mutex_unlock(&s->lock);

@@ -20,6 +20,7 @@ struct sweep {
   uint64_t first, count;
   int threads;  /* at least 1 */
   int is_eager; /* hands over results as they come, and calls without one five times a second */
+  int drains;   /* after an interrupt, still hands over the results of calls that have begun */
 };
 
 /* Calls the function at the top of L with each number and its result, a string. Stops when that

@@ -99,6 +99,7 @@ static lua_Integer field(lua_State *L, const char *name, lua_Integer least)
  *   - argument: string
  *   - first, count, threads: integers
  *   - is_eager: `take` gets the strings as they come, and nothing five times a second meanwhile
+ *   - drains: after an interrupt, `take` still gets the strings of the calls that have begun
  * @tparam function take gets each number and its string, in order, and returns true to end the
  *   sweep. The sweep raises any error of the module or of `take` */
 static int sweep(lua_State *L)
@@ -114,6 +115,9 @@ static int sweep(lua_State *L)
   s.threads = (int)threads;
   lua_getfield(L, 1, "is_eager");
   s.is_eager = lua_toboolean(L, -1);
+  lua_pop(L, 1);
+  lua_getfield(L, 1, "drains");
+  s.drains = lua_toboolean(L, -1);
   lua_pop(L, 1);
   lua_getfield(L, 1, "module"); // options take module
   s.module = luaL_checkstring(L, -1);

@@ -14,13 +14,14 @@ local batch = {}
 -- @tparam {table,...} runs their descriptions, see sim.options
 -- @tparam[opt] table how `task` (default: sim.batch.figures); `seeds` of each run, from its own up
 --   (default: 1); `data` for the task; `threads`. By default tests in real time run one after the
---   other, since they would slow each other down
+--   other, since they would slow each other down. `on_interrupt` gets the outcomes so far
 -- @return the outcomes: those of all seeds of the first run, then those of the second, ..
 function batch.run(runs, how)
   how = how or {}
   local seeds, outcomes = how.seeds or 1, {}
   local is_real = lists.filter(runs, function(opts) return not opts.engine.is_virtual end)[1]
-  local range = { first = 1, count = #runs * seeds, threads = how.threads or is_real and 1 or nil }
+  local range = { first = 1, count = #runs * seeds, threads = how.threads or is_real and 1 or nil,
+    keeps_ended = how.on_interrupt ~= nil }
   local shown <close> = progress.new("runs", range.count)
   shown:step(0)
   local job = { task = how.task or "sim.batch.figures", runs = runs, seeds = seeds,
@@ -29,6 +30,10 @@ function batch.run(runs, how)
     outcomes[number] = outcome
     shown:step(number)
   end)
+  if how.on_interrupt and not machine.wait(0) then
+    shown:clear()
+    how.on_interrupt(outcomes)
+  end
   failure.need(machine.wait(0), "interrupted", failure.INTERRUPTED)
   return outcomes
 end

@@ -26,10 +26,13 @@ local printer = require "sim.options.printer"
 ---@field stops boolean? the sweep ends at the first outcome whose `verdict` is invalid, unless
 --- it has `goes_on`. One with a `checker_error` ends any sweep
 ---@field is_eager boolean? `take` gets outcomes as they come, and also those with a `problem`
+---@field keeps_ended boolean? after ^C, `take` still gets the runs that had ended before it
+---@field on_stall fun()? called if the threads are slow to stop then. The process may soon be ended
 
 local sweep = {}
 
 local GRACE = 2 -- seconds that a failure waits for lower numbers, if these may be given up
+local STALL = 0.7 -- seconds after ^C; core/sim/interrupt.c ends the process after twice as many
 
 --- Whether an outcome ends a sweep that `stops`.
 ---@param outcome table
@@ -68,9 +71,15 @@ function sweep.run(job, range, take, tick)
     return range.deadline ~= nil and machine.now() >= range.deadline + grace
   end
 
+  local interrupt -- when it was noticed, on the clock and in processor time
+  local function has_stalled()
+    interrupt = interrupt or not machine.wait(0) and { at = machine.now(), cpu = os.clock() }
+    return interrupt and math.min(machine.now() - interrupt.at, os.clock() - interrupt.cpu) > STALL
+  end
+
   local function receive(number, outcome)
     local is_cut_off = range.deadline and machine.now() >= range.deadline or not machine.wait(0)
-    if outcome.interrupted and is_cut_off then
+    if outcome.interrupted and is_cut_off or outcome.ended_late and not machine.wait(0) then
       return
     end
     if range.is_eager then
@@ -85,7 +94,7 @@ function sweep.run(job, range, take, tick)
   end
 
   machine.sweep({
-    module = "sim.batch.worker", is_eager = true,
+    module = "sim.batch.worker", is_eager = true, drains = range.keeps_ended,
     first = range.first, count = range.count, threads = range.threads or machine.processors(),
     -- A thread has a Lua state of its own, so a description goes there as its command line.
     argument = json.encode({ task = job.task, lines = lists.map(job.runs, printer.words),
@@ -97,6 +106,10 @@ function sweep.run(job, range, take, tick)
     end
     if tick then
       tick(done)
+    end
+    if range.on_stall and has_stalled() then
+      range.on_stall()
+      return true
     end
     return is_over or is_late()
       or range.min_seconds and failed_at and machine.now() >= failed_at + GRACE

@@ -47,7 +47,9 @@ local function run_once(task, describe, number, data)
     return machine.wait(0) and { problem = message }
       or { interrupted = true } -- while its nodes started
   end
+  local ended_late = not machine.wait(0) or nil -- ^C may have struck its nodes or its checker
   local outcome = task.summarize(run, data, number)
+  outcome.ended_late = ended_late
   outcome.interrupted, outcome.command = run.interrupted, outcome.command or run.command
   return outcome, run
 end
