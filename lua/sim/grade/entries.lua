@@ -195,8 +195,9 @@ local function notes_of(chosen, stated)
         .. "of the programs here"):format(candidate.path, format.join(of.challenges, " and "),
         of.file))
     elseif of then
-      table.insert(notes, ("%s is for %s, by the maelstrom test line in %s"):format(candidate.path,
-        format.join(of.challenges, " and "), of.file))
+      table.insert(notes, ("%s is for %s, by the maelstrom test line in %s%s"):format(
+        candidate.path, format.join(of.challenges, " and "), of.file,
+        next(of.topologies) and ", but runs without its --topology" or ""))
     else
       table.insert(by_name, candidate.path)
     end
@@ -207,6 +208,29 @@ local function notes_of(chosen, stated)
       by_name[2] and "guessing from their names" or "guessing from its name"))
   end
   return lists.map(notes, format.clean)
+end
+
+-- The command with the --topology that the author's line has, and the challenge lacks.
+local function topology_advice(entry, topology)
+  local words = { "--bin", entry.bin, "--challenge", entry.task.name, "--topology", topology }
+  lists.append(words, entry.flags)
+  lists.append(words, entry.args[1] and { "--", table.unpack(entry.args) } or {})
+  return { command = ("%s test %s"):format(ours.sim, escape.command(words)),
+    text = ("Its maelstrom test line has --topology %s, which the command of %s lacks. To run "
+      .. "with it:"):format(topology, entry.task.name) }
+end
+
+-- Names the programs that a guess has passed over; nil if there are none.
+local function rivals_advice(opts, task, chosen, all)
+  local rivals = search.surest(lists.filter(all, function(candidate)
+    return candidate.workload == workload_of(task) and not lists.find(chosen, function(one)
+      return origins.runnable(one) == origins.runnable(candidate)
+    end)
+  end))
+  return rivals[1] and {
+    text = ("This program was a guess. Other candidates: %s. To try one:"):format(
+      format.list(rivals, LEFT_OUT, function(rival) return rival.path end)),
+    command = command_for(opts)({ challenge = task.name, path = rivals[1].path }) }
 end
 
 -- Pairs challenges with the programs of a repository: by their maelstrom test lines, or else by
@@ -228,7 +252,13 @@ local function of_repository(opts, tasks, folder)
     local best = search.surest(sure[1] and sure or in_lines)
     best = best[1] and best or search.best(others, workload_of(task), task.name)
     for _, candidate in ipairs(best) do
-      found[#found + 1] = entry_of(opts, task, origins.runnable(candidate))
+      local entry = entry_of(opts, task, origins.runnable(candidate))
+      local topology = stated[candidate] and stated[candidate].topologies[task.name]
+      entry.advice = { topology and topology_advice(entry, topology) }
+      if not sure[1] and candidate.challenge ~= task.name then
+        lists.append(entry.advice, { rivals_advice(opts, task, best, all) })
+      end
+      table.insert(found, entry)
       if not lists.contains(chosen, candidate) then
         table.insert(chosen, candidate)
       end

@@ -15,6 +15,7 @@ local variables = require "sim.grade.variables"
 
 ---@class sim.Stated
 ---@field challenges string[]
+---@field topologies table<string, string> by challenge, the --topology of its line
 ---@field file string with the first line
 ---@field is_guess boolean no line names the program, but it is the only one that fits
 
@@ -191,10 +192,14 @@ end
 ---@param stated sim.Stated
 ---@param names string[] challenges that a line may stand for
 ---@param found sim.Candidate its name decides between them
-local function add(stated, names, found)
+---@param line sim.TestLine
+local function add(stated, names, found, line)
   for _, name in ipairs(lists.contains(names, found.challenge) and { found.challenge } or names) do
     if not lists.contains(stated.challenges, name) then
       table.insert(stated.challenges, name)
+    end
+    if line.topology and line.topology ~= "grid" and line.topology:find("^%w+$") then
+      stated.topologies[name] = stated.topologies[name] or line.topology
     end
   end
 end
@@ -222,9 +227,10 @@ function test_lines.read(folder, candidates)
         programs, is_guess = programs_of(line, tree.parent(file), is_only, root, candidates)
       end
       for _, found in ipairs(programs) do
-        local stated = by_candidate[found] or { challenges = {}, file = file, is_guess = true }
+        local stated = by_candidate[found]
+          or { challenges = {}, topologies = {}, file = file, is_guess = true }
         by_candidate[found], stated.is_guess = stated, stated.is_guess and is_guess
-        add(stated, names, found)
+        add(stated, names, found, line)
       end
     end
   end
