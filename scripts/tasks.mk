@@ -1,7 +1,7 @@
 # The targets for longer tests, searches, benchmarks, pages and releases. The Makefile includes this
 # file, and has the build. `make help ALL=1` lists all targets.
 
-.PHONY: docs test-slow test-times test-c test-lua test-core test-posix test-threads test-checked test-page fuzz \
+.PHONY: docs figures test-slow test-times test-c test-lua test-core test-posix test-threads test-checked test-page fuzz \
   fuzz-programs playground atlas published planted survive survive-long libraries planted-libraries endure \
   combinations canaries saboteurs typos crash soak hosts reboots twice valgrind test-arm64 test-ext4 \
   test-native test-suites releases upgrade bench bench-guard bench-steady bench-large dist rockspec cross site \
@@ -152,6 +152,10 @@ test-site: site ## try the search of the site in a headless Chromium
 
 docs: all ## write the reference pages and lua/types from the code
 	@./node --lua scripts/docs.lua
+
+figures: all ## write the figures of our solutions that challenge shows
+	@./node --lua scripts/our_figures.lua > $(BUILD)/our_figures.lua
+	@mv $(BUILD)/our_figures.lua lua/sim/grade/our_figures.lua
 
 BENCH_PROGRAMS = $(BUILD)/tests/bench/measure $(if $(LIVE),$(BUILD)/tests/bench/nats)
 

@@ -7,6 +7,7 @@ local ci = require "sim.ci"
 local clone = require "sim.program.clone"
 local entries = require "sim.grade.entries"
 local format = require "sim.base.format"
+local grade = require "sim.grade"
 local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
 local last_run = require "sim.store.last_run"
@@ -131,21 +132,11 @@ local function skipped_case(entry)
     seeds = "", verdict = verdicts.new("UNKNOWN", "not run", "interrupted") }
 end
 
-function challenge.main(opts)
-  if not opts.operand then
-    return list()
-  end
-  local chosen, missing, notes = entries.of(opts)
-  local sheets = lists.map(chosen, function(entry) return { entry = entry, attempts = {} } end)
-  -- Among the programs of a repository, one that does not compile is only a result.
-  local shown = screen.new(sheets, opts, missing ~= nil, missing and #chosen > 1)
-  for _, note in ipairs(notes or {}) do
-    shown.note(note)
-  end
-  rounds.run(sheets, opts, shown)
+-- Prints and records the results. Returns the exit status.
+local function conclude(opts, shown, missing)
   local is_interrupted = not machine.wait(0)
   local graded, not_run = shown.finish()
-  last_run.remember_grades(graded)
+  last_run.remember_grade(grade.most_urgent(graded))
   for _, result in ipairs(graded) do
     note_passed(result)
   end
@@ -166,6 +157,27 @@ function challenge.main(opts)
     table.insert(parts, "unknown")
   end
   return marks.status(aggregate.all(parts))
+end
+
+function challenge.main(opts)
+  if not opts.operand then
+    return list()
+  end
+  local chosen, missing, notes = entries.of(opts)
+  local sheets = lists.map(chosen, function(entry) return { entry = entry, attempts = {} } end)
+  -- Among the programs of a repository, one that does not compile is only a result.
+  local shown = screen.new(sheets, opts, missing ~= nil, missing and #chosen > 1)
+  for _, note in ipairs(notes or {}) do
+    shown.note(note)
+  end
+  local status
+  local function on_stall()
+    status = conclude(opts, shown, missing)
+    io.stdout:flush()
+  end
+  rounds.run(sheets, { seed = opts.seed, seeds = opts.seeds, duration = opts.duration,
+    threads = opts.threads, json = opts.json, on_stall = on_stall }, shown)
+  return status or conclude(opts, shown, missing)
 end
 
 return challenge

@@ -69,8 +69,8 @@ local compare = {
     { name = "steps", takes = "N", parse = kinds.integer(2, 1000), default = 12,
       is_neutral = true, help = "Number of values in a range such as window=0.1..3" },
     { name = "challenge", takes = "NAME", shown = "none",
-      values = lists.map(challenges.tasks, function(task) return task.name end),
-      help = "Take the options and the limits of a challenge" },
+      values = challenges.option.values,
+      help = "Judge by the runs and the limits of a challenge" },
     { name = "limits", key = "bounds", takes = "LIST", parse = limits.kind, shown = "none",
       is_neutral = true,
       help = "Limits such as messages=20,reached=99%. You can limit your own metrics, and "
@@ -116,8 +116,22 @@ local function goal_of(opts)
         is_open = true })
     end
   end
-  return { bounds = bounds, needs_faults = opts.challenge ~= nil or plan.has_own_faults(opts.run),
+  return { bounds = bounds, needs_faults = plan.has_own_faults(opts.run),
     cost = figures.named(opts.cost or opts.run.payload and "bytes" or "messages") }
+end
+
+-- The runs under faults count if the user or the challenge has asked for faults.
+local function weigh_faults(goal, opts, rows)
+  local name = opts.challenge
+  for _, row in ipairs(opts.merge and rows or {}) do
+    goal.needs_faults = goal.needs_faults or parts.has_faults(row)
+    name = name or parts.challenge(row)
+  end
+  local task = challenges.tasks[name]
+  goal.shows_faults = task ~= nil
+  if task and task.also and not goal.needs_faults then
+    goal.needs_faults, goal.doubts_faults = true, true
+  end
 end
 
 -- The figures that --cost and --limits name.
@@ -158,6 +172,18 @@ local function warn(outcomes, notes, said)
   end
 end
 
+-- After ^C there is no table. This names the first failure of each row so far.
+local function tell_failures(rows, outcomes, seeds)
+  local last
+  for i, outcome in ipairs(outcomes) do
+    local row = rows[(i - 1) // (2 * seeds) + 1]
+    if outcome.failure and row ~= last then
+      say(("INVALID %s: %s"):format(row.script, statistics.why_invalid(statistics.of(outcome, {}))))
+      last = row
+    end
+  end
+end
+
 -- Runs all tests.
 ---@return sim.compare.Result
 local function run(opts, goal)
@@ -167,7 +193,9 @@ local function run(opts, goal)
     say(note)
   end
   local outcomes = batch.run(runs, { task = "sim.compare.task", seeds = opts.seeds,
-    threads = opts.threads, data = not opts.bounds and opts.challenge or nil })
+    threads = opts.threads, data = { challenge = opts.challenge,
+      has_own_limits = opts.bounds ~= nil, must_converge = opts.run.converge },
+    on_interrupt = function(so_far) tell_failures(rows, so_far, opts.seeds) end })
   warn(outcomes, lists.map(runs, options.unread_arguments), lists.append({}, opts.notes))
   prefer_measures(opts, goal, function(name)
     return lists.find(outcomes, function(outcome) return (outcome.measures or {})[name] end)
@@ -234,9 +262,7 @@ function compare.main(opts)
   local goal = goal_of(opts)
   local result = opts.merge and merge(opts, goal) or run(opts, goal)
   local rows = result.rows
-  for _, row in ipairs(rows) do
-    goal.needs_faults = goal.needs_faults or opts.merge and parts.has_faults(row)
-  end
+  weigh_faults(goal, opts, rows)
   local unknown = why_unknown(rows, goal)
   limits.sort(rows, goal)
   local has_limits = (opts.challenge or opts.bounds) and not unknown

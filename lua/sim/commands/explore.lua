@@ -13,7 +13,6 @@ local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
-local grade = require "sim.grade"
 local kinds = require "sim.base.kinds"
 local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
@@ -167,7 +166,7 @@ local function add_challenge(totals, opts, range, plan, shown)
   end
   local failing = description.vary(graded.opts, { seed = failed.seed })
   if graded.faulty and graded.faulty.passes == false then
-    failing = grade.faulty_run(graded.task, failing)
+    failing = graded.faulty_opts
   end
   local can_repeat = not is_real_time(opts) and failed[verdicts.KEY].kind ~= "over the limits"
   screen.failure(failed, opts, true)

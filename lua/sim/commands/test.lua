@@ -2,6 +2,7 @@
 -- @module sim.commands.test
 
 local busted = require "sim.program.busted"
+local challenge_runs = require "sim.options.challenge_runs"
 local challenges = require "sim.options.challenges"
 local clone = require "sim.program.clone"
 local description = require "sim.options.description"
@@ -30,6 +31,7 @@ local terminal = require "cli.terminal"
 local verdicts = require "sim.show.verdict"
 
 local INVALID = 1
+local WIDTH = 80
 local PROFILE_ROWS = 10
 local SLOW = 5000 -- nodes; with more, a simulated second may take a minute
 
@@ -128,8 +130,8 @@ local function for_maelstrom(run, opts)
   return { obstacle = obstacle, command = maelstrom_start.command(opts.run, run.workload) }
 end
 
--- The profile, and the stack of a program that has crashed.
-local function extra_lines(run)
+-- The profile, the stack of a program that has crashed, and what a pass leaves open.
+local function extra_lines(run, opts)
   local lines = {}
   if run.profile then
     lines = { "", profile.tables(run.profile, PROFILE_ROWS),
@@ -137,6 +139,12 @@ local function extra_lines(run)
   end
   if run.opts.engine.is_process then
     for _, line in ipairs(require("sim.dump.crash").lines(run)) do
+      table.insert(lines, " " .. line)
+    end
+  end
+  if opts.challenge and run.decision.valid == true then
+    local width = math.min(WIDTH, terminal.style(opts).width or WIDTH)
+    for _, line in ipairs(format.wrap(challenge_runs.additions(opts.challenge), width - 2)) do
       table.insert(lines, " " .. line)
     end
   end
@@ -166,7 +174,7 @@ local function run_once(opts, seed)
   log(run, opts)
   io.stdout:write(opts.json and results.encode(keys.with_record(run)) .. "\n"
     or screen.render(run, terminal.style(opts), { for_maelstrom = for_maelstrom(run, opts),
-      challenge = opts.challenge, lines = extra_lines(run) }))
+      challenge = opts.challenge, lines = extra_lines(run, opts) }))
   if opts.json then
     clone.print_note()
   end

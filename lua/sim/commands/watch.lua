@@ -2,6 +2,7 @@
 -- @module sim.commands.watch
 
 local build = require "sim.program.build"
+local challenge_runs = require "sim.options.challenge_runs"
 local challenges = require "sim.options.challenges"
 local clone = require "sim.program.clone"
 local closing = require "sim.show.closing"
@@ -132,6 +133,8 @@ local function outcome_of(run, opts)
     end),
     step = not is_on_page and next_step.of(kind, run.opts, { challenge = opts.challenge }) or nil,
     standing = headline.standing(run),
+    additions = opts.challenge and run.decision.mark == "VALID"
+      and challenge_runs.additions(opts.challenge) or nil,
     graph = run.spread and run.spread.graph, fingerprint = run.fingerprint,
     policy = run.spread and run.spread.policy,
     log = opts.log_stderr and table.concat(logs) or "",
@@ -237,6 +240,9 @@ local function closing_lines(before, now, style)
   local lines = { paint(style, verdict.mark, mark) .. "  "
     .. wrapped(verdict.headline, style, format.columns(mark) + 2),
     now.standing and wrapped(now.standing, style) }
+  if now.additions and not (before and before.additions) then
+    table.insert(lines, paint(style, "dim", wrapped(now.additions, style)))
+  end
   if now.note then
     table.insert(lines, paint(style, "yellow", wrapped("Note: " .. now.note, style)))
   end

@@ -24,6 +24,8 @@ local limits = {}
 ---@field bounds sim.compare.Bound[]
 ---@field cost sim.compare.Figure
 ---@field needs_faults boolean whether the runs under faults count too
+---@field shows_faults boolean? their means are printed even if they do not count
+---@field doubts_faults boolean? a failure under faults is only a defect, as in challenge 3d
 
 -- The sides of a row that count for a figure. A measure may occur only under faults. Our own
 -- figures, except for `reached`, count only without faults.
@@ -179,6 +181,9 @@ local function judge(row, goal)
   end) ~= nil }
   local plain = why_out(row.plain, allowed)
   local faulty = goal.needs_faults and why_out(row.faulty, allowed)
+  if faulty and goal.doubts_faults then
+    faulty = "has a defect"
+  end
   if plain or faulty then
     return faulty == "not valid" and faulty or plain or faulty --[[@as string]]
   end
@@ -226,8 +231,9 @@ end
 ---@return sim.Validity
 function limits.validity(rows, goal)
   return aggregate.any(lists.map(rows, function(row)
-    return row.limits == "best" or rows_of.validity(row) == "unknown"
-      and not limits.missed(row, goal) and "unknown"
+    local valid = goal.needs_faults and rows_of.validity(row)
+      or not goal.needs_faults and row.plain.valid
+    return row.limits == "best" or valid == "unknown" and not limits.missed(row, goal) and "unknown"
   end))
 end
 

@@ -229,7 +229,8 @@ function means.text(all, style, goal)
   for _, main in ipairs(means.main_figures(statistics.of_rows(rows))) do
     texts[#texts + 1] = measure_table(main, rows, names, style)
   end
-  for _, side in ipairs({ SIDES[1], goal.needs_faults and SIDES[2] or nil }) do
+  local has_faults = goal.needs_faults or goal.shows_faults
+  for _, side in ipairs({ SIDES[1], has_faults and SIDES[2] or nil }) do
     texts[#texts + 1] = mix_tables(rows, names, side, style)
   end
   return table.concat(texts)

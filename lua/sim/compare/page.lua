@@ -146,7 +146,8 @@ local function study_of(opts, result)
   end
   return {
     seeds = opts.seeds, faults = table.concat(faults, " and "),
-    showsFaults = result.goal.needs_faults, figures = lists.map(figures.all, drawn_figure),
+    showsFaults = result.goal.needs_faults or result.goal.shows_faults,
+    figures = lists.map(figures.all, drawn_figure),
     ofGroup = lists.map(figures.of_group, drawn_figure), cost = result.goal.cost.name,
     measures = means.main_figures(sides),
     bounds = lists.map(result.goal.bounds, function(bound)

@@ -1,5 +1,7 @@
 --- Turns the command line of compare into rows, and into the two runs of each row.
 
+local challenge_runs = require "sim.options.challenge_runs"
+local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local faults = require "sim.nemesis.faults"
@@ -254,6 +256,23 @@ local function with_same_nodes(runs)
   end)
 end
 
+-- Puts the runs of a challenge in place of each row's two. If it has no faults, the usual run under
+-- faults stays, for its columns.
+---@param task table
+---@param runs sim.Description[]
+---@param asked sim.Description
+local function use_challenge(task, runs, asked)
+  for i = 1, #runs, 2 do
+    local listed = challenge_runs.list(task, runs[i])
+    runs[i] = listed[1]
+    if plan.has_own_faults(asked) then
+      runs[i + 1] = challenge_runs.list(task, runs[i + 1])[1]
+    elseif listed[2] and not asked.given["nemesis-interval"] then
+      runs[i + 1] = listed[2]
+    end
+  end
+end
+
 --- Plans a comparison. Raises a failure if one of its runs cannot run.
 ---@param opts sim.CommandLine
 ---@return table[] rows with `script`, `topology` and perhaps `setting`. With --mix, `unmixed` is
@@ -283,7 +302,11 @@ function plan.make(opts)
       end
     end
   end
-  return rows, with_same_nodes(runs), swept
+  runs = with_same_nodes(runs)
+  if opts.challenge then
+    use_challenge(challenges.tasks[opts.challenge], runs, opts.run)
+  end
+  return rows, runs, swept
 end
 
 return plan

@@ -108,8 +108,9 @@ end
 -- A line for each row that is not plainly valid, has idle faults or ignores --topology.
 ---@param rows sim.compare.Row[]
 ---@param style table
+---@param spares_faults boolean? the challenge has no faults
 ---@return string
-local function reasons(rows, style)
+local function reasons(rows, style, spares_faults)
   local lines, names = {}, style.width and labels.names(rows) or {}
   local function fitted(line)
     return (style.width and table.concat(format.wrap(line, style.width - 2), "\n  ") or line)
@@ -125,9 +126,14 @@ local function reasons(rows, style)
   for _, row in ipairs(rows) do
     local plain = statistics.why_invalid(row.plain.stats)
     local faulty = statistics.why_invalid(row.faulty.stats)
+    if spares_faults and not plain and (faulty or row.faulty.defect) then
+      add(row, "note:", "the challenge has no faults, so this does not count: "
+        .. (faulty or "under faults, " .. row.faulty.defect))
+    end
     add(row, "!", not plain and (row.plain.defect
-      or not faulty and row.faulty.defect and "under faults, " .. row.faulty.defect))
-    add(row, "INVALID", plain or faulty)
+      or not (faulty or spares_faults) and row.faulty.defect
+        and "under faults, " .. row.faulty.defect))
+    add(row, "INVALID", plain or not spares_faults and faulty)
     add(row, "unknown", why_unknown(row.plain, "") or why_unknown(row.faulty, "under faults, "))
     add(row, "note:", row.faulty.valid == "valid" and idle_faults(row.faulty) or nil)
     if row.unused_topology then
@@ -159,7 +165,7 @@ end
 --- Maelstrom's figures; for broadcast and sets the true ones; and the means.
 ---@param rows sim.compare.Row[]
 ---@param style table `color`, `width`: see cli.terminal
----@param goal {needs_faults: boolean?} see sim.compare.Goal
+---@param goal {needs_faults: boolean?, shows_faults: boolean?} see sim.compare.Goal
 ---@param is_brief boolean? leaves out the true figures, and those under faults
 ---@return string
 function tables.text(rows, style, goal, is_brief)
@@ -172,7 +178,7 @@ function tables.text(rows, style, goal, is_brief)
       .. "\nDelivery figures under faults\n"
       .. columns.render(rows, true_columns("faulty"), style)
   end
-  local why = reasons(rows, style)
+  local why = reasons(rows, style, goal.shows_faults and not goal.needs_faults)
   return text .. (why ~= "" and "\n" .. why or "") .. means.text(rows, style, goal)
 end
 

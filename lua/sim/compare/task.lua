@@ -1,5 +1,8 @@
 --- What compare wants from each run of its batch, see sim.batch.worker.
 
+local challenges = require "sim.options.challenges"
+local decide = require "sim.verdict.decide"
+local doubts = require "sim.grade.doubts"
 local extension = require "sim.base.extension"
 local fidelity = require "sim.diagnosis.fidelity"
 local finding = require "sim.verdict.finding"
@@ -9,8 +12,10 @@ local keys = require "sim.store.keys"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local own_topology = require "sim.run.own_topology"
+local policy = require "sim.verdict.policy"
 local reach = require "sim.diagnosis.reach"
 local run_results = require "sim.run.results"
+local sources = require "sim.nemesis.sources"
 local verdicts = require "sim.show.verdict"
 
 -- Whether nothing is wrong with a run but that values missed some nodes.
@@ -24,17 +29,35 @@ local function has_only_misses(run)
   end)
 end
 
+-- A challenge asks for a share of answers only under its own faults.
+---@param run sim.Run
+---@param task table
+---@return string?
+local function few_served(run, task)
+  local has_its_faults = not run.opts.given.loss and table.concat(sources.names(run.opts), ",")
+    == table.concat(challenges.describe(task).nemesis, ",")
+  return has_its_faults and doubts.few_served(task, doubts.count_served(run)) or nil
+end
+
 ---@type sim.Task
 return {
-  summarize = function(run, challenge)
+  ---@param asked {challenge: string?, has_own_limits: boolean, must_converge: boolean}
+  summarize = function(run, asked)
     local notes = lists.append(fidelity.warnings(run), own_topology.notes(run)) -- needs the world
-    run = run_results.for_challenge(follow_up.of(run), challenge)
-    local results = run.results
-    local verdict = verdicts.plain(verdicts.of(run))
+    run = run_results.for_challenge(follow_up.of(run),
+      not asked.has_own_limits and asked.challenge or nil)
+    local results, task, decision = run.results, challenges.tasks[asked.challenge], run.decision
+    if task and not asked.must_converge then
+      decision = decide(run.findings, policy.of(run, "challenge"))
+    end
+    local verdict, figures = verdicts.plain(verdicts.of(run, decision)), keys.figures(run, decision)
+    if task and decision.valid == true then
+      figures.defect = figures.defect or few_served(run, task)
+    end
     local is_ours = not extension.is_file(run.workload)
     return {
       seed = run.opts.seed, has_started = run.workers[1] ~= nil,
-      verdict = verdict, figures = keys.figures(run), workload = run.workload,
+      verdict = verdict, figures = figures, workload = run.workload,
       measures = results.measures,
       checked = is_ours and measures.with_checker(nil, results.workload) or nil,
       groups = results.groups and lists.map(results.groups, function(group)

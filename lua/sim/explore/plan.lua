@@ -212,7 +212,7 @@ function plan.new(opts, wanted, challenge)
     wishes.only, wishes.why_no_others = opts.nemesis, "--nemesis does not name them"
   elseif challenge then
     local task = not opts.engine.server and challenges.tasks[wanted.challenge] or {}
-    wishes.only = lists.append({ task.also }, challenge.nemesis)
+    wishes.only = lists.append({ task.also and task.also.fault }, challenge.nemesis)
     wishes.why_no_others = "the challenge has none; to try one, add an option such as --also pause"
   end
   self.faults, self.why_no_others = plan_faults(opts, wishes), wishes.why_no_others

@@ -1,6 +1,7 @@
 --- Grades a program as `challenge` does, after `explore --challenge` has found no failure. So a
 --- search is never milder than its challenge. It comes last, since its runs are large.
 
+local challenge_runs = require "sim.options.challenge_runs"
 local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
@@ -20,7 +21,7 @@ local function describe(task, opts, without)
     return not lists.contains(without, name)
   end)
   local changes = { rate = asked.rate, ["time-limit"] = asked.time_limit,
-    nemesis = faults[1] and faults, converge = grade.compares_nodes(opts) }
+    nemesis = faults[1] and faults }
   for name in pairs(opts.given) do
     changes[name] = nil
   end
@@ -45,14 +46,15 @@ end
 ---@param tick fun()
 ---@return sim.Grade? grade nil if its first runs have not ended in time
 return function(task, line, range, tick)
-  local opts = describe(task, line.run, line.without)
-  local sheet = { opts = opts, attempts = {},
+  local opts, faulty = table.unpack(
+    challenge_runs.list(task, describe(task, line.run, line.without)))
+  local sheet = { opts = opts, faulty_opts = faulty, attempts = {},
     entry = { task = demanded(task, opts), bin = opts.given.bin, args = opts.args, flags = {} } }
   local function run(of, first, last)
     local attempts, problem = {}, nil
     sweep.run({ task = "sim.grade.task", runs = { of }, seeds = last },
       { first = first, count = last - first + 1, threads = range.threads,
-        deadline = range.deadline, is_eager = true },
+        deadline = range.deadline, is_eager = true, keeps_ended = true },
       function(_, outcome)
         problem = problem or outcome.problem
         lists.append(attempts, { outcome.verdict and grade.attempt_for(sheet.entry.task, outcome) })
@@ -66,8 +68,7 @@ return function(task, line, range, tick)
   elseif sheet.attempts[1].passes ~= true then
     return grade.of(sheet)
   end
-  local faulty = grade.faulty_run(task, opts)
-  if faulty and not (opts.given.nemesis or lists.contains(line.without, task.also)) then
+  if faulty and not lists.contains(line.without, task.also.fault) then
     sheet.faulty = run(faulty, 1, 1)[1]
     if not sheet.faulty then
       return nil

@@ -1,5 +1,6 @@
 --- The reasons to doubt a program that has passed a challenge. The finding of its worst run leads.
 
+local answers = require "sim.record.answers"
 local description = require "sim.options.description"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
@@ -12,12 +13,43 @@ local printer = require "sim.options.printer"
 ---@field command string shows it
 ---@field kind string? of the verdict of that command, if the doubt is its cause
 
+local doubts = {}
+
 local SERVED = 0.95 -- of the operations; less is a doubt, unless the challenge has its own share
 
----@param attempt sim.Attempt
+---@class sim.Served
+---@field operations integer without those that the workload fails on purpose
+---@field ok integer
+---@field served integer the ok ones, and those that the node rightly refused
+
+---@param run sim.Run
+---@return sim.Served
+function doubts.count_served(run)
+  local counts = { operations = 0, ok = 0, served = 0 }
+  for _, op in ipairs(run.history) do
+    local is_ok = op.outcome == "ok"
+    counts.operations = counts.operations + (op.planned and 0 or 1)
+    counts.ok = counts.ok + (is_ok and 1 or 0)
+    if is_ok or run.rules.declines and answers.is_answered(run, op) then
+      counts.served = counts.served + 1
+    end
+  end
+  return counts
+end
+
+---@param attempt sim.Served
 ---@return number
 local function served_share(attempt)
   return attempt.served / math.max(1, attempt.operations)
+end
+
+--- Says if a run has served too few operations for its challenge.
+---@param task table
+---@param counts sim.Served
+---@return string?
+function doubts.few_served(task, counts)
+  return served_share(counts) < (task.served or SERVED) and ("only %s of %s ok"):format(
+    format.whole(counts.ok), format.count(counts.operations, "operation")) or nil
 end
 
 ---@param attempt sim.Attempt whose mark is not ✔
@@ -32,10 +64,10 @@ end
 ---@param sheet sim.Sheet whose attempts have all passed
 ---@return sim.Doubt[]
 ---@return sim.Attempt? doubted whose run shows the first
-return function(sheet)
-  local task, attempts, doubts = sheet.entry.task, sheet.attempts, json.array()
+function doubts.of(sheet)
+  local task, attempts, found = sheet.entry.task, sheet.attempts, json.array()
   local function doubt(attempt, text, compares_nodes)
-    table.insert(doubts, { text = text, command = printer.command(
+    table.insert(found, { text = text, command = printer.command(
       description.vary(sheet.opts, { seed = attempt.seed, converge = compares_nodes })) })
   end
   local worst, least_served = attempts[1], attempts[1]
@@ -44,12 +76,14 @@ return function(sheet)
     least_served = served_share(attempt) < served_share(least_served) and attempt or least_served
   end
   if worst.verdict.mark ~= "VALID" then
-    table.insert(doubts, of_verdict(worst, ""))
+    table.insert(found, of_verdict(worst, ""))
+  elseif sheet.light then
+    table.insert(found, of_verdict(sheet.light, "at a tenth of the load, "))
   end
   local warned = worst.warnings[1] and worst
     or lists.find(attempts, function(attempt) return attempt.warnings[1] end)
   for _, text in ipairs(warned and warned.warnings or {}) do
-    table.insert(doubts, { text = text, command = assert(warned).command })
+    table.insert(found, { text = text, command = assert(warned).command })
   end
   local apart = lists.find(attempts, function(attempt) return attempt.difference end)
   if apart then
@@ -57,18 +91,22 @@ return function(sheet)
   end
   local faulty = sheet.faulty
   if faulty and faulty.verdict.mark ~= "VALID" and faulty.verdict.kind ~= worst.verdict.kind then
-    table.insert(doubts,
-      of_verdict(faulty, ("with %ss, which %s must survive too: "):format(task.also, task.name)))
+    table.insert(found, of_verdict(faulty,
+      ("with %ss, which %s must survive too: "):format(task.also.fault, task.name)))
   end
-  if served_share(least_served) < (task.served or SERVED) then
-    doubt(least_served, ("only %s of %s ok"):format(format.whole(least_served.ok),
-      format.count(least_served.operations, "operation")), false)
+  local few = doubts.few_served(task, least_served)
+  if few then
+    doubt(least_served, few, false)
   end
-  if not lists.find(attempts, function(attempt) return not attempt.is_calm end) then
+  local has_struck = lists.find(attempts, function(attempt) return not attempt.is_calm end)
+  if not (has_struck or sheet.is_partial) then
     doubt(attempts[1], "the partitions never cut a link; try another --seed", false)
   end
-  local doubted = lists.find(lists.append({ faulty }, attempts), function(one)
-    return doubts[1] and one.command == doubts[1].command
+  local all = lists.append(lists.append({ faulty }, attempts), { sheet.light })
+  local doubted = lists.find(all, function(one)
+    return found[1] and one.command == found[1].command
   end)
-  return doubts, doubts[1] and (doubted or worst)
+  return found, found[1] and (doubted or worst)
 end
+
+return doubts

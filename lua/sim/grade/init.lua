@@ -4,10 +4,10 @@
 local aggregate = require "sim.verdict.aggregate"
 local batch = require "sim.batch"
 local build = require "sim.program.build"
-local challenges = require "sim.options.challenges"
+local challenge_runs = require "sim.options.challenge_runs"
 local description = require "sim.options.description"
+local doubts = require "sim.grade.doubts"
 local failure = require "sim.base.failure"
-local find_doubts = require "sim.grade.doubts"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
@@ -19,7 +19,6 @@ local parser = require "sim.options.parser"
 local program = require "sim.program"
 local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
-local workloads = require "sim.workloads"
 
 -- How many seeds run follows from the size of the first run, so that a command gives the same
 -- answer on every machine that is quick enough. An operation counts as several messages.
@@ -28,11 +27,16 @@ local SCRIPT_BUDGET, PROGRAM_BUDGET, OPERATION = 600000, 300000, 4 -- messages
 
 local HEAVY_RATE = 1000 -- operations a second, from which a challenge first runs at a tenth of them
 
+---@class sim.Advice
+---@field text string
+---@field command string
+
 ---@class sim.Entry a program for a challenge
 ---@field task table see sim.options.challenges
 ---@field bin string the program, as --bin takes it
 ---@field args string[] its arguments
 ---@field flags string[] more options of its runs, such as --real-time
+---@field advice sim.Advice[]? for a program from a repository that does not pass
 ---@field has_fallen_back boolean? to real time, which the user did not ask for
 
 ---@class sim.Sheet what is known of an entry while its seeds run
@@ -42,12 +46,14 @@ local HEAVY_RATE = 1000 -- operations a second, from which a challenge first run
 ---@field status integer? the exit status for that problem
 ---@field opts sim.Description? of the first run
 ---@field is_reduced boolean? it has failed at a tenth of the load; `opts` describes that run
----@field our_opts sim.Description? the same run with our solution, if there are figures to compare
----@field ours sim.Attempt? its outcome
+---@field light sim.Attempt? the run at a tenth of the load, if it has passed with a doubt
+---@field ours table? the figures of our solution in the first run, if there are any to compare
 ---@field awaits_ours boolean?
----@field faulty sim.Attempt? of grade.faulty_run, which follows a first seed that passes
+---@field faulty_opts sim.Description? the second run, see sim.options.challenge_runs
+---@field faulty sim.Attempt? its outcome. It follows a first seed that passes
 ---@field awaits_faulty boolean?
 ---@field seeds integer? how many should run; known after the first
+---@field is_partial boolean? it has only one of its seeds, for an early line
 ---@field is_final boolean? nothing more will run
 ---@field is_interrupted boolean? before its last seed
 ---@field is_out_of_time boolean? the same
@@ -66,8 +72,10 @@ local HEAVY_RATE = 1000 -- operations a second, from which a challenge first run
 ---@field skipped integer? seeds for which the time did not last
 ---@field passed_count integer
 ---@field shown sim.Attempt? the first of the worst that did not pass, or else the first
----@field ours sim.Attempt? our solution, with the first seed, if there are figures to compare
----@field faulty sim.Attempt? see sim.Sheet
+---@field ours table? see sim.Sheet
+---@field faulty sim.Attempt? the same
+---@field faulty_opts sim.Description? the same
+---@field advice sim.Advice[]? see sim.Entry
 ---@field doubts sim.Doubt[]
 ---@field doubted sim.Attempt? whose run shows the first of them
 
@@ -162,19 +170,13 @@ function grade.attempt_for(task, outcome)
   return task.limits and outcome.missing and outcome.missing[task.name] or outcome
 end
 
---- The run under the fault that a challenge asks for beside its command; nil if there is none.
+--- The evaluation command of a challenge with our solution.
 ---@param task table
----@param opts sim.Description of its first run
----@return sim.Description?
-function grade.faulty_run(task, opts)
-  return task.also and description.vary(opts, { nemesis = { task.also }, converge = false }) or nil
-end
-
---- Whether the run of a challenge ends with a comparison of its nodes' data.
----@param opts sim.Description
----@return boolean
-function grade.compares_nodes(opts)
-  return opts.node_count > 1 and workloads.get(opts.workload).contents ~= nil
+---@param seed integer
+---@return sim.Description
+function grade.our_run(task, seed)
+  local ours = { task = task, bin = "challenges/" .. task.script .. ".lua", args = {}, flags = {} }
+  return (grade.describe(ours, ("%s --seed %d"):format(task.options, seed)))
 end
 
 --- Describes the runs of a sheet. Raises a failure if its program cannot run.
@@ -183,14 +185,9 @@ end
 ---@return string[] notes about the program
 function grade.prepare(sheet, wanted)
   local task = sheet.entry.task
-  local asked = challenges.describe(task)
-  local run_options = ("%s --seed %d"):format(task.options, wanted.seed)
   local opts, notes = grade.describe(sheet.entry,
-    run_options .. (grade.compares_nodes(asked) and " --converge" or ""))
-  local ours = { task = task, bin = "challenges/" .. task.script .. ".lua", args = {}, flags = {} }
-  sheet.opts = opts
-  sheet.our_opts = asked.node_count > 1 and not wanted.json and not sheet.ours
-    and grade.describe(ours, run_options) or nil
+    ("%s --seed %d"):format(task.options, wanted.seed))
+  sheet.opts, sheet.faulty_opts = table.unpack(challenge_runs.list(task, opts))
   return notes
 end
 
@@ -202,8 +199,9 @@ local function verdict_of(result, sheet, tally)
   local shown, seeds = assert(result.shown), format.count(#result.attempts, "seed")
   local mark, code = aggregate.decide(tally)
   if code == "interrupted" then
-    return verdicts.new(mark, code, ("interrupted after %d of %s, which passed")
-      :format(#result.attempts, format.count(sheet.seeds, "seed")))
+    return verdicts.new(mark, code, ("interrupted after %d of %s, which passed%s")
+      :format(#result.attempts, format.count(sheet.seeds, "seed"),
+        result.doubts[1] and ", but " .. result.doubts[1].text or ""))
   elseif result.is_passed then
     local rest = result.skipped and ("; no time for %d more"):format(result.skipped) or ""
     return verdicts.new(mark, code,
@@ -222,7 +220,7 @@ local function tried_in(sheet)
     tried.add_run(sum, attempt.verdict, attempt.seed)
   end
   if also and not sheet.faulty then
-    table.insert(sum["left-out"], { name = also, why = "that run comes after a pass" })
+    table.insert(sum["left-out"], { name = also.fault, why = "that run comes after a pass" })
   elseif not (also or sum.faults[1]) then
     table.insert(sum["left-out"], { name = "faults", why = "the challenge has none" })
   end
@@ -255,20 +253,30 @@ function grade.of(sheet)
   end
   local result = { task = task, bin = bin, opts = sheet.opts, attempts = attempts,
     is_reduced = sheet.is_reduced, ours = sheet.ours, faulty = sheet.faulty,
-    tried = tried_in(sheet),
+    faulty_opts = sheet.faulty_opts, tried = tried_in(sheet), advice = sheet.entry.advice,
     skipped = sheet.is_out_of_time and sheet.seeds - #attempts or nil,
     is_passed = is_passed, passed_count = #passed,
     cannot_judge = not failed[1] and unknown[1] and true or nil,
     shown = worst or unknown[1] or attempts[1],
     doubts = json.array() }
   if is_passed then
-    result.doubts, result.doubted = find_doubts(sheet)
+    result.doubts, result.doubted = doubts.of(sheet)
   end
   result.verdict = verdict_of(result, sheet, { passed = #passed, failed = #failed,
     unknown = #unknown, needs_all = true, has_doubt = result.doubts[1] ~= nil,
     is_interrupted = is_passed and sheet.is_interrupted,
     is_limited = lists.find(unknown, function(one) return one.verdict.limit end) ~= nil })
   return result
+end
+
+--- The grade that the user should look at: the first failure, or else the first doubt, or else the
+--- last pass.
+---@param graded sim.Grade[]
+---@return sim.Grade?
+function grade.most_urgent(graded)
+  return lists.find(graded, function(result) return not (result.is_passed or result.problem) end)
+    or lists.find(graded, function(result) return result.problem or result.doubts[1] end)
+    or graded[#graded]
 end
 
 return grade

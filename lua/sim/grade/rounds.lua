@@ -7,6 +7,7 @@ local failure = require "sim.base.failure"
 local grade = require "sim.grade"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
+local our_figures = require "sim.grade.our_figures"
 local printer = require "sim.options.printer"
 local progress = require "sim.base.progress"
 local sweep = require "sim.batch.sweep"
@@ -21,12 +22,14 @@ local PORTION = 200 -- seeds of a sheet that are described at a time; an interru
 ---@field seeds integer? by default as many as take a few seconds
 ---@field duration number? seconds after which no more seeds run
 ---@field threads integer?
+---@field on_stall fun()? see sim.Range
 ---@field json boolean it has no use for our solution
 
 ---@class sim.Listener
 ---@field note fun(text: string) gets what the user should know about a program
----@field first fun(sheet: sim.Sheet) the first seed has run, or the program cannot run
----@field provisional fun(sheet: sim.Sheet) it has passed at a tenth of the load
+---@field ran fun(sheet: sim.Sheet, attempt: sim.Attempt?) a seed has run. Without one: its run
+--- under faults has, or the program cannot run
+---@field light fun(sheet: sim.Sheet) it has passed at a tenth of the load
 ---@field more fun(seconds: number?) more seeds begin
 ---@field done fun() a sheet has become final
 
@@ -70,7 +73,7 @@ local function run(steps, wanted, deadline, count)
     if runs[1] and machine.wait(0) then
       local shown <close> = count.shown
       local range = { first = 1, count = #runs, threads = not is_virtual and 1 or wanted.threads,
-        deadline = deadline, is_eager = true }
+        deadline = deadline, is_eager = true, keeps_ended = true, on_stall = wanted.on_stall }
       local job = { task = "sim.grade.task", runs = runs, seeds = 1, data = has_fallen_back }
       sweep.run(job, range, function(place, outcome)
         shown:clear()
@@ -104,7 +107,7 @@ local function prepare(sheet, wanted, listener, earlier)
   end
   if problem and machine.wait(0) then
     sheet.problem, sheet.status, sheet.is_final = problem, status, true
-    listener.first(sheet)
+    listener.ran(sheet)
   end
   return notes ~= nil
 end
@@ -129,7 +132,7 @@ end
 ---@field limited sim.Sheet[] those that a limit of virtual time has ended
 ---@field later sim.RunJob[] heavy runs, such as the full ones after reduced ones
 ---@field ours sim.RunJob[] the runs of our solutions
----@field faulty sim.RunJob[] see grade.faulty_run
+---@field faulty sim.RunJob[] the second runs, see sim.options.challenge_runs
 
 ---@param sheet sim.Sheet
 local function note_if_final(sheet)
@@ -141,7 +144,7 @@ end
 ---@param round sim.Round
 ---@param sheet sim.Sheet
 local function add_faulty(round, sheet)
-  local opts = grade.faulty_run(sheet.entry.task, sheet.opts)
+  local opts = sheet.faulty_opts
   if not opts then
     return
   end
@@ -150,7 +153,7 @@ local function add_faulty(round, sheet)
     failure.need(not outcome.problem, outcome.problem)
     sheet.faulty, sheet.awaits_faulty = outcome, false
     note_if_final(sheet)
-    round.listener.done()
+    round.listener.ran(sheet)
   end })
 end
 
@@ -179,19 +182,23 @@ local function take_first(round, sheet, outcome, seeds)
     add_faulty(round, sheet)
   end
   note_if_final(sheet)
-  round.listener.first(sheet)
+  round.listener.ran(sheet, sheet.attempts[1])
 end
 
--- Lets our solution run later, for the figures beside those of a sheet.
+-- Looks up the figures of our solution for a sheet. With an unusual seed, that solution runs later.
 ---@param round sim.Round
 ---@param sheet sim.Sheet
 local function add_ours(round, sheet)
-  if not sheet.our_opts or sheet.awaits_ours then
+  local task, seed = sheet.entry.task, round.wanted.seed
+  if sheet.opts.node_count == 1 or round.wanted.json or sheet.ours or sheet.awaits_ours then
+    return
+  elseif our_figures[seed] then
+    sheet.ours = our_figures[seed][task.name]
     return
   end
   sheet.awaits_ours = true
-  table.insert(round.ours, { opts = sheet.our_opts, take = function(outcome)
-    sheet.ours, sheet.awaits_ours = not outcome.problem and outcome or nil, false
+  table.insert(round.ours, { opts = grade.our_run(task, seed), take = function(outcome)
+    sheet.ours, sheet.awaits_ours = outcome.figures, false
     note_if_final(sheet)
     round.listener.done()
   end })
@@ -223,7 +230,8 @@ local function first_job(round, sheet, place)
     table.insert(round.later, full)
     add_ours(round, sheet)
     if outcome.verdict.valid == true then
-      round.listener.provisional(sheet)
+      sheet.light = outcome.verdict.mark ~= "VALID" and outcome or nil
+      round.listener.light(sheet)
     end
   end }
 end
@@ -243,7 +251,7 @@ local function later_steps(sheets, listener, from, most)
         failure.need(not outcome.problem, outcome.problem)
         table.insert(sheet.attempts, outcome)
         note_if_final(sheet)
-        listener.done()
+        listener.ran(sheet, outcome)
       end
       local is_wanted = offset < math.min(sheet.seeds or 0, most)
       has_more = has_more or is_wanted

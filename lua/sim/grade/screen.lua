@@ -1,11 +1,12 @@
 --- Prints the results of `challenge` while it runs. The full text of a challenge goes to stdout, in
---- the order of the challenges, when all its seeds are done. A first verdict that must wait for
---- that gets one line on stderr.
+--- the order of the challenges, when all its seeds are done. Until then, stderr gets its first
+--- result, and each worse one with its reason.
 
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local grade = require "sim.grade"
 local machine = require "hearsay.machine"
+local marks = require "sim.verdict.marks"
 local show = require "sim.grade.show"
 local terminal = require "cli.terminal"
 
@@ -14,6 +15,8 @@ local terminal = require "cli.terminal"
 --- entries that an interrupt has left without one
 
 local screen = {}
+
+local LIGHT = "at a tenth of the load, "
 
 -- A problem without the program's name. Programs that lack the same tool have the same one.
 ---@param sheet sim.Sheet
@@ -46,6 +49,7 @@ end
 function screen.new(sheets, opts, has_program, shows_problems)
   local style, printed, has_briefs = terminal.style(opts), 0, false
   local is_told, is_covered = {}, {}
+  local told_marks = {} ---@type table<sim.Sheet, sim.Mark>
   local self = {}
 
   local function print_next()
@@ -90,18 +94,45 @@ function screen.new(sheets, opts, has_program, shows_problems)
     return #sheets == 1 and sheet.opts.engine.is_script
   end
 
-  function self.provisional(sheet)
-    if not (opts.json or is_quick(sheet)) then
-      brief(show.provisional(sheet.entry, brief_style, has_program))
+  local function tell_pass(sheet, text)
+    if not is_quick(sheet) then
+      brief(show.provisional(sheet.entry, text, brief_style, has_program))
     end
   end
 
-  function self.first(sheet)
+  -- Tells what one run shows, unless the user already knows as much.
+  local function tell(sheet, attempt, condition)
+    local result = grade.of(setmetatable({ attempts = { attempt }, is_partial = true },
+      { __index = sheet }))
+    local mark, told = result.verdict.mark, told_marks[sheet]
+    if told and not marks.is_worse(mark, told) then
+      return
+    end
+    told_marks[sheet] = mark
+    if mark == "VALID" then
+      tell_pass(sheet, ("seed %d passes"):format(attempt.seed))
+    else
+      brief(show.brief(result, condition, brief_style, has_program))
+    end
+  end
+
+  function self.light(sheet)
+    if opts.json then
+      return
+    elseif sheet.light then
+      tell(sheet, sheet.light, LIGHT)
+    else
+      tell_pass(sheet, "passes at a tenth of the load")
+    end
+  end
+
+  function self.ran(sheet, attempt)
     failure.need(shows_problems or not sheet.problem, sheet.problem, sheet.status)
-    local is_next = sheet == sheets[printed + 1]
-      and (sheet.is_final or sheet.seeds == 1 and #sheets == 1)
-    if not opts.json and (sheet.problem or not (is_next or is_quick(sheet))) then
-      brief(show.brief(grade.of(sheet), brief_style, has_program))
+    local is_next = sheet == sheets[printed + 1] and sheet.is_final and not sheet.problem
+    if not (opts.json or is_next) then
+      local is_later = attempt and attempt.seed ~= opts.seed
+      tell(sheet, attempt or sheet.attempts[1],
+        is_later and ("seed %d: "):format(attempt.seed) or sheet.is_reduced and LIGHT or "")
     end
     self.done()
   end

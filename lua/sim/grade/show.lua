@@ -10,6 +10,7 @@ local verdicts = require "sim.show.verdict"
 
 local WIDTH, INDENT = 80, 5 -- columns
 local LABEL, CELL = 28, 11
+local REASON = 400 -- columns of an early reason
 local HEAD, TAIL = 10, 2 -- lines of a long problem
 local REMARKS = { DOUBT = " (passed, with warnings)", UNKNOWN = " (cannot judge)" } -- by mark
 
@@ -65,7 +66,7 @@ local function figures(result, signs, width)
     return {}
   end
   local _, rows, best = challenges.judge(result.task, result.shown.figures)
-  local _, our_rows = challenges.judge(result.task, result.ours.figures)
+  local _, our_rows = challenges.judge(result.task, result.ours)
   local lines = {}
   local function add(label, ...)
     local line = format.pad(label, LABEL)
@@ -82,7 +83,7 @@ local function figures(result, signs, width)
         our_rows[i].value, row.published)
     end
     lines[#lines + 1] = "published: " .. challenges.links[best]
-  elseif result.ours.figures.servers > 0 then
+  elseif result.ours.servers > 0 then
     lines[1] = ("%s messages between nodes per operation; our solution sends %s"):format(
       rows[1].value, our_rows[1].value)
   end
@@ -149,34 +150,48 @@ local function details(result, style, is_alone)
       lists.append(lines, show.command(doubt.command, width - INDENT))
     end
   end
+  if result.advice and (result.doubts[1] or not result.is_passed) then
+    for _, advice in ipairs(result.advice) do
+      say(format.clean(advice.text))
+      lists.append(lines, show.command(advice.command, width - INDENT))
+    end
+  end
   return lines
+end
+
+local function sign_of(task, mark, style)
+  return terminal.paint(style, mark, (" %s %-2s "):format(terminal.signs(style)[mark], task.name))
+end
+
+local function remark_of(result)
+  return result.verdict.kind == "interrupted" and " (interrupted)"
+    or result.problem and result.cannot_judge and " (could not run)" or REMARKS[result.verdict.mark]
 end
 
 -- The sign, the challenge and its title.
 local function headline(result, style)
-  local verdict = result.verdict
-  local mark = verdict.mark
-  local remark = verdict.kind == "interrupted" and " (interrupted)"
-    or result.problem and result.cannot_judge and " (could not run)" or REMARKS[mark]
-  local sign = (" %s %-2s "):format(terminal.signs(style)[mark], result.task.name)
-  return terminal.paint(style, mark, sign) .. result.task.title
+  local mark, remark = result.verdict.mark, remark_of(result)
+  return sign_of(result.task, mark, style) .. result.task.title
     .. (remark and terminal.paint(style, mark, remark) or "")
 end
 
---- Returns one line for a grade whose text comes later.
+--- Returns the mark and the reason of a failure or a doubt whose text comes later.
 ---@param result sim.Grade
+---@param condition string comes before the reason
 ---@param style table see cli.terminal
 ---@param has_program boolean whether to name the program
 ---@return string
-function show.brief(result, style, has_program)
+function show.brief(result, condition, style, has_program)
   local where = has_program and " in " .. format.clean(result.bin) or ""
-  local line, why = headline(result, style), not result.is_passed and result.verdict.headline
-  if why and result.problem and why:sub(1, #result.bin + 1) == result.bin .. " " then
+  local mark, why = result.verdict.mark, result.verdict.headline
+  if result.problem and why:sub(1, #result.bin + 1) == result.bin .. " " then
     why = "it " .. why:sub(#result.bin + 2):gsub(":$", "")
   end
-  local room = (style.width or WIDTH) - #result.task.name - #result.task.title - #where - 2 * INDENT
-  why = why and ": " .. format.cut(format.clean(why), style.width and math.max(room, LABEL) or 200)
-  return line .. where .. (why or "") .. "\n"
+  local text = ("%s%s%s: %s%s"):format(result.task.title,
+    result.is_passed and "" or remark_of(result) or "", where, condition,
+    format.cut(format.clean(why), REASON))
+  local lines = format.wrap(text, (style.width or math.huge) - #result.task.name - INDENT)
+  return sign_of(result.task, mark, style) .. table.concat(lines, "\n" .. (" "):rep(INDENT)) .. "\n"
 end
 
 --- Returns the mark and the cause of a grade, for the last screen.
@@ -187,20 +202,20 @@ end
 function show.row(result, style, is_one_line)
   local mark, room = result.verdict.mark, (style.width or WIDTH) - #result.task.name - INDENT
   local cause = format.clean(result.verdict.headline)
-  return terminal.paint(style, mark, (" %s %-2s "):format(terminal.signs(style)[mark],
-    result.task.name)) .. (is_one_line and format.cut(cause, room)
+  return sign_of(result.task, mark, style) .. (is_one_line and format.cut(cause, room)
       or table.concat(format.wrap(cause, room), "\n" .. (" "):rep(INDENT)))
 end
 
---- Returns the line for a pass at a tenth of the load.
+--- Returns the line for a pass that is not the verdict yet.
 ---@param entry sim.Entry
+---@param text string
 ---@param style table
 ---@param has_program boolean
 ---@return string
-function show.provisional(entry, style, has_program)
-  return ("%s%s%s: passes at a tenth of the load (provisional)\n"):format(
+function show.provisional(entry, text, style, has_program)
+  return ("%s%s%s: %s (provisional)\n"):format(
     terminal.paint(style, "dim", (" . %-2s "):format(entry.task.name)), entry.task.title,
-    has_program and " in " .. format.clean(entry.bin) or "")
+    has_program and " in " .. format.clean(entry.bin) or "", text)
 end
 
 -- A compiler may print hundreds of lines. Its first errors matter, and the advice at the end.

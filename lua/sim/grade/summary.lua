@@ -3,6 +3,7 @@
 local clone = require "sim.program.clone"
 local closing = require "sim.show.closing"
 local description = require "sim.options.description"
+local grade = require "sim.grade"
 local lists = require "sim.base.lists"
 local next_step = require "sim.show.next_step"
 local parser = require "sim.options.parser"
@@ -59,20 +60,11 @@ local function interruption(not_run)
     .. "."
 end
 
--- The first failure, or else the first doubt, or else the last pass.
----@param graded sim.Grade[]
----@return sim.Grade?
-local function most_urgent(graded)
-  return lists.find(graded, function(result) return not (result.is_passed or result.problem) end)
-    or lists.find(graded, function(result) return result.problem or result.doubts[1] end)
-    or graded[#graded]
-end
-
 ---@param all sim.Graded
 ---@param style table see cli.terminal
 ---@return string
 return function(all, style)
-  local graded, urgent = all.graded, most_urgent(all.graded)
+  local graded, urgent = all.graded, grade.most_urgent(all.graded)
   local lines = lists.append(clone.lines(style.width), { graded[2] and count(graded) })
   if all.missing and all.missing[1] then
     table.insert(lines, ("No program is named after %s."):format(table.concat(all.missing, ", ")))

@@ -1,9 +1,9 @@
 -- The task of `challenge`, see sim.batch.worker: it returns all that a grade needs of a run.
 
-local answers = require "sim.record.answers"
 local challenges = require "sim.options.challenges"
 local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
+local doubts = require "sim.grade.doubts"
 local finding = require "sim.verdict.finding"
 local follow_up = require "sim.run.follow_up"
 local format = require "sim.base.format"
@@ -38,7 +38,7 @@ local STORMY = "A storm of messages would take too long in virtual time"
 local OVERLOADED = "It failed in real time, but this machine was overloaded. Try again with less "
   .. "load, or with --virtual-time"
 
----@class sim.Attempt one run of a challenge
+---@class sim.Attempt: sim.Served one run of a challenge
 ---@field seed integer
 ---@field verdict sim.Verdict under the policy of a challenge
 ---@field passes sim.Validity it is valid, and within the limits of its challenge
@@ -48,9 +48,6 @@ local OVERLOADED = "It failed in real time, but this machine was overloaded. Try
 --- misses. Two challenges may share a run
 ---@field limit string? a limit of virtual time that may be why it did not pass
 ---@field figures table see sim.run.results
----@field operations integer without those that the workload fails on purpose
----@field ok integer
----@field served integer the ok ones, and those that the node rightly refused
 ---@field messages integer
 ---@field is_judged boolean the checker had enough to judge, and each kind of operation worked
 ---@field agree boolean? whether the nodes have the same data in the end; nil if nobody asked
@@ -71,17 +68,6 @@ local OVERLOADED = "It failed in real time, but this machine was overloaded. Try
 
 local is_slow -- why on_start has interrupted the last run of this thread
 local machine_load = overload.new() -- during that run
-
-local function count_operations(run, attempt)
-  for _, op in ipairs(run.history) do
-    local is_ok = op.outcome == "ok"
-    attempt.operations = attempt.operations + (op.planned and 0 or 1)
-    attempt.ok = attempt.ok + (is_ok and 1 or 0)
-    if is_ok or run.rules.declines and answers.is_answered(run, op) then
-      attempt.served = attempt.served + 1
-    end
-  end
-end
 
 -- The first case that shows what is wrong with the history, and what the checker says of its cause.
 ---@param verdict sim.Verdict with the cases of its rows
@@ -211,16 +197,16 @@ end
 local function attempt_of(run, has_fallen_back)
   local decision = decision_of(run)
   local findings, given_up = decision.findings, why_given_up(run, decision, has_fallen_back)
-  local again = repeat_of(run, decision)
-  local attempt = { seed = run.opts.seed, figures = keys.figures(run, decision), operations = 0,
-    ok = 0, served = 0, messages = run.results.net.all["msg-count"],
+  local again, counts = repeat_of(run, decision), doubts.count_served(run)
+  local attempt = { seed = run.opts.seed, figures = keys.figures(run, decision),
+    operations = counts.operations, ok = counts.ok, served = counts.served,
+    messages = run.results.net.all["msg-count"],
     notes = json.array(), warnings = json.array(), hints = json.array(),
     command = results.command(run, again, decision), arguments = printer.words(again),
     step = next_step.kind(run, decision), passes = given_up and "unknown" or passes(decision),
     is_cut_short = run.interrupted and decision.valid == false or nil,
     verdict = given_up and verdicts.given_up("cannot judge", given_up)
       or verdicts.plain(verdicts.of(run, decision)) }
-  count_operations(run, attempt)
   local exit = finding.first(run.findings, "exited")
   attempt.exit_place = exit and (((exit.evidence.problem or {}).crash or ""):match("^.-:%d+") or "")
   if run.contents and not finding.first(findings, "cannot judge") then

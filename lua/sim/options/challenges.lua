@@ -113,9 +113,32 @@ end
 
 local broadcast = challenges["3d and 3e"]
 
+-- What --converge checks at the end of a run.
+local SAME_DATA, COMMITS = "a comparison of the nodes' data", "a check of the commits"
+
+-- In a run of 20 s, every second node is cut off from 1 to 3 s, which loses messages that are under
+-- way. Then n3 is cut off from 5 to 20 s, which outlasts a bounded retry. The long quiet time
+-- spares a node that backs off.
+local PARTITIONS = {
+  fault = "partition",
+  changes = function(opts)
+    local function cut_off(nodes, from, to)
+      return { name = "partition", nodes = nodes, from = from * opts.time_limit / 20,
+        to = to * opts.time_limit / 20 }
+    end
+    local ids, every_second = opts.nodes, {}
+    for i = 2, #ids, 2 do
+      table.insert(every_second, ids[i])
+    end
+    return { ["quiet-time"] = opts.quiet_time or 30,
+      faults = { cut_off(every_second, 1, 3), cut_off({ ids[4] or ids[#ids] }, 5, 20) } }
+  end,
+}
+
 --- The challenges of https://fly.io/dist-sys in their order, and by name: name, title, our
 -- solution, and the options on its page. Those with limits also have `limits` and `published`.
--- `also` is a fault that the page asks a solution to survive, and that its command lacks.
+-- `check` ends the run of that command. `also` is a second run, with a fault that the page asks a
+-- solution to survive. See sim.options.challenge_runs.
 challenges.tasks = {
   { name = "1", title = "Echo", script = "echo_1",
     options = "-w echo --node-count 1 --time-limit 10" },
@@ -123,30 +146,31 @@ challenges.tasks = {
     .. "--node-count 3 --rate 1000 --time-limit 30 --availability total --nemesis partition" },
   { name = "3a", title = "Broadcast on one node", script = "broadcast_3a",
     options = "-w broadcast --node-count 1 --rate 10 --time-limit 20" },
-  { name = "3b", title = "Broadcast on several nodes", script = "broadcast_3b",
+  { name = "3b", title = "Broadcast on several nodes", script = "broadcast_3b", check = SAME_DATA,
     options = "-w broadcast --node-count 5 --rate 10 --time-limit 20" },
-  { name = "3c", title = "Broadcast through partitions", script = "broadcast_3c",
+  { name = "3c", title = "Broadcast through partitions", script = "broadcast_3c", check = SAME_DATA,
     options = "-w broadcast --node-count 5 --rate 10 --time-limit 20 --nemesis partition" },
-  { name = "3d", title = "Efficient broadcast: quick", script = "broadcast_3d", also = "partition",
-    options = broadcast.options, limits = broadcast.limits[1], published = broadcast.published },
+  { name = "3d", title = "Efficient broadcast: quick", script = "broadcast_3d",
+    options = broadcast.options, limits = broadcast.limits[1], published = broadcast.published,
+    check = SAME_DATA, also = PARTITIONS },
   { name = "3e", title = "Efficient broadcast: few messages", script = "broadcast_3e",
     options = broadcast.options, limits = broadcast.limits[2], published = broadcast.published,
-    also = "partition" },
-  { name = "4", title = "Grow-only counter", script = "g_counter_4",
+    check = SAME_DATA, also = PARTITIONS },
+  { name = "4", title = "Grow-only counter", script = "g_counter_4", check = SAME_DATA,
     options = "-w g-counter --node-count 3 --rate 100 --time-limit 20 --nemesis partition" },
-  { name = "5a", title = "Kafka-style log on one node", script = "kafka_5a",
+  { name = "5a", title = "Kafka-style log on one node", script = "kafka_5a", check = COMMITS,
     options = "-w kafka --node-count 1 --concurrency 2n --rate 1000 --time-limit 20" },
-  { name = "5b", title = "Kafka-style log on several nodes", script = "kafka_5b",
+  { name = "5b", title = "Kafka-style log on several nodes", script = "kafka_5b", check = COMMITS,
     options = "-w kafka --node-count 2 --concurrency 2n --rate 1000 --time-limit 20" },
-  { name = "5c", title = "Efficient kafka-style log", script = "kafka_5c",
+  { name = "5c", title = "Efficient kafka-style log", script = "kafka_5c", check = COMMITS,
     options = "-w kafka --node-count 2 --concurrency 2n --rate 1000 --time-limit 20" },
   { name = "6a", title = "Transactions on one node", script = "txn_6a",
     options = "-w txn-rw-register --node-count 1 --concurrency 2n --rate 1000 --time-limit 20 "
       .. "--consistency-models read-uncommitted --availability total" },
-  { name = "6b", title = "Read-uncommitted transactions", script = "txn_6b",
+  { name = "6b", title = "Read-uncommitted transactions", script = "txn_6b", check = SAME_DATA,
     options = "-w txn-rw-register --node-count 2 --concurrency 2n --rate 1000 --time-limit 20 "
       .. "--consistency-models read-uncommitted --availability total --nemesis partition" },
-  { name = "6c", title = "Read-committed transactions", script = "txn_6c",
+  { name = "6c", title = "Read-committed transactions", script = "txn_6c", check = SAME_DATA,
     options = "-w txn-rw-register --node-count 2 --concurrency 2n --rate 1000 --time-limit 20 "
       .. "--consistency-models read-committed --availability total --nemesis partition" },
 }
@@ -154,13 +178,15 @@ challenges.tasks = {
 --- Maelstrom's other workloads as challenges, with options from its tutorial. `served` is the share
 -- of operations that must get an answer for a pass without doubts.
 challenges.others = {
-  { name = "g-set", title = "Grow-only set", script = "g_set",
+  { name = "g-set", title = "Grow-only set", script = "g_set", check = SAME_DATA,
     options = "-w g-set --node-count 5 --rate 10 --time-limit 30 --nemesis partition" },
-  { name = "pn-counter", title = "Up-down counter", script = "pn_counter",
+  { name = "pn-counter", title = "Up-down counter", script = "pn_counter", check = SAME_DATA,
     options = "-w pn-counter --node-count 5 --rate 10 --time-limit 30 --nemesis partition" },
   { name = "txn-list-append", title = "Serializable transactions", script = "txn_list_append",
+    check = SAME_DATA,
     options = "-w txn-list-append --node-count 2 --rate 100 --time-limit 10" },
-  { name = "lin-kv", title = "Linearizable registers", script = "lin_kv", served = 0.5,
+  { name = "lin-kv", title = "Linearizable registers", script = "lin_kv",
+    check = SAME_DATA, served = 0.5,
     options = "-w lin-kv --node-count 3 --concurrency 4n --rate 30 --time-limit 60 "
       .. "--nemesis partition" },
 }

@@ -122,13 +122,9 @@ function last_run.remember(seen, opts)
   system.write(folder .. "/" .. NAME, is_text and encoded .. "\n" or "")
 end
 
---- Remembers the run that `challenge` has shown: the first failure, or else the first doubt, or
---- else the last pass.
----@param graded sim.Grade[]
-function last_run.remember_grades(graded)
-  local result = lists.find(graded, function(one) return not (one.is_passed or one.problem) end)
-    or lists.find(graded, function(one) return one.problem or one.doubts[1] end)
-    or graded[#graded]
+--- Remembers the run that `challenge` has shown.
+---@param result sim.Grade?
+function last_run.remember_grade(result)
   if not result then
     return
   end

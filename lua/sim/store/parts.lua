@@ -118,13 +118,22 @@ local function option_of(word)
   return word:match("^%-%-([%l-]+)")
 end
 
---- Whether the user named the faults of a part.
+--- Whether the options of a part name faults.
 ---@param data table
 ---@return boolean
 function parts.has_faults(data)
-  return lists.filter(data.format and data.options or {}, function(word)
-    return option_of(word) == "challenge" or lists.contains(sources.options, option_of(word))
-  end)[1] ~= nil
+  return lists.find(data.format and data.options or {}, function(word)
+    return lists.contains(sources.options, option_of(word))
+  end) ~= nil
+end
+
+--- The --challenge of a part.
+---@param data table
+---@return string?
+function parts.challenge(data)
+  return lists.map(data.format and data.options or {}, function(word)
+    return word:match("^%-%-challenge (.+)")
+  end)[1]
 end
 
 local function check_part(data, path, command, figures)
