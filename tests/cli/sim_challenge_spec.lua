@@ -139,7 +139,7 @@ describe("./sim challenge", function()
     local ran = challenge("3 challenges/broadcast_3d.lua --for 0.001")
     assert.equal(3, select(2, ran.out:gsub(" of 3 seeds passed", "")))
     assert.equal(2, select(2, ran.out:gsub(" of 1 seed passed", "")))
-    assert.matches("^ ✔ 3a ", ran.err)
+    assert.matches("^ %. 3a ", ran.err)
   end)
 
   it("prints what is known after an interrupt", function()

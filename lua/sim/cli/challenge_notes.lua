@@ -4,8 +4,9 @@
 local challenges = require "sim.options.challenges"
 
 local LOCAL_READS = "that a read returns only the node's own copy, without asking other nodes"
-local PARTITIONS = "no value is lost in a run with partitions. The limits do not apply there"
-local COMMITS = "a commit at one node is listed by the other within 10 s, and both end with the "
+local PARTITIONS = "no value is lost or doubled in a run with partitions of up to 15 s. The limits "
+  .. "do not apply there"
+local COMMITS = "each node lists the load's commits before the final polls, and both end with the "
   .. "same messages"
 local REPLICAS = "both nodes end with the same data, and the writes of two transactions do not "
   .. "interleave (G0)"
@@ -20,7 +21,8 @@ local NOTES = {
   ["3e"] = { also = PARTITIONS, unchecked = LOCAL_READS },
   ["4"] = { unchecked = "that the nodes are stateless and keep the count in [`seq-kv`](#seq-kv); "
     .. "and that the sum is right within a few seconds, since the final reads come after 10 s" },
-  ["5a"] = { also = "a listed offset was committed, and does not vanish" },
+  ["5a"] = { also = "a listed offset was committed, and the node lists the load's commits before "
+    .. "the final polls" },
   ["5b"] = { advice = LIN_KV, also = COMMITS },
   ["5c"] = { advice = LIN_KV, also = COMMITS,
     unchecked = "that you improve on 5b in messages, failed `cas` requests, latency and "

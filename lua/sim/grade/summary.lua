@@ -24,10 +24,12 @@ local WIDTH = 80
 local function step_of(result)
   local attempt = result.is_passed and result.doubted or result.shown
   if result.is_passed and not result.doubted then
-    return { heading = "Other runs may still break it. This searches for one",
-      command = printer.command(
-        description.only(assert(result.opts), { "bin", "native", "wasm", "real-time" }),
-        { command = "explore --challenge " .. result.task.name, any_seed = true }) }
+    local bare = description.only(assert(result.opts), { "bin", "native", "wasm", "real-time" })
+    return next_step.race_detector(bare,
+      { command = "challenge " .. result.task.name .. " --seeds 1", any_seed = true })
+      or { heading = "Other runs may still break it. This searches for one",
+        command = printer.command(bare,
+          { command = "explore --challenge " .. result.task.name, any_seed = true }) }
   elseif not attempt then
     return nil
   end

@@ -19,6 +19,7 @@ local overload = require "sim.grade.overload"
 local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
 local results = require "sim.run.results"
+local timing = require "sim.record.timing"
 local verdicts = require "sim.show.verdict"
 local workloads = require "sim.workloads"
 
@@ -32,7 +33,7 @@ local TICK = 0.05 -- simulated seconds between two looks at these
 local SAMPLING = 0.25 -- seconds between two looks at the load of this machine
 local EVIDENCE = 4 -- rows about the history
 local MAX_WORK = 24e6 -- of a run in virtual time, in messages of a script; a few minutes
-local AFTER_QUIET = "10 s after the load and the faults, "
+local AFTER_QUIET = "%g s after the load and the faults, "
 local SLOW = "It has too many messages and timers for virtual time"
 local STORMY = "A storm of messages would take too long in virtual time"
 local OVERLOADED = "It failed in real time, but this machine was overloaded. Try again with less "
@@ -118,7 +119,7 @@ local function collect_notes(run, decision, attempt)
   end
   attempt.doubt, attempt.evidence = headline.reservation(run, decision), evidence[1]
   if attempt.doubt and finding.first({ decision.cause }, "diverged") then
-    attempt.doubt = AFTER_QUIET .. attempt.doubt
+    attempt.doubt = AFTER_QUIET:format(timing.QUIET) .. attempt.doubt
   end
   attempt.is_calm = lists.filter(verdict.faults, function(of) return of.windows == 0 end)[1] ~= nil
 end
@@ -213,7 +214,8 @@ local function attempt_of(run, has_fallen_back)
     attempt.agree = not finding.first(findings, "diverged", "different commits")
     local apart = finding.first(finding.unexplained(findings), "diverged", "different commits")
     local is_news = apart ~= decision.cause and not lists.find(findings, finding.refutes_history)
-    attempt.difference = apart and is_news and AFTER_QUIET .. headline.phrase(apart, run) or nil
+    attempt.difference = apart and is_news
+      and AFTER_QUIET:format(timing.QUIET) .. headline.phrase(apart, run) or nil
   end
   collect_notes(run, decision, attempt)
   local wide = decision.valid ~= true and lists.find(run.findings, function(found)
