@@ -122,9 +122,9 @@ describe("the runs of a challenge", function()
 
   it("say that they lack the --topology of the author's line", function()
     os.execute("mkdir " .. sh:path("tree"))
-    sh:write("tree/mine.lua", shell.read("challenges/broadcast_3b.lua"))
-    sh:write("tree/README.md", "maelstrom test -w broadcast --bin mine.lua --node-count 25 "
-      .. "--latency 100 --topology tree4")
+    sh:write("tree/broadcast.lua", shell.read("challenges/broadcast_3b.lua"))
+    sh:write("tree/README.md", "maelstrom test -w broadcast --bin broadcast.lua "
+      .. "--node-count 25 --latency 100 --topology tree4")
     local ran = sim("challenge 3d tree --seeds 1")
     assert.matches("without its %-%-topology", ran.err)
     local command = ran.out:match("sim (test .-tree4)")

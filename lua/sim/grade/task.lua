@@ -211,7 +211,9 @@ local function attempt_of(run, has_fallen_back)
   local exit = finding.first(run.findings, "exited")
   attempt.exit_place = exit and (((exit.evidence.problem or {}).crash or ""):match("^.-:%d+") or "")
   if run.contents and not finding.first(findings, "cannot judge") then
-    attempt.agree = not finding.first(findings, "diverged", "different commits")
+    if run.opts.node_count > 1 then
+      attempt.agree = not finding.first(findings, "diverged", "different commits")
+    end
     local apart = finding.first(finding.unexplained(findings), "diverged", "different commits")
     local is_news = apart ~= decision.cause and not lists.find(findings, finding.refutes_history)
     attempt.difference = apart and is_news
