@@ -14,6 +14,9 @@
 #include <stdio.h>
 #include <string.h>
 
+/* A table may hold secrets, so everybody but the log gets this in place of its contents. */
+static const char withheld[] = "the script's error is not a string; see the node's log";
+
 /* Where a task has lacked memory, before a colon: its line, or else its handler. `t` may be NULL. */
 static const char *place_of_shortage(const struct task *t, struct error *room)
 {
@@ -171,9 +174,9 @@ int task_handle_error(lua_State *L)
     return 1;
   }
   slips_explain(L);
-  contents_replace(L, -1);
+  const int has_contents = contents_replace(L, -1);
   const char *text = state_error_text(L, LUA_ERRRUN);
-  monitor_error(node_of(L), text);
+  monitor_error(node_of(L), has_contents ? withheld : text);
   observer_note(node_of(L), NODE_TASK_RAISES, text);
   luaL_traceback(L, L, text, 1); // text traceback
   log_traceback(L, text, lua_tostring(L, -1));
@@ -181,6 +184,8 @@ int task_handle_error(lua_State *L)
   const struct platform *platform = &node_of(L)->platform;
   if (platform->vtable->uncaught != NULL)
     platform->vtable->uncaught(platform->ctx);
+  if (has_contents)
+    lua_pushstring(L, withheld);
   return 1;
 }
 
@@ -189,8 +194,12 @@ int64_t task_error(lua_State *L, int status, struct slice *text)
   struct node *n = node_of(L);
   const char *place = watchdog_shortage();
   const int is_crash = !is_answer(L, lua_gettop(L));
-  if (is_crash && status == LUA_OK)
-    contents_replace(L, -1);
+  if (is_crash && status == LUA_OK && contents_replace(L, -1) &&
+      n->current->message.msg_id.is_there) { /* otherwise the text goes to the log */
+    lua_pushfstring(L, "a handler has returned the error %s", lua_tostring(L, -1));
+    node_log(n, slice_of(lua_tostring(L, -1)));
+    lua_pushstring(L, withheld);
+  }
   if (is_crash)
     *text = slice_of(state_error_text(L, status));
   if (is_crash && status == LUA_ERRMEM) { /* Lua has called no error handler, which would log it */

@@ -6,23 +6,24 @@
 
 enum { MAX_BYTES = 1000, MAX_FIELDS = 100 };
 
-void contents_replace(lua_State *L, int index)
+int contents_replace(lua_State *L, int index)
 {
   if (!lua_istable(L, index) && lua_type(L, index) != LUA_TUSERDATA)
-    return;
+    return 0;
   index = lua_absindex(L, index);
   luaL_checkstack(L, SNAPSHOT_SLOTS + 1, NULL);
   if (lua_istable(L, index) && luaL_getmetafield(L, index, "__tostring") != LUA_TNIL) {
     lua_pop(L, 1);
-    return;
+    return 0;
   }
   struct snapshot_context context;
   struct snapshot copy = {0};
   struct bytes *text = &state_data(L)->text;
   text->length = 0;
   lua_pushvalue(L, index);
-  const int is_shown = snapshot_context_init(&context, node_of(L), L) == 0 &&
-                       snapshot_take(&copy, &context, L) == 0 &&
+  const int has_context = snapshot_context_init(&context, node_of(L), L) == 0;
+  context.keeps_masks = 1;
+  const int is_shown = has_context && snapshot_take(&copy, &context, L) == 0 &&
                        snapshot_root(&copy)->value.type >= SNAPSHOT_TABLE &&
                        snapshot_print_root(&copy, MAX_BYTES, MAX_FIELDS, text) == 0;
   lua_pop(L, 1);
@@ -32,4 +33,5 @@ void contents_replace(lua_State *L, int index)
     lua_pushlstring(L, text->data, text->length);
     lua_replace(L, index);
   }
+  return is_shown;
 }

@@ -42,6 +42,11 @@ int snapshot_push_field(lua_State *L, const char *name)
   return LUA_TNIL;
 }
 
+static int has_our_prefix(const char *name)
+{
+  return strncmp(name, "hearsay.", strlen("hearsay.")) == 0;
+}
+
 static int is_our_module(const char *name)
 {
   static const char *const standard[] = {"_G", "cjson",   "coroutine", "debug", "io",  "math",
@@ -49,7 +54,7 @@ static int is_our_module(const char *name)
   for (size_t i = 0; i < sizeof standard / sizeof *standard; i++)
     if (strcmp(name, standard[i]) == 0)
       return 1;
-  return strcmp(name, "hearsay") == 0 || strncmp(name, "hearsay.", strlen("hearsay.")) == 0;
+  return strcmp(name, "hearsay") == 0 || has_our_prefix(name);
 }
 
 int snapshot_context_init(struct snapshot_context *c, struct node *n, lua_State *L)
@@ -115,6 +120,19 @@ static int is_lazy(lua_State *L)
   const int has_mark = lua_topointer(L, -1) == state_data(L)->lazy_mark.address;
   lua_pop(L, 1);
   return has_mark;
+}
+
+/* A script may hide fields with __tostring. Our own types, such as errors, hide none. */
+static int is_masked(lua_State *L)
+{
+  if (!lua_getmetatable(L, -1))
+    return 0;
+  const int has_text = snapshot_push_field(L, "__tostring") != LUA_TNIL;
+  lua_pop(L, 1);
+  (void)snapshot_push_field(L, "__name");
+  const int is_ours = has_our_prefix(string_at(L, -1));
+  lua_pop(L, 2);
+  return has_text && !is_ours;
 }
 
 /* --- atoms ------------------------------------------------------------------- */
@@ -263,6 +281,8 @@ static void copy(struct copier *c, struct snapshot_atom key, int depth)
     copy_library_object(c, &e, depth);
   else if (type == LUA_TTABLE && is_lazy(c->L))
     copy_lazy_list(c, &e);
+  else if (type == LUA_TTABLE && c->context->keeps_masks && is_masked(c->L))
+    e.value = text_atom(c, SNAPSHOT_WORDS, SLICE("(has __tostring)"));
   else if (type == LUA_TTABLE)
     copy_table(c, &e, depth);
   else if (class >= CLASS_COLLECTION)

@@ -49,6 +49,7 @@ struct snapshot_context {
   uint64_t work;       /* entries visited so far */
   int depth;           /* at most SNAPSHOT_DEPTH; each level less needs two slots less */
   int opens_protocols; /* it treats their objects as data */
+  int keeps_masks;     /* it opens no table to which the script has given a __tostring */
   int is_thorough;     /* it counts the fields of large tables, and keeps more of strings */
 };
 
