@@ -61,12 +61,12 @@ int snapshot_context_init(struct snapshot_context *c, struct node *n, lua_State 
 {
   int result = 0;
   *c = (struct snapshot_context){.node = n, .depth = SNAPSHOT_DEPTH};
-  lua_pushvalue(L, LUA_REGISTRYINDEX);
-  if (snapshot_push_field(L, LUA_LOADED_TABLE) == LUA_TTABLE)
-    for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1)) // registry loaded name module
+  /* The registry has this key, so the look-up makes no string. */
+  if (lua_getfield(L, LUA_REGISTRYINDEX, LUA_LOADED_TABLE) == LUA_TTABLE)
+    for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1)) // loaded name module
       if (lua_istable(L, -1) && is_our_module(string_at(L, -2)))
         result |= map_set(&c->modules, address_of(L, -1), n);
-  lua_pop(L, 2);
+  lua_pop(L, 1);
   return result;
 }
 
