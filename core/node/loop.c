@@ -48,18 +48,6 @@ static int feed(struct node *n, const struct posix *p, struct lines *lines, int 
   return 0;
 }
 
-/* The clock stands still in a turn, and its requests leave at its end. So their time-outs begin
- * then. A short turn is not worth the work. */
-static void start_time_outs(struct node *n, const struct posix *p, int64_t first_id)
-{
-  enum { SHORT_TURN_US = 2000 };
-  if (first_id == n->next_msg_id)
-    return;
-  const int64_t turn_us = posix_turn_us(p);
-  if (turn_us > SHORT_TURN_US)
-    task_delay_requests(n, first_id, turn_us);
-}
-
 int loop_run(struct node *n, struct posix *p, struct error *e)
 {
   struct lines lines;
@@ -88,7 +76,8 @@ int loop_run(struct node *n, struct posix *p, struct error *e)
     if (has_room && has_lines)
       has_lines = feed(n, p, &lines, in == POSIX_END);
     node_advance(n);
-    start_time_outs(n, p, first_id);
+    if (first_id != n->next_msg_id)
+      task_start_time_outs(n, first_id);
     if (in == POSIX_END && !n->input_is_closed) {
       node_close_input(n);
       give_up_us = p->now_us + DRAIN_US;

@@ -92,6 +92,13 @@ static inline struct node *node_of(lua_State *L)
   return state_data(L)->owner;
 }
 
+/* How far `now_us` is behind, since the clock stands still in a turn. */
+static inline int64_t node_turn_us(const struct node *n)
+{
+  const struct platform *p = &n->platform;
+  return p->vtable->turn_us == NULL ? 0 : p->vtable->turn_us(p->ctx);
+}
+
 /* Each writes a line of diagnostics with the time and the node's id. */
 void node_log(struct node *n, struct slice text);
 ERROR_FORMATS(2, 3)

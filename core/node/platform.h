@@ -14,6 +14,10 @@ struct platform_vtable {
   /* Never goes back. Starts at an arbitrary value, which differs between nodes. */
   int64_t (*monotonic_us)(void *ctx);
 
+  /* How long the running turn has taken. The clock above stands still meanwhile. NULL where a turn
+   * takes no time. */
+  int64_t (*turn_us)(void *ctx);
+
   /* Time since 1970-01-01 UTC; may jump either way. Callable from any thread. */
   int64_t (*wall_us)(void *ctx);
 

@@ -19,6 +19,11 @@ static int64_t monotonic_us(void *ctx)
   return ((const struct posix *)ctx)->now_us;
 }
 
+static int64_t turn_us(void *ctx)
+{
+  return system_clock_us(CLOCK_MONOTONIC) - monotonic_us(ctx);
+}
+
 static int64_t wall_us(void *ctx)
 {
   (void)ctx;
@@ -100,6 +105,7 @@ static int remove_file(void *ctx, struct slice node, struct slice name, struct e
 
 static const struct platform_vtable vtable = {
   .monotonic_us = monotonic_us,
+  .turn_us = turn_us,
   .wall_us = wall_us,
   .random = random_bits,
   .send = send_line,
@@ -145,11 +151,6 @@ void posix_free(struct posix *p)
     (void)fcntl(p->out, F_SETFL, p->out_flags);
   storage_free(&p->storage);
   bytes_free(&p->output);
-}
-
-int64_t posix_turn_us(const struct posix *p)
-{
-  return system_clock_us(CLOCK_MONOTONIC) - p->now_us;
 }
 
 int posix_wait(struct posix *p, int want, int64_t deadline_us)

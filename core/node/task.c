@@ -321,6 +321,14 @@ void task_hand_over(struct heap *queue)
   t->node->successor = t;
 }
 
+/* Work before a wait does not count towards its time-out. A short turn changes no deadline. */
+static int64_t time_out_delay_us(const struct node *n)
+{
+  enum { SHORT_TURN_US = 2000 };
+  const int64_t turn_us = node_turn_us(n);
+  return turn_us > SHORT_TURN_US ? turn_us : 0;
+}
+
 static void leave_queue(struct waiter *self)
 {
   struct task *t = (struct task *)((char *)self - offsetof(struct task, alarm));
@@ -337,7 +345,8 @@ void task_wait_at_most(struct task *t, struct heap *queue, int64_t timeout_us)
   t->queue = queue;
   t->has_timed_out = 0;
   t->alarm.wake = leave_queue;
-  heap_insert(&t->node->waiting, &t->alarm.item, t->node->now_us + timeout_us);
+  heap_insert(&t->node->waiting, &t->alarm.item,
+              t->node->now_us + time_out_delay_us(t->node) + timeout_us);
 }
 
 /* --- requests ------------------------------------------------------------------------- */
@@ -373,8 +382,11 @@ int task_request(struct task *t, struct slice dest, int index, int64_t timeout_u
   return 0;
 }
 
-void task_delay_requests(struct node *n, int64_t first_id, int64_t delay_us)
+void task_start_time_outs(struct node *n, int64_t first_id)
 {
+  const int64_t delay_us = time_out_delay_us(n);
+  if (delay_us == 0)
+    return;
   for (int64_t id = first_id; id < n->next_msg_id; id++) {
     struct task *t = map_get(&n->rpcs, (uint64_t)id);
     if (t == NULL)

@@ -44,8 +44,8 @@ void task_sleep(struct task *t, int64_t duration_us);
  * with nil, and whether the node's input has ended. Returns 0, or -1 with `e` filled. */
 int task_request(struct task *t, struct slice dest, int index, int64_t timeout_us, struct error *e);
 
-/* Delays the time-outs of the open requests from a msg_id on. */
-void task_delay_requests(struct node *n, int64_t first_id, int64_t delay_us);
+/* Requests leave at the end of a turn. Call this then, with the turn's first msg_id. */
+void task_start_time_outs(struct node *n, int64_t first_id);
 
 /* Makes all open requests time out in the next turn. */
 void task_fail_requests(struct node *n);
