@@ -2,6 +2,7 @@
  * scripts as the module `hearsay`.
  * @module hearsay.core */
 #include "bind/bind.h"
+#include "node/handover.h"
 #include "node/inspect/contents.h"
 #include "node/message.h"
 #include "node/node.h"
@@ -117,11 +118,24 @@ static int every_from(lua_State *L)
   return 1;
 }
 
-/* hand_over(condition): see task_hand_over. */
+/* hand_over(condition): see handover_to_next. */
 static int hand_over(lua_State *L)
 {
-  task_hand_over(luaL_checkudata(L, 1, CONDITION_TYPE));
+  handover_to_next(luaL_checkudata(L, 1, CONDITION_TYPE));
   return 0;
+}
+
+/* hand_to_all(condition): see handover_to_all. */
+static int hand_to_all(lua_State *L)
+{
+  handover_to_all(luaL_checkudata(L, 1, CONDITION_TYPE));
+  return 0;
+}
+
+/* await_postponed(): see handover_wait_for_postponed. */
+static int await_postponed(lua_State *L)
+{
+  return handover_wait_for_postponed(task_that_may_wait(L, "group:add")) ? lua_yield(L, 0) : 0;
 }
 
 /* running(): identifies the running coroutine until it ends, and lets the node reuse it then. */
@@ -352,6 +366,8 @@ int bind_core(lua_State *L)
                                        {"has_opened_log", has_opened_log},
                                        {"every_from", every_from},
                                        {"hand_over", hand_over},
+                                       {"hand_to_all", hand_to_all},
+                                       {"await_postponed", await_postponed},
                                        {"running", running},
                                        {"note_failure", note_failure},
                                        {"will_retry", will_retry},

@@ -1,5 +1,6 @@
 #include "node/node.h"
 
+#include "node/handover.h"
 #include "node/hooks.h"
 #include "node/inspect/contents.h"
 #include "node/message.h"
@@ -396,11 +397,14 @@ void node_advance(struct node *n)
     struct waiter *w = (struct waiter *)heap_pop(&n->waiting);
     w->wake(w);
   }
+  handover_end_turn(n);
 }
 
 int64_t node_next_deadline_us(const struct node *n)
 {
   const struct heap_item *first = n->waiting.first;
+  if (n->postponed.first != NULL)
+    return n->now_us;
   return first == NULL ? NODE_NEVER : first->deadline_us;
 }
 

@@ -53,7 +53,11 @@ struct node {
   struct error run_away; /* why the watchdog ended a task, or empty */
   int is_incomplete;     /* a lack of memory has cut a task short */
 
-  struct task *successor; /* see task_hand_over */
+  /* See handover.h. */
+  struct task *successor; /* the running task has passed a lock to it */
+  struct heap postponed;  /* a wait queue */
+  int64_t share_end_us;   /* from the start of the turn; 0: the share has not begun */
+
   struct long_waits long_waits;
 
   struct figures received, measures; /* by type, and by name */

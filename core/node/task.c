@@ -286,39 +286,19 @@ void task_wait_in(struct task *t, struct heap *queue)
   heap_insert(queue, &t->waiter.item, 0);
 }
 
+struct task *task_wake_first(struct heap *queue)
+{
+  struct task *t = (struct task *)heap_pop(queue);
+  if (t->alarm.item.sequence != 0)
+    heap_remove(&t->node->waiting, &t->alarm.item);
+  task_sleep(t, 0);
+  return t;
+}
+
 void task_wake_all(struct heap *queue)
 {
-  while (queue->first != NULL) {
-    struct task *t = (struct task *)heap_pop(queue);
-    if (t->alarm.item.sequence != 0)
-      heap_remove(&t->node->waiting, &t->alarm.item);
-    task_sleep(t, 0);
-  }
-}
-
-/* Also runs the tasks that it hands over to. Their number is bounded, since they may queue again. */
-static void wake_with_successors(struct waiter *self)
-{
-  struct task *t = (struct task *)self;
-  struct node *n = t->node;
-  for (size_t left = n->busy_count;; left--) {
-    n->successor = NULL;
-    task_resume(t, 0);
-    t = n->successor;
-    if (t == NULL || left == 0)
-      return;
-    heap_remove(&n->waiting, &t->waiter.item);
-  }
-}
-
-void task_hand_over(struct heap *queue)
-{
-  struct task *t = (struct task *)queue->first;
-  if (t == NULL)
-    return;
-  task_wake_all(queue);
-  t->waiter.wake = wake_with_successors;
-  t->node->successor = t;
+  while (queue->first != NULL)
+    (void)task_wake_first(queue);
 }
 
 /* Work before a wait does not count towards its time-out. A short turn changes no deadline. */

@@ -54,9 +54,8 @@ void task_fail_requests(struct node *n);
 void task_wait_in(struct task *t, struct heap *queue);
 void task_wake_all(struct heap *queue);
 
-/* As task_wake_all, for the one task that is next at a lock. If that task hands over before it
- * waits again, its successor runs in the same turn. So a queue does not cost a turn for each task. */
-void task_hand_over(struct heap *queue);
+/* The same for the oldest task of a queue that is not empty. Returns that task. */
+struct task *task_wake_first(struct heap *queue);
 
 /* As task_wait_in, with a time-out. The queue must live as long as the task waits. */
 void task_wait_at_most(struct task *t, struct heap *queue, int64_t timeout_us);

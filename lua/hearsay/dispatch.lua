@@ -42,6 +42,7 @@ local dispatch = {
   will_retry = node.will_retry,
   every_from = node.every_from, -- (delay, period, fn): a periodic timer with its own first delay
   hand_over = node.hand_over, running = node.running, -- for locks: see core/bind/core.c
+  hand_to_all = node.hand_to_all, await_postponed = node.await_postponed, -- for group commit
   pending = node.pending, -- counts the tasks that have not ended, and the pending timers
 }
 local note_failure = node.note_failure
@@ -49,7 +50,7 @@ node.will_retry, node.every_from, node.note_failure = nil, nil, nil
 node.load_file, node.max_line, node.shortages, node.report_error = nil, nil, nil, nil
 node.replica, node.stored, node.counted, node.next_slice = nil, nil, nil, nil
 node.has_opened_log, node.hand_over, node.running = nil, nil, nil
-node.pending = nil
+node.pending, node.hand_to_all, node.await_postponed = nil, nil, nil
 
 -- For `last_on_init`: whether nothing is left to run but that function and the reply to init.
 function dispatch.is_set_up()

@@ -1,7 +1,8 @@
 -- The batches of tasks.group_commit. One task of each batch, its leader, queues for the lock and
--- flushes. The others wait for it, and go on together. If a limit ends the leader before the flush,
+-- flushes. The others wait for it, and go on in order. If a limit ends the leader before the flush,
 -- the next task leads.
 
+local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
 local misuse = require "hearsay.internal.misuse"
@@ -42,7 +43,7 @@ end
 ---@param batch hearsay.internal.batches.Batch
 local function release(batch)
   batch.has_leader = false
-  batch.released:notify()
+  dispatch.hand_to_all(batch.released)
 end
 
 local Batch = { __close = release }
@@ -67,6 +68,7 @@ function Batches:flush_once(batch)
     return
   end
   node.sleep(math.max(0, batch.due - node.now()))
+  dispatch.await_postponed() -- the callers of the last batch go on first
   if self.open == batch then
     self.open = nil
   end

@@ -1,0 +1,90 @@
+#include "node/handover.h"
+
+#include "node/task.h"
+
+enum { MIN_SHARE_US = 4000 };
+
+/* The share begins at the first call in a turn, so at least one task runs. */
+static int is_share_used(struct node *n)
+{
+  const int64_t turn_us = node_turn_us(n);
+  if (n->share_end_us == 0)
+    n->share_end_us = turn_us + (turn_us > MIN_SHARE_US ? turn_us : MIN_SHARE_US);
+  return turn_us >= n->share_end_us;
+}
+
+static void run_alone(struct waiter *self)
+{
+  task_resume((struct task *)self, 0);
+}
+
+/* The number of successors is bounded too, since they may queue again and take no time. */
+static void run_with_successors(struct waiter *self)
+{
+  struct task *t = (struct task *)self;
+  struct node *n = t->node;
+  for (size_t left = n->busy_count;; left--) {
+    n->successor = NULL;
+    task_resume(t, 0);
+    t = n->successor;
+    if (t == NULL || left == 0 || is_share_used(n))
+      return;
+    heap_remove(&n->waiting, &t->waiter.item);
+  }
+}
+
+static void postpone(struct task *t, void (*run)(struct waiter *self))
+{
+  t->waiter.wake = run;
+  task_wait_in(t, &t->node->postponed);
+}
+
+static void run_or_postpone(struct task *t, void (*run)(struct waiter *self))
+{
+  if (t->node->postponed.first != NULL || is_share_used(t->node))
+    postpone(t, run);
+  else
+    run(&t->waiter);
+}
+
+static void wake_alone(struct waiter *self)
+{
+  run_or_postpone((struct task *)self, run_alone);
+}
+
+static void wake_with_successors(struct waiter *self)
+{
+  run_or_postpone((struct task *)self, run_with_successors);
+}
+
+void handover_to_next(struct heap *queue)
+{
+  if (queue->first == NULL)
+    return;
+  struct task *t = task_wake_first(queue);
+  t->waiter.wake = wake_with_successors;
+  t->node->successor = t;
+}
+
+void handover_to_all(struct heap *queue)
+{
+  while (queue->first != NULL)
+    task_wake_first(queue)->waiter.wake = wake_alone;
+}
+
+int handover_wait_for_postponed(struct task *t)
+{
+  if (t->node->postponed.first == NULL)
+    return 0;
+  postpone(t, run_alone);
+  return 1;
+}
+
+void handover_end_turn(struct node *n)
+{
+  while (n->postponed.first != NULL && !is_share_used(n)) {
+    struct waiter *w = (struct waiter *)heap_pop(&n->postponed);
+    w->wake(w);
+  }
+  n->share_end_us = 0;
+}
