@@ -57,4 +57,7 @@ int bind_push_decoded(lua_State *L, struct slice items);
 /* Checks argument 1 in a method of a type from bind_new_type. Faster than luaL_checkudata. */
 void *bind_check_self(lua_State *L, const char *type);
 
+/* abandon_log(log) of hearsay.core: closes a log, after wal_abandon. */
+int bind_abandon_log(lua_State *L);
+
 #endif

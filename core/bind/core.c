@@ -360,6 +360,7 @@ static int print(lua_State *L)
 int bind_core(lua_State *L)
 {
   static const luaL_Reg functions[] = {{"after", after},
+                                       {"abandon_log", bind_abandon_log},
                                        {"condition", condition},
                                        {"contents", contents},
                                        {"every", every},

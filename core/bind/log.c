@@ -590,6 +590,14 @@ static int close_logs(lua_State *L)
   return 0;
 }
 
+int bind_abandon_log(lua_State *L)
+{
+  struct logs *l = check(L);
+  if (l->disk != NULL)
+    wal_abandon(&l->disk->wal);
+  return close_logs(L);
+}
+
 int bind_log(lua_State *L)
 {
   static const luaL_Reg methods[] = {

@@ -150,6 +150,14 @@ void wal_init(struct wal *w, struct log *log, struct slice name, size_t max_byte
   log_use_store(log, &w->store);
 }
 
+void wal_abandon(struct wal *w)
+{
+  const struct wal_file *f = &w->current;
+  struct error ignored;
+  if (f->obstacle.text[0] == '\0' && f->noted < f->bytes)
+    (void)f->file->vtable->truncate(f->file, f->noted, &ignored);
+}
+
 void wal_close(struct wal *w)
 {
   wal_file_close(&w->rewrite.next);

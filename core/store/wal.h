@@ -59,6 +59,9 @@ struct wal {
 void wal_init(struct wal *w, struct log *log, struct slice name, size_t max_bytes,
               void (*changed)(void *ctx), void *ctx);
 
+/* Tries to cut the unsynced changes off the file, which needs no room. Only wal_close may follow. */
+void wal_abandon(struct wal *w);
+
 /* Closes the files. */
 void wal_close(struct wal *w);
 

@@ -43,6 +43,7 @@ local dispatch = {
   every_from = node.every_from, -- (delay, period, fn): a periodic timer with its own first delay
   hand_over = node.hand_over, running = node.running, -- for locks: see core/bind/core.c
   hand_to_all = node.hand_to_all, await_postponed = node.await_postponed, -- for group commit
+  abandon_log = node.abandon_log, -- closes a log, and removes its unsynced changes from the disk
   pending = node.pending, -- counts the tasks that have not ended, and the pending timers
 }
 local note_failure = node.note_failure
@@ -50,7 +51,7 @@ node.will_retry, node.every_from, node.note_failure = nil, nil, nil
 node.load_file, node.max_line, node.shortages, node.report_error = nil, nil, nil, nil
 node.replica, node.stored, node.counted, node.next_slice = nil, nil, nil, nil
 node.has_opened_log, node.hand_over, node.running = nil, nil, nil
-node.pending, node.hand_to_all, node.await_postponed = nil, nil, nil
+node.pending, node.hand_to_all, node.await_postponed, node.abandon_log = nil, nil, nil, nil
 
 -- For `last_on_init`: whether nothing is left to run but that function and the reply to init.
 function dispatch.is_set_up()

@@ -43,11 +43,13 @@ local function drop_others(file, new)
   end
 end
 
---- Writes a copy unless it is there, and then waits for the disk. Raises if that fails.
+--- Writes a copy unless it is there, and then waits for the disk. If that fails, it frees the
+--- copy's space and raises.
 ---@param key string
 ---@param next_piece fun(): string?
 function copies.write(key, next_piece)
   local file <close> = assert(journals.open(copies.FILE))
+  local _ <close> = setmetatable({}, { __close = function() dispatch.abandon_log(file) end })
   if not is_complete(file, key) then
     drop(file, key) -- a crash may have left a part
     for piece in next_piece do
