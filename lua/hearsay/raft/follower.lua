@@ -206,6 +206,9 @@ function Follower:on_append(id, body)
   end
   if body.part then
     server.machine:replay() -- before the snapshot hides the entries
+    if server.machine.setup:delays_replay() then
+      return
+    end
   end
   if body.term == self.ignored_term or server.log.history and server.log.history.refusal then
     return

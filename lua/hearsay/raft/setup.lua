@@ -3,6 +3,13 @@
 -- The machine cannot simply wait for the functions of on_init: one may loop forever, or wait for
 -- the group. So it applies entries at once. If one raises a new error that the setup may explain,
 -- the machine stops, and later begins again from its snapshot.
+--
+-- - For an entry that it has applied before, it tries until every function of on_init has ended.
+--   While the script has another task or a timer, it tries for PATIENCE.
+-- - For a new entry it waits only for on_init, and only for PATIENCE; and not at all if the group
+--   is new, or if that function has called the group.
+-- - An upgrade waits PATIENCE for a follower's on_init, unless it is already in the log.
+-- - Nothing notices an early `apply` that gives another result without an error.
 
 local background = require "hearsay.raft.background"
 local dispatch = require "hearsay.dispatch"
@@ -76,6 +83,15 @@ end
 local function is_holding(self)
   local machine = self.server.machine
   return machine.failure and self.index > 0 and machine.failed_at == self.index
+end
+
+--- Whether the machine has yet to get past a held entry that only other scripts have applied. The
+--- server may have to refuse this script, so no snapshot must replace that entry.
+---@return boolean?
+function Setup:delays_replay()
+  local machine, history = self.server.machine, self.server.log.history
+  return history and self.index > machine.applied and machine:has_replay()
+    and history:is_new_to_script(self.index)
 end
 
 -- Has the machine begin again, without waiting for its next retry.
