@@ -125,6 +125,15 @@ function Operator:follow(page, heading, where)
   end
 end
 
+function Operator:share_backup(machine)
+  for _, name in ipairs({ "var/backups/raft.log", "var/backups/service.lua" }) do
+    local copy = shell.read(self:path(machine, name))
+    for _, id in ipairs(IDS) do
+      shell.write(self:path(id, name), copy)
+    end
+  end
+end
+
 function Operator:write(id)
   self.writes = self.writes + 1
   local item = "item " .. self.writes

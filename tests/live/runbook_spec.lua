@@ -42,10 +42,7 @@ describe("an operator who types the manual's commands", function()
     local operator = start(sh, lab, "hot", {})
     operator:follow(PAGE, "Back up a running Raft cluster", "n1")
     operator.cluster:insist("n0", { type = "add", item = "later" })
-    local copy = shell.read(operator:path("n1", "var/backups/raft.log"))
-    for id in ALL:gmatch("%S+") do
-      shell.write(operator:path(id, "var/backups/raft.log"), copy)
-    end
+    operator:share_backup("n1")
     operator:follow(PAGE, "Restore a Raft log", ALL)
     operator:write("n2")
     operator:check(assert, 1)
