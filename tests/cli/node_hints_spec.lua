@@ -41,11 +41,22 @@ describe("a printed table", function()
     assert.is_true(#log < 1200)
   end)
 
-  it("is the text of an error", function()
+  it("keeps a nested table with __tostring closed, unless it is one of our errors", function()
+    local log = run([[local login = setmetatable({ "secret" }, { __tostring = error })
+      print({ { login }, require("hearsay.errors").new("abort", "why") })]]).err
+    assert.matches('{{%(has __tostring%)}, {code = 14, .*text = "why"}}', log)
+  end)
+
+  it("is the text of an error in the log, but not in a reply", function()
     has("{why = 1}", run("error({ why = 1 })").err)
     for _, ending in ipairs({ "error({ why = 1 })", "return nil, { why = 1 }" }) do
-      has('"text":"{why = 1}"', run('node.on("go", function() ' .. ending .. " end)", GO).out)
+      local code = 'node.on("go", function() ' .. ending .. " end)"
+      local result = run(code, GO)
+      has("{why = 1}", result.err)
+      has('"code":13,"text":"the script\'s error is not a string; see the node\'s log"', result.out)
+      has("{why = 1}", run(code, (GO:gsub(',"msg_id":2', ""))).err)
     end
+    assert.not_matches("why", run("node.on_init(function() error({ why = 1 }) end)").out)
   end)
 end)
 
