@@ -197,7 +197,7 @@ describe("a Raft group", function()
     local TAKEN = " __index open sync limit set_term see_term follow lead set_leader commit_to "
       .. "compact restore options id ids quorum log term vote commit leader timing machine "
       .. "requests rejoin election follower status replication "
-      .. "change read leader_id is_leader on_leader time schedule cancel "
+      .. "change read leader_id is_leader on_leader time schedule cancel __hearsay_data "
     local host, server = bench.leader({ durable = true }, bench.CHECKED)
     server:on_leader(function() end)
     host:change("a")
