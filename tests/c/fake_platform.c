@@ -5,6 +5,11 @@ static int64_t monotonic_us(void *ctx)
   return ((const struct fake_platform *)ctx)->now_us;
 }
 
+static int64_t turn_us(void *ctx)
+{
+  return ((const struct fake_platform *)ctx)->turn_us;
+}
+
 static int64_t wall_us(void *ctx)
 {
   return FAKE_WALL_US + ((const struct fake_platform *)ctx)->now_us;
@@ -69,6 +74,7 @@ static int remove_file(void *ctx, struct slice node, struct slice name, struct e
 
 static const struct platform_vtable vtable = {
   .monotonic_us = monotonic_us,
+  .turn_us = turn_us,
   .wall_us = wall_us,
   .random = random_bits,
   .send = send_line,

@@ -11,6 +11,7 @@
 
 struct fake_platform {
   int64_t now_us;
+  int64_t turn_us;      /* how long the running turn has taken */
   uint64_t random;      /* returned by the next call */
   uint64_t random_step; /* added after each call */
   struct bytes sent;    /* lines */
