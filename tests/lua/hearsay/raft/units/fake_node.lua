@@ -195,7 +195,8 @@ local function new(ids, stored)
   host.dispatch = { handlers = {}, give_way = {}, keeps_disks = true, next_slice = function() end,
     running = coroutine.running, hand_over = function(signal) signal:notify() end,
     unfinished_inits = {}, is_set_up = function() return not host.is_setting_up end,
-    pending = function() return 0 end, abandon_log = function() end,
+    pending = function() return 0 end,
+    abandon_log = function() host.has_abandoned = true end,
     will_retry = function() end, shortages = function() return host.shortages end }
   function host.dispatch.place_of(id)
     for place, other in ipairs(ids) do

@@ -149,6 +149,7 @@ describe("A changed script that changes the data of its Raft snapshot", function
     assert.equal(7, reported(host))
     host:run(0.2)
     assert.matches("no copy: .*no sync", host.parts["raft note"])
+    assert.is_true(host.has_abandoned)
     host:part(8, bench.snapshot_text(OLD))
     host:run(0.2)
     assert.equal(1, host:count("a script changed"))

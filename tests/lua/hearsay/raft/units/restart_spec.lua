@@ -196,6 +196,21 @@ describe("Raft's replay", function()
     end
   end)
 
+  it("invariant 14: takes no snapshot while a timer may explain the error", function()
+    for _, is_setup in ipairs({ true, false }) do
+      local host = start(commit(start(), 3), { is_setting_up = true, unknown = NO_2.unknown })
+      function host.dispatch.pending() return 5 end
+      assert.is_nil((host:part(9, bench.snapshot_text({ 9 }))))
+      host.unknown = is_setup and {} or host.unknown
+      for _ = 1, 150 do
+        host:run(0.1)
+        host:part(9, bench.snapshot_text({ 9 }))
+      end
+      assert.same(is_setup and { 9 } or { 1 }, host.list)
+      assert.equal(is_setup, not host.server.log.history.refusal)
+    end
+  end)
+
   it("starts if memory runs out, and applies the rest later", function()
     local host = bench.start({ durable = true }, { stored = commit(start(), 3).disk.stored,
       before = function(new, options)

@@ -60,6 +60,23 @@ describe("Raft's wait for a script's setup", function()
     assert.same({ true, 1 }, { setup:hold(2, 2, "new"), checks })
   end)
 
+  it("delays a replay only before an entry of other scripts that the log still has", function()
+    local has_replay, first_new = true, 2
+    function machine.has_replay() return has_replay end
+    function server.log.history.is_new_to_script(_, index) return index >= first_new end
+    setup:hold(2, 1, "no table")
+    machine.applied = 1
+    assert.is_true(setup:delays_replay())
+    first_new = 3
+    assert.is_false(setup:delays_replay())
+    has_replay, first_new = false, 2
+    assert.is_false(setup:delays_replay())
+    has_replay, machine.applied = true, 2
+    assert.is_false(setup:delays_replay())
+    server.log.history, machine.applied = nil, 1
+    assert.is_nil(setup:delays_replay())
+  end)
+
   it("begins again once, when the setup has ended", function()
     setup:hold(3, 1, "no table")
     setup:poll()
