@@ -15,7 +15,7 @@ local node = require "hearsay"
 local items = {}
 local group = require("hearsay.raft").start { durable = true, deadline = 4,
   apply = function(item) items[item] = true end,
-  save = function() return items end, load = function(saved) items = saved end }
+  save = function() return items end, load = function(saved) items = saved end, %s }
 node.on("add", function(msg)
   local ok, err = group:change(msg.body.item)
   return ok and { type = "add_ok" }, err
@@ -26,11 +26,12 @@ node.on("read", function()
 end)]]
 
 local function steps_of(path, heading)
-  local section = assert((shell.read(path) .. "\n#"):match("\n## " .. heading .. "\n(.-)\n#"))
+  local section = assert((shell.read(path) .. "\n#"):match("\n##+ " .. heading .. "\n(.-)\n#"))
   local steps = {}
   for text in section:gsub("\n%d+%. ", "\0"):gmatch("\0([^\0]*)") do
     table.insert(steps, { commands = text:match("```sh\n(.-)```") or "",
-      shown = text:match("```text\n(.-)```") })
+      shown = text:match("```text\n(.-)```"), interrupts = text:find("Ctrl%-C"),
+      stop = text:match("Stop if the status reports `(.-)`") })
   end
   return steps
 end
@@ -56,12 +57,19 @@ function Operator:path(machine, name)
   return self.sh:path(("%s/%s/%s"):format(self.cluster.name, machine, name or ""))
 end
 
+-- Writes a script to some machines. `raft` has options that replace those of SCRIPT.
+function Operator:put(machines, name, version, raft)
+  for machine in machines:gmatch("%S+") do
+    shell.write(self:path(machine, "srv/" .. name), SCRIPT:format(raft or "", version))
+  end
+end
+
 -- Sets a machine up, with the release in `tree`, or else today's.
 function Operator:install(machine, tree)
   self.sh:run(("for f in etc srv var/backups; do mkdir -p %s$f; done"):format(self:path(machine)))
   shell.write(self:path(machine, "etc/hearsay.env"), "")
-  shell.write(self:path(machine, "srv/service.lua"), SCRIPT:format(1))
-  shell.write(self:path(machine, "srv/new.lua"), SCRIPT:format(2))
+  self:put(machine, "service.lua", 1, self.raft)
+  self:put(machine, "new.lua", 2)
   self.trees[machine] = tree or self.sh.root
 end
 
@@ -89,6 +97,10 @@ function Operator:type(machine, line)
     return self.hosts[machine]:log(), true
   elseif line == "apt-get install ./hearsay_*.deb" then
     self.trees[machine] = self.sh.root
+  elseif line:find("^hearsay live node ") then -- it runs until Ctrl-C
+    local options, arguments = line:match("node (.*) %-%- hearsay node (.*)")
+    self.cluster.program = self.trees[machine] .. "/node " .. on_machine(arguments)
+    self.foreground = self.cluster:boot(machine, options)
   else
     local command = on_machine(line)
     assert(not command:find("systemctl") and not command:find("apt%-get")
@@ -101,10 +113,13 @@ function Operator:type(machine, line)
   return "", true
 end
 
--- Runs a step. One that shows output is repeated until it prints that.
+-- Runs a step. One that shows output is repeated until it prints that. Returns the output.
 function Operator:take(step, machine)
   local id = machine:match("^n%d$") or "n0"
-  self.lab.await(step.shown or step.commands, function()
+  if step.interrupts then
+    self.foreground:signal("INT"):ended()
+  end
+  return self.lab.await(step.shown or step.commands, function()
     local output, has_failed = "", false
     for line in step.commands:gsub("n0", id):gmatch("%S[^\n]*") do
       local printed, ok = self:type(machine, line)
@@ -112,15 +127,19 @@ function Operator:take(step, machine)
       output, has_failed = output .. printed, has_failed or not ok
     end
     self.sh:write("step.out", output)
-    return not has_failed and has_lines(output, ((step.shown or ""):gsub("n0", id)))
+    return not has_failed and has_lines(output, ((step.shown or ""):gsub("n0", id))) and output
   end)
 end
 
 -- Follows a procedure. `where` has the machines for each step, or one text for all steps.
+-- Returns the report at which the page says to stop, if it comes.
 function Operator:follow(page, heading, where)
   for i, step in ipairs(steps_of("lua/docs/" .. page, heading)) do
     for machine in (type(where) == "table" and where[i] or where):gmatch("%S+") do
-      self:take(step, machine)
+      local output = self:take(step, machine)
+      if step.stop and output:gsub("%s+", " "):find(step.stop, 1, true) then
+        return step.stop
+      end
     end
   end
 end
@@ -157,10 +176,10 @@ function Operator:check(assert, version)
   end
 end
 
--- Starts the machines n0, n1, n2 and nats. The options are `is_rolling` and `tree`.
+-- Starts the machines n0, n1, n2 and nats. The options are `is_rolling`, `tree` and `raft`.
 return function(sh, lab, name, options)
   local self = setmetatable({ sh = sh, lab = lab, hosts = {}, trees = {}, acknowledged = {},
-    writes = 0, is_rolling = options.is_rolling,
+    writes = 0, is_rolling = options.is_rolling, raft = options.raft,
     nats_options = "-js -sd " .. sh:path(name .. "/nats/srv/nats-data") }, Operator)
   self.cluster = dofile("tests/live/machines.lua")(sh, lab).cluster(name,
     { server = self.nats_options })
