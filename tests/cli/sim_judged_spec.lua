@@ -44,7 +44,7 @@ describe("a project in another language", function()
   describe("has an old build only if its own source has changed:", function()
     local function is_old_after(binary, changed)
       run(("find age -exec touch -t 202001010000 {} + && touch 'age/%s'"):format(changed))
-      return require("sim.program.age").caveat(sh:path("age/" .. binary)) ~= nil
+      return require("sim.program.find.age").caveat(sh:path("age/" .. binary)) ~= nil
     end
 
     it("Go", function()
@@ -167,7 +167,7 @@ describe("a project in another language", function()
     write("copy", { ["mine/main.c"] = EXITS:format(0), README = LINE,
       ["tool/doc/02-echo/index.md"] = "maelstrom test -w kafka --bin mine",
       ["tool/README.md"] = "maelstrom test -w g-set --bin mine", ["tool/demo/echo.py"] = "" })
-    local found = require("sim.program.search").programs(sh:path("copy"))
+    local found = require("sim.program.find.search").programs(sh:path("copy"))
     local stated = require("sim.grade.test_lines").read(sh:path("copy"), found)
     assert.same({ 1, { "1" } }, { #found, stated[found[1]].challenges })
   end)

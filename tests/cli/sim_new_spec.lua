@@ -53,7 +53,7 @@ describe("./sim new", function()
       cart = "carts.log", ["cart-workload"] = "new cart-workload",
       registry = "Time to live", ["registry-workload"] = "generator =",
       lock = "group:schedule", ["lock-workload"] = "generator =" }
-    for _, example in ipairs(require("sim.grade.examples").all) do
+    for _, example in ipairs(require("sim.starters.examples").all) do
       local name = example.name
       local topic = sim(("new %s pointed_%s"):format(name, name)).out:match(" help (%S+)\n$")
       assert.matches(ABOUT[name], require("sim.cli.topics").show(topic), 1, true)

@@ -1,8 +1,8 @@
 -- #full
 -- Finding, building and starting the programs that people have.
 
-local names = require "sim.program.names"
-local search = require "sim.program.search"
+local names = require "sim.program.find.names"
+local search = require "sim.program.find.search"
 local shell = dofile("tests/cli/shell.lua")
 
 -- Answers init, and nothing else: the runs here have no load.

@@ -136,7 +136,7 @@ describe("a search", function()
   end)
 
   it("says how to go on when the time ends first", function()
-    local shrinker, machine = require "sim.explore.shrinker", require "hearsay.machine"
+    local shrinker, machine = require "sim.shrink", require "hearsay.machine"
     local opts = require("sim.options").describe({ "challenges/broadcast_3b.lua", "--nemesis",
       "partition", "--rate", "20" })
     local shown = { clear = function() end, step = function(_, runs)

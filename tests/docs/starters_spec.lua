@@ -2,11 +2,11 @@
 
 local assets = require "sim.base.assets"
 local challenges = require "sim.options.challenges"
-local examples = require "sim.grade.examples"
+local examples = require "sim.starters.examples"
 local policies = require "hearsay.gossip.policies"
-local policy_starters = require "sim.grade.policy_starters"
+local policy_starters = require "sim.starters.policies"
 local shell = dofile("tests/cli/shell.lua")
-local starters = require "sim.grade.starters"
+local starters = require "sim.starters"
 
 local HELPERS = shell.read("lua/docs/policy-helpers.md") .. "\n## "
 

@@ -53,7 +53,7 @@ describe("the surroundings of a host:", function()
       lab.stop(routes[i])
     end
     for i = 1, 3 do
-      local text = shell.read("lua/live/README.md"):match("```yaml\n(.-)```")
+      local text = shell.read("lua/docs/real-machines.md"):match("```yaml\n(.-)```")
         :gsub("s1", "s" .. i):gsub('"10.0.0.1:6222', '"10.0.0.' .. i .. ":6222")
         :gsub("10.0.0.(%d):6222", function(k) return "127.0.0.1:" .. routes[tonumber(k)].port end)
         :gsub("10.0.0.1:", "127.0.0.1:"):gsub("nats%-data", sh:path("manual" .. i))

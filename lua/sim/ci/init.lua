@@ -11,7 +11,7 @@ local verdicts = require "sim.show.verdict"
 ---@class sim.Case
 ---@field name string
 ---@field program string?
----@field caveat string? about the program, see sim.program.age
+---@field caveat string? about the program, see sim.program.find.age
 ---@field verdict sim.Verdict its kind may be "could not run" or "not run"
 ---@field seeds string such as "9 of 10"; may be empty
 ---@field details string? any number of lines

@@ -8,7 +8,7 @@ local verdicts = require "sim.show.verdict"
 
 local search = {}
 
----@param shrunk table see sim.explore.shrinker
+---@param shrunk table see sim.shrink
 ---@return string
 local function story(shrunk)
   local events = lists.filter(shrunk.story, function(event) return not event["is-folded"] end)

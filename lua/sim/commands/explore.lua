@@ -1,10 +1,10 @@
 --- `./sim explore`: searches many seeds for a run that fails, shrinks it and tells its story. The
--- parts are in lua/sim/explore: survey, plan, dealer, styles, task, totals and shrinker.
+-- parts are in lua/sim/explore, lua/sim/survey and lua/sim/shrink.
 -- @module sim.commands.explore
 
 local after_search = require "sim.grade.after_search"
 local challenges = require "sim.options.challenges"
-local clock = require "sim.explore.clock"
+local clock = require "sim.survey.clock"
 local ci = require "sim.ci"
 local ci_search = require "sim.ci.search"
 local clone = require "sim.program.clone"
@@ -24,13 +24,13 @@ local progress = require "sim.base.progress"
 local promises = require "sim.explore.promises"
 local results = require "sim.run.results"
 local screen = require "sim.explore.screen"
-local shrinker = require "sim.explore.shrinker"
+local shrinker = require "sim.shrink"
 local shrunk = require "sim.show.shrunk"
 local smallest = require "sim.explore.smallest"
-local survey = require "sim.explore.survey"
+local survey = require "sim.survey"
 local sweep = require "sim.batch.sweep"
 local totals_of = require "sim.explore.totals"
-local traits_of = require "sim.explore.traits"
+local traits_of = require "sim.survey.traits"
 local verdicts = require "sim.show.verdict"
 
 local SEEDS, ENDLESS = 1000, 10000000 -- by default, and with only --for

@@ -1,5 +1,5 @@
 --- `./sim shrink`: finds the fewest nodes, faults and operations with which a failing run still
--- fails. See sim.explore.shrinker.
+-- fails. See sim.shrink.
 -- @module sim.commands.shrink
 
 local challenges = require "sim.options.challenges"
@@ -14,7 +14,7 @@ local next_step = require "sim.show.next_step"
 local progress = require "sim.base.progress"
 local results = require "sim.run.results"
 local runner = require "sim.run.runner"
-local shrinker = require "sim.explore.shrinker"
+local shrinker = require "sim.shrink"
 local shrunk = require "sim.show.shrunk"
 local terminal = require "cli.terminal"
 local verdicts = require "sim.show.verdict"

@@ -1,7 +1,7 @@
 --- Draws the run of a seed: its style's options, and those that all seeds have. The run depends on
 --- nothing but the seed and the plan.
 
-local clock = require "sim.explore.clock"
+local clock = require "sim.survey.clock"
 local dealer = require "sim.explore.dealer"
 local description = require "sim.options.description"
 local lists = require "sim.base.lists"

@@ -46,7 +46,7 @@ end
 ---@param job sim.Job of the search; its `data` is the plan
 ---@param range sim.Range
 ---@param shrink fun(failing: sim.Description, how: table): sim.Shrunk?, sim.Description? see
---- sim.explore.shrinker; `how` may have `gives_up`
+--- sim.shrink; `how` may have `gives_up`
 ---@param tick fun() shows progress
 ---@return sim.Shrunk?
 function smallest.find(failed, job, range, shrink, tick)

@@ -8,10 +8,10 @@ local format = require "sim.base.format"
 local grade = require "sim.grade"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
-local origins = require "sim.program.origins"
+local origins = require "sim.program.find.origins"
 local ours = require "cli.program"
 local program = require "sim.program"
-local search = require "sim.program.search"
+local search = require "sim.program.find.search"
 local test_lines = require "sim.grade.test_lines"
 
 local BAD_OPTIONS = failure.BAD_OPTIONS

@@ -18,7 +18,7 @@ local worlds = require "hearsay.world"
 ---@field taken integer how many of those it has already, as with --bin ./node -- SCRIPT
 ---@field name string for titles
 ---@field source string? the path that it was built from
----@field caveat string? stands beside the mark, see sim.program.age
+---@field caveat string? stands beside the mark, see sim.program.find.age
 ---@field limits string[]? options of ./node and their values
 ---@field data_at integer? the place among the words for --data, see sim.run.data_folder
 ---@field script string[]? a Lua script that runs as a process, and its arguments

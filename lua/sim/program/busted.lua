@@ -63,7 +63,7 @@ local function specs_in(folder)
   end)
   table.sort(specs)
   local is_meant = specs[1]
-    and (tree.name(folder) == "spec" or not require("sim.program.search").programs(folder)[1])
+    and (tree.name(folder) == "spec" or not require("sim.program.find.search").programs(folder)[1])
   return is_meant and specs or {}
 end
 

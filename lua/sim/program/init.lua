@@ -16,7 +16,7 @@ local LISTED = 20 -- commands
 ---@field source string? the path that it was built from
 ---@field why_native string? why that source is not built for WebAssembly
 ---@field note string? what the user should know about it
----@field caveat string? see sim.program.age
+---@field caveat string? see sim.program.find.age
 
 local program = {}
 
@@ -55,14 +55,14 @@ function program.is_repository(path)
   if not program.is_folder(path) then
     return false
   end
-  local build, projects = require "sim.program.build", require "sim.program.projects"
+  local build, projects = require "sim.program.build", require "sim.program.find.projects"
   return not build.is_source(path) or build.is_guess(path) and projects.has_built(path)
 end
 
 -- Lists the candidates that come closest, as commands.
 local function choices(folder, wanted, all, best, command_for)
   local goal = wanted.challenge and "challenge " .. wanted.challenge or wanted.workload
-  local related = require("sim.program.search").best(all, wanted.workload)
+  local related = require("sim.program.find.search").best(all, wanted.workload)
   local listed = best[1] and best or related[1] and related or all
   local lines = lists.map(listed, function(found)
     return format.clean(command_for(found))
@@ -81,14 +81,14 @@ end
 ---@param command_for fun(candidate: sim.Candidate): string
 ---@return string path
 function program.choose(folder, wanted, command_for)
-  local search = require "sim.program.search"
+  local search = require "sim.program.find.search"
   local all = search.programs(folder)
   failure.need(all[1], search.advice(folder), failure.BAD_OPTIONS)
   local best = search.best(all, wanted.workload, wanted.challenge)
   local surest = search.surest(all)
   local is_only = #surest == 1 and not (surest[1].workload and wanted.workload)
   local chosen = #best == 1 and best[1] or not best[1] and is_only and surest[1]
-  return require("sim.program.origins").runnable(failure.need(chosen,
+  return require("sim.program.find.origins").runnable(failure.need(chosen,
     not chosen and choices(folder, wanted, all, best, command_for), failure.BAD_OPTIONS))
 end
 
@@ -117,7 +117,7 @@ function program.prepare(words, target)
     return require("sim.program.languages").interpreter(tree.extension(word))
   end)
   return { words = lists.append(command, arguments), is_wasm = false, note = note,
-    caveat = not is_interpreter and require("sim.program.age").caveat(path) or nil }
+    caveat = not is_interpreter and require("sim.program.find.age").caveat(path) or nil }
 end
 
 return program

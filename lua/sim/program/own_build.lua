@@ -6,8 +6,8 @@ local format = require "sim.base.format"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
-local projects = require "sim.program.projects"
-local search = require "sim.program.search"
+local projects = require "sim.program.find.projects"
+local search = require "sim.program.find.search"
 local tree = require "sim.program.tree"
 
 local SHOWN = 3 -- commands

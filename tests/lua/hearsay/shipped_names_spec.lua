@@ -5,14 +5,16 @@ local releases = dofile("tests/promises/releases/release.lua")
 local shell = dofile("tests/cli/shell.lua")
 local testing = require "hearsay.testing"
 
-local SCRIPTS = "challenges '*.md' 'lua/sim/grade/*starters.lua' lua/sim/grade/templates"
+local SCRIPTS = "challenges '*.md' 'lua/sim/grade/*starters.lua' lua/sim/grade/templates "
+  .. "lua/sim/starters"
 local POLICIES = table.concat(policies.names, " "):gsub("%S+", "lua/hearsay/gossip/%0.lua")
 local ONLY_OUTSIDE = { ["hearsay.random"] = true, ["hearsay.testing"] = true,
   ["hearsay.world"] = true }
 
 -- What a release's scripts, pages and starters require, and the policies if its `new` copies them.
 local function required_by(commit)
-  local copies = shell.output("git ls-tree " .. commit .. " lua/sim/grade/policy_starters.lua")
+  local copies = shell.output("git ls-tree " .. commit .. " lua/sim/grade/policy_starters.lua "
+    .. "lua/sim/starters/policies.lua")
   return shell.lines(shell.output(
     ([[git grep -hoE 'require[ (]*"hearsay[a-z_.]*[a-z]"' %s -- %s %s | cut -d'"' -f2 | sort -u]])
       :format(commit, SCRIPTS, copies ~= "" and POLICIES or "")))

@@ -10,7 +10,7 @@ local lab = dofile("tests/supervisor/native/lab.lua")
 local plans = require "sim.explore.plan"
 local policy = require "sim.verdict.policy"
 local runner = require "sim.run.runner"
-local survey = require "sim.explore.survey"
+local survey = require "sim.survey"
 local verdicts = require "sim.show.verdict"
 
 local SERVICE = "tests/findings/planted/service/service.lua"

@@ -11,7 +11,7 @@ local plans = require "sim.explore.plan"
 local printer = require "sim.options.printer"
 local runner = require "sim.run.runner"
 local shell = dofile("tests/cli/shell.lua")
-local survey = require "sim.explore.survey"
+local survey = require "sim.survey"
 
 local FOLDER = "tests/supervisor/servers/services"
 

@@ -1,4 +1,4 @@
---- The runs around a program's time scales (sim.explore.scales): one without faults, and an outage
+--- The runs around a program's time scales (sim.survey.scales): one without faults, and an outage
 --- of each role that outlasts them all. Idle time is cheap, so the load rests between the timers.
 
 local cells = require "sim.verdict.cells"
@@ -7,7 +7,7 @@ local lists = require "sim.base.lists"
 local loads = require "sim.explore.loads"
 local node_timers = require "sim.run.settle.timers"
 local plans = require "sim.explore.plan"
-local scales = require "sim.explore.scales"
+local scales = require "sim.survey.scales"
 local variations = require "sim.explore.checklist.variations"
 
 local slow = {

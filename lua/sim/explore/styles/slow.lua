@@ -3,7 +3,7 @@
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
-local scales = require "sim.explore.scales"
+local scales = require "sim.survey.scales"
 local slow = require "sim.explore.checklist.slow"
 
 local NAMED = 4 -- timers

@@ -1,6 +1,6 @@
 --- Java. sim.program.languages describes the fields.
 
-local jars = require "sim.program.jars"
+local jars = require "sim.program.find.jars"
 local system = require "sim.base.system"
 local traces = require "sim.program.traces"
 local tree = require "sim.program.tree"

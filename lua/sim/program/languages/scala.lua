@@ -1,6 +1,6 @@
 --- Scala. sim.program.languages describes the fields.
 
-local jars = require "sim.program.jars"
+local jars = require "sim.program.find.jars"
 
 ---@type sim.Language
 return {

@@ -4,7 +4,7 @@
 return {
   name = "Shell",
   interpreters = { sh = { "sh" } },
-  no_entries = { "sh" }, -- unless it is executable, see sim.program.search
+  no_entries = { "sh" }, -- unless it is executable, see sim.program.find.search
   lacks = { ": %d+: .*: not found$", ": line %d+: .*not found$", "Exec format error$",
     ": line %d+: .*: No such file or directory$", "^%S*env: .*: No such file or directory$" },
 }

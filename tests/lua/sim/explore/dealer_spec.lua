@@ -16,7 +16,7 @@ local plans = require "sim.explore.plan"
 local printer = require "sim.options.printer"
 local promises = require "sim.explore.promises"
 local schedule = require "sim.nemesis.schedule"
-local traits_of = require "sim.explore.traits"
+local traits_of = require "sim.survey.traits"
 
 local APP = { { name = "app", count = 2 }, { name = "db", count = 1, clients = false } }
 

@@ -9,7 +9,7 @@ local parser = require "sim.options.parser"
 local plans = require "sim.explore.plan"
 local printer = require "sim.options.printer"
 local sorted = require "hearsay.sorted"
-local survey = require "sim.explore.survey"
+local survey = require "sim.survey"
 
 -- The plan of a search, with what the user gave as `opts`.
 local function plan_of(text, challenge)

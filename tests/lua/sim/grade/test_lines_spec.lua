@@ -2,7 +2,7 @@
 -- Which challenges the `maelstrom test` lines of a repository give its programs.
 
 local challenges = require "sim.options.challenges"
-local search = require "sim.program.search"
+local search = require "sim.program.find.search"
 local shell = dofile("tests/cli/shell.lua")
 local test_lines = require "sim.grade.test_lines"
 

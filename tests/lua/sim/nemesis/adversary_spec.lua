@@ -7,7 +7,7 @@ local lists = require "sim.base.lists"
 local options = require "sim.options"
 local printer = require "sim.options.printer"
 local runner = require "sim.run.runner"
-local scenario = require "sim.explore.scenario"
+local scenario = require "sim.shrink.scenario"
 local schedule = require "sim.nemesis.schedule"
 
 local PAXOS = "challenges/examples/caspaxos.lua --node-count 3 --latency 5 "

@@ -7,8 +7,8 @@ local dealer = require "sim.explore.dealer"
 local draw = require "sim.explore.draw"
 local plans = require "sim.explore.plan"
 local runner = require "sim.run.runner"
-local scenario = require "sim.explore.scenario"
-local traits = require "sim.explore.traits"
+local scenario = require "sim.shrink.scenario"
+local traits = require "sim.survey.traits"
 
 local RAFT = "challenges/lin_kv.lua --node-count 3 --latency 5 --concurrency 4n --time-limit 9 "
 

@@ -22,7 +22,7 @@ local records = require "sim.record"
 local results = require "sim.run.results"
 local store = require "sim.store"
 local totals = require "sim.explore.totals"
-local traits = require "sim.explore.traits"
+local traits = require "sim.survey.traits"
 local variations = require "sim.explore.checklist.variations"
 local verdicts = require "sim.show.verdict"
 

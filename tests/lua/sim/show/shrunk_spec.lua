@@ -2,7 +2,7 @@
 
 local machine = require "hearsay.machine"
 local options = require "sim.options"
-local shrinker = require "sim.explore.shrinker"
+local shrinker = require "sim.shrink"
 local shrunk = require "sim.show.shrunk"
 
 describe("a shrunk finding", function()

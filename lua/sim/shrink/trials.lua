@@ -6,8 +6,8 @@ local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
 local machine = require "hearsay.machine"
 local printer = require "sim.options.printer"
-local scenario = require "sim.explore.scenario"
-local trial = require "sim.explore.trial"
+local scenario = require "sim.shrink.scenario"
+local trial = require "sim.shrink.trial"
 local verdicts = require "sim.show.verdict"
 
 ---@class sim.Trials
@@ -27,7 +27,7 @@ local trials = {}
 
 local UNKNOWN = 2 -- the exit status
 
-local BUDGET = 400000 -- of work, see sim.explore.trial
+local BUDGET = 400000 -- of work, see sim.shrink.trial
 local LIMITED_RUNS = 10 -- that end at a limit of ours use it up, since each may take seconds
 
 --- Starts without a run.

@@ -1,7 +1,7 @@
 --- Two bold first steps of the shrinker, for runs that are too costly to halve again and again.
 
 local lists = require "sim.base.lists"
-local scenario = require "sim.explore.scenario"
+local scenario = require "sim.shrink.scenario"
 local verdicts = require "sim.show.verdict"
 local witness = require "sim.diagnosis.witness"
 

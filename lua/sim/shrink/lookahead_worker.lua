@@ -1,4 +1,4 @@
---- The work of each thread for sim.explore.lookahead.
+--- The work of each thread for sim.shrink.lookahead.
 
 local build = require "sim.program.build"
 local failure = require "sim.base.failure"
@@ -6,7 +6,7 @@ local finding = require "sim.verdict.finding"
 local json = require "hearsay.json"
 local machine = require "hearsay.machine"
 local options = require "sim.options"
-local trial = require "sim.explore.trial"
+local trial = require "sim.shrink.trial"
 
 ---@param argument string the job as JSON
 ---@return fun(number: integer): string # a sim.Trial as JSON; empty if there is no verdict

@@ -3,7 +3,7 @@
 local kinds = require "sim.base.kinds"
 local languages = require "sim.program.languages"
 local lists = require "sim.base.lists"
-local projects = require "sim.program.projects"
+local projects = require "sim.program.find.projects"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
 

@@ -73,7 +73,7 @@ end
 ---@param traits sim.Traits
 function traffic.describe(seen, start_us, traits)
   traits.has_peers = next(seen.sent) ~= nil
-  -- Later ones may only wait for a garbage collector. sim.explore.capacity finds a pool that grows.
+  -- Later ones may only wait for a garbage collector. sim.survey.capacity finds a pool that grows.
   traits.connections = #lists.filter(seen.reached_us, function(us) return us <= start_us end)
   for _, role in ipairs(traits.roles) do
     role.has_traffic = lists.find(role.nodes, function(id)

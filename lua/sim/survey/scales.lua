@@ -4,7 +4,7 @@
 
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
-local timer_work = require "sim.explore.timer_work"
+local timer_work = require "sim.survey.timer_work"
 local timers = require "sim.run.settle.timers"
 
 ---@class sim.Scales

@@ -6,7 +6,7 @@ local description = require "sim.options.description"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local sources = require "sim.nemesis.sources"
-local trial = require "sim.explore.trial"
+local trial = require "sim.shrink.trial"
 
 ---@class sim.ChallengeFailure
 ---@field name string of the challenge

@@ -5,7 +5,7 @@ local assets = require "sim.base.assets"
 local layout = require "cli.layout"
 local lists = require "sim.base.lists"
 local program = require "cli.program"
-local starters = require "sim.grade.starters"
+local starters = require "sim.starters"
 
 --- A request, what is left to do, and the fields of its reply as JSON. With a `code` it is refused.
 ---@class sim.Stub
@@ -65,7 +65,7 @@ STUBS["txn-list-append"] = STUBS["txn-rw-register"]
 ---@param name string
 ---@return string
 local function template(name)
-  return assert(assets.read("lua/sim/grade/templates/" .. name .. ".txt"))
+  return assert(assets.read("lua/sim/starters/templates/" .. name .. ".txt"))
 end
 
 -- Writes each field with a format that takes its name and its value.

@@ -1,6 +1,6 @@
 --- Replaces the binaries of a repository by their source, where we can build that.
 
-local age = require "sim.program.age"
+local age = require "sim.program.find.age"
 local binaries = require "sim.program.binaries"
 local build = require "sim.program.build"
 local failure = require "sim.base.failure"

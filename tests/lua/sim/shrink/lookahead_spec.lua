@@ -1,8 +1,8 @@
 -- #slow
-local lookahead = require "sim.explore.lookahead"
+local lookahead = require "sim.shrink.lookahead"
 local options = require "sim.options"
-local shrinker = require "sim.explore.shrinker"
-local trial = require "sim.explore.trial"
+local shrinker = require "sim.shrink"
+local trial = require "sim.shrink.trial"
 
 local RUNS = {
   { "challenges/broadcast_3b.lua", "--nemesis", "partition", "--rate", "20", "--time-limit", "3" },

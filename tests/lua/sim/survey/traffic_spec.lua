@@ -1,4 +1,4 @@
-local traffic = require "sim.explore.traffic"
+local traffic = require "sim.survey.traffic"
 
 describe("the survey's traffic", function()
   it("takes the connections before the load for a pool, and not those that pile up", function()

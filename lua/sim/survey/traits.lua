@@ -1,10 +1,10 @@
---- What a search knows of a program. sim.explore.survey finds it out, and everything that draws a
+--- What a search knows of a program. sim.survey finds it out, and everything that draws a
 --- run reads it here, never from the kind of the program. Traits are plain data, so that each
 --- thread can get a copy.
 
-local clocks = require "sim.explore.clock"
+local clocks = require "sim.survey.clock"
 local json = require "hearsay.json"
-local scales = require "sim.explore.scales"
+local scales = require "sim.survey.scales"
 
 --- What a run costs: milliseconds for a script, more for a program, seconds for real servers.
 ---@alias sim.Cost "cheap"|"moderate"|"costly"
@@ -17,7 +17,7 @@ local scales = require "sim.explore.scales"
 ---@field has_traffic boolean it talks to other nodes during a load
 ---@field has_connections boolean of TCP
 ---@field callers string[]? the roles that connect to it, also during their start
----@field timeouts number[]? seconds after which they give up on it, see sim.explore.timeouts
+---@field timeouts number[]? seconds after which they give up on it, see sim.survey.timeouts
 ---@field capacity sim.Capacity? of its callers
 ---@field writes_data boolean? it has files, so a power failure may take more than a kill
 ---@field synced_files string[]? a pattern for each kind of file that it syncs during a load

@@ -1,11 +1,11 @@
---- The steps that make a failing run smaller. Each tries candidates, see sim.explore.trials.
+--- The steps that make a failing run smaller. Each tries candidates, see sim.shrink.trials.
 --
 -- Lists lose halves, then quarters and so on, as in delta debugging (Zeller, Hildebrandt:
 -- "Simplifying and isolating failure-inducing input", IEEE TSE 28(2), 2002).
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
-local scenario = require "sim.explore.scenario"
+local scenario = require "sim.shrink.scenario"
 local timeline = require "sim.record.timeline"
 local verdicts = require "sim.show.verdict"
 

@@ -3,7 +3,7 @@
 
 local leader = require "sim.nemesis.leader"
 local lists = require "sim.base.lists"
-local scenario = require "sim.explore.scenario"
+local scenario = require "sim.shrink.scenario"
 
 local one_outage = {}
 

@@ -8,8 +8,8 @@ local build = require "sim.program.build"
 local json = require "hearsay.json"
 local machine = require "hearsay.machine"
 local printer = require "sim.options.printer"
-local scenario = require "sim.explore.scenario"
-local trial = require "sim.explore.trial"
+local scenario = require "sim.shrink.scenario"
+local trial = require "sim.shrink.trial"
 
 --- What one call of Trials:try returned, and the state that it left.
 ---@class sim.TrialStep
@@ -117,7 +117,7 @@ end
 function Lookahead:run_beside(opts, lines)
   local tried
   machine.sweep({ -- number 0 has no line, so it returns at once and this thread can begin
-    module = "sim.explore.lookahead_worker", first = 0, count = #lines + 1, threads = #lines,
+    module = "sim.shrink.lookahead_worker", first = 0, count = #lines + 1, threads = #lines,
     argument = json.encode({ lines = lines, built = build.built,
       needs_success = self.trials:needs_success() }),
     is_eager = true,

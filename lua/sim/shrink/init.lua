@@ -1,8 +1,8 @@
 --- Shrinks a failing run to the few nodes, faults and operations that matter, and tells its story.
 
-local ablation = require "sim.explore.ablation"
+local ablation = require "sim.shrink.ablation"
 local cells = require "sim.verdict.cells"
-local challenge_run = require "sim.explore.challenge_run"
+local challenge_run = require "sim.shrink.challenge_run"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local follow_up = require "sim.run.follow_up"
@@ -11,7 +11,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local logs = require "sim.show.story.logs"
 local look_inside = require "sim.show.look_inside"
-local lookahead = require "sim.explore.lookahead"
+local lookahead = require "sim.shrink.lookahead"
 local machine = require "hearsay.machine"
 local printer = require "sim.options.printer"
 local provenance = require "sim.run.provenance"
@@ -19,12 +19,12 @@ local recording = require "sim.run.recording"
 local reloads = require "sim.diagnosis.reloads"
 local repetition = require "sim.run.repetition"
 local results = require "sim.run.results"
-local run_passes = require "sim.explore.passes"
+local run_passes = require "sim.shrink.passes"
 local runner = require "sim.run.runner"
-local scenario = require "sim.explore.scenario"
+local scenario = require "sim.shrink.scenario"
 local story = require "sim.show.story"
 local timeline = require "sim.record.timeline"
-local trials_of = require "sim.explore.trials"
+local trials_of = require "sim.shrink.trials"
 local verdicts = require "sim.show.verdict"
 
 ---@class sim.Shrunk
@@ -38,7 +38,7 @@ local verdicts = require "sim.show.verdict"
 ---@field runs integer that it took
 ---@field story sim.Event[]
 ---@field swallowed string? an error after which a server's client reported success
----@field causes string[] see sim.explore.ablation
+---@field causes string[] see sim.shrink.ablation
 ---@field suspects sim.Suspect[] the same, in the terms of the checklist
 ---@field cause-seeds integer
 ---@field failing-seeds integer?

@@ -6,7 +6,7 @@ local kinds = require "sim.base.kinds"
 local languages = require "sim.program.languages"
 local launch = require "sim.program.launch"
 local lists = require "sim.base.lists"
-local maelstrom_copies = require "sim.program.maelstrom_copies"
+local maelstrom_copies = require "sim.program.find.maelstrom_copies"
 local tree = require "sim.program.tree"
 
 local TOOLS = languages.collect("tools")

@@ -7,7 +7,7 @@
 
 local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
-local scenario = require "sim.explore.scenario"
+local scenario = require "sim.shrink.scenario"
 
 local redraw = {}
 

@@ -1,13 +1,13 @@
---- The order in which the shrinker tries the steps of sim.explore.reduce, as a table of passes.
+--- The order in which the shrinker tries the steps of sim.shrink.reduce, as a table of passes.
 
-local ablation = require "sim.explore.ablation"
-local focus = require "sim.explore.focus"
+local ablation = require "sim.shrink.ablation"
+local focus = require "sim.shrink.focus"
 local leader = require "sim.nemesis.leader"
 local lists = require "sim.base.lists"
-local one_outage = require "sim.explore.one_outage"
-local redraw = require "sim.explore.redraw"
-local reduce = require "sim.explore.reduce"
-local scenario = require "sim.explore.scenario"
+local one_outage = require "sim.shrink.one_outage"
+local redraw = require "sim.shrink.redraw"
+local reduce = require "sim.shrink.reduce"
+local scenario = require "sim.shrink.scenario"
 
 ---@class sim.Shrinking
 ---@field trials sim.Trials
@@ -40,7 +40,7 @@ end
 
 -- Ways to build a pass ---------------------------------------------------------
 
----@param reduction function of sim.explore.reduce
+---@param reduction function of sim.shrink.reduce
 ---@param ... number its arguments: attempts, and the share of the budget
 ---@return sim.Pass
 local function step(reduction, ...)

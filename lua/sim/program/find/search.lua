@@ -1,14 +1,14 @@
 -- Finds the programs of a repository, and picks those for a workload or a challenge.
 
 local binaries = require "sim.program.binaries"
-local jars = require "sim.program.jars"
+local jars = require "sim.program.find.jars"
 local kinds = require "sim.base.kinds"
 local languages = require "sim.program.languages"
 local launch = require "sim.program.launch"
 local lists = require "sim.base.lists"
-local names = require "sim.program.names"
-local origins = require "sim.program.origins"
-local projects = require "sim.program.projects"
+local names = require "sim.program.find.names"
+local origins = require "sim.program.find.origins"
+local projects = require "sim.program.find.projects"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
 

@@ -5,7 +5,7 @@
 
 local json = require "hearsay.json"
 local reach = require "sim.diagnosis.reach"
-local scenario = require "sim.explore.scenario"
+local scenario = require "sim.shrink.scenario"
 
 ---@class sim.Causes
 ---@field causes string[] the kinds of faults without which the run passes
