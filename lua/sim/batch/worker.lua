@@ -40,7 +40,8 @@ end
 -- Runs a test, and closes its world, since the next run may need its programs.
 local function run_once(task, describe, number, data)
   local run, message = failure.catch(function()
-    return failure.need(runner.run(describe(number), task.on_start, task.without_spread))
+    return failure.need(runner.run(describe(number),
+      { on_start = task.on_start, without_spread = task.without_spread }))
   end)
   local _ <close> = run and run.world
   if not run then

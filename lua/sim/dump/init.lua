@@ -7,7 +7,7 @@ local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local pcap = require "sim.dump.pcap"
-local runner = require "sim.run.runner"
+local reruns = require "sim.run.reruns"
 local system = require "sim.base.system"
 
 ---@class sim.Dump
@@ -124,14 +124,14 @@ function dump.make(first, folder, until_us, ids)
     end
   end
   self:make_folders(ids)
-  local run = failure.need(runner.run(first.opts, function(world)
+  local run = failure.need(reruns.open(first, { on_start = function(world)
     world:journal() -- turns it on
     world:inspect()
     if until_us then -- as the first event of the next microsecond, when no program is at work
       world:after((first.start_us + until_us + 1.25 - world:now_us()) / 1e6,
         function() take(world, until_us) end)
     end
-  end))
+  end }))
   local world <close> = run.world
   self.is_same, self.is_interrupted = run.fingerprint == first.fingerprint, run.interrupted == true
   if self.is_interrupted then

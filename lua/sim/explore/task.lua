@@ -14,9 +14,8 @@ local plans = require "sim.explore.plan"
 local policy = require "sim.verdict.policy"
 local provenance = require "sim.run.provenance"
 local repetition = require "sim.run.repetition"
-local reruns = require "sim.run.follow_up.reruns"
+local reruns = require "sim.run.reruns"
 local scales = require "sim.survey.scales"
-local sources = require "sim.nemesis.sources"
 local timeline = require "sim.record.timeline"
 local verdicts = require "sim.show.verdict"
 
@@ -130,7 +129,7 @@ end
 ---@param decision sim.Decision
 ---@return sim.Run?
 local function same_without_faults(run, decision)
-  local calm = reruns.run(run, sources.none({ ["nemesis-interval"] = false }))
+  local calm = reruns.run(run, { without_faults = true })
   local other = calm and decision_of(calm)
   return other and other.mark == decision.mark and other.cause.code == decision.cause.code and calm
     or nil

@@ -21,6 +21,13 @@ Control.__index = Control
 
 local control = {}
 
+--- The same run without its faults.
+---@param opts sim.Description
+---@return sim.Description
+function control.describe(opts)
+  return description.vary(opts, sources.none({ ["nemesis-interval"] = false }))
+end
+
 ---@param opts sim.Description of the run with faults
 ---@param steps sim.ControlSteps
 ---@return sim.Control
@@ -38,8 +45,7 @@ function Control:try(fn)
   end
   local result, why = failure.catch(function()
     if not self.run then
-      self.run = self.steps.start(description.vary(self.opts,
-        sources.none({ ["nemesis-interval"] = false })))
+      self.run = self.steps.start(control.describe(self.opts))
       self.steps.drive(self.run)
     end
     return fn(self.run)

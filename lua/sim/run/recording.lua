@@ -1,7 +1,7 @@
 --- Repeats a run with a journal, and with a record of the steps of its scripts.
 
 local lists = require "sim.base.lists"
-local runner = require "sim.run.runner"
+local reruns = require "sim.run.reruns"
 
 local recording = {}
 
@@ -22,11 +22,9 @@ end
 ---@return string? why it could not run
 function recording.repeat_run(first, effort)
   local function record(has_lines)
-    return runner.run(first.opts, function(world)
-      world:journal() -- turns it on
-    end, false, false, function(world)
-      world:record_steps(has_lines, effort or 1)
-    end)
+    return reruns.open(first, {
+      on_world = function(world) world:record_steps(has_lines, effort or 1) end,
+      on_start = function(world) world:journal() end }) -- turns it on
   end
   local run, why = record(true)
   if run and not run.interrupted and run.fingerprint ~= first.fingerprint
@@ -34,7 +32,7 @@ function recording.repeat_run(first, effort)
     local _ <close> = run.world
     run, why = record(false)
   end
-  return run, why --[[@as string?]]
+  return run, why
 end
 
 return recording

@@ -3,7 +3,7 @@
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
-local runner = require "sim.run.runner"
+local reruns = require "sim.run.reruns"
 local value = require "sim.base.value"
 
 local BEFORE, WIDTH = 30, 90 -- bytes shown before the first difference, and in all
@@ -91,9 +91,8 @@ function repetition.check(run)
   if not repetition.needs_check(run.opts) then
     return nil, true
   end
-  local again = runner.run(run.opts, repetition.record, true)
-  local _ <close> = again and again.world or nil
-  if not again or again.interrupted then
+  local again = reruns.run(run, { on_start = repetition.record })
+  if not again then
     return nil, false
   end
   return repetition.compare(run, again), true

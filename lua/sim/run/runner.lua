@@ -236,22 +236,18 @@ local runner = {}
 
 --- Runs one test and judges it.
 -- @tparam table opts its description, with the program: see sim.options
--- @tparam[opt] function on_start gets the world and the options before the first message, and a
---   function that returns the run from then on, see sim.run.driver
--- @tparam[opt] boolean without_spread saves the work for the true figures and the measures
--- @tparam[opt] boolean without_second_chance the caller ignores kinds of operations that never
---   succeeded, see sim.run.settle.second_chance
--- @tparam[opt] function on_world gets the world before any node is loaded
+-- @tparam[opt] table|function how see sim.RunHow in sim/run/types.lua; a function is its `on_start`
 -- @treturn[1] table the frozen record of the run, see sim/run/types.lua
 -- @treturn[2] nil, and why it could not run
-function runner.run(opts, on_start, without_spread, without_second_chance, on_world)
+function runner.run(opts, how)
+  how = type(how) == "function" and { on_start = how } or how or {}
   local layout, wrong = failure.catch(options.check, opts)
   if not layout then
     return nil, wrong
   end
   local log = new_log()
   local folder <close> = data_folder.new()
-  local cluster, message = new_cluster(opts, folder, layout, log, on_world)
+  local cluster, message = new_cluster(opts, folder, layout, log, how.on_world)
   if not cluster then
     return nil, message
   end
@@ -259,8 +255,7 @@ function runner.run(opts, on_start, without_spread, without_second_chance, on_wo
   local file = own_topology.file_with_latencies(opts, cluster)
   if file then
     local _ <close> = world
-    local run, why = runner.run(description.vary(opts, { topology = file }), on_start,
-      without_spread, without_second_chance, on_world)
+    local run, why = runner.run(description.vary(opts, { topology = file }), how)
     if run and opts.given.topology then
       own_topology.warn(run, opts.topology, file)
     end
@@ -287,11 +282,11 @@ function runner.run(opts, on_start, without_spread, without_second_chance, on_wo
     world:be_strict()
   end
   local run
-  if on_start then
-    on_start(world, opts, function() return run end)
+  if how.on_start then
+    how.on_start(world, opts, function() return run end)
   end
   run = new_driver(opts, name, rules, layout, cluster, log)
-  run.without_spread = without_spread
+  run.without_spread, run.budget = how.without_spread, how.budget
   for _, mistake in ipairs(mistakes.of(rules)) do
     warnings.add(run.warnings, "workload mistakes", name, nil, mistake)
   end
@@ -306,7 +301,7 @@ function runner.run(opts, on_start, without_spread, without_second_chance, on_wo
     return nil, lack
   end
   local record = judge(run)
-  local kinds = (opts.load or opts.operations) and not without_second_chance
+  local kinds = (opts.load or opts.operations) and not how.without_second_chance
     and kinds_without_success(record)
   if kinds then
     run.kinds_without_success = kinds

@@ -1,6 +1,16 @@
 ---@meta
 --- The result of a run, which everything that judges, shows or stores it takes.
 
+--- What a caller wants of sim.run.runner, beside the description of the run.
+---@class sim.RunHow
+---@field on_world? fun(world: table) before any node is loaded
+---@field on_start? fun(world: table, opts: sim.Description, get_run: fun(): sim.Driver) before the
+--- first message. From that message on, `get_run` returns the run
+---@field without_spread boolean? saves the work for the true figures and the measures
+---@field without_second_chance boolean? the caller ignores kinds of operations that never
+--- succeeded, see sim.run.settle.second_chance
+---@field budget sim.Budget?
+
 --- An operation of the history. lua/docs/extending.md explains the fields.
 ---@class sim.Operation
 ---@field process integer

@@ -18,6 +18,7 @@ local provenance = require "sim.run.provenance"
 local recording = require "sim.run.recording"
 local reloads = require "sim.diagnosis.reloads"
 local repetition = require "sim.run.repetition"
+local reruns = require "sim.run.reruns"
 local results = require "sim.run.results"
 local run_passes = require "sim.shrink.passes"
 local runner = require "sim.run.runner"
@@ -108,10 +109,8 @@ local function fails_without_reloads(trials)
   if not trials.run.reloads[1] then
     return true
   end
-  local run = machine.wait(0)
-    and runner.run(description.vary(trials.run.opts, { skips_reloads = true }))
-  local _ <close> = run and run.world or nil
-  return run and not run.interrupted and trials:shows_bug(run)
+  local run = machine.wait(0) and reruns.run(trials.run, { changes = { skips_reloads = true } })
+  return run and trials:shows_bug(run)
 end
 
 -- Runs the best scenario once more, to see its messages and steps. That needs time left.

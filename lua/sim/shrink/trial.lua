@@ -37,7 +37,8 @@ end
 ---@param needs_success boolean see trial.failure_of
 ---@return sim.Trial
 function trial.run(opts, needs_success)
-  local run, problem = runner.run(opts, repetition.record, false, not needs_success)
+  local run, problem = runner.run(opts,
+    { on_start = repetition.record, without_second_chance = not needs_success })
   local _ <close> = run and run.world
   if not run or finding.first({ run.decision.cause }, "cannot judge") then
     return { run = run, problem = problem }

@@ -66,7 +66,8 @@ local function run_plain(opts, changes, args, tick)
     keep_ticking(world, tick)
     seen = traffic.watch(world, opts.nodes)
   end
-  local run = failure.need(runner.run(description.vary(opts, all), watch, not opts.given.topology))
+  local run = failure.need(runner.run(description.vary(opts, all),
+    { on_start = watch, without_spread = not opts.given.topology }))
   return run, assert(seen)
 end
 
@@ -224,11 +225,13 @@ local function measure_callers(opts, role, found, tick)
   local function measure(changes, read)
     local segments = {}
     changes["warm-up"] = found.clock.warm_up > 0 and opts.warm_up + found.clock.warm_up or nil
-    local run = runner.run(description.vary(opts, plain_with(changes)), function(world, _, get_run)
+    local function watch(world, _, get_run)
       keep_ticking(world, tick)
       segments = timeouts.watch(world, role)
       world:after(0, function() get_run().timeout = timeouts.PATIENCE end)
-    end, true, true)
+    end
+    local run = runner.run(description.vary(opts, plain_with(changes)),
+      { on_start = watch, without_spread = true, without_second_chance = true })
     local _ <close> = run and run.world
     scales.add(found.scales, run and run.workers[1] and timers.of(run) or {})
     return run and read(run, segments, callers)

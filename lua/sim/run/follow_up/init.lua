@@ -11,7 +11,7 @@ local lacks = require "sim.run.follow_up.lacks"
 local lateness = require "sim.run.follow_up.lateness"
 local lists = require "sim.base.lists"
 local policy = require "sim.verdict.policy"
-local reruns = require "sim.run.follow_up.reruns"
+local reruns = require "sim.run.reruns"
 local results = require "sim.run.results"
 local slow_replies = require "sim.run.follow_up.slow_replies"
 local sources = require "sim.nemesis.sources"
@@ -59,7 +59,7 @@ local function own_terms(run)
   return { budget = reruns.budget(run) }
 end
 
---- Returns the record of a run with what further runs show. A repeat closes the run's world.
+--- Returns the record of a run with what further runs show. This may close the run's world.
 ---@param run sim.Run
 ---@param terms sim.Terms? of a search
 ---@return sim.Run run
@@ -75,6 +75,9 @@ function follow_up.of(run, terms)
   if not terms then
     return reason and lacks.values(run, decision.cause)
       and results.amend(run, { wait = reason }) or run
+  end
+  do
+    local _ <close> = run.world -- one world at a time
   end
   if slow_replies.may_explain(run, decision.cause) then
     local slow_reply = slow_replies.find(run, decision.cause, terms.budget)

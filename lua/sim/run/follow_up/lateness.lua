@@ -8,8 +8,7 @@ local lacks = require "sim.run.follow_up.lacks"
 local lists = require "sim.base.lists"
 local more_time = require "sim.run.follow_up.more_time"
 local policy = require "sim.verdict.policy"
-local reruns = require "sim.run.follow_up.reruns"
-local sources = require "sim.nemesis.sources"
+local reruns = require "sim.run.reruns"
 local timeline = require "sim.record.timeline"
 local timing = require "sim.record.timing"
 
@@ -84,7 +83,8 @@ local function bisect_quiet(run, cause, options, allowed)
   local low, high = run.opts.quiet_time or timing.QUIET, options["quiet-time"]
   while high > math.max(allowed, low + 2, low * PRECISION) do
     local middle = low < allowed and allowed or math.ceil(math.sqrt(math.max(1, low) * high))
-    local other = reruns.run(run, { recovery = options.recovery, ["quiet-time"] = middle })
+    local other = reruns.run(run,
+      { changes = { recovery = options.recovery, ["quiet-time"] = middle } })
     if not other then
       break
     elseif is_cured(run, cause, other) then
@@ -105,7 +105,7 @@ end
 ---@return sim.Wait
 ---@return sim.Run? patient if it passes
 local function wait_longer(run, cause, options, allowed, budget)
-  local patient, gap = reruns.run(run, options, { budget = budget })
+  local patient, gap = reruns.run(run, { changes = options, budget = budget })
   if not patient then
     return { gap = gap }
   elseif budget and budget.quiet_time and options["quiet-time"] then
@@ -160,7 +160,7 @@ end
 ---@param run sim.Run
 ---@return boolean
 local function is_late_anyway(run)
-  local calm = reruns.run(run, sources.none({ ["nemesis-interval"] = false }))
+  local calm = reruns.run(run, { without_faults = true })
   local last = calm and calm.history[#calm.history]
   return calm and last
     and (last.round ~= nil or lacks.values(calm, lists.find(calm.findings, lacks.may_be)))

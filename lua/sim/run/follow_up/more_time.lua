@@ -3,7 +3,7 @@
 local ending = require "sim.diagnosis.ending"
 local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"
-local runner = require "sim.run.runner"
+local reruns = require "sim.run.reruns"
 local timers = require "sim.run.settle.timers"
 
 ---@class sim.Lack what the nodes lack at the end of a run
@@ -18,7 +18,7 @@ local MINUTE = 60
 ---@param run sim.Run
 ---@return number seconds
 local function measure_patience(run)
-  local copy = failure.catch(runner.run, run.opts, nil, true)
+  local copy = failure.catch(reruns.open, run, { without_spread = true })
   local _ <close> = copy and copy.world
   return copy and timers.patience(copy) or MINUTE
 end

@@ -3,7 +3,7 @@
 
 local finding = require "sim.verdict.finding"
 local lists = require "sim.base.lists"
-local reruns = require "sim.run.follow_up.reruns"
+local reruns = require "sim.run.reruns"
 local timeline = require "sim.record.timeline"
 
 local slow_replies = {}
@@ -40,10 +40,8 @@ end
 ---@return sim.SlowReply?
 function slow_replies.find(run, cause, budget)
   local first_us = run.start_us + candidates(run, cause)[1].invoke_us
-  local patient = reruns.run(run, {}, { budget = budget, prepare = function(driver)
-    driver.world:after((first_us - 1 - driver.world:now_us()) / 1e6, function()
-      driver.timeout = PATIENCE
-    end)
+  local patient = reruns.run(run, { budget = budget, on_start = function(world, _, get_run)
+    world:after((first_us - 1 - world:now_us()) / 1e6, function() get_run().timeout = PATIENCE end)
   end })
   if not patient or reruns.shows(patient, cause) then
     return nil

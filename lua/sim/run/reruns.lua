@@ -1,5 +1,6 @@
---- Repeats a run with more patience, and compares the findings of the two.
+--- Repeats a run with other options or observers, and compares the findings of the two.
 
+local controls = require "sim.run.control"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
@@ -14,6 +15,10 @@ local system = require "sim.base.system"
 ---@field max_work integer within which the final reads must end too
 ---@field quiet_time integer? seconds that it has lasted, if it has ended so
 
+---@class sim.RepeatHow: sim.RunHow
+---@field changes sim.Changes? of the options
+---@field without_faults boolean?
+
 local reruns = {}
 
 local TIMES, FLOOR = 2, 50000 -- a budget: this multiple of the first run's work, and at least this
@@ -25,32 +30,32 @@ function reruns.budget(run)
   return { work = work, max_work = work + math.max(FLOOR, run.work) }
 end
 
---- Closes the world of a run, and repeats the run with other options.
+--- Repeats a run. Returns as sim.run.runner does, so the caller closes the new world.
 ---@param run sim.Run
----@param changes sim.Changes
----@param how? {budget: sim.Budget?, prepare: fun(driver: sim.Driver)?}
----@return sim.Run? other its world is closed too; nil if it could not run to its end
+---@param how sim.RepeatHow
+---@return sim.Run? other
+---@return string? why it could not run
+function reruns.open(run, how)
+  local opts = how.changes and description.vary(run.opts, how.changes) or run.opts
+  local other, why = runner.run(how.without_faults and controls.describe(opts) or opts, how)
+  return other, why --[[@as string?]]
+end
+
+--- The same for a caller that needs only the findings of a whole run.
+---@param run sim.Run
+---@param how sim.RepeatHow
+---@return sim.Run? other its world is closed; nil if it could not run to its end
 ---@return sim.WaitGap? why
-function reruns.run(run, changes, how)
-  how = how or {}
-  do
-    local _ <close> = run.world
-  end
+function reruns.run(run, how)
   local second
-  local function on_start(world, _, get_run)
+  local function on_world(world)
     second = world
     if how.budget then
       world:limit_work(how.budget.max_work)
     end
-    world:after(0, function()
-      get_run().budget = how.budget
-      if how.prepare then
-        how.prepare(get_run())
-      end
-    end)
   end
-  local ok, other = pcall(failure.catch, runner.run, description.vary(run.opts, changes), on_start,
-    true)
+  local ok, other = pcall(failure.catch, reruns.open, run,
+    setmetatable({ on_world = on_world, without_spread = true }, { __index = how }))
   local _ <close> = second
   if not (ok or system.is_out_of_memory(other)) then
     error(other, 0)
