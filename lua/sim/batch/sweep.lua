@@ -5,6 +5,7 @@
 
 local build = require "sim.program.build"
 local failure = require "sim.base.failure"
+local frozen = require "sim.record.frozen"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
@@ -82,6 +83,7 @@ function sweep.run(job, range, take, tick)
     if outcome.interrupted and is_cut_off or outcome.ended_late and not machine.wait(0) then
       return
     end
+    outcome.verdict = outcome.verdict and frozen.verdict(outcome.verdict) -- it has come as JSON
     if range.is_eager then
       done = done + 1
       return take(number, outcome)

@@ -87,7 +87,7 @@ end
 
 function check.main(opts)
   local folder = opts.operand or "store/latest"
-  local logged = maelstrom_run.is_in(folder) and maelstrom_run.problems(folder) or {}
+  local logged = maelstrom_run.is_in(folder) and maelstrom_run.logged_problems(folder) or {}
   local run, why, status = failure.catch(open, opts)
   if not run then -- a node that crashes at its start leaves no history
     return nil, logged[1] and not lone_history.find(folder)

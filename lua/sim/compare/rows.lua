@@ -109,9 +109,8 @@ function rows.add_run(row, side, outcome, cost)
     row.unused_topology = row.unused_topology or outcome.unused_topology
     row.policy = row.policy or outcome.policy
   end
-  local verdict, tried_once = outcome.verdict, tried.new()
+  local verdict, tried_once = verdicts.with(outcome.verdict, { seed = outcome.seed }), tried.new()
   tried.add_run(tried_once, verdict, outcome.seed)
-  verdict.seed = outcome.seed
   local stats = statistics.of(outcome, of_run.is_empty and {} or values)
   row[side] = add_sides(row[side], { valid = VERDICTS[verdict.valid], defect = of_run.defect,
     [verdicts.KEY] = verdict, tried = tried_once,

@@ -156,7 +156,9 @@ local function outcome_of(run, summary)
   outcome.checker_error = broken and headline.phrase(broken, run)
   outcome.aftermath = cells.aftermath(run)
   if decision.valid == true then
-    lists.append(outcome.verdict["checks-off"], { outcome.unplanned })
+    local off = lists.append(json.array(), outcome.verdict["checks-off"])
+    outcome.verdict = verdicts.with(outcome.verdict,
+      { ["checks-off"] = lists.append(off, { outcome.unplanned }) })
   end
   return outcome
 end

@@ -1,4 +1,4 @@
---- A history that cannot be changed: it and its operations are read-only views. The values inside
+--- Read-only views: of a verdict, and of a history with its operations. The values inside
 --- an operation, such as the list that a read shows, are shared with the original.
 
 local frozen = {}
@@ -43,6 +43,19 @@ function frozen.new(ops)
     __len = function() return #own end, __pairs = function() return ipairs(views) end })
   originals[history] = own
   return history
+end
+
+---@param key any
+local function refuse_verdict(_, key)
+  error(("a verdict is frozen: cannot set %s"):format(key), 2)
+end
+
+--- Returns a read-only view of a verdict or a decision. Its lists are shared.
+---@generic T: table
+---@param fields T
+---@return T
+function frozen.verdict(fields)
+  return setmetatable({}, { __index = fields, __newindex = refuse_verdict, __pairs = fields_of })
 end
 
 --- The operations behind a view, for encoders, our checkers, and other loops that every run takes.

@@ -45,7 +45,7 @@ end
 ---@return table data as from sim.report.data
 return function(folder)
   local path, stored = folder .. "/history.edn", maelstrom_run.read(folder)
-  local problems = maelstrom_run.problems(folder)
+  local problems = maelstrom_run.logged_problems(folder)
   failure.need(system.exists(path), folder .. ": Maelstrom has stored no history for this run; "
     .. (problems[1] and problems[1].text or "see its jepsen.log and node-logs"))
   local run = lone_history.open(path, {})

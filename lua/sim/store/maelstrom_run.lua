@@ -109,7 +109,7 @@ end
 --- The nodes that jepsen.log reports as crashed, and then the errors in the other nodes' logs.
 ---@param folder string
 ---@return sim.LoggedProblem[]
-function maelstrom_run.problems(folder)
+function maelstrom_run.logged_problems(folder)
   local problems, has_crashed = {}, {}
   local function add(label, text, log)
     table.insert(problems, { label = label, text = format.clean(text),

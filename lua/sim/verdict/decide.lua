@@ -1,6 +1,7 @@
 --- Decides the verdict of a run from its findings and a policy. It reads nothing else.
 
 local finding = require "sim.verdict.finding"
+local frozen = require "sim.record.frozen"
 local lists = require "sim.base.lists"
 
 ---@class (exact) sim.Decision
@@ -99,6 +100,6 @@ return function(findings, policy)
     valid = "unknown"
   end
   local mark = lists.find(PRECEDENCE, function(of) return first[of] end)
-  return { mark = mark or "VALID", valid = valid, cause = first[mark], findings = findings,
-    policy = policy }
+  return frozen.verdict({ mark = mark or "VALID", valid = valid, cause = first[mark],
+    findings = findings, policy = policy })
 end

@@ -3,6 +3,7 @@
 
 local effects = require "sim.nemesis.effects"
 local extension = require "sim.base.extension"
+local frozen = require "sim.record.frozen"
 local headlines = require "sim.show.verdict.headline"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -87,7 +88,7 @@ end
 ---@return sim.Verdict
 function verdicts.of(run, decision)
   decision = decision or run.decision
-  built[decision] = built[decision] or build(run, decision)
+  built[decision] = built[decision] or frozen.verdict(build(run, decision))
   return built[decision]
 end
 
@@ -97,8 +98,24 @@ end
 ---@param headline string
 ---@return sim.Verdict
 function verdicts.new(mark, kind, headline)
-  return { mark = mark, valid = marks.validity(mark), kind = kind, headline = headline,
-    rows = json.array(), faults = json.array(), ["checks-off"] = json.array() }
+  return frozen.verdict({ mark = mark, valid = marks.validity(mark), kind = kind,
+    headline = headline, rows = json.array(), faults = json.array(),
+    ["checks-off"] = json.array() })
+end
+
+--- A verdict with the mark of another, and further details.
+---@param verdict sim.Verdict
+---@param details table any of `seed`, `limit`, `rows` and `checks-off`
+---@return sim.Verdict
+function verdicts.with(verdict, details)
+  local copy = {}
+  for key, field in pairs(verdict) do
+    copy[key] = field
+  end
+  for _, key in ipairs({ "seed", "limit", "rows", "checks-off" }) do
+    copy[key] = details[key] or verdict[key]
+  end
+  return frozen.verdict(copy)
 end
 
 --- The verdict of a run that was given up.
@@ -106,24 +123,19 @@ end
 ---@param limit string why, in a sentence
 ---@return sim.Verdict
 function verdicts.given_up(kind, limit)
-  local verdict = verdicts.new("UNKNOWN", kind, headlines.CANNOT_JUDGE .. limit)
-  verdict.limit = limit
-  return verdict
+  return verdicts.with(verdicts.new("UNKNOWN", kind, headlines.CANNOT_JUDGE .. limit),
+    { limit = limit })
 end
 
 --- A record for JSON and for other threads. Its rows do not refer to the results.
 ---@param verdict sim.Verdict
 ---@return sim.Verdict
 function verdicts.plain(verdict)
-  local copy = {}
-  for key, field in pairs(verdict) do
-    copy[key] = field
-  end
-  copy.rows = lists.map(verdict.rows, function(row)
+  local rows = lists.map(verdict.rows, function(row)
     return { label = row.label, text = row.text, severity = row.severity, about = row.about,
       kind = row.kind, log = row.log, brief = row.brief }
   end)
-  return copy
+  return verdicts.with(verdict, { rows = rows })
 end
 
 --- The verdict in one line, such as "INVALID: 3 values lost".

@@ -119,6 +119,18 @@ describe("many seeds", function()
   end)
 end)
 
+it("a verdict and its decision are frozen, also when they come from another thread", function()
+  local verdicts = require "sim.show.verdict"
+  local opts = require("sim.options").describe({ "challenges/echo_1.lua", "--time-limit", "1" })
+  local run = assert(require("sim.run.runner").run(opts))
+  for _, verdict in ipairs({ run.decision, verdicts.of(run), verdicts.plain(verdicts.of(run)),
+    verdicts.new("VALID", "valid", ""), verdicts.with(verdicts.of(run), { mark = "INVALID" }),
+    require("sim.batch").run({ opts })[1].verdict }) do
+    assert.error_matches(function() verdict.mark = "INVALID" end, "frozen")
+    assert.equal("VALID", verdict.mark)
+  end
+end)
+
 describe("scripts/verdict-names", function()
   local sh = shell.open(teardown)
   sh:run("cp -R lua " .. shell.quote(sh.folder))
@@ -129,8 +141,6 @@ describe("scripts/verdict-names", function()
     { "verdict/policy.lua", '"DOUBT"', '"DOUTB"' },
     { "verdict/detect/limits.lua", "location =", "locaton =" },
     { "show/screen.lua", "run.findings", "run.problems" },
-    { "explore/task.lua", "outcome.aftermath =", "outcome.verdict =" },
-    { "grade/task.lua", "attempt.limit =", "attempt.verdict.mark =" },
   }) do
     it(("refuses %s in %s"):format(case[3], case[1]), function()
       local path = "lua/sim/" .. case[1]
