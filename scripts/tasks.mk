@@ -171,7 +171,7 @@ bench: ## run the benchmarks, each beside its baseline (ONLY=text); 20 minutes
 	@scripts/deps servers || true
 	@$(MAKE) -s all $(BENCH_PROGRAMS)
 	@$(MAKE) -s $(BUILD)/tests/bench/disk_logs || true
-	@. scripts/env && ./node --lua tests/bench/main.lua $(BUILD) "$(ONLY)"
+	@. scripts/env && unset HEARSAY_CHECK_STORE && ./node --lua tests/bench/main.lua $(BUILD) "$(ONLY)"
 
 bench-guard: ## count instructions a message, beside the committed figures (UPDATE=1: commit new)
 	@scripts/deps build
