@@ -1,4 +1,4 @@
-/* hearsay.bundle: where the program and its own files are. sim.assets and cli.program use it. */
+/* hearsay.bundle: where the program and its own files are. */
 #include "base/bundle.h"
 #include "base/lz.h"
 #include "bind/bind.h"

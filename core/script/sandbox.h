@@ -1,8 +1,8 @@
-/* sandbox.h - isolates a script, in the bench and with ./node --sandbox. The script has no files
- * except those of log.open, no processes, no clock except node.now(), no C modules and no
- * precompiled code. It has no finalizers either, since the watchdog cannot stop them. It can
- * require the library and the modules in its own folder, and load a policy from the working folder.
- * In the bench it can also require installed Lua modules. */
+/* sandbox.h - isolates a script, in the simulator and with ./node --sandbox. The script has no
+ * files except those of log.open, no processes, no clocks except node.now() and node.wall_time(), no
+ * C modules and no precompiled code. It has no finalizers either, since the watchdog cannot stop
+ * them. It can require the library and the modules in its own folder, and load a policy from the
+ * working folder. In the simulator it can also require installed Lua modules. */
 #ifndef HEARSAY_SCRIPT_SANDBOX_H
 #define HEARSAY_SCRIPT_SANDBOX_H
 

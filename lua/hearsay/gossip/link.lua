@@ -70,7 +70,7 @@
 -- 9. A node gives one peer at a time a turn, unless that peer is silent, slow or has nothing new.
 -- @module hearsay.gossip.link
 
--- This file sends and receives news, and tells a policy when a message is due. The files link_*.lua
+-- This file sends and receives news, and tells a policy when a message is due. The files in link/
 -- have the rest. Those of the repair load on first use, since most nodes never need them.
 
 local arrivals = require "hearsay.internal.arrivals"
