@@ -84,7 +84,7 @@ describe("./sim challenge", function()
 
   -- Runs a printed command.
   local function again(command)
-    return sh:run(sh.root .. command:sub(2) .. " --no-report", { cwd = sh:path("work") })
+    return sh:run(sh.root .. command:sub(2), { cwd = sh:path("work") })
   end
   local function graded(arguments)
     local ran = challenge(arguments .. " --json")
