@@ -103,6 +103,18 @@ describe("the runs of a challenge", function()
       sim("challenge 6b challenges/txn_6a.lua --seeds 1").err)
   end)
 
+  it("keep that doubt on the last screen when ^C ends the full run", function()
+    sh:write("mine.lua", [[local node, count = require "hearsay", 0
+      node.on("generate", function()
+        count = count + 1
+        for _ = 1, count > 2000 and 1e6 or 0 do end
+        return { type = "generate_ok", id = { node.id, count } }
+      end)
+      node.after(1, function() error("oh") end)]])
+    assert.matches("! 2 .*mine.lua:7: oh.*before a verdict for 2",
+      interrupt("challenge 2 mine.lua").out)
+  end)
+
   it("keep a verdict when ^C ends its repeat", function()
     sh:write("mine.lua", star({ TRIES = "0" }) .. [[node.after(50, function()
       node.every(0.001, function() for _ = 1, 1e6 do end end) end)]])

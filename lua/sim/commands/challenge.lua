@@ -147,7 +147,7 @@ local function conclude(opts, shown, missing)
       challenges = lists.map(graded, show.data), missing = json.array(missing or {}),
       interrupted = is_interrupted or nil }), "\n")
   else
-    io.stdout:write(summary({ graded = graded, missing = missing,
+    io.stdout:write(summary({ graded = graded, missing = missing, light = shown.light_doubts(),
       not_run = is_interrupted and not_run or nil }, terminal.style(opts)))
   end
   ci.write(opts, { name = "hearsay challenge",

@@ -227,6 +227,15 @@ local function tried_in(sheet)
   return sum
 end
 
+-- The first line of a problem. If it announces a compiler's output, the first error follows.
+---@param problem string
+---@return string
+local function first_reason(problem)
+  local line = problem:match("[^\n]*")
+  local first_error = line:find(":$") and problem:match("\n%s*([^#%s][^\n]*)")
+  return first_error and line .. " " .. first_error or line
+end
+
 --- Grades a sheet by the attempts that it has so far.
 ---@param sheet sim.Sheet with an attempt or a problem
 ---@return sim.Grade
@@ -238,7 +247,7 @@ function grade.of(sheet)
     return { task = task, bin = bin, is_passed = false, problem = sheet.problem, attempts = {},
       passed_count = 0, doubts = {}, tried = tried.new(), cannot_judge = cannot_judge,
       verdict = verdicts.new(cannot_judge and "UNKNOWN" or "INVALID", "could not run",
-        sheet.problem:match("[^\n]*")) }
+        first_reason(sheet.problem)) }
   end
   table.sort(attempts, function(a, b) return a.seed < b.seed end)
   local function with_validity(valid)

@@ -166,8 +166,10 @@ local function falls_back(round, sheet, outcome)
   if not (outcome.limit and grade.may_fall_back(sheet.entry, sheet.opts)) then
     return false
   end
-  round.listener.note(grade.fall_back(sheet.entry, outcome))
-  table.insert(round.limited, sheet)
+  if machine.wait(0) then
+    round.listener.note(grade.fall_back(sheet.entry, outcome))
+    table.insert(round.limited, sheet)
+  end
   return true
 end
 

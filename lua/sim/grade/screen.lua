@@ -5,6 +5,7 @@
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local grade = require "sim.grade"
+local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local marks = require "sim.verdict.marks"
 local show = require "sim.grade.show"
@@ -13,6 +14,7 @@ local terminal = require "cli.terminal"
 ---@class sim.Screen: sim.Listener
 ---@field finish fun(): sim.Grade[], sim.Entry[] prints the rest. Returns the grades, and the
 --- entries that an interrupt has left without one
+---@field light_doubts fun(): sim.Grade[] of those entries, at a tenth of the load
 
 local screen = {}
 
@@ -39,6 +41,14 @@ local function fellows_of(sheets, at)
     end
   end
   return fellows
+end
+
+-- The grade of a sheet by one of its seeds.
+---@param sheet sim.Sheet
+---@param attempt sim.Attempt?
+---@return sim.Grade
+local function grade_by(sheet, attempt)
+  return grade.of(setmetatable({ attempts = { attempt }, is_partial = true }, { __index = sheet }))
 end
 
 ---@param sheets sim.Sheet[]
@@ -102,8 +112,7 @@ function screen.new(sheets, opts, has_program, shows_problems)
 
   -- Tells what one run shows, unless the user already knows as much.
   local function tell(sheet, attempt, condition)
-    local result = grade.of(setmetatable({ attempts = { attempt }, is_partial = true },
-      { __index = sheet }))
+    local result = grade_by(sheet, attempt)
     local mark, told = result.verdict.mark, told_marks[sheet]
     if told and not marks.is_worse(mark, told) then
       return
@@ -162,6 +171,13 @@ function screen.new(sheets, opts, has_program, shows_problems)
       end
     end
     return graded, not_run
+  end
+
+  function self.light_doubts()
+    return lists.map(sheets, function(sheet)
+      return sheet.light and not (sheet.problem or sheet.attempts[1])
+        and grade_by(sheet, sheet.light) or nil
+    end)
   end
 
   return self

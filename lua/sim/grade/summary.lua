@@ -15,6 +15,7 @@ local show = require "sim.grade.show"
 ---@field graded sim.Grade[]
 ---@field missing string[]? in a repository: the challenges without a program
 ---@field not_run sim.Entry[]? after an interrupt
+---@field light sim.Grade[] the doubts that these have had at a tenth of the load
 
 local WIDTH = 80
 
@@ -66,7 +67,8 @@ end
 ---@param style table see cli.terminal
 ---@return string
 return function(all, style)
-  local graded, urgent = all.graded, grade.most_urgent(all.graded)
+  local graded, known = all.graded, lists.append(lists.append({}, all.graded), all.light)
+  local urgent = grade.most_urgent(known)
   local lines = lists.append(clone.lines(style.width), { graded[2] and count(graded) })
   if all.missing and all.missing[1] then
     table.insert(lines, ("No program is named after %s."):format(table.concat(all.missing, ", ")))
@@ -78,11 +80,11 @@ return function(all, style)
   if all.not_run then
     table.insert(lines, interruption(all.not_run))
   end
-  local is_in_view = #graded == 1 and closing.room(
+  local is_in_view = #graded == 1 and #known == 1 and closing.room(
     { show.text(graded[1], style, all.missing ~= nil, true), table.unpack(lines) },
     style.width) >= 0
-  local rows = lists.map(is_in_view and {} or graded, function(result)
-    return show.row(result, style, graded[2] ~= nil)
+  local rows = lists.map(is_in_view and {} or known, function(result)
+    return show.row(result, style, known[2] ~= nil)
   end)
   return table.concat(lists.map(lists.append(rows, lines), function(line) return line .. "\n" end))
 end
