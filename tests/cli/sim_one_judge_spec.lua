@@ -150,7 +150,7 @@ describe("one judge:", function()
       local data, status = data_of("challenge --seeds 1", name .. " " .. sh:write("once.lua", ONCE))
       local grade = data.challenges[1]
       assert.same({ 0, "DOUBT", "history" }, { status, grade[KEY].mark, grade.doubts[1].kind })
-      assert.matches("%-%-nemesis partition", grade.doubts[1].command)
+      assert.matches("%-%-faults partition", grade.doubts[1].command)
     end)
   end
 

@@ -4,6 +4,7 @@ local challenges = require "sim.options.challenges"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local races = require "sim.program.races"
 local terminal = require "cli.terminal"
 local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
@@ -147,7 +148,8 @@ local function details(result, style, is_alone)
     end
     local is_next = is_alone and attempt.step and doubt.command == attempt.command
     if not is_next and doubt.command ~= (result.doubts[i + 1] or {}).command then
-      lists.append(lines, show.command(doubt.command, width - INDENT))
+      local command = doubt.kind == "data race" and races.with_variables(doubt.command)
+      lists.append(lines, show.command(command or doubt.command, width - INDENT))
     end
   end
   if result.advice and (result.doubts[1] or not result.is_passed) then

@@ -93,6 +93,7 @@ local function collect_notes(run, decision, attempt)
   for _, row in ipairs(verdict.rows) do
     local is_warning = row.severity == "warning" and row.label ~= "" and row.kind ~= "journal"
       and row.kind ~= incidents.LABELS["different commits"] -- see `difference`
+      and not (row.kind == incidents.LABELS["data race"] and verdict.kind == "data race")
     local is_cause = row.about == "nodes" and row.severity == "error"
       or row.kind == incidents.LABELS["ignored node"]
     if is_warning or is_cause or row.kind == "excerpt" then
@@ -118,6 +119,9 @@ local function collect_notes(run, decision, attempt)
     end
   end
   attempt.doubt, attempt.evidence = headline.reservation(run, decision), evidence[1]
+  if verdict.kind == "different commits" then
+    attempt.evidence = "First: " .. decision.cause.evidence.incident.text
+  end
   if attempt.doubt and finding.first({ decision.cause }, "diverged") then
     attempt.doubt = AFTER_QUIET:format(timing.QUIET) .. attempt.doubt
   end

@@ -1,6 +1,7 @@
 --- Go's race detector: how to turn it on, and the reports that it writes to a node's log.
 
 local format = require "sim.base.format"
+local escape = require "sim.base.escape"
 local go = require "sim.program.languages.go"
 local lists = require "sim.base.lists"
 local system = require "sim.base.system"
@@ -77,6 +78,19 @@ function races.variables(source)
     return "CC=cc " .. variables, true
   end
   return variables, false
+end
+
+--- A command with the variables by which the user has turned the detector on.
+---@param command string
+---@return string
+function races.with_variables(command)
+  for _, name in ipairs({ "GOFLAGS", "CGO_ENABLED", "CC" }) do
+    local value = os.getenv(name)
+    if value then
+      command = ("%s=%s %s"):format(name, escape.command({ value }), command)
+    end
+  end
+  return command
 end
 
 return races

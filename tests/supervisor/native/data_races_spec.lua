@@ -35,6 +35,8 @@ describe("Go source that has passed", function()
       assert.equal(0, ran.status, ran.err)
       assert.matches(" ! .*echo.go:9 | count%+%+", ran.out)
       assert.matches("echo.go:5 | go func", ran.out)
+      assert.matches("GOFLAGS=%-race", ran.out)
+      assert.not_matches("Warning.*Warning", ran.out)
     end)
   end
 end)
