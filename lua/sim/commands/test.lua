@@ -144,7 +144,8 @@ local function extra_lines(run, opts)
   end
   if opts.challenge and run.decision.valid == true then
     local width = math.min(WIDTH, terminal.style(opts).width or WIDTH)
-    for _, line in ipairs(format.wrap(challenge_runs.additions(opts.challenge), width - 2)) do
+    local additions = challenge_runs.additions(opts.challenge, run.opts)
+    for _, line in ipairs(format.wrap(additions, width - 2)) do
       table.insert(lines, " " .. line)
     end
   end

@@ -134,7 +134,7 @@ local function outcome_of(run, opts)
     step = not is_on_page and next_step.of(kind, run.opts, { challenge = opts.challenge }) or nil,
     standing = headline.standing(run),
     additions = opts.challenge and run.decision.mark == "VALID"
-      and challenge_runs.additions(opts.challenge) or nil,
+      and challenge_runs.additions(opts.challenge, run.opts) or nil,
     graph = run.spread and run.spread.graph, fingerprint = run.fingerprint,
     policy = run.spread and run.spread.policy,
     log = opts.log_stderr and table.concat(logs) or "",

@@ -31,7 +31,7 @@ local function agreement(attempts, faulty)
   local function any(test)
     return lists.filter(attempts, test)[1] ~= nil
   end
-  if any(function(attempt) return attempt.agree == false end) then
+  if any(function(attempt) return attempt.agree == false and attempt.has_diverged end) then
     return "the nodes differ in the end"
   elseif faulty and faulty.verdict.mark ~= "VALID" then
     return nil

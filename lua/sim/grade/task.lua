@@ -52,7 +52,8 @@ local OVERLOADED = "It failed in real time, but this machine was overloaded. Try
 ---@field messages integer
 ---@field is_judged boolean the checker had enough to judge, and each kind of operation worked
 ---@field agree boolean? whether the nodes have the same data in the end; nil if nobody asked
----@field difference string? if they do not, and no other finding says so
+---@field has_diverged boolean? they differ in more than commits, which they may all lack
+---@field difference string? if they do not agree, and no other finding says so
 ---@field notes string[] why the run ended early, why no operation succeeded, warnings, and the
 --- first case of what is wrong
 ---@field warnings string[] the warnings among them, except what `doubt` says
@@ -104,9 +105,6 @@ local function collect_notes(run, decision, attempt)
     elseif is_warning and not row.brief then
       table.insert(attempt.warnings, attempt.notes[#attempt.notes])
     end
-  end
-  for _, off in ipairs(verdict["checks-off"]) do
-    table.insert(attempt.hints, ("Not checked: %s, since %s."):format(off.name, off.why))
   end
   for _, note in ipairs(run.favours) do
     table.insert(attempt.hints, "Note: " .. note)
@@ -218,10 +216,13 @@ local function attempt_of(run, has_fallen_back)
     if run.opts.node_count > 1 then
       attempt.agree = not finding.first(findings, "diverged", "different commits")
     end
+    attempt.has_diverged = finding.first(findings, "diverged") ~= nil
     local apart = finding.first(finding.unexplained(findings), "diverged", "different commits")
     local is_news = apart ~= decision.cause and not lists.find(findings, finding.refutes_history)
-    attempt.difference = apart and is_news
-      and AFTER_QUIET:format(timing.QUIET) .. headline.phrase(apart, run) or nil
+    if apart and is_news then
+      attempt.difference = (apart.code == "diverged" and AFTER_QUIET:format(timing.QUIET) or "")
+        .. headline.phrase(apart, run)
+    end
   end
   collect_notes(run, decision, attempt)
   local wide = decision.valid ~= true and lists.find(run.findings, function(found)

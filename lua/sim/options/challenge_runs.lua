@@ -4,7 +4,6 @@
 local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
 local format = require "sim.base.format"
-local lists = require "sim.base.lists"
 local program = require "cli.program"
 local sources = require "sim.nemesis.sources"
 
@@ -26,10 +25,11 @@ end
 
 --- Says what `challenge` adds to the evaluation command.
 ---@param name string
+---@param opts sim.Description of the run that the user has made
 ---@return string
-function challenge_runs.additions(name)
+function challenge_runs.additions(name, opts)
   local task = challenges.tasks[name]
-  local parts = lists.append({ "more seeds" }, { task.check })
+  local parts = { "more seeds", not opts.converge and task.check or nil }
   if task.also then
     table.insert(parts, ("a run with %ss"):format(task.also.fault))
   end
