@@ -110,6 +110,12 @@ else
   for _, add_calls in ipairs({ clocks, crdts, stores, protocols, helpers, clients }) do
     add_calls()
   end
+  call("print, with many timers", function(i) -- the last, so that they slow no other call
+    for _ = 1, i == 1 and 2000 or 0 do
+      node.after(1000, print)
+    end
+    print({ a = 1 })
+  end)
 end
 
 local function count_all()
