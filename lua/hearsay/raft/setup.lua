@@ -10,6 +10,8 @@
 --   is new, or if that function has called the group.
 -- - An upgrade waits PATIENCE for a follower's on_init, unless it is already in the log.
 -- - Nothing notices an early `apply` that gives another result without an error.
+-- - An `apply` that reads a variable of an earlier run may raise in every replay. A changed script
+--   is then refused until that error is fixed.
 
 local background = require "hearsay.raft.background"
 local dispatch = require "hearsay.dispatch"
