@@ -33,7 +33,7 @@ local function run_of(workload)
     .. (FAULTS[workload] or "")
   local run = assert(runner.run(options.describe(lists.matches(words, "%S+")), function(world)
     world:journal() -- turns it on
-  end, true))
+  end))
   local _ <close> = run.world
   return run
 end

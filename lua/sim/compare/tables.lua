@@ -128,7 +128,7 @@ local function reasons(rows, style, spares_faults)
     local faulty = statistics.why_invalid(row.faulty.stats)
     if spares_faults and not plain and (faulty or row.faulty.defect) then
       add(row, "note:", "the challenge has no faults, so this does not count: "
-        .. (faulty or "under faults, " .. row.faulty.defect))
+        .. (faulty or ("under faults, " .. row.faulty.defect)))
     end
     add(row, "!", not plain and (row.plain.defect
       or not (faulty or spares_faults) and row.faulty.defect

@@ -41,7 +41,9 @@ end
 
 ---@type sim.Task
 return {
+  ---@param run sim.Run
   ---@param asked {challenge: string?, has_own_limits: boolean, must_converge: boolean}
+  ---@return table
   summarize = function(run, asked)
     local notes = lists.append(fidelity.warnings(run), own_topology.notes(run)) -- needs the world
     run = run_results.for_challenge(follow_up.of(run),

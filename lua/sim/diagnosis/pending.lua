@@ -80,7 +80,8 @@ function pending.describe(of)
   local what = of.count == of.node_count and "a " .. of.kind or format.count(of.count, of.kind)
   local how
   if of.period_us then
-    local shortest, longest = duration(of.min_period_us or of.period_us), duration(of.period_us)
+    local longest = duration(of.period_us)
+    local shortest = of.min_period_us and duration(of.min_period_us) or longest
     how = "every " .. (shortest == longest and longest or shortest .. " to " .. longest)
   elseif of.left_us == 0 then
     how = "waking up just now"
