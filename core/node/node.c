@@ -203,7 +203,8 @@ static int is_from_node(lua_State *L, const struct value_message *m)
   return is_found;
 }
 
-/* Explains once why a client gets no answer, for somebody who types requests by hand. */
+/* Explains once why a client gets no answer, for somebody who types requests by hand. A simulated
+ * node says nothing: specs send such messages on purpose, and may expect an empty log. */
 static void note_no_msg_id(lua_State *L, const struct value_message *m)
 {
   enum { MAX_LOOKS = 20 }; /* nodes send such messages all the time */
@@ -211,7 +212,7 @@ static void note_no_msg_id(lua_State *L, const struct value_message *m)
   if (n->one_way_messages >= MAX_LOOKS || m->in_reply_to.is_there)
     return;
   n->one_way_messages++;
-  if (is_from_node(L, m))
+  if (n->platform.vtable->state != NULL || is_from_node(L, m))
     return;
   n->one_way_messages = MAX_LOOKS;
   node_logf(n, "hearsay: a client's request gets no reply, since its body has no \"msg_id\"");
