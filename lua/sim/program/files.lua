@@ -1,10 +1,7 @@
 --- Adds the files of a program to hearsay.inputs. The sandbox does that itself for a script, but we
 --- do not see what a compiler or an interpreter reads.
 
-local application = require "sim.program.application"
-local build = require "sim.program.build"
 local inputs = require "hearsay.inputs"
-local languages = require "sim.program.languages"
 local lists = require "sim.base.lists"
 local probe = require "sim.program.probe"
 local script_files = require "hearsay.internal.script_files"
@@ -19,7 +16,7 @@ local files = {}
 ---@param words string[]
 ---@return string[]
 local function of_command(words)
-  local paths = {}
+  local paths, languages = {}, require "sim.program.languages"
   for at, word in ipairs(words) do
     local extension = tree.extension(word)
     local is_code = extension == "lua" or languages.interpreter(extension)
@@ -41,9 +38,11 @@ end
 function files.list(opts)
   local program = opts.program
   if opts.engine.server then
-    return lists.append({ opts.engine.server.path }, application.files(opts.engine.server))
+    return lists.append({ opts.engine.server.path },
+      require("sim.program.application").files(opts.engine.server))
   elseif program.source then
-    return lists.append({ program.source }, build.inputs(program.source))
+    return lists.append({ program.source },
+      require("sim.program.build").inputs(program.source))
   elseif opts.engine.is_script then
     return { program.words[1] }
   end
