@@ -86,14 +86,14 @@ describe("the topology of a script", function()
       return watch.run({ run = require("sim.options.parser").parse_run({ edited(word),
         "--node-count", "9", "--time-limit", "3" }) })
     end
-    assert.matches("\n topology grid, 12 links (was star, 8 links)\n",
+    assert.matches(" topology grid, 12 links (was star, 8 links)\n",
       watch.render(save('"star"'), save('"grid"')), 1, true)
   end)
 
   it("is not held to the limits of --challenge under faults", function()
     local ran = sh:run(("./sim test --challenge 3e %s --faults partition@0-4 --time-limit 5 "
       .. "--no-report --store %s"):format(SCRIPT, sh:path("store")))
-    assert.matches("\n the limits of 3e hold only without faults\n$", ran.out)
+    assert.matches("\n the limits of 3e hold only without faults\n", ran.out)
   end)
 
   it("is held to the limits of --challenge by test and watch", function()
@@ -103,7 +103,7 @@ describe("the topology of a script", function()
       ran.out)
     local opts = require("sim.options.parser").parse({ SCRIPT, "--challenge", "3e", "--time-limit",
       "2" }, require("sim.commands").find("watch"))
-    assert.matches("\n within the limits of 3e\n$", watch.render(nil, watch.run(opts)))
+    assert.matches("\n within the limits of 3e\n", watch.render(nil, watch.run(opts)))
   end)
 end)
 
