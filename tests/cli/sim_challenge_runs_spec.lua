@@ -98,6 +98,15 @@ describe("the runs of a challenge", function()
     assert.matches("^ ✘ 3c [^\n]*: seed %d: [^\n]*lost\n[^✘]*$", ran.err)
   end)
 
+  it("tell a failure without escaped colours in a terminal", function()
+    sh:write("mine.lua", star({ TRIES = "0" }))
+    local ran = sh:run("env -u NO_COLOR TERM=xterm python3 -c "
+      .. "'import pty, sys; pty.spawn(sys.argv[1:])' "
+      .. sh.root .. "/sim challenge 3b mine.lua --seeds 2", { cwd = sh.folder })
+    assert.matches("✘ 3b Broadcast on several nodes: ", ran.out)
+    assert.not_matches("u001b", ran.out)
+  end)
+
   it("tell a doubt of the light run", function()
     assert.matches("! 6b [^\n]*tenth of the load[^\n]*nodes differ",
       sim("challenge 6b challenges/txn_6a.lua --seeds 1").err)

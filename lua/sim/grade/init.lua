@@ -198,10 +198,11 @@ end
 local function verdict_of(result, sheet, tally)
   local shown, seeds = assert(result.shown), format.count(#result.attempts, "seed")
   local mark, code = aggregate.decide(tally)
-  if code == "interrupted" then
-    return verdicts.new(mark, code, ("interrupted after %d of %s, which passed%s")
-      :format(#result.attempts, format.count(sheet.seeds, "seed"),
-        result.doubts[1] and ", but " .. result.doubts[1].text or ""))
+  if code == "interrupted" and result.doubts[1] then
+    return verdicts.new(mark, code, "interrupted, with a warning: " .. result.doubts[1].text)
+  elseif code == "interrupted" then
+    return verdicts.new(mark, code, ("interrupted after %d of %s, which passed")
+      :format(#result.attempts, format.count(sheet.seeds, "seed")))
   elseif result.is_passed then
     local rest = result.skipped and ("; no time for %d more"):format(result.skipped) or ""
     return verdicts.new(mark, code,

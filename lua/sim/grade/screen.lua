@@ -98,7 +98,7 @@ function screen.new(sheets, opts, has_program, shows_problems)
     has_briefs = true
   end
 
-  local brief_style = { color = terminal.has_color(2), ascii = style.ascii, width = style.width }
+  local brief_style = { ascii = style.ascii, width = style.width } -- stderr takes no colours
 
   local function is_quick(sheet)
     return #sheets == 1 and sheet.opts.engine.is_script
