@@ -339,7 +339,7 @@ describe("the judgement", function()
       local out = sim("shrink", SLOW_TO_RETRY:gsub("tries == 4", '%0 and peer == "n4"'),
         "--node-count 5 --time-limit 6 --faults partition:n0@0.5-6 --strict "
         .. [=[--load '[[1,0,"broadcast",7]]']=])
-      assert.matches("its share to n4 times out after 1.000 s 7 sleeps for 30.000 s", out)
+      assert.matches("its share to n4 times out after 1.000 s[^:]* 7 sleeps for 30.000 s", out)
       assert.not_matches("never again", out)
     end)
 

@@ -149,6 +149,25 @@ local function show_changes(all, telling, is_brief)
   end
 end
 
+-- A back-off takes the same way each time, so its longest sleep would be folded away.
+---@param all sim.ChosenStep[]
+local function show_longest_sleeps(all)
+  local longest = {} -- by line
+  for _, one in ipairs(all) do
+    for _, action in ipairs(one.step.events) do
+      local before = longest[key_of(action)]
+      if action.kind == "sleep" and not (before and before.duration_us >= action.duration_us) then
+        longest[key_of(action)] = { duration_us = action.duration_us, grown = before and one }
+      end
+    end
+  end
+  for _, of in pairs(longest) do
+    if of.grown then
+      of.grown.is_shown = true
+    end
+  end
+end
+
 -- The step at which the failure shows has its locals. That a value repeats may be the failure.
 ---@param one sim.ChosenStep
 local function show_failing(one)
@@ -175,6 +194,7 @@ function choice.take(steps, telling, failing, is_brief)
   end
   show_firsts(all, telling.focus, is_brief)
   show_changes(all, telling, is_brief)
+  show_longest_sleeps(all)
   if by_step[failing] then
     show_failing(by_step[failing])
   end
