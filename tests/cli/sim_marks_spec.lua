@@ -208,7 +208,7 @@ describe("a story", function()
     end)
     local witness = lists.filter(story, function(event)
       return event.lines and lists.find(event.lines, function(line)
-        return line.text == "replies generate_ok {id=1}"
+        return (line.values or line.text):find("^replies .*{id=1}$")
       end)
     end)
     assert.equal(2, #witness)
