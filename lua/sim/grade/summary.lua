@@ -42,10 +42,12 @@ end
 ---@param graded sim.Grade[]
 ---@return string
 local function count(graded)
-  local passed = #lists.filter(graded, function(result) return result.is_passed end)
-  local doubted = #lists.filter(graded, function(result) return result.doubts[1] end)
-  local unjudged = #lists.filter(graded, function(result) return result.cannot_judge end)
-  return ("%d of %d passed%s%s."):format(passed, #graded,
+  local passed = lists.filter(graded, function(result) return result.verdict.valid == true end)
+  local doubted = #lists.filter(passed, function(result) return result.doubts[1] end)
+  local unjudged = #lists.filter(graded, function(result)
+    return result.verdict.valid == "unknown"
+  end)
+  return ("%d of %d passed%s%s."):format(#passed, #graded,
     doubted > 0 and (", %d with warnings"):format(doubted) or "",
     unjudged > 0 and ("; %d could not be judged"):format(unjudged) or "")
 end
