@@ -167,6 +167,7 @@ describe("./sim challenge in a folder", function()
     local ran = sim("source", "challenge 1 --seeds 1")
     assert.equal(1, ran.status)
     assert.not_matches("earlier release", ran.err)
+    assert.matches("Run it again:\n +%S+ test ", ran.out)
   end)
 
   it("judges each program before it builds the next", function()

@@ -127,6 +127,10 @@ local function details(result, style, is_alone)
   for _, note in ipairs(result.is_passed and {} or shown.notes) do
     say(note)
   end
+  if not (result.is_passed or result.opts.engine.is_script) and shown.step ~= "report" then
+    say("Run it again:") -- to shrink a program can take minutes
+    lists.append(lines, show.command(shown.command, width - INDENT))
+  end
   for _, line in ipairs(result.is_passed and tried.lines(result.tried) or {}) do
     say(line)
   end
