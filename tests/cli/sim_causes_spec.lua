@@ -174,7 +174,7 @@ describe("the cause of a failure is", function()
       node.on("send", function() return { type = "send_ok", offset = 0 } end)
       node.on("poll", function() return { type = "poll_ok", msgs = {} } end)
       node.on("list_committed_offsets", function()
-        return { type = "list_committed_offsets_ok", offsets = { a = 0 } }
+        return { type = "list_committed_offsets_ok", offsets = { a = 3 } }
       end)]],
       [=[-w kafka --node-count 1 --time-limit 1 --load '[[0,0,"assign",{"keys":["a"]}]]']=]))
     assert.matches("the list_committed_offsets of process .* must leave such keys out", text)

@@ -90,8 +90,10 @@ describe("a program gets Maelstrom's verdict:", function()
     it(("%s as %s %s"):format(program, workload, quirk), function()
       local text = sh:read("out" .. i):gsub("%s+", " ")
       assert(verdict == tonumber(sh:read("status" .. i)), text)
-      assert(text:find(pattern or ""), text)
-      assert.equal(verdict, sh:run("./sim check " .. sh:path("store" .. i .. "/latest")).status)
+      local checked = sh:run("./sim check " .. sh:path("store" .. i .. "/latest"))
+      -- The screen explains only one anomaly of transactions.
+      assert((program == "txn" and checked.out or text):find(pattern or ""), text)
+      assert.equal(verdict, checked.status)
     end)
   end
 end)

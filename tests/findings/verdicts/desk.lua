@@ -39,7 +39,8 @@ function Desk:run(command)
   end)), { cwd = self.sh.folder })
   ran.command, ran.text = command, ran.out:gsub("%s+", " ")
   local text = (ran.out .. ran.err):gsub(" = nil", "") -- a variable of a script may be that
-  text = text:gsub("\n +%d+  [^\n]*", function(row) -- and so may the source that a story quotes
+  text = text:gsub("returns [^\n]*", function(row) return (row:gsub(" nil%f[%W]", "")) end)
+  text = text:gsub("\n +%d+  [^\n]*", function(row) -- and so may a result, and quoted source
     return (row:gsub("^(\n +%d+  )(.-)  ", "%1  "):gsub("^(\n +%d+  )%S.*", "%1"))
   end)
   for _, slip in ipairs(SLIPS) do

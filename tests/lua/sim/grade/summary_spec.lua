@@ -10,5 +10,6 @@ it("a challenge whose seeds were interrupted does not count as passed", function
     { task = { name = "2" }, is_passed = false, doubts = {},
       verdict = verdicts.new("INVALID", "history", "1 id twice") },
   }
-  assert.matches("\n0 of 2 passed; 1 could not be judged.\n", summary({ graded = graded }, {}))
+  assert.matches("\n0 of 2 passed; 1 could not be judged.\n",
+    summary({ graded = graded, light = {} }, {}))
 end)
