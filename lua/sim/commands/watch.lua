@@ -348,6 +348,8 @@ function watch.main(opts)
       page:announce("running")
     end
     local outcome = watch.run(opts, show)
+    collectgarbage() -- finalizes the run's world, whose callbacks hold the journal
+    collectgarbage() -- frees them, which the next saves would otherwise pile up
     local has_failed = outcome and (outcome.problem or outcome.verdict.mark ~= "VALID")
     local saved = saves.await(has_failed and opts.run or nil)
     occasion = saved and table.concat(saved, ", ") .. " saved"
