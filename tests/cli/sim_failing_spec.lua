@@ -208,6 +208,14 @@ describe("a failing run", function()
     assert.matches("mine.lua:9: .* waiting .*✘ INVALID: .* never polled", ran.text)
   end)
 
+  it("has a story without the insides of our maps", function()
+    local text = sim("shrink", NODE .. [[local a = require("hearsay.raft.map").new()
+      local b = require("hearsay.crdt.map").new()
+      node.after(0.5, function() a:set("key", 1) b:set("key", 1) end)]]).text
+    assert.matches('a:set("key", 1)', text, 1, true)
+    assert.not_matches("checksum", text)
+  end)
+
   it("names three kinds of anomaly at most", function()
     local anomalies = require "sim.diagnosis.anomalies"
     assert.equal("a, b, c", anomalies({ "a", "b", "c" }))

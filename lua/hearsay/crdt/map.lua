@@ -118,6 +118,7 @@ local MAX_WARNINGS = 10
 ---@field _wall_clocks? hearsay.crdt.map.clocks.Clocks if it is shared
 local Map = { __name = "hearsay.map" }
 Map.__index = Map
+Map.__hearsay_data = false
 
 local map = {}
 

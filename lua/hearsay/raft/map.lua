@@ -39,6 +39,7 @@ local CHECKSUM <const> = "hearsay.checksum" -- for the simulator. A real node re
 ---@class hearsay.raft.map.Map
 local Map = {}
 Map.__index = Map
+Map.__hearsay_data = false
 
 local map = {}
 
