@@ -36,7 +36,7 @@ local replay = {
       .. "arrived, and -x one that got lost. An answer of seq-kv from an old state is marked as "
       .. "stale.",
     "You can also replay a stored run from its folder. For a native program or a server, you can "
-      .. "replay a failure from the output of explore --json or shrink --json. If the replay "
+      .. "replay a failure from the output of explore --json. If the replay "
       .. "differs from the original, it lists the programs and search paths that have changed "
       .. "since.",
     "With --steps it prints what Lua scripts do, in place of the messages: what wakes each task, "
