@@ -180,6 +180,7 @@ $(BUILD)/core/%.o: core/%.c $(BUILD)/options $(BUILD)/lua.cflags
 	@$(PROGRESS)
 	@$(COMPILE) @$(BUILD)/lua.cflags -c -o $@ $<
 
+# A failure names its callers with addr2line, which needs debug information whatever CFLAGS says.
 $(BUILD)/tests/%.o: tests/%.c $(BUILD)/options $(BUILD)/lua.cflags $(BUILD)/cmocka.cflags
 	@mkdir -p $(@D)
 	@$(PROGRESS)
