@@ -184,7 +184,7 @@ $(BUILD)/core/%.o: core/%.c $(BUILD)/options $(BUILD)/lua.cflags
 $(BUILD)/tests/%.o: tests/%.c $(BUILD)/options $(BUILD)/lua.cflags $(BUILD)/cmocka.cflags
 	@mkdir -p $(@D)
 	@$(PROGRESS)
-	@$(COMPILE) -D_GNU_SOURCE -fno-optimize-sibling-calls -Itests/c \
+	@$(COMPILE) -gdwarf-4 -D_GNU_SOURCE -fno-optimize-sibling-calls -Itests/c \
 	  @$(BUILD)/lua.cflags @$(BUILD)/cmocka.cflags -c -o $@ $<
 
 $(BUILD)/tests/c/sim/test_sockets: $(filter-out $(NATIVE)/core/supervisor/main/%, \
