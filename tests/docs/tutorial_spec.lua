@@ -19,6 +19,11 @@ describe("a page", function()
     return compared, shell.read(path)
   end
 
+  it("runs no example that names another machine", function()
+    assert.error_matches(function() run("```sh\necho 10.0.0.1\n```\n\n```\n...\n```\n") end,
+      "is another machine")
+  end)
+
   local START = "```txt a.txt\none\ntwo\nthree\n```\n```sh\ncat a.txt\n```\n"
 
   it("may leave lines out, but shows no other, and none in another order", function()

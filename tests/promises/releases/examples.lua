@@ -15,7 +15,7 @@ local HAS_LOAD = { test = true, explore = true, shrink = true, replay = true, co
 
 -- Commands that never end, need other machines, or run a program that the page does not have.
 local LEFT_OUT = { "^%./sim watch", "%-%-live", "%.py%f[%W]", "%-%-real%-time",
-  "^%./sim serve", "%-%-wasm", "%.jar%f[%W]" }
+  "^%./sim serve", "%-%-wasm", "%.jar%f[%W]", "nats://" }
 
 -- The commands of a text, without comments, pipes, redirections and browsers.
 local function commands_of(text)
