@@ -16,7 +16,7 @@ local STAND_INS = { ["echo.rb"] = "challenges/echo_1.lua", ["mine.lua"] = SOLUTI
   ["mine_3b.lua"] = SOLUTION, ["my-go-node"] = SOLUTION, ["my-node.c"] = SOLUTION,
   ["node.py"] = SOLUTION, ["node.jar"] = SOLUTION }
 local ONLY_READ = { "%-%-live", "%-%-wasm", "%-%-merge", "%-%-virtual%-time", "%./hashicorp",
-  "%./libraft",
+  "%./libraft", "nats://",
   '%-%-bin "python', "command %-v", "my%-go%-node", " watch ", " serve" }
 local OTHER_TOOLS = { "sudo", "nats-server", "parallel", "git", "go", "cc", "busted", ".ci/run",
   "pkill" }

@@ -5,6 +5,8 @@ local faults = require "sim.nemesis.faults"
 local page = dofile("tests/docs/page.lua")
 local shell = dofile("tests/cli/shell.lua")
 
+local NEEDS_MACHINES = "lua/docs/real-machines.md"
+
 local function shows_output(path)
   local previous
   for _, block in ipairs(page.blocks(shell.read(path))) do
@@ -18,7 +20,7 @@ end
 
 describe("the simulator's page", function()
   for _, path in ipairs(shell.lines(shell.output("ls lua/docs/*.md"))) do
-    if shows_output(path) and not page.needs_servers(path) then
+    if shows_output(path) and not page.needs_servers(path) and path ~= NEEDS_MACHINES then
       it(path .. " shows what its commands print", function()
         assert.is_true(page.run(path) > 0)
       end)
