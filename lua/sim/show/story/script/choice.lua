@@ -4,6 +4,7 @@
 local lists = require "sim.base.lists"
 local rows_of = require "sim.show.story.script.rows"
 local services = require "sim.services"
+local sorted = require "hearsay.sorted"
 local words = require "sim.show.story.script.words"
 
 ---@class sim.ChosenStep
@@ -76,6 +77,40 @@ local function candidate(step, telling)
   lists.append(shape, { step.node, step.cause, step.message and step.message.kind })
   return { step = step, rows = rows, is_quoted = {}, shape = table.concat(shape, " "), count = 1,
     last_us = step.time_us }
+end
+
+-- What can be seen of a step without its lines.
+---@param step sim.ScriptStep
+---@param run sim.Run
+---@return string
+local function outline_of(step, run)
+  local effects = {}
+  for _, action in ipairs(step.events) do
+    if action.is_state then
+      effects["changes " .. action.name] = true
+    elseif action.message then
+      effects["sends " .. action.message.kind] = true
+    end
+  end
+  local parts = lists.append(sorted.keys(effects), mishaps_of(step, run))
+  lists.append(parts, { step.node, step.cause, key_of(step), step.message and step.message.kind })
+  return table.concat(parts, " ")
+end
+
+-- A series goes on after the recorder has stopped following lines.
+---@param all sim.ChosenStep[]
+---@param coarse_us integer
+---@param run sim.Run
+local function continue_shapes(all, coarse_us, run)
+  local shapes = {} -- by outline
+  for _, one in ipairs(all) do
+    local outline = outline_of(one.step, run)
+    if one.step.time_us + 1 < coarse_us then
+      shapes[outline] = one.shape
+    else
+      one.shape = shapes[outline] or one.shape
+    end
+  end
 end
 
 -- Steps before the load come last, so that an idle round of a timer does not use up its lines.
@@ -191,6 +226,9 @@ function choice.take(steps, telling, failing, is_brief)
   for at, step in ipairs(steps) do
     all[at] = candidate(step, telling)
     by_step[step], all[at].is_brief = all[at], is_brief
+  end
+  if telling.record.coarse_us then
+    continue_shapes(all, telling.record.coarse_us, telling.focus.run)
   end
   show_firsts(all, telling.focus, is_brief)
   show_changes(all, telling, is_brief)

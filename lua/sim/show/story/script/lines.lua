@@ -76,6 +76,19 @@ local function shown_rows(chosen, source, hides)
   return shown, by_line
 end
 
+-- One line for a long loop that an earlier step has quoted: its first and its last round.
+---@param rounds sim.ShownRow[] those of one line
+---@param step sim.ScriptStep
+---@param words sim.StepWords
+---@return sim.StoryLine
+local function folded(rounds, step, words)
+  local first, last = rounds[1], rounds[#rounds]
+  local line = words:line(first.row, first.actions, step)
+  line.text = ("%s (more rounds) %s"):format(line.text,
+    words:line(last.row, last.actions, step).text)
+  return line
+end
+
 --- A request's source is left to the step that gets the answer.
 ---@param chosen sim.ChosenStep
 ---@param words sim.StepWords
@@ -85,12 +98,19 @@ end
 return function(chosen, words, hides, is_answered)
   local step, lines, counts = chosen.step, {}, {}
   local shown, by_line = shown_rows(chosen, words.source, hides)
+  local is_folded = {}
+  for line, same in pairs(by_line) do
+    is_folded[same] = line > 0 and #same > MAX_REPEATS + 1
+      and not lists.find(same, function(one) return one.is_quoted end)
+  end
   for at, one in ipairs(shown) do
     local row, same = one.row, by_line[one.row.line or 0]
     local is_asking = is_answered and step.request and words.source:at(row).opens == 0
       and lists.find(one.actions, function(action) return action.message == step.request end)
     counts[same] = (counts[same] or 0) + 1
-    if one.is_quoted or counts[same] < MAX_REPEATS or #same <= MAX_REPEATS + 1
+    if is_folded[same] then
+      lines[#lines + 1] = one == same[1] and folded(same, step, words) or nil
+    elseif one.is_quoted or counts[same] < MAX_REPEATS or #same <= MAX_REPEATS + 1
       or one == same[#same] then
       table.insert(lines, words:line(row, one.actions, step, one.is_quoted and not is_asking,
         not shown[at + 1] or shown[at + 1].row.line ~= row.to))
