@@ -78,6 +78,23 @@ describe("./sim watch", function()
     assert.matches(" VALID %(was INVALID%)  ", runs[3])
   end)
 
+  it("keeps no journal of earlier runs in memory", function()
+    if not sh:run("cat /proc/self/status").out:find("VmHWM") then
+      return pending("needs /proc")
+    end
+    sh:write("ours.lua", SCRIPT .. [[
+      node.on("bulk", function() end)
+      node.every(0.02, function() node.send("n0", { type = "bulk", x = ("x"):rep(50000) }) end)
+    ]])
+    watch([[
+      grep VmHWM /proc/$pid/status >peaks
+      for run in 2 3 4 5 6 7 8 9 10 11 12; do echo >>ours.lua; await $run; done
+      grep VmHWM /proc/$pid/status >>peaks
+    ]], "ours.lua -w echo --node-count 2 --time-limit 5")
+    local first, last = sh:read("peaks"):match("(%d+)%D+(%d+)")
+    assert(tonumber(last) < 1.5 * tonumber(first), sh:read("peaks"))
+  end)
+
   it("runs again when its graph is saved, also after a mistake in it", function()
     sh:write("edges.txt", "n1 n2\n")
     local runs = watch([[
