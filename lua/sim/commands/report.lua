@@ -23,7 +23,8 @@ local report = {
       .. "the folder of a run, store/WORKLOAD/TIME. The page is one file and needs no network, so "
       .. "you can send it to somebody.",
     "Without DIR it shows the run that you saw last. If that was in watch, challenge, explore or "
-      .. "shrink, it first repeats and stores the run.",
+      .. "shrink, it first repeats and stores the run. Runs of compare, and those in another "
+      .. "--store, do not count.",
     "DIR may also be a run that Maelstrom stored. Its page shows the history, without messages.",
   },
   examples = {
