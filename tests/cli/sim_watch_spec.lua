@@ -48,10 +48,11 @@ describe("./sim watch", function()
   end)
 
   -- Runs with steps in between; returns what it printed, a text a run.
-  local function watch(steps, arguments, is_program)
+  local function watch(steps, arguments, is_program, environment)
     local script = TOOLS:gsub("%$SIM", quote(sh.root)):gsub("%$STEPS", (steps:gsub("%%", "%%%%")))
       :gsub("%$ARGUMENTS", arguments or "ours.lua --time-limit 2")
-    local ran = sh:run("sh " .. sh:write("steps.sh", script), { cwd = sh.folder })
+    local ran = sh:run((environment or "") .. " sh " .. sh:write("steps.sh", script),
+      { cwd = sh.folder })
     assert.same({ "status 0\n", "" }, { ran.out, ran.err })
     assert(is_program or sh:read("err") == "", sh:read("err")) -- a build says what it does
     local runs = {}
@@ -90,7 +91,8 @@ describe("./sim watch", function()
       grep VmHWM /proc/$pid/status >peaks
       for run in 2 3 4 5 6 7 8 9 10 11 12; do echo >>ours.lua; await $run; done
       grep VmHWM /proc/$pid/status >>peaks
-    ]], "ours.lua -w echo --node-count 2 --time-limit 5")
+    ]], "ours.lua -w echo --node-count 2 --time-limit 5", false,
+      'env ASAN_OPTIONS="$ASAN_OPTIONS:quarantine_size_mb=0"') -- which would keep what is freed
     local first, last = sh:read("peaks"):match("(%d+)%D+(%d+)")
     assert(tonumber(last) < 1.5 * tonumber(first), sh:read("peaks"))
   end)
