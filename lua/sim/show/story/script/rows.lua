@@ -1,6 +1,6 @@
 --- Arranges a step in rows: one for each time that a line runs, with all that the line does. The
 --- rows of a call follow that of its caller, which also gets what happens after the return.
---- Only a caller that then sends comes after them.
+--- Only a caller that then sends, or changes the same variable, comes after them.
 
 local lists = require "sim.base.lists"
 
@@ -18,6 +18,7 @@ local lists = require "sim.base.lists"
 ---@field rows sim.StepRow[]
 ---@field calls table<integer, sim.StepRow[]> that are under way
 ---@field count integer of the actions so far
+---@field changers table<string, sim.StepRow> by variable, the row that has changed it last
 
 local SILENT = { load = true, request = true, ["end"] = true }
 
@@ -110,6 +111,11 @@ local function take(self, action)
   table.insert(row.actions, action)
   if action.kind == "send" and (row.is_resumed or self.source:at(row).opens == 0) then
     row.order = self.count
+  elseif action.is_state then
+    if (self.changers[action.name] or row).order > row.order then
+      row.order = self.count
+    end
+    self.changers[action.name] = row
   end
 end
 
@@ -117,7 +123,7 @@ end
 ---@param source sim.Source
 ---@return sim.StepRow[]
 return function(step, source)
-  local self = { source = source, rows = {}, calls = {}, count = 0 }
+  local self = { source = source, rows = {}, calls = {}, count = 0, changers = {} }
   if step.previous and step.line then
     add(self, step).is_resumed = true
   end
