@@ -35,6 +35,13 @@ local function has_change(actions)
   return lists.find(actions, function(one) return one.is_state or is_write(one.message) end) ~= nil
 end
 
+---@param actions sim.Action[]
+---@param kind sim.ActionKind
+---@return boolean
+local function has_kind(actions, kind)
+  return lists.find(actions, function(one) return one.kind == kind end) ~= nil
+end
+
 ---@param place sim.Place
 ---@return string
 local function key_of(place)
@@ -70,6 +77,7 @@ local function candidate(step, telling)
   local rows, shape, has = rows_of(step, telling.source), mishaps_of(step, telling.focus.run), {}
   for _, row in ipairs(rows) do
     local part = (row.line or 0) .. (has_change(row.actions) and "!" or "")
+      .. (has_kind(row.actions, "send") and ">" or "")
     if not has[part] then
       has[part], shape[#shape + 1] = true, part
     end
@@ -113,6 +121,19 @@ local function continue_shapes(all, coarse_us, run)
   end
 end
 
+-- Whether a step is before the load and changes nothing, nor does the answer to its request.
+---@param step sim.ScriptStep
+---@param focus sim.Focus
+---@return boolean
+local function is_early(step, focus)
+  if step.time_us >= focus.from_us or has_change(step.events) then
+    return false
+  elseif step.request and step.next then
+    return is_early(step.next, focus)
+  end
+  return true
+end
+
 -- Steps before the load come last, so that an idle round of a timer does not use up its lines.
 ---@param all sim.ChosenStep[]
 ---@param focus sim.Focus
@@ -142,13 +163,16 @@ local function show_firsts(all, focus, is_brief)
         local is_new_way = tells_ways and way and is_first(one, key_of(row) .. ">" .. way)
         one.is_quoted[row] = tells_ways and is_first_turn(one, row) or is_new_way or is_new_line
       end
+      if has_kind(row.actions, "raise") and is_first(one, "error at " .. key_of(row)) then
+        one.is_quoted[row] = true -- and so it has the locals that it names
+      end
     end
     for _, mishap in ipairs(mishaps_of(one.step, focus.run)) do
       is_first(one, mishap)
     end
   end
   for _, one in ipairs(all) do
-    if one.step.time_us >= focus.from_us or has_change(one.step.events) then
+    if not is_early(one.step, focus) then
       visit(one, true)
     elseif one.rows[2] then
       table.insert(early, one)
@@ -203,6 +227,29 @@ local function show_longest_sleeps(all)
   end
 end
 
+-- Without these, a node of the failure would seem not to send or get a whole series of messages.
+---@param all sim.ChosenStep[]
+---@param telling sim.ScriptTelling
+local function show_hidden_series(all, telling)
+  local has_operation, series = {}, {}
+  for op in pairs(telling.told) do
+    has_operation[op.node] = true
+  end
+  for _, one in ipairs(all) do
+    local step = one.step
+    local has_message = step.cause == "message" or has_kind(step.events, "send")
+    if one.is_shown or has_message and not step.op and has_operation[step.node]
+      and step.time_us >= telling.focus.from_us then
+      lists.add(series, one.shape, one)
+    end
+  end
+  for _, list in pairs(series) do
+    if #list > SERIES_START and not lists.find(list, function(one) return one.is_shown end) then
+      list[1].is_shown = true
+    end
+  end
+end
+
 -- The step at which the failure shows has its locals. That a value repeats may be the failure.
 ---@param one sim.ChosenStep
 local function show_failing(one)
@@ -233,6 +280,9 @@ function choice.take(steps, telling, failing, is_brief)
   show_firsts(all, telling.focus, is_brief)
   show_changes(all, telling, is_brief)
   show_longest_sleeps(all)
+  if not is_brief then
+    show_hidden_series(all, telling)
+  end
   if by_step[failing] then
     show_failing(by_step[failing])
   end
