@@ -13,6 +13,7 @@ local reduce = {}
 
 local EARLY_US = 500000 -- soon after the start, yet late enough for a cluster to have settled
 local MANY_SEEDS, RARE_SEEDS = 40, 1000
+local FEW_NODES = 5 -- of so many, reduce.nodes tries to remove each
 local LONG_FAULT = 20 -- seconds
 
 local function without(list, at, count)
@@ -304,7 +305,7 @@ function reduce.nodes(trials)
   local function remove_one()
     local nodes, best = trials.run.opts.nodes, trials.best
     local seeds = has_one_busy_node(trials.run) and MANY_SEEDS or 2
-    for place = #nodes, best.faults and math.max(1, #nodes - 4) or #nodes, -1 do
+    for place = #nodes, best.faults and math.max(1, #nodes - FEW_NODES + 1) or #nodes, -1 do
       local swapped = place < #nodes and scenario.swap(best, nodes, place, #nodes, 0) or best
       if trials:try_seeds(scenario.without_last(swapped, nodes), seeds) then
         return true
@@ -321,8 +322,12 @@ end
 ---@param trials sim.Trials
 function reduce.node_count(trials)
   for _, count in ipairs({ 1, 2, 3, 5, 10 }) do
-    local changes = { ["node-count"] = count, nodes = false }
-    if count >= #trials.run.opts.nodes or not trials:has_budget(0.2)
+    local nodes = trials.run.opts.nodes
+    local changes = { ["node-count"] = count, nodes = false } ---@type sim.Changes
+    if #nodes > FEW_NODES then
+      changes.faults = scenario.faults_among(trials.best.opts.faults, nodes, count)
+    end
+    if count >= #nodes or not trials:has_budget(0.2)
       or count >= trials.min_nodes
       and trials:try_seeds(scenario.with_options(trials.best, changes), 2) then
       return

@@ -193,6 +193,26 @@ local function rename_faults(list, new_id, from_us)
   end)
 end
 
+--- The option --faults for only the first nodes of a cluster.
+---@param list sim.Scheduled[]
+---@param nodes string[]
+---@param count integer of the nodes that stay
+---@return sim.Scheduled[]? nil if no fault is left
+function scenario.faults_among(list, nodes, count)
+  local gone = table.move(nodes, count + 1, #nodes, 1, {})
+  local function staying(ids)
+    local rest = lists.filter(ids or {}, function(id) return not lists.contains(gone, id) end)
+    return ids and #rest < #ids and rest or ids
+  end
+  local left = lists.map(list, function(fault)
+    local own, others = staying(fault.nodes), staying(fault.others)
+    if (not own or next(own)) and (not others or next(others)) then
+      return copy(fault, { nodes = own, others = others })
+    end
+  end)
+  return left[1] and left or nil
+end
+
 --- A scenario in which two nodes change places in all faults and operations from a time on.
 ---@param self sim.Scenario with faults
 ---@param nodes string[]
