@@ -34,7 +34,7 @@ end
 ---@param raw string
 ---@return sim.SourceLine
 local function line_of(raw)
-  local text = format.clean((raw:gsub("\t", "  "):gsub("\r$", "")))
+  local text = format.clean((raw:gsub("\t", "  ")))
   local quote = text:match("%S.*%S") or text:match("%S?$")
   local code = quote:gsub('"[^"]*"', '""'):gsub("%-%-.*", "")
   return { text = text, quote = quote,
@@ -57,7 +57,7 @@ end
 ---@return sim.SourceLine[]
 function Source:lines(file)
   if not self.files[file] then
-    local text = (system.read(file) or ""):gsub("[^\n]$", "%0\n")
+    local text = (system.read(file) or ""):gsub("\r\n?", "\n"):gsub("[^\n]$", "%0\n")
     self.files[file] = lists.map(lists.matches(text, "([^\n]*)\n"), line_of)
   end
   return self.files[file]
