@@ -37,6 +37,26 @@ describe("the screen", function()
     assert.not_matches("math.abs", screen)
   end)
 
+  it("of a very long story has only the last steps, and says so", function()
+    sh:write("longer.lua", 'local node, ticks = require "hearsay", 0\nnode.spawn(function()\n'
+      .. ("node.sleep(0.001) ticks = ticks + 1\n"):rep(150)
+      .. 'end)\nnode.on("generate", function() return { type = "generate_ok", id = 1 } end)')
+    local screen = sim("shrink longer.lua --node-count 1 --time-limit 1 --seed 1 "
+      .. [=[--load '[[0.5,0,"generate"],[0.9,0,"generate"]]']=])
+    assert.matches("ticks = 150.*has only the last changes of n0", screen)
+    assert.not_matches("ticks = 100", screen)
+  end)
+
+  it("quotes the same lines with each kind of line end", function()
+    local function steps(line_end)
+      sh:write("ends.lua", (sh:read("helper.lua"):gsub("\n", line_end)))
+      return (sim("replay ends.lua -w g-counter --time-limit 1 --seed 1 --steps"))
+    end
+    assert.matches("return counts%[id%]", steps("\n"))
+    assert.equal(steps("\n"), steps("\r\n"))
+    assert.equal(steps("\n"), steps("\r"))
+  end)
+
   local DIES = "test tries.lua die=true -w g-set --node-count 2 --time-limit 3 --no-report "
     .. [=[--load '[[1,0,"add",7]]' --faults ]=]
 

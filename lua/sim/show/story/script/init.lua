@@ -37,6 +37,7 @@ local words_of = require "sim.show.story.script.words"
 local script = {}
 
 local MAX_ROWS = 120 -- of the steps, before only their changes are shown
+local MAX_BRIEF_ROWS, LAST_STEPS = 240, 30 -- of those changes, before only the last are shown
 local MAX_ARROWS = 20 -- of one step
 local VALUE_COLUMNS = 56 -- in a message
 
@@ -225,6 +226,31 @@ local function closing(self, chosen, left_out)
   return events
 end
 
+-- Chooses the steps, and fewer of them if they take too many rows.
+---@param self sim.ScriptTelling
+---@param steps sim.ScriptStep[]
+---@param words sim.StepWords
+---@return sim.ChosenStep[]
+---@return string left_out
+local function choose(self, steps, words)
+  local function rows_of(chosen)
+    return #layout.story(draft(self, chosen, words), layout.COLUMNS, {})
+  end
+  local failing = failing_step(self, steps)
+  local chosen = choice.take(steps, self, failing, false)
+  if rows_of(chosen) <= MAX_ROWS then
+    return chosen, "Lines that run as before are left out;"
+  end
+  chosen = choice.take(steps, self, failing, true)
+  if rows_of(chosen) <= MAX_BRIEF_ROWS then
+    return chosen, "This long story has only the lines that change state;"
+  end
+  local ids = involved(self, chosen)
+  chosen = lists.filter(chosen, function(one) return lists.contains(ids, one.step.node) end)
+  return lists.last(chosen, LAST_STEPS),
+    ("This very long story has only the last changes of %s;"):format(table.concat(ids, ", "))
+end
+
 --- Tells the steps.
 ---@param self sim.ScriptTelling
 ---@return sim.Event[] closing the events that follow all others; they have no time yet
@@ -236,14 +262,8 @@ function script.tell(self)
       and (step.cause ~= "start" or step.time_us > 0)
   end)
   local words = words_of.new(run, record, self.source, VALUE_COLUMNS)
-  local failing, left_out = failing_step(self, steps), "Lines that run as before are left out;"
-  local chosen = choice.take(steps, self, failing, false)
+  local chosen, left_out = choose(self, steps, words)
   local drafts = draft(self, chosen, words)
-  if #layout.story(drafts, layout.COLUMNS, {}) > MAX_ROWS then
-    chosen = choice.take(steps, self, failing, true)
-    drafts = draft(self, chosen, words)
-    left_out = "This long story has only the lines that change state;"
-  end
   for op, told in pairs(self.told) do
     local request = record.request_of[op]
     self.places[told.event] = request and request.id
