@@ -1,6 +1,5 @@
 -- It clears what was added during its requests.
 local node = require "hearsay"
-local json = require "hearsay.json"
 local kv = require "hearsay.kv"
 local pending = 0
 node.on("add", function(msg)
