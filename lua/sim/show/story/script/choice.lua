@@ -228,18 +228,22 @@ local function show_longest_sleeps(all)
 end
 
 -- Without these, a node of the failure would seem not to send or get a whole series of messages.
+-- Only steps after the load count, since an earlier one would stand for them with older values.
 ---@param all sim.ChosenStep[]
 ---@param telling sim.ScriptTelling
 local function show_hidden_series(all, telling)
-  local has_operation, series = {}, {}
+  local has_operation, series, from_us = {}, {}, telling.focus.from_us
   for op in pairs(telling.told) do
     has_operation[op.node] = true
+    if not (op.final or op.probe) then
+      from_us = math.max(from_us, op.invoke_us)
+    end
   end
   for _, one in ipairs(all) do
     local step = one.step
     local has_message = step.cause == "message" or has_kind(step.events, "send")
     if one.is_shown or has_message and not step.op and has_operation[step.node]
-      and step.time_us >= telling.focus.from_us then
+      and step.time_us >= from_us then
       lists.add(series, one.shape, one)
     end
   end
