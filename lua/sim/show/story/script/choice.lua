@@ -227,7 +227,8 @@ local function show_longest_sleeps(all)
   end
 end
 
--- Without these, a node of the failure would seem not to send or get a whole series of messages.
+-- Without these, a node of the failure would seem not to send or get a whole series of messages,
+-- or its timer would seem to stop after it has sent one.
 -- Only steps after the load count, since an earlier one would stand for them with older values.
 ---@param all sim.ChosenStep[]
 ---@param telling sim.ScriptTelling
@@ -239,10 +240,15 @@ local function show_hidden_series(all, telling)
       from_us = math.max(from_us, op.invoke_us)
     end
   end
+  local has_sent = {} -- by timer
   for _, one in ipairs(all) do
     local step = one.step
     local has_message = step.cause == "message" or has_kind(step.events, "send")
-    if one.is_shown or has_message and not step.op and has_operation[step.node]
+    local timer = step.cause == "timer" and step.node .. key_of(step)
+    if timer and has_message and one.is_shown then
+      has_sent[timer] = true
+    end
+    if one.is_shown or (has_message or has_sent[timer]) and not step.op and has_operation[step.node]
       and step.time_us >= from_us then
       lists.add(series, one.shape, one)
     end
