@@ -79,6 +79,14 @@ describe("the repeat", function()
     assert.same({ "late", 1 }, { late.decision.cause.code, #repeats })
   end)
 
+  it("waits until a quick timer has served each peer in turn", function()
+    local late = follow(NODE .. [[local turn = 0 node.every(10, function()
+      turn = turn % #node.peers + 1
+      node.send(node.peers[turn], { type = "news", values = values })
+    end)]], nil, "--strict", "--node-count", "15")
+    assert.same({ "late", 150 }, { late.decision.cause.code, late.wait.options["quiet-time"] })
+  end)
+
   it("reads early if the nodes are busy, and names a wait that passes", function()
     local script = LATE .. "node.every(3000, print) node.every(0.02, node.now)"
     local late = follow(script)

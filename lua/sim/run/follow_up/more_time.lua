@@ -23,6 +23,13 @@ local function measure_patience(run)
   return copy and timers.patience(copy) or MINUTE
 end
 
+-- In a large cluster even a quick timer takes long to serve all peers, if it serves one at a time.
+---@param run sim.Run
+---@return integer seconds
+local function round_of_peers(run)
+  return math.min(timers.MAX, math.ceil(#run.opts.nodes * timers.longest(run.timers, timers.SLOW)))
+end
+
 -- How much longer the nodes may need.
 ---@param run sim.Run
 ---@param lack sim.Lack
@@ -66,7 +73,8 @@ return function(run, lack, terms)
     options.recovery = recovery + extra + MARGIN
   end
   if has_read_once and not (opts.engine.server and terms.has_quiet_time) then
-    options["quiet-time"] = math.max(recovery, 2 * (opts.quiet_time or 0)) + extra
+    local quiet = math.max(recovery, 2 * (opts.quiet_time or 0)) + extra
+    options["quiet-time"] = terms.budget and math.max(quiet, round_of_peers(run)) or quiet
   end
   return options, unreached
 end
