@@ -41,6 +41,17 @@ describe("a project in another language", function()
     assert.matches("does not compile.*is older than.*status 3", (sim("challenge old --seeds 1")))
   end)
 
+  it("may have pipes and links to devices, which are never read", function()
+    write("pipes", { Makefile = "echo:\n", ["echo.c"] = EXITS:format(3) })
+    run("cd pipes && cc -o echo echo.c && mkfifo input && ln -s /dev/stdout log "
+      .. "&& ln -s Makefile linked && ln -s gone dangling")
+    local tree = require "sim.program.tree"
+    assert.same({ "Makefile", "echo", "echo.c", "linked" },
+      require("sim.base.lists").map(tree.files(sh:path("pipes")), tree.name))
+    assert.matches("status 3", (sim("test -w echo pipes/echo")))
+    assert.matches("status 3", (sim("challenge pipes --seeds 1")))
+  end)
+
   describe("has an old build only if its own source has changed:", function()
     local function is_old_after(binary, changed)
       run(("find age -exec touch -t 202001010000 {} + && touch 'age/%s'"):format(changed))

@@ -11,6 +11,9 @@ local AT_ONCE = 200 -- paths in one command
 local SKIPPED = { ".?*", "node_modules", "vendor", "target", "testdata", "test", "tests",
   "examples", "benches", "__pycache__", "venv", "CMakeFiles" }
 
+-- An action of `find`. Reading a pipe, or a link to a device such as /dev/stdout, may never end.
+local PRINT_REGULAR = [[-exec sh -c 'for f do [ -f "$f" ] && printf "%s\0" "$f"; done' sh {} +]]
+
 local tree = {}
 
 ---@param path string
@@ -62,7 +65,7 @@ function tree.has_command(name)
   return system.run(('test -x "$(command -v -- %s)"'):format(kinds.quote(name))) ~= nil
 end
 
---- Lists the files below a folder, sorted. Each path begins with the folder. Leaves out
+--- Lists the regular files below a folder, sorted. Each path begins with the folder. Leaves out
 --- dependencies, tests, stored runs and the demos of an unpacked Maelstrom.
 ---@param folder string
 ---@param depth integer? 1 for the folder alone
@@ -71,8 +74,8 @@ end
 function tree.files(folder, depth, tests)
   local skipped = lists.map(SKIPPED, function(name) return "-name " .. kinds.quote(name) end)
   local text = system.run(("cd -- %s && find . -maxdepth %d -type d \\( %s -o -path ./store "
-    .. "-o -path '*/maelstrom/demo' \\) -prune -o ! -type d %s -print0 2>/dev/null; true"):format(
-    kinds.quote(folder), depth or DEPTH, table.concat(skipped, " -o "), tests or ""))
+    .. "-o -path '*/maelstrom/demo' \\) -prune -o ! -type d %s %s 2>/dev/null; true"):format(
+    kinds.quote(folder), depth or DEPTH, table.concat(skipped, " -o "), tests or "", PRINT_REGULAR))
   local prefix = folder:gsub("/+$", "")
   local files = lists.map(lists.matches(text or "", "%.(/[^\0]+)\0"), function(path)
     return prefix .. path
