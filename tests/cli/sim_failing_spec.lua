@@ -133,10 +133,9 @@ describe("the repeat", function()
   end)
 
   it("does not call a user's workload or fault again", function()
-    for option, module in pairs({ ["-w"] = "workloads.broadcast",
-      ["--nemesis"] = "nemesis.faults.pause" }) do
-      local path = sh:write(module:match("%a+$") .. ".lua",
-        shell.read("lua/sim/" .. module:gsub("%.", "/") .. ".lua"))
+    -- Any path counts as a user's file. A temporary one would give the fault other random numbers.
+    for option, path in pairs({ ["-w"] = "lua/sim/workloads/broadcast.lua",
+      ["--nemesis"] = "lua/sim/nemesis/faults/pause.lua" }) do
       local lost, repeats = follow(LATE, nil, option, path)
       assert.same({ "own code", {} }, { lost.wait.gap, repeats })
     end

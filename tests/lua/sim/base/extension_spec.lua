@@ -68,12 +68,7 @@ describe("a workload of a file", function()
 end)
 
 it("a fault of a file begins and ends as the others do, beside them", function()
-  local path = file([[return {
-    begin = function(cluster)
-      cluster.world:kill(cluster.nodes[1])
-      return "the first killed", function() cluster:restart(cluster.nodes[1]) end
-    end,
-  }]])
+  local path = "tests/lua/sim/base/kill_first.lua"
   local outcome = run("-w", file(WORKLOAD:format("")), "--nemesis", "loss," .. path,
     "--nemesis-interval", "2", "--time-limit", "10", "--rate", "20")
   local times = {}
