@@ -161,7 +161,7 @@ function watch.run(opts, show)
     return nil
   end
   local outcome = run and outcome_of(run, opts) or { problem = message }
-  outcome.files, outcome.note = saves.files(), saves.note()
+  outcome.files, outcome.note = saves.files(), saves.note(run)
   outcome.seconds = run and not run.opts.engine.is_process and os.clock() - start or nil
   if show then
     show(outcome, run)

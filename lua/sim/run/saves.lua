@@ -5,6 +5,7 @@ local groups = require "sim.options.groups"
 local inputs = require "hearsay.inputs"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
+local program = require "cli.program"
 local program_files = require "sim.program.files"
 local sorted = require "hearsay.sorted"
 local tree = require "sim.program.tree"
@@ -87,9 +88,14 @@ function saves.await(failed)
   return nil
 end
 
---- Says so if a save has reached the nodes, but not the simulator itself.
+--- Says so if there is nothing to save, or if a save has reached the nodes but not the simulator.
+---@param run sim.Run? the last one, if it could run
 ---@return string?
-function saves.note()
+function saves.note(run)
+  if run and run.opts.engine.is_script and not saves.files()[1] then
+    return ("this script is built in, so you cannot edit it; %s new --help shows how to "
+      .. "get a copy"):format(program.sim)
+  end
   return outdated and ("the simulator also uses %s, and keeps the old one until you restart watch")
     :format(outdated:sub(#bundle.root + 2))
 end
