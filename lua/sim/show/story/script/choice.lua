@@ -228,7 +228,7 @@ local function show_longest_sleeps(all)
 end
 
 -- Without these, a node of the failure would seem not to send or get a whole series of messages,
--- or its timer would seem to stop after it has sent one.
+-- or its timer or sleeping loop would seem to stop after the round that is shown.
 -- Only steps after the load count, since an earlier one would stand for them with older values.
 ---@param all sim.ChosenStep[]
 ---@param telling sim.ScriptTelling
@@ -240,15 +240,15 @@ local function show_hidden_series(all, telling)
       from_us = math.max(from_us, op.invoke_us)
     end
   end
-  local has_sent = {} -- by timer
+  local is_told = {} -- by timer
   for _, one in ipairs(all) do
     local step = one.step
     local has_message = step.cause == "message" or has_kind(step.events, "send")
-    local timer = step.cause == "timer" and step.node .. key_of(step)
-    if timer and has_message and one.is_shown then
-      has_sent[timer] = true
+    local timer = (step.cause == "timer" or step.cause == "resume") and step.node .. key_of(step)
+    if timer and one.is_shown then
+      is_told[timer] = true
     end
-    if one.is_shown or (has_message or has_sent[timer]) and not step.op and has_operation[step.node]
+    if one.is_shown or (has_message or is_told[timer]) and not step.op and has_operation[step.node]
       and step.time_us >= from_us then
       lists.add(series, one.shape, one)
     end
