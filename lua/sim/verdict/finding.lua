@@ -29,6 +29,7 @@ local lists = require "sim.base.lists"
 ---| "undecided"
 ---| "too little"
 ---| "no final read"
+---| "misnamed"
 ---| "other program"
 ---| "different graphs"
 ---| "graph fails"
@@ -132,6 +133,7 @@ finding.CODES = {
   entry("undecided", "gap", "the checker gave up, or cannot read the values"),
   entry("too little", "gap", "the checker needs more operations"),
   entry("no final read", "gap", "no final read succeeded"),
+  entry("misnamed", "gap", "your workload reuses a checker that needs other names of operations"),
   entry("other program", "gap", "an old parameter ran another program in place of your script"),
   entry("different graphs", "violation", "two nodes disagree on a link of the script's graph"),
   entry("graph fails", "violation", "a script's graph file runs in the simulator, but not on a "

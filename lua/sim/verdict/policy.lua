@@ -52,6 +52,7 @@ local MAELSTROM = {
   ["undecided"] = "UNKNOWN",
   ["too little"] = "UNKNOWN",
   ["no final read"] = "DOUBT",
+  ["misnamed"] = "DOUBT",
   ["other program"] = "DOUBT",
   ["different graphs"] = "DOUBT",
   ["graph fails"] = "DOUBT",

@@ -169,6 +169,10 @@ local function unjudged(run, decision)
   if absent[1] then
     text = ("%s; faults kept %s down for most of the load"):format(text, format.nodes(absent))
   end
+  local misnamed = finding.first(decision.findings, "misnamed")
+  if misnamed then
+    text = text .. "; " .. headline.phrase(misnamed, run)
+  end
   return stalls[1] and phrases(stalls, run) .. "; " .. text or text
 end
 
@@ -195,7 +199,8 @@ end
 ---@param decision sim.Decision
 ---@return string
 local function with_caveats(text, run, decision)
-  local caveats = finding.all(decision.findings, table.unpack(fidelity.KINDS --[[@as sim.Code[] ]]))
+  local caveats = finding.all(decision.findings, "misnamed",
+    table.unpack(fidelity.KINDS --[[@as sim.Code[] ]]))
   return caveats[1] and text .. "; " .. phrases(caveats, run, "; ") or text
 end
 

@@ -21,6 +21,7 @@ local DETECTORS = {
   (require "sim.verdict.detect.crashes"),
   (require "sim.verdict.detect.exits"),
   (require "sim.verdict.detect.history"),
+  (require "sim.verdict.detect.misnamed"),
   (require "sim.verdict.detect.defects"),
   (require "sim.verdict.detect.storms"),
   (require "sim.verdict.detect.scripts"),

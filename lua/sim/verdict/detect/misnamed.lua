@@ -1,0 +1,54 @@
+--- Finds a user's workload that reuses one of our checkers, but has other names for the operations.
+--- The checker skips those, and may so accept any history.
+
+local extension = require "sim.base.extension"
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+local sorted = require "hearsay.sorted"
+local workloads = require "sim.workloads"
+
+--- By checker, the operations that it needs. Any name of an inner list will do.
+---@type table<string, string[][]>
+local NEEDS = {
+  counter = { { "add" }, { "read" } },
+  echo = { { "echo" } },
+  kafka = { { "send" }, { "poll" } },
+  linearizable = { { "read" }, { "write", "cas" } },
+  set_full = { { "add", "broadcast" }, { "read" } },
+  txn = { { "txn" } },
+  unique_ids = { { "generate" } },
+}
+
+---@param workload table
+---@return string?
+local function reused_checker(workload)
+  return lists.find(sorted.keys(NEEDS), function(name)
+    local checker = package.loaded["sim.checkers." .. name]
+    return checker and checker.check == workload.check
+  end)
+end
+
+---@param run sim.Run
+---@param report sim.Report
+return function(run, report)
+  local workload = workloads.get(run.workload)
+  local checker = extension.is_file(run.workload) and reused_checker(workload)
+  if not checker then
+    return
+  end
+  local known, missing = {}, {}
+  for _, names in ipairs(NEEDS[checker]) do
+    lists.append(known, names)
+    if not lists.find(names, function(name) return workload.operations[name] end) then
+      table.insert(missing, names[1])
+    end
+  end
+  local others = lists.filter(sorted.keys(workload.operations), function(name)
+    return not lists.contains(known, name)
+  end)
+  if missing[1] and others[1] then
+    local summary = ("sim.checkers.%s needs operations named %s, and the workload has %s")
+      :format(checker, format.join(missing, " and "), format.join(others, " and "))
+    report("misnamed", { evidence = { summary = format.clean(summary) } })
+  end
+end

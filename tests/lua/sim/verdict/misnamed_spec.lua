@@ -1,0 +1,58 @@
+-- A reused checker skips operations with other names than it knows. Such a run gets no plain ✔.
+
+local finding = require "sim.verdict.finding"
+local headline = require "sim.show.verdict.headline"
+local shell = dofile("tests/cli/shell.lua")
+local trial = require "sim.run.trial"
+
+local NODE = [[local node = require "hearsay"
+for _, name in ipairs({ "generate", "next", "read" }) do
+  node.on(name, function() return { type = name .. "_ok", value = 1 } end)
+end]]
+
+-- Clients send only the first operation.
+local WORKLOAD = [[local names, operations = { "%s" }, {}
+for _, name in ipairs(names) do
+  operations[name] = { reply = { value = require("sim.base.schema").any } }
+end
+return { operations = operations, check = require("sim.checkers.%s").check,
+  generator = function() return function() return names[1] end end }]]
+
+describe("a reused checker", function()
+  local sh = shell.open(teardown)
+  local node = sh:write("mine.lua", NODE)
+
+  local function run(checker, ...)
+    local path = sh:write(table.concat({ checker, ... }, "_") .. ".lua",
+      WORKLOAD:format(table.concat({ ... }, '", "'), checker))
+    return assert(trial.run(assert(trial.options({ "--bin", "./node " .. node, "-w", path,
+      "--node-count", "1", "--time-limit", "2" }, "test"))))
+  end
+
+  for checker, names in pairs({ counter = "add and read", echo = "echo", kafka = "send and poll",
+    linearizable = "read and write", set_full = "add and read", txn = "txn",
+    unique_ids = "generate" }) do
+    it("says which names it needs, whatever the mark: " .. checker, function()
+      local done = run(checker, "next")
+      assert.not_equal("VALID", done.decision.mark)
+      assert.matches(("needs operations named %s, and the workload has next"):format(names),
+        headline.of(done, done.decision))
+    end)
+  end
+
+  it("only warns of a run that it has accepted", function()
+    local done = run("unique_ids", "next")
+    assert.same({ "DOUBT", true }, { done.decision.mark, done.results["valid?"] })
+  end)
+
+  it("notices one wrong name beside a right one", function()
+    assert.matches("named add,", finding.first(run("counter", "read", "next").findings, "misnamed")
+      .evidence.summary)
+  end)
+
+  it("allows further operations, and fewer", function()
+    assert.is_nil(finding.first(run("unique_ids", "generate", "next").findings, "misnamed"))
+    assert.is_nil(finding.first(run("linearizable", "next", "read", "cas").findings, "misnamed"))
+    assert.is_nil(finding.first(run("counter", "read").findings, "misnamed"))
+  end)
+end)
