@@ -7,8 +7,10 @@ local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 local workloads = require "sim.workloads"
 
+---@alias sim.CheckerName "counter"|"echo"|"kafka"|"linearizable"|"set_full"|"txn"|"unique_ids"
+
 --- By checker, the operations that it needs. Any name of an inner list will do.
----@type table<string, string[][]>
+---@type table<sim.CheckerName, string[][]>
 local NEEDS = {
   counter = { { "add" }, { "read" } },
   echo = { { "echo" } },
@@ -20,7 +22,7 @@ local NEEDS = {
 }
 
 ---@param workload table
----@return string?
+---@return sim.CheckerName?
 local function reused_checker(workload)
   return lists.find(sorted.keys(NEEDS), function(name)
     local checker = package.loaded["sim.checkers." .. name]
