@@ -109,6 +109,27 @@ describe("./sim watch", function()
     assert.matches("edges.txt saved.* VALID", runs[3])
   end)
 
+  for option, source in pairs({
+    ["--workload"] = 'return require "sim.workloads.echo"',
+    ["--nemesis"] = 'return { begin = function() return "nothing", function() end end }',
+  }) do
+    it("waits for the next save if a file does not load: " .. option, function()
+      sh:write("own.lua", source .. "\n")
+      local runs = watch([[
+        cp own.lua good
+        echo "x(" >>own.lua
+        await 2
+        echo "return 1" >new && mv new own.lua
+        await 3
+        mv good own.lua
+        await 4
+      ]], "ours.lua --time-limit 2 " .. option .. " own.lua")
+      assert.matches("own.lua:2: ", runs[2])
+      assert.matches("own.lua: expected a file that returns", runs[3])
+      assert.matches(" VALID", runs[4])
+    end)
+  end
+
   it("runs again when a module is saved, and only then", function()
     local runs = watch([[
       echo "x" >other.lua

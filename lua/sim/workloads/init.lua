@@ -68,7 +68,7 @@ workloads.load = load_once
 
 --- The workload of a name, or of a file.
 function workloads.get(name)
-  local workload = extension.is_file(name) and assert(workloads.load(name))
+  local workload = extension.is_file(name) and failure.need(workloads.load(name))
     or require("sim.workloads." .. name:gsub("-", "_"))
   return workload.checks and workload or prepare(workload)
 end

@@ -3,6 +3,7 @@
 -- @module sim.nemesis.faults
 
 local extension = require "sim.base.extension"
+local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"
 local record = require "sim.nemesis.record"
 local released = require "sim.compat.faults"
@@ -37,7 +38,7 @@ end
 
 --- The fault of a name, or of a file.
 function faults.get(name)
-  return places[name] and faults[name] or assert(faults.load(name))
+  return places[name] and faults[name] or failure.need(faults.load(name))
 end
 
 local UNKNOWN = record.complete({})
