@@ -117,7 +117,8 @@
 --   call. By default the generator draws one operation
 -- @tfield[opt] fun(value:any):table marks lists, as texts, the parts of a value that the generator
 --   never repeats. By default that is the whole value
--- @tfield[opt] string message the type of its request, if that is not the operation's name
+-- @tfield[opt] string message what reports call its request, if `perform` sends another type than
+--   the operation's name. It does not change the request
 -- @tfield[opt] fun(op:op):boolean is_local whether the client does it without asking a node
 
 --- An operation of the history.

@@ -47,7 +47,7 @@
 ---@field is_optional? boolean whether a node may lack it. `--leave-out` then takes it, and `explore` leaves it out by itself
 ---@field probe? fun(history:sim.workloads.op[],number:integer):table for `--recovery`: a list of `{f, value, process}` that a working node does in turn without an error. `number` differs in each call. By default the generator draws one operation
 ---@field marks? fun(value:any):table lists, as texts, the parts of a value that the generator never repeats. By default that is the whole value
----@field message? string the type of its request, if that is not the operation's name
+---@field message? string what reports call its request, if `perform` sends another type than the operation's name. It does not change the request
 ---@field is_local? fun(op:sim.workloads.op):boolean whether the client does it without asking a node
 
 ---An operation of the history.
