@@ -133,7 +133,7 @@ finding.CODES = {
   entry("undecided", "gap", "the checker gave up, or cannot read the values"),
   entry("too little", "gap", "the checker needs more operations"),
   entry("no final read", "gap", "no final read succeeded"),
-  entry("misnamed", "gap", "your workload reuses a checker that needs other names of operations"),
+  entry("misnamed", "gap", "your workload reuses a checker that needs other operations or fields"),
   entry("other program", "gap", "an old parameter ran another program in place of your script"),
   entry("different graphs", "violation", "two nodes disagree on a link of the script's graph"),
   entry("graph fails", "violation", "a script's graph file runs in the simulator, but not on a "

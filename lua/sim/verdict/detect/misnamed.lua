@@ -1,5 +1,5 @@
---- Finds a user's workload that reuses one of our checkers, but has other names for the operations.
---- The checker skips those, and may so accept any history.
+--- Finds a user's workload that reuses one of our checkers, but has other names for the operations
+--- or their fields. The checker skips those, and may so accept any history.
 
 local extension = require "sim.base.extension"
 local format = require "sim.base.format"
@@ -30,14 +30,10 @@ local function reused_checker(workload)
   end)
 end
 
----@param run sim.Run
----@param report sim.Report
-return function(run, report)
-  local workload = workloads.get(run.workload)
-  local checker = extension.is_file(run.workload) and reused_checker(workload)
-  if not checker then
-    return
-  end
+---@param checker string
+---@param workload table
+---@return string? need
+local function missing_operations(checker, workload)
   local known, missing = {}, {}
   for _, names in ipairs(NEEDS[checker]) do
     lists.append(known, names)
@@ -48,9 +44,41 @@ return function(run, report)
   local others = lists.filter(sorted.keys(workload.operations), function(name)
     return not lists.contains(known, name)
   end)
-  if missing[1] and others[1] then
-    local summary = ("sim.checkers.%s needs operations named %s, and the workload has %s")
-      :format(checker, format.join(missing, " and "), format.join(others, " and "))
+  return missing[1] and others[1] and ("operations named %s, and the workload has %s")
+    :format(format.join(missing, " and "), format.join(others, " and "))
+end
+
+--- By operation, the field in which the checker of registers finds the new value.
+---@type table<string, string>
+local NEW_VALUE = { write = "value", cas = "to" }
+
+---@param history table[]
+---@return string? need
+local function missing_field(history)
+  for _, f in ipairs(sorted.keys(NEW_VALUE)) do
+    local ops = lists.filter(history, function(op) return op.f == f end)
+    local with_field = lists.find(ops, function(op)
+      return type(op.value) == "table" and op.value[NEW_VALUE[f]] ~= nil
+    end)
+    if ops[1] and not with_field then
+      return ("a field named %s, and no %s has one"):format(NEW_VALUE[f], f)
+    end
+  end
+  return nil
+end
+
+---@param run sim.Run
+---@param report sim.Report
+return function(run, report)
+  local workload = workloads.get(run.workload)
+  local checker = extension.is_file(run.workload) and reused_checker(workload)
+  if not checker then
+    return
+  end
+  local need = missing_operations(checker, workload)
+    or checker == "linearizable" and missing_field(run.history)
+  if need then
+    local summary = ("sim.checkers.%s needs %s"):format(checker, need)
     report("misnamed", { evidence = { summary = format.clean(summary) } })
   end
 end

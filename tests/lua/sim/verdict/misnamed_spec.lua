@@ -6,7 +6,7 @@ local shell = dofile("tests/cli/shell.lua")
 local trial = require "sim.run.trial"
 
 local NODE = [[local node = require "hearsay"
-for _, name in ipairs({ "generate", "next", "read" }) do
+for _, name in ipairs({ "generate", "next", "read", "write", "cas" }) do
   node.on(name, function() return { type = name .. "_ok", value = 1 } end)
 end]]
 
@@ -18,15 +18,24 @@ end
 return { operations = operations, check = require("sim.checkers.%s").check,
   generator = function() return function() return names[1] end end }]]
 
+local REGISTER = [[return {
+  operations = { %s = { request = function() return {} end } },
+  check = require("sim.checkers.linearizable").check,
+  generator = function() return function() return "%s", %s end end }]]
+
 describe("a reused checker", function()
   local sh = shell.open(teardown)
   local node = sh:write("mine.lua", NODE)
 
+  local function run_file(path)
+    return assert(trial.run(assert(trial.options({ "--bin", "./node " .. node, "-w", path,
+      "--node-count", "1", "--time-limit", "2" }, "test"))))
+  end
+
   local function run(checker, ...)
     local path = sh:write(table.concat({ checker, ... }, "_") .. ".lua",
       WORKLOAD:format(table.concat({ ... }, '", "'), checker))
-    return assert(trial.run(assert(trial.options({ "--bin", "./node " .. node, "-w", path,
-      "--node-count", "1", "--time-limit", "2" }, "test"))))
+    return run_file(path)
   end
 
   for checker, names in pairs({ counter = "add and read", echo = "echo", kafka = "send and poll",
@@ -49,6 +58,19 @@ describe("a reused checker", function()
     assert.matches("named add,", finding.first(run("counter", "read", "next").findings, "misnamed")
       .evidence.summary)
   end)
+
+  for i, case in ipairs({
+    { "write", "{ 1, 2 }", "value" }, { "write", "{ key = 1, val = 2 }", "value" },
+    { "cas", "{ key = 1, old = 1, new = 2 }", "to" },
+    { "write", "{ key = 1, value = false }" }, { "cas", "{ key = 1, from = 1, to = 2 }" },
+  }) do
+    local f, value, missing = table.unpack(case)
+    it(("looks for the new value of a register in %s %s"):format(f, value), function()
+      local done = run_file(sh:write("register" .. i .. ".lua", REGISTER:format(f, f, value)))
+      local found = finding.first(done.findings, "misnamed")
+      assert.equal(missing, found and found.evidence.summary:match("a field named (%a+)"))
+    end)
+  end
 
   it("allows further operations, and fewer", function()
     assert.is_nil(finding.first(run("unique_ids", "generate", "next").findings, "misnamed"))
