@@ -48,21 +48,22 @@ local function missing_operations(checker, workload)
     :format(format.join(missing, " and "), format.join(others, " and "))
 end
 
+---@alias sim.RegisterChange "write"|"cas"
+
 --- By operation, the field in which the checker of registers finds the new value.
----@type table<string, string>
+---@type table<sim.RegisterChange, string>
 local NEW_VALUE = { write = "value", cas = "to" }
 
+--- A change without a new value deletes. If all do, the checker never sees a value.
 ---@param history table[]
 ---@return string? need
 local function missing_field(history)
-  for _, f in ipairs(sorted.keys(NEW_VALUE)) do
-    local ops = lists.filter(history, function(op) return op.f == f end)
-    local with_field = lists.find(ops, function(op)
-      return type(op.value) == "table" and op.value[NEW_VALUE[f]] ~= nil
-    end)
-    if ops[1] and not with_field then
-      return ("a field named %s, and no %s has one"):format(NEW_VALUE[f], f)
-    end
+  local changes = lists.filter(history, function(op) return NEW_VALUE[op.f] ~= nil end)
+  local with_value = lists.find(changes, function(op)
+    return type(op.value) == "table" and op.value[NEW_VALUE[op.f]] ~= nil
+  end)
+  if changes[1] and not with_value then
+    return 'the field "value" in a write or "to" in a cas, and found neither'
   end
   return nil
 end

@@ -60,17 +60,30 @@ describe("a reused checker", function()
   end)
 
   for i, case in ipairs({
-    { "write", "{ 1, 2 }", "value" }, { "write", "{ key = 1, val = 2 }", "value" },
-    { "cas", "{ key = 1, old = 1, new = 2 }", "to" },
+    { "write", "{ 1, 2 }", true }, { "write", "{ key = 1, val = 2 }", true },
+    { "cas", "{ key = 1, old = 1, new = 2 }", true },
     { "write", "{ key = 1, value = false }" }, { "cas", "{ key = 1, from = 1, to = 2 }" },
   }) do
-    local f, value, missing = table.unpack(case)
+    local f, value, is_missing = table.unpack(case)
     it(("looks for the new value of a register in %s %s"):format(f, value), function()
       local done = run_file(sh:write("register" .. i .. ".lua", REGISTER:format(f, f, value)))
       local found = finding.first(done.findings, "misnamed")
-      assert.equal(missing, found and found.evidence.summary:match("a field named (%a+)"))
+      assert.equal(is_missing, found and found.evidence.summary:find('field "value"') ~= nil)
     end)
   end
+
+  it("allows a lock, whose writes all delete", function()
+    local done = run_file(sh:write("lock.lua", [[return {
+      operations = { write = {}, cas = {} }, check = require("sim.checkers.linearizable").check,
+      generator = function()
+        local takes = false
+        return function()
+          takes = not takes
+          return takes and "cas" or "write", { key = 1, to = takes or nil }
+        end
+      end }]]))
+    assert.is_nil(finding.first(done.findings, "misnamed"))
+  end)
 
   it("allows further operations, and fewer", function()
     assert.is_nil(finding.first(run("unique_ids", "generate", "next").findings, "misnamed"))
