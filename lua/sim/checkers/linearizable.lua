@@ -4,6 +4,7 @@
 -- the operations on a key explains them, the result names the first operation that does not fit.
 -- @module sim.checkers.linearizable
 
+local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local register_search = require "sim.checkers.register_search"
 local value = require "sim.base.value"
@@ -151,6 +152,9 @@ function linearizable.check(history, options)
   for _, key in ipairs(keys) do
     local ops = by_key[key]
     local name = ops[1].value.key
+    if name == nil then -- a workload with one register; the lists below cannot hold nil
+      name = json.null
+    end
     local verdict, configurations, obstacle = register_search.run(ops, budget)
     results[key] = {
       ["valid?"] = verdict, ["op-count"] = #ops, configurations = configurations,

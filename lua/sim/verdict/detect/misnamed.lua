@@ -3,6 +3,7 @@
 
 local extension = require "sim.base.extension"
 local format = require "sim.base.format"
+local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 local workloads = require "sim.workloads"
@@ -68,16 +69,27 @@ local function missing_field(history)
   return nil
 end
 
+--- Operations without a key share one register. That may be meant, so it only explains a failure.
+---@param checked sim.Checked
+---@return string? need
+local function missing_key(checked)
+  if lists.contains(checked.workload.failures or {}, json.null) then
+    return 'the field "key" to tell registers apart, so it saw only one'
+  end
+  return nil
+end
+
 ---@param run sim.Run
 ---@param report sim.Report
-return function(run, report)
+---@param checked sim.Checked
+return function(run, report, checked)
   local workload = workloads.get(run.workload)
   local checker = extension.is_file(run.workload) and reused_checker(workload)
   if not checker then
     return
   end
   local need = missing_operations(checker, workload)
-    or checker == "linearizable" and missing_field(run.history)
+    or checker == "linearizable" and (missing_field(run.history) or missing_key(checked))
   if need then
     local summary = ("sim.checkers.%s needs %s"):format(checker, need)
     report("misnamed", { evidence = { summary = format.clean(summary) } })

@@ -4,10 +4,10 @@ local history = dofile("tests/lua/sim/checkers/history.lua")
 local linearizable = require "sim.checkers.linearizable"
 local value = require "sim.base.value"
 
--- Judges operations on key 0, each by a node of its own, with the times at which they begin and end
+-- Makes operations on key 0, each by a node of its own, with the times at which they begin and end
 -- in milliseconds: w1 writes 1, r1 reads 1, r reads null, and c1>2 sets 2 in place of 1. After "?"
 -- the outcome is unknown; after "!" the operation failed.
-local function check(text, options)
+local function parse(text)
   local ops = {}
   for f, v, new, from, to, fate in text:gmatch("(%l)(%d?)>?(%d?) (%d+)%-(%d+)([?!]?)") do
     v = math.tointeger(v)
@@ -21,7 +21,11 @@ local function check(text, options)
       result = f == "r" and fate == "" and v or nil,
     }
   end
-  return linearizable.check(history.number(ops), options)
+  return history.number(ops)
+end
+
+local function check(text, options)
+  return linearizable.check(parse(text), options)
 end
 
 describe("linearizability", function()
@@ -51,6 +55,11 @@ describe("linearizability", function()
   }) do
     it(("is %s for %s: %s"):format(case[1], case[3], case[2]), function()
       assert.equal(case[1], check(case[2])["valid?"])
+      local keyless = parse(case[2])
+      for _, op in ipairs(keyless) do
+        op.value.key = nil
+      end
+      assert.equal(case[1], linearizable.check(keyless)["valid?"], "without a key")
     end)
   end
 

@@ -72,6 +72,14 @@ describe("a reused checker", function()
     end)
   end
 
+  it("names a missing key only beside a failure", function()
+    local bad = run_file(sh:write("k.lua", REGISTER:format("cas", "cas", "{ from = 1, to = 2 }")))
+    assert.equal("INVALID", bad.decision.mark)
+    assert.matches('needs the field "key"', headline.of(bad, bad.decision))
+    local good = run_file(sh:write("one.lua", REGISTER:format("write", "write", "{ value = 2 }")))
+    assert.equal("VALID", good.decision.mark)
+  end)
+
   it("allows a lock, whose writes all delete", function()
     local done = run_file(sh:write("lock.lua", [[return {
       operations = { write = {}, cas = {} }, check = require("sim.checkers.linearizable").check,
