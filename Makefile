@@ -95,7 +95,6 @@ endif
 .PHONY: all FORCE help deps demo test test-host test-programs executables lint format check install uninstall clean
 
 all: node $(if $(HAS_SIM),sim) $(LIVE) $(SUPERVISOR) ## build ./node and ./sim, and with libnats ./live
-	@[ -L "node challenges" ] || ln -s challenges "node challenges"
 
 help: ## this list (ALL=1: with the other targets)
 	@scripts/help $(if $(ALL),--all)
@@ -103,6 +102,12 @@ help: ## this list (ALL=1: with the other targets)
 # The programs are what was built last: one file with the one in the build folder.
 node sim live hearsay: %: $(BUILD)/% FORCE
 	@[ $@ -ef $< ] || ln -f $< $@ 2>/dev/null || cp $< $@
+
+# Maelstrom takes --bin "./node challenges/x.lua" as one path, so ./node comes with this link.
+.PHONY: challenges-link
+node: | challenges-link
+challenges-link:
+	@[ -L "node challenges" ] || ln -s challenges "node challenges"
 
 hearsay: ## build ./hearsay: the node, the simulator and their files in one executable
 
