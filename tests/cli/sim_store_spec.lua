@@ -34,7 +34,8 @@ describe("./sim test stores", function()
     local ran, read = run("it's odd; $HOME", BROADCAST)
     local found = sh:run("ls && ls echo | wc -l && ls broadcast | wc -l && ls -R latest/ && "
       .. "readlink latest", { cwd = sh:path("it's odd; $HOME") })
-    assert.matches("^broadcast\ncurrent\necho\nlatest\n *2\n *3\nlatest/:\nhistory.edn\n"
+    assert.matches("^broadcast\ncurrent\necho\nlatest\n *2\n *3\nlatest/:\n"
+      .. "drops.jsonl\nhistory.edn\n"
       .. "history.jsonl\nhistory.txt\njepsen.log\nmessages.jsonl\nnode%-logs\nreport.html\n"
       .. "results.edn\nresults.json\nrun.json\nscreen.txt\n"
       .. "\nlatest/node%-logs:\nn0.log\nn1.log\nn2.log\nbroadcast/%d+T%d+%-?%d*\n$", found.out)

@@ -82,6 +82,16 @@ static int journal(lua_State *L)
   return 1;
 }
 
+/*** The messages of the journal that the network has dropped so far: a line of JSON for each, with
+ * its `time`, its `id` and the `reason`.
+ * @treturn string */
+static int drops(lua_State *L)
+{
+  const struct bytes *record = &world_check(L)->world->network.drops;
+  lua_pushlstring(L, record->data == NULL ? "" : record->data, record->length);
+  return 1;
+}
+
 /*** The diagnostics of a node so far.
  * @tparam string id
  * @tparam[opt=0] integer skipped bytes at the beginning to leave out
@@ -500,6 +510,7 @@ const luaL_Reg world_evidence_methods[] = {{"activity", activity},
                                            {"forget_interrupt", forget_interrupt},
                                            {"fingerprint", fingerprint},
                                            {"journal", journal},
+                                           {"drops", drops},
                                            {"samples", samples},
                                            {"log", log_of},
                                            {"timed_log", timed_log},

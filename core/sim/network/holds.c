@@ -38,16 +38,16 @@ static int is_for(const struct hold *hold, struct slice line)
          slice_equal(shape_of(line).kind, (struct slice){hold->only, hold->only_length});
 }
 
-static int intercept(void *ctx, const struct endpoint *src, const struct endpoint *dest,
-                     uint64_t id, struct slice line)
+static enum interception intercept(void *ctx, const struct endpoint *src,
+                                   const struct endpoint *dest, uint64_t id, struct slice line)
 {
   for (struct hold *hold = ((struct holds *)ctx)->newest; hold != NULL; hold = hold->next) {
     const int has_room = hold->kind == HOLD_ALL || hold->kept.length == 0;
     if (hold->src == src && hold->dest == dest && has_room && is_for(hold, line) &&
         keep(hold, id, line) && hold->kind != HOLD_COPY)
-      return 1;
+      return hold->kind == HOLD_DROP ? INTERCEPT_DROP : INTERCEPT_HOLD;
   }
-  return 0;
+  return INTERCEPT_PASS;
 }
 
 uint64_t holds_begin(struct holds *h, struct endpoint *src, struct endpoint *dest,

@@ -59,8 +59,8 @@ static void release_body(struct long_body *body)
     free(body);
 }
 
-/* Frees a message that was delivered or lost. NULL is allowed. */
-static void drop(struct message *m)
+/* Frees a message that was delivered or dropped. NULL is allowed. */
+static void free_message(struct message *m)
 {
   if (m == NULL)
     return;
@@ -91,8 +91,8 @@ void network_free(struct network *n)
   for (struct endpoint *e = n->newest; e != NULL; e = e->next) {
     stop_waiting(e);
     while (e->queue.first != NULL)
-      drop((struct message *)heap_pop(&e->queue)); /* a message begins with its item */
-    drop(e->under_way);
+      free_message((struct message *)heap_pop(&e->queue)); /* a message begins with its item */
+    free_message(e->under_way);
   }
   for (struct endpoint *e = n->newest, *next; e != NULL; e = next) {
     next = e->next;
@@ -102,6 +102,7 @@ void network_free(struct network *n)
   traffic_free(n->traffic);
   release_body(n->body);
   bytes_free(&n->joined);
+  bytes_free(&n->drops);
   map_free(&n->by_name);
   map_free(&n->cut_losses);
   map_free(&n->cuts);
@@ -242,6 +243,8 @@ static void record(struct network *n, const char *what, uint64_t id, const struc
       n->journal_full_us = n->schedule->now_us;
     return;
   }
+  if (id >= n->journaled_ids)
+    n->journaled_ids = id + 1;
   /* Out of memory is not an error here: an incomplete journal is better than none. */
   (void)bytes_append_slice(n->journal, SLICE("{\"time\":"));
   (void)json_write_int(n->journal, n->schedule->now_us);
@@ -264,15 +267,39 @@ static int never_left(const struct message *m)
   return m->sending.sent_us <= m->src->killed_us && m->src->killed_us < m->sending.left_us;
 }
 
-/* Dequeues the earliest message that is due by then, or returns NULL. Drops those from cut
- * links. */
+/* Every message that the network drops passes through here. */
+static void note_drop(struct network *n, uint64_t id, enum drop_reason reason)
+{
+  if (id < n->journaled_ids && n->drops.length <= JOURNAL_BYTES)
+    drops_write(&n->drops, n->schedule->now_us, id, reason);
+}
+
+static enum drop_reason closed_reason(const struct endpoint *dest)
+{
+  return dest->kind == ENDPOINT_CLIENT ? DROP_CLIENT_GONE : DROP_RECEIVER_DOWN;
+}
+
+/* Returns why a message that its receiver takes up now is dropped, if it is. */
+static enum drop_reason why_refused(const struct endpoint *dest, const struct message *m)
+{
+  if (is_cut(dest, m->src))
+    return DROP_PARTITION;
+  if (dest->is_closed)
+    return closed_reason(dest);
+  return never_left(m) ? DROP_SENDER_KILLED : DROP_NONE;
+}
+
+/* Dequeues the earliest message that is due by then, or returns NULL. Drops the messages before it
+ * that cannot be delivered. */
 static struct message *take(struct endpoint *dest, int64_t due_us)
 {
   while (dest->queue.first != NULL && dest->queue.first->deadline_us <= due_us) {
     struct message *m = (struct message *)heap_pop(&dest->queue);
-    if (!is_cut(dest, m->src) && !dest->is_closed && !never_left(m))
+    const enum drop_reason reason = why_refused(dest, m);
+    if (reason == DROP_NONE)
       return m;
-    drop(m);
+    note_drop(dest->network, m->id, reason);
+    free_message(m);
   }
   return NULL;
 }
@@ -299,9 +326,13 @@ static void wait_for_next(struct endpoint *dest)
 
 static int is_intercepted(const struct endpoint *dest, const struct message *m, struct slice line)
 {
-  const struct network *n = dest->network;
-  return n->intercept != NULL && !is_spared(m->src, dest) &&
-         n->intercept(n->intercept_ctx, m->src, dest, m->id, line);
+  struct network *n = dest->network;
+  if (n->intercept == NULL || is_spared(m->src, dest))
+    return 0;
+  const enum interception outcome = n->intercept(n->intercept_ctx, m->src, dest, m->id, line);
+  if (outcome == INTERCEPT_DROP)
+    note_drop(n, m->id, DROP_TARGETED);
+  return outcome != INTERCEPT_PASS;
 }
 
 /* The line of a message, valid until the next one is delivered. No data on out of memory. */
@@ -356,6 +387,8 @@ static void arrive(struct event *self)
   dest->under_way = NULL;
   if (m != NULL && begin_download(dest, m))
     m = NULL;
+  if (m != NULL && dest->is_closed) /* it was closed while it waited for this message */
+    note_drop(n, m->id, closed_reason(dest));
   const struct slice line = m != NULL && !dest->is_closed ? line_of(n, m) : (struct slice){0};
   if (line.data != NULL && !is_intercepted(dest, m, line)) {
     counts_for(n, m->src, dest)->received++;
@@ -368,7 +401,7 @@ static void arrive(struct event *self)
     n->delivered_hops = 0;
     stop_waiting(dest);
   }
-  drop(m);
+  free_message(m);
   wait_for_next(dest);
 }
 
@@ -598,20 +631,27 @@ static struct sending depart(struct endpoint *src, const struct endpoint *dest, 
   return (struct sending){now_us, began_us, left_us, bytes, hops};
 }
 
-/* Draws whether a message between servers is lost. */
-static int is_lost(struct network *n, const struct endpoint *src, const struct endpoint *dest)
+/* Draws whether a fault of random loss takes a message between servers. */
+static int is_lost_by_fault(struct network *n, const struct endpoint *src,
+                            const struct endpoint *dest)
 {
   const int is_nodes = src->kind == ENDPOINT_NODE && dest->kind == ENDPOINT_NODE;
-  if (n->is_fast)
-    return 0;
-  if (is_spared(src, dest))
-    return links_lose(&n->links);
   if (n->weak[NETWORK_LOSS].newest != NULL &&
       rng_unit(&n->fault_random[NETWORK_LOSS]) < n->weak_faults[NETWORK_LOSS] &&
       is_weak(NETWORK_LOSS, src, dest))
     return 1;
-  return strikes(n, NETWORK_LOSS) || (is_nodes && strikes(n, NETWORK_PEER_LOSS)) ||
-         links_lose(&n->links);
+  return strikes(n, NETWORK_LOSS) || (is_nodes && strikes(n, NETWORK_PEER_LOSS));
+}
+
+/* Draws whether a message between servers is lost at random, and returns the reason. */
+static enum drop_reason draw_loss(struct network *n, const struct endpoint *src,
+                                  const struct endpoint *dest)
+{
+  if (n->is_fast)
+    return DROP_NONE;
+  if (!is_spared(src, dest) && is_lost_by_fault(n, src, dest))
+    return DROP_LOSS_FAULT;
+  return links_lose(&n->links) ? DROP_NETWORK_LOSS : DROP_NONE;
 }
 
 int network_send(struct network *n, struct endpoint *src, struct endpoint *dest, struct slice line)
@@ -630,17 +670,22 @@ int network_send(struct network *n, struct endpoint *src, struct endpoint *dest,
   if (n->tap != NULL)
     n->tap(n->tap_ctx, src, dest, line);
   const struct sending sending = is_clients ? at_once(now_us, line) : depart(src, dest, line);
-  if (is_clients || !is_lost(n, src, dest)) {
+  /* The journal has the message first, since `put` may drop it at once. */
+  const uint64_t id = n->next_message_id++;
+  n->fingerprint = hash_bytes(line.data, line.length, n->fingerprint ^ dest->index);
+  record(n, "send", id, src, line, sending.began_us - now_us);
+  const enum drop_reason loss = is_clients ? DROP_NONE : draw_loss(n, src, dest);
+  if (loss != DROP_NONE) {
+    note_drop(n, id, loss);
+  } else {
     const int64_t at_us =
       is_clients ? client_due_us(src, dest) : due_us(n, src, dest, sending.left_us);
-    if (put(src, dest, n->next_message_id, line, sending, at_us) != 0)
+    if (put(src, dest, id, line, sending, at_us) != 0)
       return -1;
   }
   /* Without memory there is no duplicate. */
   if (is_nodes && !is_spared(src, dest) && strikes(n, NETWORK_DUPLICATE))
-    (void)put(src, dest, n->next_message_id, line, sending, due_us(n, src, dest, sending.left_us));
+    (void)put(src, dest, id, line, sending, due_us(n, src, dest, sending.left_us));
   counts_for(n, src, dest)->sent++;
-  n->fingerprint = hash_bytes(line.data, line.length, n->fingerprint ^ dest->index);
-  record(n, "send", n->next_message_id++, src, line, sending.began_us - now_us);
   return 0;
 }

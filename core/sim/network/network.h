@@ -12,6 +12,7 @@
 #include "base/heap.h"
 #include "base/map.h"
 #include "base/rng.h"
+#include "sim/network/drops.h"
 #include "sim/network/links.h"
 #include "sim/network/walls.h"
 #include "sim/schedule.h"
@@ -91,6 +92,13 @@ enum network_fault {
   NETWORK_FAULTS
 };
 
+/* What the network's `intercept` has done with a message that arrives. */
+enum interception {
+  INTERCEPT_PASS, /* nothing: the message is delivered */
+  INTERCEPT_HOLD, /* it keeps the message, and will call network_put_back */
+  INTERCEPT_DROP
+};
+
 struct network_options {
   struct latency latency;
   int head_of_line;
@@ -137,6 +145,8 @@ struct network {
   struct bytes *journal;   /* NULL, or where each event is written as a line of JSON */
   int has_whole_journal;   /* the journal does not cut long segments */
   int64_t journal_full_us; /* when the journal reached its limit; 0 before that */
+  uint64_t journaled_ids;  /* the journal has no message with this id or a higher one */
+  struct bytes drops;      /* the messages of the journal that were dropped, see drops.h */
 
   /* NULL, or sees each message when it is sent. */
   void (*observe)(void *ctx, const struct endpoint *src, const struct endpoint *dest,
@@ -148,9 +158,9 @@ struct network {
               struct slice line);
   void *tap_ctx;
 
-  /* NULL, or sees each message when it arrives. If it returns 1, the message is not delivered. */
-  int (*intercept)(void *ctx, const struct endpoint *src, const struct endpoint *dest, uint64_t id,
-                   struct slice line);
+  /* NULL, or sees each message when it arrives. */
+  enum interception (*intercept)(void *ctx, const struct endpoint *src, const struct endpoint *dest,
+                                 uint64_t id, struct slice line);
   void *intercept_ctx;
 };
 

@@ -1,5 +1,6 @@
 --- Reads the messages of a run from its journal.
 
+local drops = require "sim.record.drops"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 
@@ -11,6 +12,7 @@ local lists = require "sim.base.lists"
 ---@field body table
 ---@field sent_us integer since the load began
 ---@field received_us integer? of two arrivals, the later one
+---@field drop sim.Drop? why it is lost: the network dropped it, and no copy of it arrived
 ---@field sent_at integer the place of its sending among all events
 ---@field words string? that a story has for it, in place of its fields
 ---@field quoted string|false|nil of a server's bytes: those words, unless they only count the bytes
@@ -64,12 +66,14 @@ function journal.read(run)
   local function is_client(name)
     return not is_node[name] and name:find("^c%d+$") ~= nil
   end
+  local dropped = drops.read(run)
   for time, event, number, text in (run.journal or ""):gmatch(EVENT) do
     local time_us, id = math.tointeger(time) - run.start_us, assert(math.tointeger(number))
     local message = event == "send" and decode(text) or self.by_id[id]
     at = at + 1
     if message and event == "send" then
       message.id, message.sent_us, message.sent_at = id, time_us, at
+      message.drop = dropped[id]
       message.is_clients = is_client(message.src) or is_client(message.dest)
       message.request = message.body.in_reply_to
         and requests[exchange_key(message.dest, message.src, message.body.in_reply_to)]
@@ -79,7 +83,7 @@ function journal.read(run)
       requests[exchange_key(message.src, message.dest, message.body.msg_id)] = message
       self.messages[#self.messages + 1], self.by_id[id] = message, message
     elseif message then
-      message.received_us = time_us
+      message.received_us, message.drop = time_us, nil
       lists.add(self.arrivals, message.dest, { message = message, time_us = time_us, at = at })
     end
   end

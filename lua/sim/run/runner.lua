@@ -115,7 +115,7 @@ local function drive(run)
   run.cluster:take_notes(run.opts.nodes)
   exit_warnings.collect(run)
   run.favours = favours(run)
-  run.journal = world:journal()
+  run.journal, run.drops = world:journal(), world:drops()
   run.fingerprint = run.opts.engine.is_virtual and world:fingerprint() or nil
   run.programs = provenance.programs(run)
 end

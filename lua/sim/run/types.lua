@@ -110,6 +110,7 @@
 ---@field contents sim.Contents[]? with --converge
 ---@field stale_reads table[]? old answers of seq-kv that made a counter wrong
 ---@field journal string? the text of messages.jsonl, if `on_start` has called world:journal
+---@field drops string? the text of drops.jsonl, see sim.record.drops; nil up to release 0.14.0
 ---@field start_us integer when the load began, by the clock of the journal
 ---@field duration_us integer
 ---@field spread table? the true figures of broadcast and sets, see sim.spread

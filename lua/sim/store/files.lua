@@ -45,9 +45,20 @@ return {
     fields = {
       { "time", "microseconds of the simulator's clock; subtract start-us of results.json for the "
         .. "time since the load began" },
-      { "event", "send or recv; a lost message has no recv, a duplicate has two" },
+      { "event", "send or recv; a message that did not arrive has no recv, a duplicate has two" },
       { "id", "the message's number, the same in send and recv" },
       { "message", "an object with src, dest and body, as on the wire" },
+    },
+  },
+  {
+    name = "drops.jsonl",
+    about = "a line for each message of the journal that the network dropped",
+    fields = {
+      { "time", "when it was dropped, by the clock of messages.jsonl" },
+      { "id", "the message's number in messages.jsonl; a duplicate of it may still have arrived" },
+      { "reason", "partition; network-loss (--loss); loss-fault (a fault's random loss); targeted "
+        .. "(a fault picked this message); receiver-down; sender-killed (before the message had "
+        .. "left); client-gone (a reply after the time-out)" },
     },
   },
   {

@@ -8,6 +8,7 @@
 
 local arguments = require "sim.store.arguments"
 local extension = require "sim.base.extension"
+local drops = require "sim.record.drops"
 local failure = require "sim.base.failure"
 local folders = require "sim.store.folder"
 local format = require "sim.base.format"
@@ -214,7 +215,8 @@ function store.save(run, root, needs_edn)
     ["run.json"] = store.encode(run),
     ["results.json"] = results.encode(keys.with_record(run)) .. "\n",
     ["history.jsonl"] = history_text(frozen.original(run.history), text_of),
-    ["messages.jsonl"] = run.journal, ["screen.txt"] = screen.render(run),
+    ["messages.jsonl"] = run.journal, ["drops.jsonl"] = run.drops,
+    ["screen.txt"] = screen.render(run),
   }
   if run.profile then
     texts["profile.txt"] = profile.tables(run.profile)
@@ -416,6 +418,9 @@ local function read_run(folder)
   local run = need(store.meta(read(folder, "run.json"), folder))
   run.history = need(store.history(read(folder, "history.jsonl"), run.workload))
   run.journal = need(check_messages(read(folder, "messages.jsonl")))
+  if system.exists(folder .. "/drops.jsonl") then -- releases up to 0.14.0 did not write it
+    run.drops = need(drops.check(read(folder, "drops.jsonl")))
+  end
   run.results = read_results(folder)
   run.store = folder
   return run

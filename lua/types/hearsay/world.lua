@@ -216,6 +216,11 @@ function a_world:fingerprint() end
 ---@return string
 function a_world:journal() end
 
+---The messages of the journal that the network has dropped so far: a line of JSON for each, with
+---its `time`, its `id` and the `reason`.
+---@return string
+function a_world:drops() end
+
 ---The diagnostics of a node so far.
 ---@param id string
 ---@param skipped? integer (default 0) bytes at the beginning to leave out

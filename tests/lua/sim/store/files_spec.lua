@@ -23,7 +23,7 @@ describe("the files of a run", function()
     for _, options in ipairs(RUNS) do
       os.execute(("./sim test --json --time-limit 8 --rate 40 --store %s %s >/dev/null")
         :format(root, options))
-      for _, name in ipairs({ "history.jsonl", "messages.jsonl" }) do
+      for _, name in ipairs({ "history.jsonl", "messages.jsonl", "drops.jsonl" }) do
         fields[name], last[name] = fields[name] or {}, {}
         for line in io.lines(root .. "/latest/" .. name) do
           local object = assert(json.decode(line, true))
@@ -79,5 +79,12 @@ describe("the files of a run", function()
       seen[receipts[id] or 0] = true
     end
     assert.same({ [0] = true, [1] = true, [2] = true }, seen)
+    for _, line in ipairs(last["drops.jsonl"]) do
+      assert.same({ 1, "loss-fault" }, { sends[line.id], line.reason })
+      sends[line.id] = nil
+    end
+    for id in pairs(sends) do
+      assert(receipts[id], "a message neither arrived nor was dropped")
+    end
   end)
 end)
