@@ -2,6 +2,7 @@
 --- whose sender had it. The journal is read once, and a body is decoded only if its receiver still
 --- lacks the value.
 
+local drops = require "sim.record.drops"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 
@@ -12,6 +13,7 @@ local lists = require "sim.base.lists"
 ---@field sent_us integer since the load began
 ---@field queued_us integer
 ---@field received_us integer?
+---@field drop sim.Drop? why it is lost: the network dropped it, and no copy of it arrived
 ---@field quote string its body, or the part of it around the number
 ---@field certainty integer
 ---@field is_sure boolean? it surely has the value, and so had its sender
@@ -29,6 +31,7 @@ local lists = require "sim.base.lists"
 ---@field senders table<string, string[]> by receiver, also for clients and services
 ---@field private run sim.Run
 ---@field private lines sim.JournalLine[] of the messages to nodes
+---@field private dropped table<integer, sim.Drop> by the id of a message
 ---@field private is_node table<string, true>
 ---@field private is_sent table<any, true> the values of the clients
 local Carriers = {}
@@ -112,7 +115,7 @@ function carriers.read(run)
     from = to + 2
   end
   return setmetatable({ run = run, lines = lines, senders = senders, is_node = is_node,
-    is_sent = is_sent }, Carriers)
+    is_sent = is_sent, dropped = drops.read(run) }, Carriers)
 end
 
 -- Quotes the body of a line around a number; nil if the number is not there.
@@ -148,7 +151,7 @@ function Carriers:decode(line, value, quote)
   local fields = type(event.message.body) == "table" and event.message.body or {}
   return { src = line.src, dest = line.dest, sent_us = self:time_of(line), quote = quote,
     queued_us = event.queued or 0, certainty = certainty(fields, value, self.is_sent),
-    kind = tostring(fields.type or "a message") }
+    kind = tostring(fields.type or "a message"), drop = self.dropped[tonumber(line.id)] }
 end
 
 -- The sendings and arrivals of the messages that contain a value. Nil if no client sent it, or if
@@ -199,7 +202,7 @@ function Carriers:find(value, origin)
       table.insert(found, message)
       is_found[message] = true
     elseif event.received_us and is_found[message] then
-      message.received_us = message.received_us or event.received_us
+      message.received_us, message.drop = message.received_us or event.received_us, nil
       got[message.dest] = got[message.dest] or message
     end
   end

@@ -7,6 +7,7 @@
 -- @module sim.diagnosis.losses
 
 local carriers_in = require "sim.diagnosis.carriers"
+local dropping_fault = require "sim.diagnosis.dropping_fault"
 local ending = require "sim.diagnosis.ending"
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
@@ -95,28 +96,18 @@ local function tell_queue(message)
   return ("%s's link was full, with a queue of %s"):format(message.src, seconds(message.queued_us))
 end
 
--- What became of a message that did not arrive. A fault may have begun while it was under way.
+-- What became of a message that did not arrive, according to the record of drops.
 local function fate_of(run, message)
-  local src, dest, time_us, at_random = message.src, message.dest, message.sent_us, nil
-  for _, slack_us in ipairs({ 0, message.queued_us + 1000000 }) do
-    for _, fault in ipairs(run.faults) do
-      if fault.from_us <= time_us + slack_us and time_us <= faults.end_us(fault) then
-        if fault.cut and contains(fault.cut[dest] or {}, src) then
-          local name = fault.fault == "one-way" and "one-way cut" or fault.fault
-          return ("during a %s %s"):format(name, span(fault))
-        elseif has_erased(fault, dest) then
-          return ("while %s was down %s"):format(dest, span(fault))
-        elseif slack_us == 0 and faults.traits(fault.fault).loses_messages and (not fault.struck
-          or contains(fault.struck, src) or contains(fault.struck, dest)) then
-          at_random = "when the fault " .. fault.fault .. " lost it"
-        end
-      end
-    end
-    if at_random then
-      return at_random
-    end
-  end
-  if (run.opts.loss or 0) > 0 then
+  local reason, fault = message.drop and message.drop.reason, dropping_fault(run, message)
+  local period = fault and " " .. span(fault) or ""
+  if reason == "partition" then
+    local name = fault and fault.fault or "partition"
+    return ("during a %s%s"):format(name == "one-way" and "one-way cut" or name, period)
+  elseif reason == "receiver-down" then
+    return ("while %s was down%s"):format(message.dest, period)
+  elseif fault then
+    return "when the fault " .. fault.fault .. " lost it"
+  elseif reason and reason ~= "sender-killed" then
     return "when the network lost it"
   end
   return message.queued_us > 0 and "when " .. tell_queue(message) or "in vain"
@@ -147,7 +138,7 @@ local function tell_tries(run, tries, read_us)
   end
   return ("%s sent it to %s %s at %s, %s%s"):format(last.src, last.dest,
     own == 1 and "once," or format.whole(own) .. " times, last", seconds(last.sent_us),
-    fate, others[1] and ("; what %s sent was lost too"):format(
+    fate, others[1] and ("; what %s sent did not arrive either"):format(
       #others > NAMED and format.count(#others, "other node") or format.join(others, " and "))
       or "")
 end
@@ -251,7 +242,7 @@ end
 -- @treturn string such as "n2 sent it to n4 once, at 1.818 s, during a partition from 0.000 s to
 --   4.320 s, and not again before the run ended"; nil if nothing explains it
 -- @treturn table the messages of which it tells, and those before them on the value's way: each has
---   src, dest, kind, sent_us and perhaps received_us; or nil
+--   src, dest, kind, sent_us, and perhaps received_us or drop; or nil
 function causes.find(run, lost)
   explained[lost] = explained[lost] or explain(run, lost)
   return explained[lost].text, explained[lost].messages

@@ -13,6 +13,7 @@ end
 -- request; by default n0 sends the value to n1 at 5 s, and it does not arrive.
 local function cause(faults, rest, warnings, history)
   return (causes.find({
+    drops = faults.drops,
     journal = event(4000000, "send", 1, "c1", "n0", '{"type":"broadcast","message":7}')
       .. (rest or event(5000000, "send", 2, "n0", "n1", '{"values":[3,7]}')),
     faults = faults, warnings = warnings, start_us = START, problems = {}, workload = "broadcast",
@@ -22,9 +23,19 @@ local function cause(faults, rest, warnings, history)
     ["last-absent"] = { node = "n1", time = 20000000000 } }))
 end
 
-local function fault(name, changes)
+-- The record of drops, in which the messages 2 to 5 were dropped at one time.
+local function dropped(reason, time_us)
+  local lines = {}
+  for id = 2, 5 do
+    table.insert(lines, ('{"time":%d,"id":%d,"reason":"%s"}\n'):format(START + time_us, id, reason))
+  end
+  return table.concat(lines)
+end
+
+-- A list of one fault. With a reason, it has dropped the messages that do not arrive.
+local function fault(name, changes, reason)
   changes.fault, changes.from_us, changes.to_us = name, 3000000, 7400000
-  return { changes }
+  return { changes, drops = reason and dropped(reason, 7000000) }
 end
 
 local function delivered(time_us, id, src, dest, body)
@@ -48,10 +59,21 @@ describe("a value is lost because", function()
   end)
 
   it("the one message that carried it was dropped", function()
-    assert.equal(ONCE:format(CUT), cause(fault("partition", { cut = { n1 = { "n0" } } })))
+    assert.equal(ONCE:format(CUT),
+      cause(fault("partition", { cut = { n1 = { "n0" } } }, "partition")))
     assert.equal(ONCE:format("while n1 was down from 3.000 s to 7.400 s"),
-      cause(fault("kill", { silenced = { "n1" } })))
-    assert.equal(ONCE:format("when the fault peer-loss lost it"), cause(fault("peer-loss", {})))
+      cause(fault("kill", { silenced = { "n1" } }, "receiver-down")))
+    assert.equal(ONCE:format("when the fault peer-loss lost it"),
+      cause(fault("peer-loss", {}, "loss-fault")))
+  end)
+
+  it("of the recorded reason, and not of another fault at that time", function()
+    assert.equal(ONCE:format("when the network lost it"),
+      cause(fault("partition", { cut = { n1 = { "n0" } } }, "network-loss")))
+  end)
+
+  it("a message did not arrive, in a run without a record of drops", function()
+    assert.equal(ONCE:format("in vain"), cause(fault("partition", { cut = { n1 = { "n0" } } })))
   end)
 
   it("a message was dropped, although no fault struck its link", function()
@@ -68,7 +90,8 @@ describe("a value is lost because", function()
   it("its senders gave up", function()
     assert.equal("n2 sent it to n1 2 times, last at 7.000 s, " .. CUT .. ", and not again "
       .. "before the run ended; what "
-      .. "n0 sent was lost too", cause(fault("partition", { cut = { n1 = { "n0", "n2" } } }),
+      .. "n0 sent did not arrive either",
+      cause(fault("partition", { cut = { n1 = { "n0", "n2" } } }, "partition"),
       event(5000000, "send", 2, "n0", "n1", VALUE) .. delivered(5000000, 3, "n0", "n2", VALUE)
       .. event(6000000, "send", 4, "n2", "n1", VALUE)
       .. event(7000000, "send", 5, "n2", "n1", VALUE)))
@@ -77,7 +100,7 @@ describe("a value is lost because", function()
   it("it never reached the node that would have passed it on", function()
     assert.equal("nobody sent it to n1; n0 sent it to n2 once, at 5.000 s, " .. CUT
       .. ", and not again before the run ended",
-      cause(fault("partition", { cut = { n2 = { "n0" } } }),
+      cause(fault("partition", { cut = { n2 = { "n0" } } }, "partition"),
       delivered(1000000, 2, "n2", "n1", '{"values":[3]}')
       .. event(5000000, "send", 3, "n0", "n2", VALUE)))
   end)
@@ -126,6 +149,7 @@ describe("a full link", function()
 
   it("is not the cause if the message left during a partition", function()
     assert.matches("during a partition", cause({ { fault = "partition", from_us = 9000000,
-      to_us = 12000000, cut = { n1 = { "n0" } } } }, queued(5000000)))
+      to_us = 12000000, cut = { n1 = { "n0" } } }, drops = dropped("partition", 10000000) },
+      queued(5000000)))
   end)
 end)
