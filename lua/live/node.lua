@@ -27,7 +27,7 @@ local node = {
   examples = {
     { "one of three", "node --nodes 3 -- " .. program.node .. " challenges/broadcast_3e.lua" },
     { "on another machine than the server",
-      "node --nats nats://10.0.0.1:4222 --nodes 3 -- python3 mine.py" },
+      "node --nats nats://192.0.2.1:4222 --nodes 3 -- python3 mine.py" },
   },
   options = clusters.with_options({
     { name = "nodes", takes = "N", parse = kinds.integer(1, 10000), default = 3,

@@ -38,7 +38,7 @@ function live.program(name)
 end
 
 --- The words that run a command of ./live, with its arguments, for the cluster that live.find has
--- found at a place such as nats://10.0.0.1:4222/demo.
+-- found at a place such as nats://192.0.2.1:4222/demo.
 function live.words(place, ...)
   return { live.program("live"), (...), "--cluster", place:match("[^/]*$"), select(2, ...) }
 end

@@ -65,7 +65,7 @@ local RUN = {
     format = function(cluster) return cluster.place end, shown = "a simulated cluster",
     help = "Test a cluster on real machines that you started "
       .. "with " .. program.live .. " node. PLACE names the NATS servers and the cluster, as in "
-      .. "nats://10.0.0.1:4222/demo" },
+      .. "nats://192.0.2.1:4222/demo" },
   { name = "real-time",
     help = "Run Lua scripts as processes in real time, like other programs" },
   { name = "no-sandbox", key = "sandbox", default = true,
