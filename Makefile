@@ -236,13 +236,13 @@ demo: ## pass the hardest broadcast challenge; survive partitions
 test: ## run the C tests and the quick specs (ONLY=text: by name)
 	@scripts/deps build test
 	@$(MAKE) -s all test-programs
-	@scripts/test $(BUILD) $(TESTS) $(if $(ONLY),$(SPECS),$(shell scripts/specs quick))
+	@scripts/isolated scripts/test $(BUILD) $(TESTS) $(if $(ONLY),$(SPECS),$(shell scripts/specs quick))
 
 test-host: ## build and test the host without the simulator
 	@scripts/deps build test
 ifeq ($(HAS_SIM),)
 	@$(MAKE) -s all $(HOST_TESTS)
-	@scripts/test $(BUILD) $(HOST_TESTS) $(shell grep '^tests/' tests/host.txt)
+	@scripts/isolated scripts/test $(BUILD) $(HOST_TESTS) $(shell grep '^tests/' tests/host.txt)
 else
 	+@scripts/test-host
 endif

@@ -1,5 +1,7 @@
 # The targets for longer tests, searches, benchmarks, pages and releases. The Makefile includes this
 # file, and has the build. `make help ALL=1` lists all targets.
+#
+# A target that runs tests first gets its packages, and then runs the tests in scripts/isolated.
 
 .PHONY: docs figures test-slow test-times test-c test-lua test-core test-posix test-threads test-checked test-page fuzz \
   fuzz-programs playground atlas published planted survive survive-long libraries planted-libraries endure \
@@ -15,29 +17,30 @@ TIER = slow full
 test-slow: ## run the specs that make test leaves out (TIER=slow or full; PART=1/4)
 	@scripts/deps build test
 	@$(MAKE) -s all executables
-	@specs=$$(scripts/specs $(TIER)) && scripts/test $(BUILD) $$specs
+	@specs=$$(scripts/specs $(TIER)) && scripts/isolated scripts/test $(BUILD) $$specs
 
 test-times: ## list the tests that are too slow for make test, on Linux
 	@scripts/deps build test
 	@$(MAKE) -s all executables
-	@. scripts/env && for spec in $$(scripts/specs quick); do HEARSAY_BUILD=$(BUILD) LC_ALL=C.UTF-8 ./node --lua \
-	  scripts/busted.lua --helper scripts/test_times.lua --exclude-tags=slow,full $${spec%:*}; done | grep ' s tests/' | sort -rn
+	@. scripts/env && for spec in $$(scripts/specs quick); do HEARSAY_BUILD=$(BUILD) LC_ALL=C.UTF-8 \
+	  scripts/isolated ./node --lua scripts/busted.lua --helper scripts/test_times.lua \
+	  --exclude-tags=slow,full $${spec%:*}; done | grep ' s tests/' | sort -rn
 
 test-c: ## run the unit tests of the C code
 	@scripts/deps build test
 	@$(MAKE) -s test-programs
-	@scripts/test $(BUILD) $(TESTS)
+	@scripts/isolated scripts/test $(BUILD) $(TESTS)
 
 test-lua: ## run the busted specs: Lua modules, challenges, command lines, simulations
 	@scripts/deps build test
 	@$(MAKE) -s all executables
-	@scripts/test $(BUILD) $(SPECS)
+	@scripts/isolated scripts/test $(BUILD) $(SPECS)
 
 test-page: ## look at the pages in a headless Chromium (ONLY=text); with emcc, at the playground too
 	@scripts/deps build page
 	@$(MAKE) -s all
 	+@! command -v emcc >/dev/null || scripts/playground
-	@python3 tests/page/main.py "$(ONLY)"
+	@scripts/isolated python3 tests/page/main.py "$(ONLY)"
 
 # $(call specs_at,START..): the specs whose paths begin so. A start without a spec is an error.
 specs_at = $(foreach start,$1,$(or $(filter $(start)%,$(SPECS)),$(error no spec begins with $(start))))
@@ -59,70 +62,78 @@ THREADED_TESTS = $(addprefix $(BUILD)/tests/c/test_,ids storage) \
 test-native: ## run a program of each installed language in virtual time, and in real time
 	@scripts/deps build test
 	@$(MAKE) -s all executables
-	@. scripts/env && LANGUAGES=all HEARSAY_BUILD=$(BUILD) ./node --lua scripts/busted.lua \
-	  -o plainTerminal tests/supervisor/native/languages_spec.lua tests/supervisor/native/explore_spec.lua
+	@. scripts/env && LANGUAGES=all HEARSAY_BUILD=$(BUILD) \
+	  scripts/isolated ./node --lua scripts/busted.lua -o plainTerminal \
+	  tests/supervisor/native/languages_spec.lua tests/supervisor/native/explore_spec.lua
 
 test-servers: ## run real servers and applications in virtual time; it unpacks them into vendor/local
 	@scripts/deps build test drivers
 	@scripts/deps servers
 	@$(MAKE) -s all executables
+	@./node --lua tests/findings/published/install.lua shrunk
 	@servers=$$PWD/vendor/local/servers/usr; PATH=$$PATH:$$servers/bin \
-	  LD_LIBRARY_PATH=$$servers/lib/$(PROCESSOR)-linux-gnu scripts/test $(BUILD) $$(scripts/specs servers)
+	  LD_LIBRARY_PATH=$$servers/lib/$(PROCESSOR)-linux-gnu \
+	  scripts/isolated scripts/test $(BUILD) $$(scripts/specs servers)
 
 test-suites: ## run tests of CPython and Go natively and in a node, and compare (ONLY=text; QUICK=1)
 	@scripts/deps build go
 	@scripts/deps suites
 	@$(MAKE) -s all
-	@. scripts/env && python3 -B tests/reference/suites/main.py
+	@. scripts/env && scripts/isolated python3 -B tests/reference/suites/main.py
 
 test-arm64: ## run the supervisor's specs and real servers under emulated arm64 kernels (ONLY=text; QUICK=1)
 	@scripts/deps build arm64 $(if $(QUICK),,go)
+	@scripts/deps sources
 	@$(MAKE) -s $(BUILD)/embed
-	+@tests/supervisor/arm64/run $(BUILD)
+	@tests/supervisor/arm64/run --packages
+	+@scripts/isolated tests/supervisor/arm64/run $(BUILD)
 
 test-ext4: ## compare the simulated disk with a scratch ext4 image, as root (SEEDS=30; ONLY=kind)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@./node --lua tests/reference/ext4/main.lua
+	@scripts/isolated ./node --lua tests/reference/ext4/main.lua
 
 maelstrom: ## run the solutions under Maelstrom (ONLY=3e; MAELSTROM=path)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@./node --lua tests/reference/maelstrom/main.lua build/maelstrom
+	@scripts/isolated ./node --lua tests/reference/maelstrom/main.lua build/maelstrom
 
 published: ## score explore on published bugs of real servers (SEEDS=100; ONLY=text; SHRINK=no; QUICK=1)
 	@scripts/deps build test
 	@scripts/deps servers
 	@$(MAKE) -s all $(BUILD)/tests/bench/measure
-	@./node --lua tests/findings/published/main.lua $(BUILD)
+	@./node --lua tests/findings/published/install.lua
+	@scripts/isolated ./node --lua tests/findings/published/main.lua $(BUILD)
 
 survive-servers: ## explore finds nothing in PostgreSQL, and in Redis with fsync=always (SEEDS=200)
 	@scripts/deps build
 	@scripts/deps servers
 	@$(MAKE) -s all
-	for name in redis postgres; do ./sim explore challenges/servers/$$name.lua --seeds $(or $(SEEDS),200) || exit; done
+	for name in redis postgres; do \
+	  scripts/isolated ./sim explore challenges/servers/$$name.lua --seeds $(or $(SEEDS),200) || exit; done
 
 survive-habits: ## explore finds no failure in a correct service with any of its habits (SEEDS=60)
 	@scripts/deps build
 	@scripts/deps servers
 	@$(MAKE) -s all
 	for habit in plain breaker backoff shed bucket warm ramp cached recycle cron crashonly; do \
-	  ./sim explore tests/supervisor/servers/services/shop.lua habit=$$habit --seeds $(or $(SEEDS),60) || exit; done
+	  scripts/isolated ./sim explore tests/supervisor/servers/services/shop.lua habit=$$habit \
+	  --seeds $(or $(SEEDS),60) || exit; done
 
 test-core: ## run the unit tests and the specs that tests/core.txt lists (for SAN=address,undefined)
 	@scripts/deps build test
 	@$(MAKE) -s all test-programs
-	@scripts/test $(BUILD) $(TESTS) $(CORE_SPECS)
+	@scripts/isolated scripts/test $(BUILD) $(TESTS) $(CORE_SPECS)
 
 test-posix: ## run the unit tests and the specs of what calls the system (for POSIX=1)
 	@scripts/deps build test
 	@$(MAKE) -s all test-programs
-	@scripts/test $(BUILD) $(TESTS) $(POSIX_SPECS)
+	@scripts/isolated scripts/test $(BUILD) $(TESTS) $(POSIX_SPECS)
 
 test-threads: ## run the unit tests and the specs of what has threads (for SAN=thread)
 	@scripts/deps build test
 	@$(MAKE) -s all $(THREADED_TESTS)
-	@scripts/test $(BUILD) $(THREADED_TESTS) $(THREADED_SPECS)
+	@scripts/isolated scripts/test $(BUILD) $(THREADED_TESTS) $(THREADED_SPECS)
 
 test-checked: ## run the unit tests and the specs of C modules with a Lua that checks itself
 	@[ build/checked-lua/lib/liblua5.4.a -nt vendor/sources.txt ] || scripts/checked-lua build/checked-lua
@@ -133,7 +144,7 @@ SECONDS = 60
 fuzz: ## feed each parser and the challenges hostile input (SECONDS=60 for each fuzzer; ONLY=text)
 	@scripts/deps build test ci
 	@$(MAKE) -s CC=clang SAN=fuzzer-no-link,address,undefined fuzz-programs
-	@scripts/fuzz build/clang-fuzzer-no-link-address-undefined $(SECONDS)
+	@scripts/isolated scripts/fuzz build/clang-fuzzer-no-link-address-undefined $(SECONDS)
 
 fuzz-programs: $(FUZZERS)
 
@@ -148,7 +159,7 @@ site: playground ## write build/site: the manual with search, and the playground
 
 test-site: site ## try the search of the site in a headless Chromium
 	@scripts/deps page
-	@FILES=site_check.py python3 tests/page/main.py
+	@FILES=site_check.py scripts/isolated python3 tests/page/main.py
 
 docs: all ## write the reference pages and lua/types from the code
 	@./node --lua scripts/docs.lua
@@ -171,44 +182,44 @@ bench: ## run the benchmarks, each beside its baseline (ONLY=text); 20 minutes
 	@scripts/deps servers || true
 	@$(MAKE) -s all $(BENCH_PROGRAMS)
 	@$(MAKE) -s $(BUILD)/tests/bench/disk_logs || true
-	@. scripts/env && unset HEARSAY_CHECK_STORE && ./node --lua tests/bench/main.lua $(BUILD) "$(ONLY)"
+	@. scripts/env && unset HEARSAY_CHECK_STORE && scripts/isolated ./node --lua tests/bench/main.lua $(BUILD) "$(ONLY)"
 
 bench-guard: ## count instructions a message, beside the committed figures (UPDATE=1: commit new)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@./node --lua tests/bench/guard.lua $(BUILD) "$(CC)" $(if $(UPDATE),update)
+	@scripts/isolated ./node --lua tests/bench/guard.lua $(BUILD) "$(CC)" $(if $(UPDATE),update)
 
 bench-steady: ## see that memory stays the same over ten million messages
 	@scripts/deps build
 	@$(MAKE) -s all $(BENCH_PROGRAMS)
-	@./node --lua tests/bench/steady.lua $(BUILD)
+	@scripts/isolated ./node --lua tests/bench/steady.lua $(BUILD)
 
 bench-large: ## flood 100,000 nodes, and check that all get every value; 15 GB and 5 minutes
 	@scripts/deps build
 	@$(MAKE) -s all
-	./sim test tests/bench/floods/node.lua --node-count 100000 --topology random:4 --latency 10 \
+	scripts/isolated ./sim test tests/bench/floods/node.lua --node-count 100000 --topology random:4 --latency 10 \
 	  --rate 20 --time-limit 5 --store $(BUILD)/bench/store
 
 atlas: ## run every solution without and with faults, and write the tables of the variants (SEEDS=5; 25 minutes)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@./node --lua scripts/atlas.lua "$(SEEDS)" "$(ONLY)"
+	@scripts/isolated ./node --lua scripts/atlas.lua "$(SEEDS)" "$(ONLY)"
 
 planted: ## plant known bugs, and see whether explore finds each (SEEDS=1000; ONLY=text; FACTS=without; QUICK=1)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@./node --lua tests/findings/planted/main.lua
+	@scripts/isolated ./node --lua tests/findings/planted/main.lua
 
 libraries: ## build lin-kv nodes on three Raft libraries into build/libraries, and try each
 	@scripts/deps build
 	@scripts/deps libraries || echo "deps: the adapters that need these are skipped"
 	@$(MAKE) -s all
-	@. scripts/env && ./node --lua tests/findings/libraries/main.lua
+	@. scripts/env && scripts/isolated ./node --lua tests/findings/libraries/main.lua
 
 planted-libraries: ## as planted, with the bugs in those nodes
 	@scripts/deps build libraries
 	@$(MAKE) -s all
-	@. scripts/env && ./node --lua tests/findings/planted/main.lua libraries
+	@. scripts/env && scripts/isolated ./node --lua tests/findings/planted/main.lua libraries
 
 survive-long: ## survive with over 20,000 seeds in all: explore must find nothing
 	@$(MAKE) -s survive SEEDS=700
@@ -216,12 +227,12 @@ survive-long: ## survive with over 20,000 seeds in all: explore must find nothin
 survive: ## explore every right node with the faults it survives (SEEDS=100; TOGETHER=1: all at once)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@./node --lua tests/sim/survive.lua $(SEEDS)
+	@scripts/isolated ./node --lua tests/sim/survive.lua $(SEEDS)
 
 endure: ## disturb loaded clusters, and see each get back to normal (SEEDS=200 FROM=1 ONLY=text)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@./node --lua tests/protocols/endure/main.lua
+	@scripts/isolated ./node --lua tests/protocols/endure/main.lua
 
 mutants: export HEARSAY_BUILD = $(BUILD)
 mutants: export COMPILER = $(CC) -std=c11 $(SYSTEM) -Icore -O1
@@ -231,84 +242,85 @@ mutants: ## change each condition, assignment, call and bound of the protocols, 
 	@scripts/deps build test lint
 	@$(MAKE) -s all test-programs
 	@. scripts/env && parser=$$(first_file "share/lua/5.1 share/lua/5.4" luacheck/parser.lua) && \
-	  LUACHECK=$${parser%/luacheck/*} ./node --lua tests/protocols/mutants/main.lua
+	  LUACHECK=$${parser%/luacheck/*} scripts/isolated ./node --lua tests/protocols/mutants/main.lua
 
 combinations: ## correct nodes under any command, fault, network and engine: nothing is found (COUNT=300 SEED=1)
 	@scripts/deps build test
 	@$(MAKE) -s all
-	@. scripts/env && ./node --lua tests/findings/verdicts/main.lua combinations
+	@. scripts/env && scripts/isolated ./node --lua tests/findings/verdicts/main.lua combinations
 
 canaries: ## a program that only one fault breaks: it dies, or the result calls the fault idle (COUNT=300 SEED=1)
 	@scripts/deps build test
 	@$(MAKE) -s all
-	@. scripts/env && ./node --lua tests/findings/verdicts/main.lua canaries
+	@. scripts/env && scripts/isolated ./node --lua tests/findings/verdicts/main.lua canaries
 
 saboteurs: ## spoil one kind of reply of each correct node, and see it caught (COUNT=300 SEED=1 ONLY=text)
 	@scripts/deps build test
 	@$(MAKE) -s all
-	@. scripts/env && ./node --lua tests/findings/verdicts/main.lua saboteurs
+	@. scripts/env && scripts/isolated ./node --lua tests/findings/verdicts/main.lua saboteurs
 
 typos: ## misspell each name of some scripts, and score how often the screen names the typo
 	@scripts/deps build
 	@$(MAKE) -s all
-	@./node --lua tests/findings/typos/main.lua
+	@scripts/isolated ./node --lua tests/findings/typos/main.lua
 
 ROUNDS = 100
 
 crash: ## kill -9 real nodes under load, and see that they keep what they acknowledged (ROUNDS=100)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@trap '' PIPE; ./node --lua tests/crash/small_disk.lua
-	@trap '' PIPE; ./node --lua tests/crash/main.lua $(ROUNDS)
+	@trap '' PIPE; scripts/isolated ./node --lua tests/crash/small_disk.lua
+	@trap '' PIPE; scripts/isolated ./node --lua tests/crash/main.lua $(ROUNDS)
 
 MB = 2000
 
 soak: ## feed gigabytes to a node: all answered, and memory stays the same (MB=2000)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@trap '' PIPE; ./node --lua tests/soak/main.lua $(MB)
+	@trap '' PIPE; scripts/isolated ./node --lua tests/soak/main.lua $(MB)
 
 test-nats: export LIVE_COMPILE = $(CC) $(ALL_CFLAGS) $(LDFLAGS) @$(BUILD)/lua.cflags
 test-nats: export LIVE_LIBRARIES = $(addprefix $(BUILD)/core/main/,live.o program.o not_embedded.o) \
   $(LIBRARY) @$(BUILD)/lua.libs $(SYSTEM_LIBS)
+NATS_SUITES = $(or $(SUITE),trixie sid)
 test-nats: ## run the specs of ./live with the servers and libnats of newer Debian releases (SUITE="trixie sid")
 	@scripts/deps build test live
 	@$(MAKE) -s all
-	@scripts/test-nats $(BUILD) $(or $(SUITE),trixie sid)
+	@scripts/test-nats --packages $(NATS_SUITES)
+	@scripts/isolated scripts/test-nats $(BUILD) $(NATS_SUITES)
 
 reboots: ## reboot, stop, cut and replace the machines of live clusters: nothing is lost (SECONDS=60 SEED=1)
-	@scripts/deps build
+	@scripts/deps build live nodejs
 	@$(MAKE) -s all
-	@. scripts/env && if [ -x live ] && command -v nats-server >/dev/null && command -v node >/dev/null; \
-	  then node tests/live/reboots.mjs $(SECONDS) $(or $(SEED),1); \
-	  else echo "no ./live, nats-server or Node.js: skipped"; fi
+	@. scripts/env && scripts/isolated node tests/live/reboots.mjs $(SECONDS) $(or $(SEED),1)
 
-hosts: ## run the challenges on five hosts with real servers, as root (ONLY=text; 15 minutes)
-	@scripts/deps build live wasm
+hosts: ## run the challenges on five hosts with real servers, in namespaces (ONLY=text; 15 minutes)
+	@scripts/deps build live wasm go
 	@$(MAKE) -s all
-	@. scripts/env && ./node --lua tests/live/main.lua "$(ONLY)"
+	@. scripts/env && scripts/isolated tests/live/hosts run ./node --lua tests/live/main.lua "$(ONLY)"
 
 releases: ## check that programs and data of earlier releases still work (ONLY=text; QUICK=1; UPDATE=1: record theirs)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@. scripts/env && ./node --lua tests/promises/releases/main.lua "$(ONLY)"
+	@. scripts/env && scripts/isolated ./node --lua tests/promises/releases/main.lua "$(ONLY)"
 
 upgrade: ## upgrade clusters of the last release node by node, under load (ONLY=pattern; QUICK=1; OLD=its built tree)
-	@scripts/deps build
+	@scripts/deps build nodejs
 	@$(MAKE) -s all
 	@. scripts/env && old=$(or $(OLD),$$(./node --lua tests/promises/upgrade/old_tree.lua)) && \
-	  if [ -n "$$old" ] && command -v node >/dev/null; then node tests/promises/upgrade/main.mjs "$$old" "$(ONLY)"; \
-	  else echo "no git history or no Node.js: skipped"; fi
+	  if [ -n "$$old" ]; then scripts/isolated node tests/promises/upgrade/main.mjs "$$old" "$(ONLY)"; \
+	  else echo "error: make upgrade needs the git history, or OLD" >&2; exit 1; fi
 
 twice: ## run the same seeds in other processes, address layouts, threads and builds, and compare
 	@scripts/deps build
+	@scripts/deps sources || true
 	@$(MAKE) -s all
-	+@scripts/twice $(BUILD)
+	+@scripts/isolated scripts/twice $(BUILD)
 
 valgrind: ## run a selection of tests, nodes and runs of the simulator under memcheck
 	@scripts/deps build test lint
 	@$(MAKE) -s all test-programs
-	@scripts/valgrind $(BUILD)
+	@scripts/isolated scripts/valgrind $(BUILD)
 
 # For the tarball: it needs nothing of the machine but the kernel.
 $(BUILD)/hearsay-static: $(addprefix $(BUILD)/core/main/,hearsay.o node_main.o program.o no_dlopen.o) \
@@ -346,9 +358,10 @@ rockspec: ## write a rockspec for luarocks install into build/dist (GIT_URL: by 
 
 cross: ## build the one executable for macOS and for Linux on arm64, and run the last under qemu
 	@scripts/deps build
+	@scripts/deps sources
 	@scripts/deps cross || echo "deps: the runs on arm64 are skipped"
 	@$(MAKE) -s all $(BUILD)/embed
-	+@scripts/cross $(BUILD)
+	+@scripts/isolated scripts/cross $(BUILD)
 
 test-debian: dist ## follow the README in a bare Debian, as a plain user; needs root to make it (SUITE=trixie)
 	@scripts/deps debian
@@ -358,4 +371,4 @@ test-debian: dist ## follow the README in a bare Debian, as a plain user; needs 
 test-dist: dist ## install each package, and run a challenge and the cart (ROOT: a bare Debian for chroot)
 	@scripts/deps packages test live
 	@$(MAKE) -s all
-	@. scripts/env && scripts/package/try "$(ROOT)"
+	@. scripts/env && scripts/isolated scripts/package/try "$(ROOT)"

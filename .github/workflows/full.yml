@@ -13,7 +13,7 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: debian:12
-      options: --privileged # for the supervisor, and to enter a Debian 13
+      options: --privileged # for the supervisor, the network namespace of the tests, and a Debian 13
     timeout-minutes: 120
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc git libc6-dev make

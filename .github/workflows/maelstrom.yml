@@ -13,7 +13,9 @@ jobs:
       matrix:
         version: [0.2.3, 0.2.4] # many learners run the older one
     runs-on: ubuntu-latest
-    container: debian:12
+    container:
+      image: debian:12
+      options: --privileged # for the network namespace of the tests
     timeout-minutes: 60
     steps:
       - run: >-

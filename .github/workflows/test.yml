@@ -5,7 +5,7 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: debian:12
-      options: --security-opt seccomp=unconfined # for the supervisor
+      options: --privileged # for the supervisor, and the network namespace of the tests
     timeout-minutes: 90
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc git libc6-dev make
@@ -22,7 +22,7 @@ jobs:
     runs-on: ubuntu-24.04-arm
     container:
       image: debian:12
-      options: --security-opt seccomp=unconfined # for the supervisor
+      options: --privileged # for the supervisor, and the network namespace of the tests
     timeout-minutes: 45
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc git libc6-dev make

@@ -14,9 +14,17 @@ flaky) [ -e build/mended ] || exit 2 ;;
 endless) sleep 100 ;;
 waiting) until [ -e build/awaited ]; do sleep 0.05; done; echo "1 passed, 0 failed" ;;
 awaited) touch build/awaited && echo "5 passed, 0 failed" ;;
+isolated) [ "${IS_ISOLATED:-}" ] && echo "1 passed, 0 failed" ;;
 -s) ;;
 *) echo "5 passed, 0 failed" ;;
 esac
+]]
+
+-- It has no network in the namespace, and cannot get the group that LACKING names.
+local DEPS = [[
+#!/bin/sh
+[ -z "${IS_ISOLATED:-}" ] || exit 1
+case " $* " in *" ${LACKING:-nothing} "*) exit 1 ;; esac
 ]]
 
 describe(".ci/run", function()
@@ -48,8 +56,9 @@ describe(".ci/run", function()
     :format(shell.quote(sh.root))).status)
   sh:write(".gitignore", "build\n.out\n.err\n.status\n")
   sh:write("bin/make", MAKE)
-  sh:write("scripts/deps", "#!/bin/sh\n")
+  sh:write("scripts/deps", DEPS)
   sh:write("scripts/checkers/install", "#!/bin/sh\n")
+  sh:write("scripts/isolated", '#!/bin/sh\nIS_ISOLATED=yes exec "$@"\n')
   run("chmod -R +x bin scripts")
 
   local TIERS = [[
@@ -78,6 +87,26 @@ describe(".ci/run", function()
         other full waits 1 given no-such-program make b]])
       local ran = run(".ci/run fixed other")
       assert.matches("\nFAIL fixed .*\nskip other .*\n0 passed, 1 failed, 1 skipped\n$", ran.out)
+      assert.equal(1, ran.status)
+    end)
+
+    it("installs packages outside the namespace, and runs each step inside", function()
+      use("a both specs 1 make isolated\nb landing early 1 make isolated")
+      assert.matches("\n2 passed, 0 failed\n$", run(".ci/run").out)
+    end)
+
+    it("fails if it cannot get NATS or Node.js", function()
+      use("a both specs 1 make a")
+      assert.matches("\nFAIL build .* 1 failed\n$", run("LACKING=live .ci/run").out)
+      assert.matches("\nFAIL packages .* 1 failed\n$", run("LACKING=wasm .ci/run").out)
+    end)
+
+    it("fails in a shallow clone, which lacks the last release", function()
+      use(shell.output(".ci/run --list | grep -E '^(last-release|few-upgrades) '"))
+      local ran = run(("git clone -q --depth 1 file://%s build/clone && build/clone/.ci/run")
+        :format(sh.folder))
+      assert.matches("cannot run: no history.*\nFAIL few%-upgrades .*\nFAIL last%-release ",
+        ran.out)
       assert.equal(1, ran.status)
     end)
   end)

@@ -4,6 +4,7 @@
 --     FIRST=1000 SEEDS=5000 ./node --lua scripts/busted.lua tests/cli/sim_odd_options_spec.lua
 
 local commands = require "sim.commands"
+local isolation = dofile("tests/cli/isolation.lua")
 local lists = require "sim.base.lists"
 local odd = dofile("tests/cli/odd_options.lua")
 local parser = require "sim.options.parser"
@@ -43,10 +44,16 @@ describe("odd options", function()
   end
 
   it("of ./sim end with a verdict or a reason", function()
+    if isolation.obstacle() then
+      return pending(isolation.obstacle())
+    end
     search("sim", SEEDS, odd.draw)
   end)
 
   it("of ./node do so too", function()
+    if isolation.obstacle() then
+      return pending(isolation.obstacle())
+    end
     local help = sh:run("./node --help").out
     search("node", SEEDS, function(seed)
       local words, text = odd.draw_from_help(seed, help)
@@ -55,6 +62,9 @@ describe("odd options", function()
   end)
 
   it("of ./live do so too", function()
+    if isolation.obstacle() then
+      return pending(isolation.obstacle())
+    end
     if not os.execute("[ -x live ] && command -v nats-server >/dev/null") then
       return pending("there is no ./live or no nats-server")
     end

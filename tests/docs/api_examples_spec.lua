@@ -3,6 +3,7 @@
 -- that is only a number or a string is the value of its line. api_examples.lua has the rest.
 
 local cases = dofile("tests/docs/api_examples.lua")
+local isolation = dofile("tests/cli/isolation.lua")
 local json = require "hearsay.json"
 local page = dofile("tests/docs/page.lua")
 local shell = dofile("tests/cli/shell.lua")
@@ -162,6 +163,9 @@ describe("the reference", function()
     for _, example in ipairs(examples_of(path)) do
       local case = not OTHERS[module] and case_of(example.text)
       it(("has an example that runs: %s:%d"):format(path, example.line), function()
+        if isolation.obstacle() then
+          return pending(isolation.obstacle())
+        end
         if not case then
           return OTHERS[module](example.text)
         end

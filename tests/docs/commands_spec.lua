@@ -5,6 +5,7 @@
 -- in for the reader's programs, and hearsay for Maelstrom. A command that needs other machines or
 -- compilers, or never ends, only has its options read.
 
+local isolation = dofile("tests/cli/isolation.lua")
 local lists = require "sim.base.lists"
 local manual = require "sim.cli.manual"
 local page = dofile("tests/docs/page.lua")
@@ -16,8 +17,8 @@ local STAND_INS = { ["echo.rb"] = "challenges/echo_1.lua", ["mine.lua"] = SOLUTI
   ["mine_3b.lua"] = SOLUTION, ["my-go-node"] = SOLUTION, ["my-node.c"] = SOLUTION,
   ["node.py"] = SOLUTION, ["node.jar"] = SOLUTION }
 local ONLY_READ = { "%-%-live", "%-%-wasm", "%-%-merge", "%-%-virtual%-time", "%./hashicorp",
-  "%./libraft", "nats://",
-  '%-%-bin "python', "command %-v", "my%-go%-node", " watch ", " serve" }
+  "%./libraft", "^hearsay live node .*%-%-nats", '%-%-bin "python', "command %-v", "my%-go%-node",
+  " watch ", " serve" }
 local OTHER_TOOLS = { "sudo", "nats-server", "parallel", "git", "go", "cc", "busted", ".ci/run",
   "pkill" }
 local TESTS = "%./node %-%-lua .*tests/" -- make test and make test-page run these
@@ -93,6 +94,9 @@ describe("the commands without output", function()
     local commands, blocks = commands_of(entry.path)
     if commands[1] then
       it("run in " .. entry.path, function()
+        if isolation.obstacle() then
+          return pending(isolation.obstacle())
+        end
         local sh, prefix = open_folder(entry.path, blocks)
         finally(function() sh:close() end)
         for _, command in ipairs(commands) do

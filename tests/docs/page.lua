@@ -85,9 +85,6 @@ local function compare(block, output)
 end
 
 local function run(commands, prefix)
-  for address in commands:gmatch("%d+%.%d+%.%d+%.%d+") do
-    assert(address:find("^127%."), address .. " is another machine, which no test may contact")
-  end
   return shell.output(("%s{ %s\n} 2>&1 </dev/null"):format(prefix, commands)) .. "\n"
 end
 

@@ -1,6 +1,7 @@
 -- #slow
 -- The page on policies shows an edit under watch, which simulator_spec.lua cannot run.
 
+local isolation = dofile("tests/cli/isolation.lua")
 local kinds = require "sim.base.kinds"
 local parser = require "sim.options.parser"
 local shell = dofile("tests/cli/shell.lua")
@@ -11,6 +12,9 @@ local text = shell.read("lua/docs/policies.md")
 describe("the page on policies", function()
   -- The run before and after the edit, as watch shows them.
   it("shows what the edit changes", function()
+    if isolation.obstacle() then
+      return pending(isolation.obstacle())
+    end
     local shown = text:match("```lua\n.-```\n.-```\n(.-)```")
     local args = text:match("\nhearsay watch (broadcast_3d.lua [^\n]*)")
     local script = shell.read("challenges/broadcast_3d.lua")

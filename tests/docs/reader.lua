@@ -2,6 +2,7 @@
 -- another executable than that of this build. The README and the pages for contributors are read
 -- in a clone.
 
+local isolation = dofile("tests/cli/isolation.lua")
 local manual = require "sim.cli.manual"
 local shell = dofile("tests/cli/shell.lua")
 
@@ -28,7 +29,9 @@ function reader.executable()
 end
 
 -- Makes a folder ready for a page. Returns the words that go before each of its commands.
+-- Raises outside scripts/isolated, where no command of a page may run.
 function reader.move_in(path, folder)
+  isolation.check()
   local quoted = shell.quote(folder)
   assert(os.execute(("mkdir -p %s/.bin && ln -s %s %s/.bin/hearsay")
     :format(quoted, shell.quote(reader.executable()), quoted)))

@@ -2,6 +2,7 @@
 -- The README's script runs, and its commands print what it shows, in a terminal of 80 columns. What
 -- else it claims: claims_spec.lua.
 
+local isolation = dofile("tests/cli/isolation.lua")
 local page = dofile("tests/docs/page.lua")
 local shell = dofile("tests/cli/shell.lua")
 
@@ -11,6 +12,9 @@ local function in_terminal(commands)
 end
 
 describe("the README", function()
+  if isolation.obstacle() then
+    return pending(isolation.obstacle())
+  end
   if not os.execute("script -qec 'test -t 1' /dev/null </dev/null >/dev/null 2>&1") then
     return pending("needs the program script of util-linux, for a terminal")
   end

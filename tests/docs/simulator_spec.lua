@@ -2,6 +2,7 @@
 -- The simulator's pages: the examples of each page in lua/docs print what it shows.
 
 local faults = require "sim.nemesis.faults"
+local isolation = dofile("tests/cli/isolation.lua")
 local page = dofile("tests/docs/page.lua")
 local shell = dofile("tests/cli/shell.lua")
 
@@ -22,6 +23,9 @@ describe("the simulator's page", function()
   for _, path in ipairs(shell.lines(shell.output("ls lua/docs/*.md"))) do
     if shows_output(path) and not page.needs_servers(path) and path ~= NEEDS_MACHINES then
       it(path .. " shows what its commands print", function()
+        if isolation.obstacle() then
+          return pending(isolation.obstacle())
+        end
         assert.is_true(page.run(path) > 0)
       end)
     end

@@ -1,16 +1,23 @@
 -- #slow
 -- The tutorial's scripts are run, by its commands, and print what it shows.
 
+local isolation = dofile("tests/cli/isolation.lua")
 local page = dofile("tests/docs/page.lua")
 local shell = dofile("tests/cli/shell.lua")
 
 describe("the tutorial", function()
+  if isolation.obstacle() then
+    return pending(isolation.obstacle())
+  end
   it("shows what its commands print", function()
     assert.equal(16, page.run("challenges/TUTORIAL.md"))
   end)
 end)
 
 describe("a page", function()
+  if isolation.obstacle() then
+    return pending(isolation.obstacle())
+  end
   local function run(text, update)
     local path = os.tmpname()
     shell.write(path, text)
@@ -18,11 +25,6 @@ describe("a page", function()
     local compared = page.run(path, nil, update or false)
     return compared, shell.read(path)
   end
-
-  it("runs no example that names another machine", function()
-    assert.error_matches(function() run("```sh\necho 10.0.0.1\n```\n\n```\n...\n```\n") end,
-      "is another machine")
-  end)
 
   local START = "```txt a.txt\none\ntwo\nthree\n```\n```sh\ncat a.txt\n```\n"
 

@@ -4,6 +4,7 @@
 --
 -- If HEARSAY names an installed executable, this runs the whole page with it, and never as root.
 
+local isolation = dofile("tests/cli/isolation.lua")
 local json = require "hearsay.json"
 local page = dofile("tests/docs/page.lua")
 local reader = dofile("tests/docs/reader.lua")
@@ -13,6 +14,9 @@ local PAGE = "lua/docs/cart.md"
 local INSTALLED = os.getenv("HEARSAY")
 
 describe("the manual's cart", function()
+  if isolation.obstacle() then
+    return pending(isolation.obstacle())
+  end
   if not INSTALLED and not os.execute("[ -x live ] && command -v nats-server >/dev/null") then
     pending("skipped: there is no ./live or no nats-server")
     return

@@ -1,17 +1,23 @@
 --- Runs every challenge, and programs in other languages, on five hosts with three servers of NATS,
--- calm and under faults: make hosts. It needs root, since the hosts are network namespaces.
+-- calm and under faults: make hosts. An argument selects the rows with that text in their names.
 --
---     ./node --lua tests/live/main.lua [TEXT]     only rows with the text in their names
+--     tests/live/hosts run ./node --lua tests/live/main.lua [TEXT]
+
+if not os.execute("tests/live/hosts check") then
+  os.exit(1)
+end
 
 local TOGETHER = 2 -- clusters at a time; more of them slow each other down
+local START_SECONDS = 60 -- the time limit for a cluster's start
+local LIMITED = "timeout --kill-after 10 300" -- goes before each run
 local FAULTS = "--nemesis partition,kill,pause --nemesis-interval 5"
 local MEMORY = "--nemesis partition,pause --nemesis-interval 5" -- for nodes that a kill empties
 local SERVERS = "nats://10.77.0.1:4222,nats://10.77.0.2:4222,nats://10.77.0.3:4222"
 
 local folder = os.tmpname()
 os.remove(folder)
-os.execute("mkdir " .. folder)
-os.execute("cd challenges/examples/go-bug && go build -o " .. folder)
+assert(os.execute("mkdir " .. folder))
+assert(os.execute("cd challenges/examples/go-bug && go build -o " .. folder))
 
 -- While the bench runs, two servers die and come back, one after the other.
 local SERVERS_DIE = "for server in 1 2; do sleep 6; tests/live/hosts kill $server; sleep 4; "
@@ -67,26 +73,27 @@ local function commands(i, row)
       program, folder, i, host)
   end
   lines[#lines + 1] = ([[
-    until ./live status --nats %s --cluster t%d >/dev/null 2>&1; do sleep 1; done]])
-    :format(SERVERS, i)
+    timeout %d sh -c 'until ./live status --nats %s --cluster t%d; do sleep 1; done' \
+      >/dev/null 2>&1 ||
+      { echo "The cluster did not start:" | cat - %s/%d-h1 >%s/%d-1; kill -KILL $pids; exit; }]])
+    :format(START_SECONDS, SERVERS, i, folder, i, folder, i)
   for run, nemesis in ipairs({ "", faults }) do
     lines[#lines + 1] = meanwhile
-    lines[#lines + 1] = ("./sim test --live %s/t%d -w %s --rate 100 --time-limit 15 "
+    lines[#lines + 1] = ("%s ./sim test --live %s/t%d -w %s --rate 100 --time-limit 15 "
       .. "--concurrency 2n --store %s/store%d %s %s >%s/%d-%d 2>&1; echo $? >%s/%d-%d.status")
-      :format(SERVERS, i, workload, folder, i, options or "", nemesis, folder, i, run, folder, i,
-        run)
+      :format(LIMITED, SERVERS, i, workload, folder, i, options or "", nemesis, folder, i, run,
+        folder, i, run)
   end
   lines[#lines + 1] = "kill -INT $pids"
   local script = program:match("^%./node .*(challenges/.*)$")
   if script then
-    lines[#lines + 1] = ("./sim test %s -w %s --rate 100 --time-limit 15 --concurrency 2n "
+    lines[#lines + 1] = ("%s ./sim test %s -w %s --rate 100 --time-limit 15 --concurrency 2n "
       .. "--node-count %d --latency 1 --no-report --store %s/store%d %s >%s/%d-virtual 2>&1")
-      :format(script, workload, nodes, folder, i, options or "", folder, i)
+      :format(LIMITED, script, workload, nodes, folder, i, options or "", folder, i)
   end
   return table.concat(lines, "\n")
 end
 
-os.execute("tests/live/hosts down; tests/live/hosts up; sleep 3")
 local wanted, selected = arg[1] or "", {}
 for i, row in ipairs(rows) do
   selected[#selected + 1] = (row[1] .. " " .. row[2]):find(wanted, 1, true) and i or nil
@@ -115,6 +122,5 @@ while selected[1] do
     end
   end
 end
-os.execute("tests/live/hosts down")
 print(("%d passed, %d failed"):format(passed, failed))
 os.exit(failed == 0)

@@ -4,6 +4,7 @@
 -- Each machine is a folder, with its own etc, srv and var. This file stands in for systemctl,
 -- journalctl and apt-get; a shell runs all other commands.
 
+local isolation = dofile("tests/cli/isolation.lua")
 local shell = dofile("tests/cli/shell.lua")
 
 local IDS = { "n0", "n1", "n2" }
@@ -178,6 +179,7 @@ end
 
 -- Starts the machines n0, n1, n2 and nats. The options are `is_rolling`, `tree` and `raft`.
 return function(sh, lab, name, options)
+  isolation.check()
   local self = setmetatable({ sh = sh, lab = lab, hosts = {}, trees = {}, acknowledged = {},
     writes = 0, is_rolling = options.is_rolling, raft = options.raft,
     nats_options = "-js -sd " .. sh:path(name .. "/nats/srv/nats-data") }, Operator)

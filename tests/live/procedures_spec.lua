@@ -2,6 +2,7 @@
 -- The manual's procedures for Raft, on real hosts.
 
 local json = require "hearsay.json"
+local isolation = dofile("tests/cli/isolation.lua")
 local shell = dofile("tests/cli/shell.lua")
 
 describe("an operator of Raft", function()
@@ -110,6 +111,9 @@ describe("an operator of Raft", function()
   end)
 
   it("deploys the manual's script with a version, and rolls back only before that", function()
+    if isolation.obstacle() then
+      return pending(isolation.obstacle())
+    end
     local new = shell.read("lua/docs/operations.md"):match("```lua\n(.-)```") .. [[
       require("hearsay").on("add", function()
         local ok, err = group:change("nail")
@@ -196,6 +200,9 @@ describe("an operator of Raft", function()
   end)
 
   it("keeps n0 alone for good, and is not told to start another machine as n0", function()
+    if isolation.obstacle() then
+      return pending(isolation.obstacle())
+    end
     start("single")
     stop("n0", "n1", "n2")
     assert.matches("Give %-%-nodes 3", (select(2, cluster:boot("n1", "--nodes 1"):ended())))

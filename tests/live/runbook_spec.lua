@@ -1,12 +1,16 @@
 -- #slow
 -- The commands of lua/docs/operations.md keep every acknowledged write.
 
+local isolation = dofile("tests/cli/isolation.lua")
 local shell = dofile("tests/cli/shell.lua")
 local start = dofile("tests/live/operator.lua")
 
 local PAGE, ALL = "operations.md", "n0 n1 n2"
 
 describe("an operator who types the manual's commands", function()
+  if isolation.obstacle() then
+    return pending(isolation.obstacle())
+  end
   if not os.execute("[ -x live ] && [ $(uname) = Linux ] && command -v nats-server >/dev/null") then
     pending("skipped: it needs Linux, ./live and nats-server")
     return

@@ -2,10 +2,14 @@
 -- The commands of lua/docs/releases.md upgrade a cluster of the last release. This builds that
 -- release, unless OLD names its built tree.
 
+local isolation = dofile("tests/cli/isolation.lua")
 local shell = dofile("tests/cli/shell.lua")
 local start = dofile("tests/live/operator.lua")
 
 describe("an operator who types the manual's commands", function()
+  if isolation.obstacle() then
+    return pending(isolation.obstacle())
+  end
   if not os.execute("[ -x live ] && [ $(uname) = Linux ] && command -v nats-server >/dev/null") then
     pending("skipped: it needs Linux, ./live and nats-server")
     return

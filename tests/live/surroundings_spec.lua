@@ -2,6 +2,7 @@
 -- Hosts among servers of different versions and settings, watchers, and readers of their logs.
 
 local json = require "hearsay.json"
+local isolation = dofile("tests/cli/isolation.lua")
 local shell = dofile("tests/cli/shell.lua")
 
 describe("the surroundings of a host:", function()
@@ -45,6 +46,9 @@ describe("the surroundings of a host:", function()
   end
 
   it("three servers with the manual's configuration outlast the loss of one", function()
+    if isolation.obstacle() then
+      return pending(isolation.obstacle())
+    end
     local routes, servers, urls = {}, {}, {}
     for i = 1, 3 do
       routes[i] = lab.serve("port" .. i)
@@ -54,9 +58,9 @@ describe("the surroundings of a host:", function()
     end
     for i = 1, 3 do
       local text = shell.read("lua/docs/real-machines.md"):match("```yaml\n(.-)```")
-        :gsub("s1", "s" .. i):gsub('"10.0.0.1:6222', '"10.0.0.' .. i .. ":6222")
-        :gsub("10.0.0.(%d):6222", function(k) return "127.0.0.1:" .. routes[tonumber(k)].port end)
-        :gsub("10.0.0.1:", "127.0.0.1:"):gsub("nats%-data", sh:path("manual" .. i))
+        :gsub("s1", "s" .. i):gsub('"192.0.2.1:6222', '"192.0.2.' .. i .. ":6222")
+        :gsub("192.0.2.(%d):6222", function(k) return "127.0.0.1:" .. routes[tonumber(k)].port end)
+        :gsub("192.0.2.1:", "127.0.0.1:"):gsub("nats%-data", sh:path("manual" .. i))
         :gsub("[^\n]*remove this line for 2.9", MINOR == 9 and "" or "%0")
       servers[i] = lab.serve("manual" .. i, "-c " .. sh:write(i .. ".conf", text))
       urls[i] = servers[i].url

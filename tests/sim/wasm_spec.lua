@@ -1,6 +1,7 @@
 -- #full
 -- Programs in WebAssembly, in virtual time. They need Node.js, and Go 1.21 to build them.
 
+local isolation = dofile("tests/cli/isolation.lua")
 local json = require "hearsay.json"
 local reader = dofile("tests/docs/reader.lua")
 local shell = dofile("tests/cli/shell.lua")
@@ -46,6 +47,9 @@ describe("programs in WebAssembly", function()
   end)
 
   it("have a bug that the manual finds", function()
+    if isolation.obstacle() then
+      return pending(isolation.obstacle())
+    end
     local file <close> = assert(io.open("lua/docs/explore.md"))
     local prefix = reader.move_in("lua/docs/explore.md", sh:path("page"))
     local compared = 0

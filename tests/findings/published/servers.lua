@@ -16,13 +16,14 @@ local PACKAGES, INSTALLED = "tests/findings/published/applications/package.json"
 
 local function has_libraries()
   return can(("cmp -s %s %s/installed"):format(PACKAGES, INSTALLED))
-    or can(("mkdir -p %s && cp %s %s && cd %s && npm install --ignore-scripts --legacy-peer-deps "
-      .. "--no-audit --no-fund --no-package-lock && cp package.json installed"):format(INSTALLED,
-      PACKAGES, INSTALLED, INSTALLED))
 end
 
---- Returns the words that give a command its PATH; or nil, and what is missing. It installs a
---- release from conda-forge, or the libraries of the applications, if it can.
+local function release_folder(bug)
+  return shell.quote(("%s/vendor/local/releases/%s-%s"):format(shell.output("pwd"), bug.conda,
+    bug.version))
+end
+
+--- Returns the words that give a command its PATH; or nil, and what is missing.
 function servers.prefix(bug)
   if not bug.program then
     return has_libraries() and "env -u LD_LIBRARY_PATH PATH=" .. SYSTEM or nil,
@@ -35,12 +36,24 @@ function servers.prefix(bug)
       bug.version))
     return has_version and "env -u LD_LIBRARY_PATH PATH=" .. SYSTEM or nil, missing
   end
-  local folder = shell.quote(("%s/vendor/local/releases/%s-%s"):format(shell.output("pwd"),
-    bug.conda, bug.version))
-  local is_there = can(("test -x %s/bin/%s || micromamba create -y -p %s --override-channels "
-    .. "-c conda-forge %s=%s"):format(folder, bug.program, folder, bug.conda, bug.version))
+  local folder = release_folder(bug)
+  local is_there = can(("test -x %s/bin/%s"):format(folder, bug.program))
   return is_there and ("env -u LD_LIBRARY_PATH PATH=%s/bin:%s"):format(folder, SYSTEM) or nil,
     missing .. "; micromamba gets it from conda-forge"
+end
+
+--- Installs a bug's release from conda-forge, or the libraries of the applications, if it can.
+function servers.install(bug)
+  if servers.prefix(bug) then
+    return
+  elseif not bug.program then
+    can(("mkdir -p %s && cp %s %s && cd %s && npm install --ignore-scripts --legacy-peer-deps "
+      .. "--no-audit --no-fund --no-package-lock && cp package.json installed"):format(INSTALLED,
+      PACKAGES, INSTALLED, INSTALLED))
+  elseif bug.conda then
+    can(("micromamba create -y -p %s --override-channels -c conda-forge %s=%s")
+      :format(release_folder(bug), bug.conda, bug.version))
+  end
 end
 
 return servers

@@ -1,6 +1,7 @@
 -- The command lines of the release's pages and of its --help end with the same exit status today.
 -- They run with the files that their page shows, and with today's shipped scripts.
 
+local isolation = dofile("tests/cli/isolation.lua")
 local outcomes = dofile("tests/promises/releases/outcomes.lua")
 local page = dofile("tests/docs/page.lua")
 local shell = dofile("tests/cli/shell.lua")
@@ -15,7 +16,7 @@ local HAS_LOAD = { test = true, explore = true, shrink = true, replay = true, co
 
 -- Commands that never end, need other machines, or run a program that the page does not have.
 local LEFT_OUT = { "^%./sim watch", "%-%-live", "%.py%f[%W]", "%-%-real%-time",
-  "^%./sim serve", "%-%-wasm", "%.jar%f[%W]", "nats://" }
+  "^%./sim serve", "%-%-wasm", "%.jar%f[%W]" }
 
 -- The commands of a text, without comments, pipes, redirections and browsers.
 local function commands_of(text)
@@ -123,6 +124,9 @@ local function each_example(release, on_file, on_command)
 end
 
 return function(release)
+  if isolation.obstacle() then
+    return isolation.obstacle()
+  end
   local count, later_count, files, is_done, is_later = 0, 0, 0, {}, {}
   local old_outcomes = outcomes.open(release)
   release:each_later(function(later)

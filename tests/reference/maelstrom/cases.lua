@@ -10,6 +10,7 @@ local shell = dofile("tests/cli/shell.lua")
 ---@field arguments string the command line after `maelstrom test`, for a shell
 ---@field valid boolean the verdict that it must get
 ---@field files table<string, string>? the texts of files that it needs, by name
+---@field is_from_readme boolean? such a case runs only in scripts/isolated
 
 ---@param name string
 ---@param task table
@@ -26,7 +27,8 @@ local function readme_case()
     "README.md has no line that begins with `maelstrom test`")
   for _, task in ipairs(challenges.all) do
     if arguments:find("/" .. task.script .. ".lua", 1, true) then
-      return { name = "readme", task = task, arguments = arguments, valid = true }
+      return { name = "readme", task = task, arguments = arguments, valid = true,
+        is_from_readme = true }
     end
   end
   error("the command in README.md runs none of the solutions")
@@ -37,6 +39,7 @@ end
 local function own_script_case()
   local readme = shell.read("README.md")
   return { name = "readme-mine", task = challenges.tasks["3b"], valid = true,
+    is_from_readme = true,
     arguments = assert(readme:match("\nmaelstrom test ([^\n]+ %-%- mine%.lua)\n")),
     files = { ["mine.lua"] = assert(readme:match("```lua mine%.lua\n(.-)```")) } }
 end

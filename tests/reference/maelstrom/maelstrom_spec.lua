@@ -2,6 +2,7 @@
 
 local cases = dofile("tests/reference/maelstrom/cases.lua")
 local challenges = require "sim.options.challenges"
+local isolation = dofile("tests/cli/isolation.lua")
 local report = dofile("tests/reference/maelstrom/report.lua")
 local shell = dofile("tests/cli/shell.lua")
 
@@ -111,6 +112,9 @@ describe("make maelstrom", function()
   end)
 
   it("holds the README's command to the limits of its challenge #slow", function()
+    if isolation.obstacle() then
+      return pending(isolation.obstacle())
+    end
     local ran = run("readme", { results = RESULTS:format(2000, true) })
     expect(1, "Maelstrom misses a limit: latency, max ms 2,000 %(limit 2,000%)", ran)
     assert.not_matches("The simulator", ran.out)
@@ -118,6 +122,9 @@ describe("make maelstrom", function()
   end)
 
   it("gives the README's own script to a node that finds it from any folder #slow", function()
+    if isolation.obstacle() then
+      return pending(isolation.obstacle())
+    end
     assert.equal(0, run("readme-mine").status)
     assert.matches("|--|mine.lua|", sh:read("a release/arguments"), 1, true)
     local ran = sh:run("'the runs/readme-mine/node' mine.lua </dev/null", { cwd = sh.folder })

@@ -4,6 +4,7 @@
 
 local cases = dofile("tests/reference/maelstrom/cases.lua")
 local format = require "sim.base.format"
+local isolation = dofile("tests/cli/isolation.lua")
 local lists = require "sim.base.lists"
 local report = dofile("tests/reference/maelstrom/report.lua")
 local run = dofile("tests/reference/maelstrom/run.lua")
@@ -60,15 +61,21 @@ local function find_launcher(given)
 end
 
 local chosen, launcher = choose(variable("ONLY")), find_launcher(variable("MAELSTROM"))
-local failed = 0
+local failed, skipped = 0, 0
 io.stdout:setvbuf("line")
 print(report.HEADER)
 for _, case in ipairs(chosen) do
-  local is_passed, text = report.row(case, run(case, launcher, FOLDER .. "/" .. case.name))
-  print(text)
-  if not is_passed then
-    failed = failed + 1
+  if case.is_from_readme and isolation.obstacle() then
+    print(case.name .. " is " .. isolation.obstacle())
+    skipped = skipped + 1
+  else
+    local is_passed, text = report.row(case, run(case, launcher, FOLDER .. "/" .. case.name))
+    print(text)
+    if not is_passed then
+      failed = failed + 1
+    end
   end
 end
-print(("\nThe runs are in %s.\n%d passed, %d failed"):format(FOLDER, #chosen - failed, failed))
+print(("\nThe runs are in %s.\n%d passed, %d failed%s"):format(FOLDER, #chosen - failed - skipped,
+  failed, skipped > 0 and (", %d skipped"):format(skipped) or ""))
 os.exit(failed == 0 and 0 or 1)
