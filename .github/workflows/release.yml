@@ -14,7 +14,9 @@ jobs:
       matrix:
         runner: [ubuntu-24.04, ubuntu-24.04-arm]
     runs-on: ${{ matrix.runner }}
-    container: debian:12
+    container:
+      image: debian:12
+      options: --privileged # for the network namespace of the tests
     timeout-minutes: 30
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates gcc git libc6-dev make
@@ -28,7 +30,7 @@ jobs:
           name: ${{ matrix.runner }}
           path: build/dist/*
   macos:
-    runs-on: macos-14
+    runs-on: macos-26
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v4
