@@ -9,18 +9,21 @@ local LISTED = 48 -- wrong echoes in the results
 
 --- Judges a history. As in Maelstrom, a refused echo counts as wrong, and one without a reply does
 -- not. Under our own policy neither does, since a server that is down refuses connections.
+--- On real machines, error 11 does not count either: a host sends it while its program is down.
 ---@param history table[] its operations "echo" count: their value was sent, their result came back
----@param opts {policy: sim.PolicyName?}?
+---@param opts {policy: sim.PolicyName?, live: table?}?
 ---@return table # `errors`, up to 48 wrong echoes: `expected`, `outcome`, and `received` or the
 ---   name of the `error`; error-count; unanswered-count, the echoes without any reply
 function echo.check(history, opts)
-  local may_refuse = opts and opts.policy == "hearsay"
+  opts = opts or {}
   local wrong, unanswered, errors = 0, 0, value.array({})
   for _, op in ipairs(history) do
     if op.f == "echo" then
       if op.outcome ~= "ok" and (not op.error or op.error.name == "timeout") then
         unanswered = unanswered + 1
       end
+      local may_refuse = opts.policy == "hearsay"
+        or opts.live and op.error and op.error.name == "temporarily_unavailable"
       if op.outcome == "fail" and not may_refuse
         or op.outcome == "ok" and not value.equal(op.value, op.result) then
         wrong = wrong + 1

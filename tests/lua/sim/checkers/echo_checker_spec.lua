@@ -43,6 +43,14 @@ describe("echo", function()
     assert.same({ false, "temporarily_unavailable" }, { result["valid?"], result.errors[1].error })
   end)
 
+  it("lets a live host refuse a request while its program is down", function()
+    local op = h:invoke(10, "n1", "echo", "a")
+    h:fail(op, 11)
+    assert.is_true(echo.check(h.ops, { live = {} })["valid?"])
+    op.error = { name = "not_supported" }
+    assert.is_false(echo.check(h.ops, { live = {} })["valid?"])
+  end)
+
   it("lists 48 wrong ones and counts all; is valid where nothing was sent", function()
     for i = 1, 60 do
       h:did(i, "n1", "echo", i, i + 1)
