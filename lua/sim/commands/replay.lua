@@ -3,6 +3,7 @@
 -- @module sim.commands.replay
 
 local dump = require "sim.dump"
+local drops = require "sim.record.drops"
 local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
@@ -115,9 +116,9 @@ end
 -- Messages between nodes and services. Client messages already appear as operations.
 local function each_message(run, style, add)
   local journal = run.journal
-  local has_arrived = {}
+  local lost = drops.read(run)
   for id in journal:gmatch('"event":"recv","id":(%d+)') do
-    has_arrived[id] = true
+    lost[tonumber(id)] = nil -- a copy of it has arrived
   end
   for line in journal:gmatch("[^\n]+") do
     local step = value.decode(line)
@@ -127,8 +128,7 @@ local function each_message(run, style, add)
       text = without_kernel(step.message)
     end
     if text and not src:find("^c%d") and not dest:find("^c%d") then
-      local direction = step.event == "recv" and "in" or has_arrived[tostring(step.id)] and "out"
-        or "lost"
+      local direction = step.event == "recv" and "in" or lost[step.id] and "lost" or "out"
       local who = format.pad(format.clean(direction == "in" and dest or src), 6)
       add(step.time, who .. " " .. trace.format(direction, text,
         { columns = style.columns, used = TIME + #who + 1, color = style.color }))

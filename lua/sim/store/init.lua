@@ -99,7 +99,7 @@ local KEPT_IF_THERE = {
     files = schema.list(object({ title = text, text = schema.list(text) },
       { file = text, unrun = schema.list(integer) })),
     arrows = schema.list(object({ src = text, dest = text, kind = text, sent = integer },
-      { received = integer, id = integer })) })),
+      { received = integer, id = integer, drop = text })) })),
   dead_tasks = schema.list(object({ node = text, time = integer, place = text, text = text,
     count = integer })),
   spread = spread_schema.figures, picture = spread_schema.picture,

@@ -76,13 +76,9 @@ end
 
 --- Tells of lost messages. One weighs more if no other brought its news, and if it was no routine.
 ---@param teller sim.MessageTeller
----@param run sim.Run
 ---@param end_us number later messages cannot have mattered
-function fates.tell_lost(teller, run, end_us)
-  local last_us, lines, sent, arrived = 0, {}, {}, {}
-  for _, window in ipairs(run.faults) do
-    last_us = math.max(last_us, window.to_us)
-  end
+function fates.tell_lost(teller, end_us)
+  local lines, sent, arrived = {}, {}, {}
   local function key_of(message)
     return message.dest .. " " .. fields.substance(message)
   end
@@ -92,9 +88,8 @@ function fates.tell_lost(teller, run, end_us)
     arrived[key] = arrived[key] or message.received_us and message.received_us <= end_us
   end
   for _, message in ipairs(teller.journal.messages) do
-    local is_lost = not message.received_us and message.sent_us < math.min(last_us, end_us)
-      and message.sent_us + (1 + 10 * run.layout.max_latency) * 1000 < run.duration_us
-    if is_lost and not message.is_clients and not teller.is_told[message] then
+    if message.drop and message.sent_us < end_us and not message.is_clients
+      and not teller.is_told[message] then
       local key = key_of(message)
       collect(lines, message, message.sent_us,
         (arrived[key] and 0 or 2) + (sent[key] <= 2 and 1 or 0))

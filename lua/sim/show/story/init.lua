@@ -116,7 +116,7 @@ local function tell_messages(self, teller, passing)
     teller:services(proof.case.key, end_us, run)
     teller:causes(anchors, run)
   end
-  fates.tell_lost(teller, run, end_us)
+  fates.tell_lost(teller, end_us)
   fates.tell_late(teller, run, end_us)
 end
 
@@ -331,7 +331,8 @@ function story.retell(run)
     and recording.repeat_run(run) or nil
   local _ <close> = again and again.world
   if again and again.fingerprint == run.fingerprint then
-    return story.tell(records.extend(run, { world = again.world, journal = again.journal }), true)
+    return story.tell(records.extend(run,
+      { world = again.world, journal = again.journal, drops = again.drops }), true)
   end
   return story.tell(run, (pcall(run.world.now_us, run.world)))
 end

@@ -17,7 +17,7 @@ local MAX_STEPS = 8 -- of a protocol; the latest are told
 local function is_part_of(event, protocol, journal)
   local arrows = (event.kind == "message" or event.kind == "difference") and event.arrows
   if not arrows or protocol.tells_losses
-    and lists.find(arrows, function(arrow) return not arrow.received end) then
+    and lists.find(arrows, function(arrow) return arrow.drop end) then
     return false
   end
   local first = arrows[1]

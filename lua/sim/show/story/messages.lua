@@ -2,6 +2,7 @@
 --- rule, those that a fault has struck alone, requests to services, and those that repeat while a
 --- node is stuck.
 
+local faults = require "sim.nemesis.faults"
 local fields = require "sim.show.story.fields"
 local format = require "sim.base.format"
 local library = require "sim.show.story.library"
@@ -19,6 +20,7 @@ local value = require "sim.base.value"
 ---@field kind string
 ---@field sent integer
 ---@field received integer? nil if it never arrived
+---@field drop sim.DropReason? why the network dropped it
 
 ---@alias sim.Add fun(time_us: integer, kind: string, text: string, node: string?,
 ---  arrows: sim.Arrow[]?): sim.Event?
@@ -46,7 +48,8 @@ local LATE_US = 50000 -- a story says when a message has arrived that took longe
 local function arrow_of(message)
   return { id = message.id, src = message.src, dest = message.dest,
     kind = format.clean(message.kind), sent = message.sent_us * 1000,
-    received = message.received_us and message.received_us * 1000 }
+    received = message.received_us and message.received_us * 1000,
+    drop = message.drop and message.drop.reason }
 end
 
 messages.arrow = arrow_of
@@ -63,6 +66,34 @@ end
 ---@return boolean
 function messages.is_late(taken_us, run)
   return taken_us > LATE_US + 4000 * run.layout.max_latency
+end
+
+-- Whether a message is still in the queue of a node that stays paused until the run ends.
+---@param message sim.Message
+---@param run sim.Run
+---@return boolean
+local function is_waiting(message, run)
+  return not message.received_us and lists.find(run.faults, function(window)
+    return faults.traits(window.fault).stopped == "paused" and window.to_us >= run.duration_us
+      and lists.contains(window.silenced or {}, message.dest) and not run.counts.journal_full_us
+  end) ~= nil
+end
+
+--- Says why a message between servers, or the parts of a broadcast, did not arrive.
+---@param sent sim.Message[]
+---@param run sim.Run
+---@return string clause such as ", which is lost"; empty if the run has recorded no reason
+function messages.fate(sent, run)
+  local lost, paused, clause = {}, {}, ""
+  for _, message in ipairs(sent) do
+    if not message.is_clients and (message.drop or is_waiting(message, run)) then
+      table.insert(message.drop and lost or paused, message.dest)
+    end
+  end
+  if lost[1] then
+    clause = ", which is lost" .. (#lost < #sent and " for " .. format.nodes(lost) or "")
+  end
+  return paused[1] and clause .. ", which waits for the paused " .. format.nodes(paused) or clause
 end
 
 ---@param journal sim.Journal
@@ -172,7 +203,7 @@ local function fate_of(message, last, run)
   if last.received_us and messages.is_late(last.received_us - message.sent_us, run) then
     return "; that arrives at " .. format.seconds(last.received_us * 1000)
   end
-  return last ~= message and not last.received_us and run.faults[1] and "; that never arrives" or ""
+  return last ~= message and last.drop and "; that never arrives" or ""
 end
 
 --- Tells a message with its reply, unless it is told already. A reply is told with its request.
@@ -219,7 +250,7 @@ function Teller:first_difference(passing, run)
   local arrows = answer ~= "" and arrows_of(first) or { arrow_of(first) }
   local what = ("sends %s to %s%s%s"):format(self:words(first), first.dest, answer,
     first.received_us and fate_of(first, answer ~= "" and first.reply or first, run)
-      or ", which is lost")
+      or messages.fate({ first }, run))
   self.add(first.sent_us, "difference", ("the first difference: %s %s. %s, %s"):format(first.src,
     what, passing.condition,
     twin and "that is " .. self.describe(twin, first) or "it sends no such message"),

@@ -54,12 +54,12 @@ local function tell_repeated(teller, copies, run)
     teller.add(message.sent_us, "message", text, message.src, { messages.arrow(message) })
   end
   if not (first.received_us or teller.is_told[first]) then
-    tell(first, ("%s sends %s to %s, which is lost"):format(first.src, teller:words(first),
-      first.dest))
+    tell(first, ("%s sends %s to %s%s"):format(first.src, teller:words(first), first.dest,
+      messages.fate({ first }, run)))
   end
   tell(again, ("%s has no answer after %s, and sends %s to %s again%s%s"):format(again.src,
     format.seconds((again.sent_us - first.sent_us) * 1000), teller:words(again), again.dest,
-    again.received_us and "" or ", which is lost",
+    messages.fate({ again }, run),
     copies[3] and ("; %d times in all"):format(#copies) or ""))
   local answers = {}
   for _, copy in ipairs(copies) do

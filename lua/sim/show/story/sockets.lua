@@ -57,8 +57,8 @@ function sockets.condense(journal)
       table.insert(kept.messages, message)
       message.kind = body.kind or (body.type == "udp" and "a datagram" or "data")
       setmetatable(message, LAZY_WORDS)
-    elseif body.type == "tcp_data" then
-      first_of[key].received_us = first_of[key].received_us or message.received_us
+    elseif body.type == "tcp_data" and not first_of[key].received_us then -- it is sent again
+      first_of[key].received_us, first_of[key].drop = message.received_us, message.drop
     end
   end
   for id, arrivals in pairs(journal.arrivals) do
@@ -74,7 +74,7 @@ end
 ---@return string?
 local function news_of(message)
   local body = message.body
-  if body.type == "tcp_syn" and not message.received_us then
+  if body.type == "tcp_syn" and message.drop then
     return "%s cannot reach %s"
   elseif not message.received_us then
     return nil

@@ -2,6 +2,7 @@
 --- the first to do something, if it changes state, or if it serves an operation of the story.
 
 local lists = require "sim.base.lists"
+local messages = require "sim.show.story.messages"
 local rows_of = require "sim.show.story.script.rows"
 local services = require "sim.services"
 local sorted = require "hearsay.sorted"
@@ -64,7 +65,7 @@ local function mishaps_of(step, run)
   note(words.is_late(step, run), step.is_copy and "copy" or "late",
     step.line and step or step.events[1])
   for _, action in ipairs(step.events) do
-    note(action.message and words.is_lost(action.message, run), "lost", action)
+    note(action.message and messages.fate({ action.message }, run) ~= "", "undelivered", action)
     note(action.kind == "raise" or action.kind == "wait" and not step.next, action.kind, action)
   end
   return found

@@ -43,16 +43,6 @@ local function without_noise(value)
     :gsub('^{code = %d+, definite = %a+, (name = "[%w_]+"), text = .*}$', "{%1, ..}"))
 end
 
---- Whether a message has not arrived, though the run has left it the time.
----@param message sim.Message
----@param run sim.Run
----@return boolean
-function words.is_lost(message, run)
-  local end_us = math.min(run.duration_us, (run.counts.journal_full_us or math.huge) - run.start_us)
-  return not message.received_us and not message.is_clients
-    and message.sent_us + (1 + 10 * run.layout.max_latency) * 1000 < end_us
-end
-
 --- Whether a step begins with a message that was delayed or copied.
 ---@param step sim.ScriptStep
 ---@param run sim.Run
@@ -121,18 +111,14 @@ end
 ---@return string brief
 function Words:sending(sent)
   local first = sent[1]
-  local function receivers(list)
-    return format.nodes(lists.map(list, function(message) return message.dest end))
-  end
-  local lost = lists.filter(sent, function(message) return words.is_lost(message, self.run) end)
-  local fate = #lost == #sent and ", which is lost"
-    or lost[1] and ", which is lost for " .. receivers(lost) or ""
+  local receivers = format.nodes(lists.map(sent, function(message) return message.dest end))
+  local fate = messages.fate(sent, self.run)
   local text = self.describe(first)
   local body = text:match(" {.*") or ""
   if first.request and not sent[2] then
     return "replies " .. text .. fate, "replies" .. body .. fate
   end
-  return ("sends %s to %s%s"):format(text, receivers(sent), fate), "to " .. receivers(sent) .. fate
+  return ("sends %s to %s%s"):format(text, receivers, fate), "to " .. receivers .. fate
 end
 
 ---@private
