@@ -81,6 +81,7 @@ local function files_of(name)
     return { "core/sim/bind/world.c", "core/sim/bind/world_control.c",
       "core/sim/bind/world_evidence.c",
       "core/sim/bind/world_measures.c", "core/sim/bind/world_network.c",
+      "core/sim/bind/world_traffic.c",
       "core/sim/bind/world_search.c", "core/sim/bind/world_servers.c",
       "core/sim/bind/world_disks.c", "core/sim/bind/world_dump.c" }
   end

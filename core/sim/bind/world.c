@@ -488,6 +488,8 @@ int bind_world(lua_State *L)
   lua_pushvalue(L, -2);
   luaL_setfuncs(L, world_network_methods, 1);
   lua_pushvalue(L, -2);
+  luaL_setfuncs(L, world_traffic_methods, 1);
+  lua_pushvalue(L, -2);
   luaL_setfuncs(L, world_search_methods, 1);
   lua_pushvalue(L, -2);
   luaL_setfuncs(L, world_servers_methods, 1);

@@ -34,6 +34,6 @@ struct event *world_push_event(lua_State *L, struct box *b, int index);
 /* Methods of world_control.c and the other files of that name. */
 extern const luaL_Reg world_control_methods[], world_disks_methods[], world_dump_methods[],
   world_evidence_methods[], world_measures_methods[], world_network_methods[],
-  world_search_methods[], world_servers_methods[];
+  world_search_methods[], world_servers_methods[], world_traffic_methods[];
 
 #endif

@@ -1,9 +1,8 @@
-/*** The methods of hearsay.world that shape the network and measure its traffic.
+/*** The methods of hearsay.world that shape the network.
  * @module hearsay.world */
 #include "base/hash.h"
 #include "bind/bind.h"
 #include "sim/bind/world_box.h"
-#include "sim/observers/traffic.h"
 
 #include <stdlib.h>
 
@@ -75,224 +74,6 @@ static int link_latency(lua_State *L)
   if (links_set_latency(&b->world->network.links, key, check_latency_us(L, 4)) != 0)
     return luaL_error(L, "out of memory");
   return 0;
-}
-
-/* --- traffic ----------------------------------------------------------------- */
-
-/*** Begins to measure the traffic, and to follow the values of clients. Call it once.
- * @tparam {string,...} ids of all nodes. The results name nodes by their places in this list
- * @tparam string giving_type the type of the requests that give a node a value, an integer
- * @tparam integer payload bytes that each value adds to a message between servers */
-static int measure(lua_State *L)
-{
-  struct box *b = world_check(L);
-  struct network *n = &b->world->network;
-  luaL_checktype(L, 2, LUA_TTABLE);
-  const struct slice giving_type = bind_check_slice(L, 3);
-  const lua_Integer payload = luaL_checkinteger(L, 4);
-  const size_t count = (size_t)lua_rawlen(L, 2);
-  luaL_argcheck(L, payload >= 0, 4, "expected bytes");
-  luaL_argcheck(L, n->traffic == NULL, 1, "this world measures already");
-  n->traffic = traffic_new(count, giving_type, (uint64_t)payload);
-  if (n->traffic == NULL)
-    return luaL_error(L, "out of memory");
-  for (size_t place = 1; place <= count; place++, lua_pop(L, 1)) {
-    lua_rawgeti(L, 2, (lua_Integer)place);
-    world_check_endpoint(L, b, lua_gettop(L))->place = place;
-  }
-  return 0;
-}
-
-static const struct traffic *check_traffic(lua_State *L)
-{
-  const struct traffic *t = world_check(L)->world->network.traffic;
-  luaL_argcheck(L, t != NULL, 1, "call world:measure first");
-  return t;
-}
-
-/* Appends a list of integers to the list at the top. */
-static void append_row(lua_State *L, const uint64_t *row, int count)
-{
-  lua_createtable(L, count, 0);
-  for (int i = 0; i < count; i++) {
-    lua_pushinteger(L, (lua_Integer)row[i]);
-    lua_rawseti(L, -2, i + 1);
-  }
-  lua_rawseti(L, -2, (lua_Integer)lua_rawlen(L, -2) + 1);
-}
-
-static void push_loads(lua_State *L, const struct traffic *t)
-{
-  lua_newtable(L);
-  for (const struct load *l = t->loads + 1; l <= t->loads + t->carriers.nodes; l++)
-    append_row(L, (uint64_t[]){l->sent, l->received, l->sent_bytes, l->received_bytes}, 4);
-}
-
-static void push_links(lua_State *L, const struct traffic *t)
-{
-  lua_newtable(L);
-  for (const struct used_link *l = t->links; l != NULL; l = l->next)
-    append_row(L, (uint64_t[]){l->a, l->b, l->messages, l->carrying}, 4);
-}
-
-static void push_changes(lua_State *L, const struct traffic *t)
-{
-  struct change c;
-  lua_newtable(L);
-  for (size_t at = 0; at < t->changes.length; at += sizeof c) {
-    memcpy(&c, t->changes.data + at, sizeof c);
-    append_row(L, (uint64_t[]){c.place, (uint64_t)c.at_us}, 2);
-  }
-}
-
-static void push_values(lua_State *L, const struct carriers *c)
-{
-  lua_newtable(L);
-  for (const struct carried_value *v = c->first; v != NULL; v = v->next)
-    append_row(L, (uint64_t[]){(uint64_t)v->integer, v->origin + 1, (uint64_t)v->born_us}, 3);
-}
-
-static void push_fields(lua_State *L, const struct carriers *c)
-{
-  lua_newtable(L);
-  for (int i = 0; i < CARRIERS_FIELDS; i++) {
-    const struct carrier_field *f = &c->fields[i];
-    if (f->is_used)
-      append_row(L, (uint64_t[]){(uint64_t)1 << i, f->type, (uint64_t)f->is_list, f->values}, 4);
-  }
-}
-
-/*** The traffic so far, as lists of rows of integers. Times are as `now_us` has them.
- *
- * - loads: for each node {messages sent, received, bytes sent, received}
- * - links: {node, node, messages that arrived, those of them that seemed to have values}
- * - changes: {node, time}; a node is killed and started in turns
- * - values: {value, the node that got it from a client, time}
- * - fields: those of messages that may carry values: {its bit in a mask, a hash of the type of the
- *   message, 1 for a list or else 0, how many values it has carried}. Nil if values could not be
- *   followed
- * @treturn table */
-static int traffic(lua_State *L)
-{
-  const struct traffic *t = check_traffic(L);
-  lua_createtable(L, 0, 5);
-  push_loads(L, t);
-  lua_setfield(L, -2, "loads");
-  push_links(L, t);
-  lua_setfield(L, -2, "links");
-  push_changes(L, t);
-  lua_setfield(L, -2, "changes");
-  push_values(L, &t->carriers);
-  lua_setfield(L, -2, "values");
-  if (!t->carriers.is_broken) {
-    push_fields(L, &t->carriers);
-    lua_setfield(L, -2, "fields");
-  }
-  return 1;
-}
-
-static void set_integer(lua_State *L, const char *field, uint64_t value)
-{
-  lua_pushinteger(L, (lua_Integer)value);
-  lua_setfield(L, -2, field);
-}
-
-static int compare_times(const void *left, const void *right)
-{
-  const int64_t a = *(const int64_t *)left, b = *(const int64_t *)right;
-  return (a > b) - (a < b);
-}
-
-/* Sorts some times, and pushes them as a list. */
-static void push_sorted(lua_State *L, int64_t *times, size_t count)
-{
-  qsort(times, count, sizeof *times, compare_times);
-  lua_createtable(L, (int)count, 0);
-  for (size_t i = 0; i < count; i++) {
-    lua_pushinteger(L, times[i]);
-    lua_rawseti(L, -2, (lua_Integer)i + 1);
-  }
-}
-
-/* Sets `times` and `senders` in the table at the top. */
-static void set_way(lua_State *L, const struct arrival *way, size_t nodes)
-{
-  lua_createtable(L, (int)nodes, 0);
-  lua_createtable(L, (int)nodes, 0); // result times senders
-  for (size_t i = 0; i < nodes; i++) {
-    if (way[i].at_us == 0) {
-      lua_pushboolean(L, 0);
-      lua_pushboolean(L, 0);
-    } else {
-      lua_pushinteger(L, way[i].at_us);
-      lua_pushinteger(L, (lua_Integer)way[i].from + 1);
-    } // result times senders time sender
-    lua_rawseti(L, -3, (lua_Integer)i + 1);
-    lua_rawseti(L, -3, (lua_Integer)i + 1);
-  }
-  lua_setfield(L, -3, "senders");
-  lua_setfield(L, -2, "times"); // result
-}
-
-/*** How some fields of messages brought a value to the nodes.
- * @tparam integer value one of `values`, see `traffic`
- * @tparam integer mask the sum of the fields' bits
- * @tparam[opt=false] boolean by_node also return `times` and `senders`: for each node when the
- *   value first came and from which node, or false
- * @treturn[1] table `took`, the microseconds until each node that it reached, in order; `hops`, the
- *   most that it took to a node; `copies`, how often it arrived; `teachers`, the mask of the fields
- *   that were first at some node
- * @treturn[2] nil if a node sent the value before these fields brought it there */
-static int trace(lua_State *L)
-{
-  const struct carriers *c = &check_traffic(L)->carriers;
-  const struct carried_value *v = carriers_find(c, luaL_checkinteger(L, 2));
-  const uint32_t mask = (uint32_t)luaL_checkinteger(L, 3);
-  const int by_node = lua_toboolean(L, 4);
-  if (v == NULL)
-    return luaL_argerror(L, 2, "expected a value that a client has given");
-  struct arrival *way = lua_newuserdatauv(L, c->nodes * sizeof *way, 0);
-  int64_t *took = lua_newuserdatauv(L, c->nodes * sizeof *took, 0);
-  uint32_t teachers = 0, hops = 0;
-  uint64_t copies = 0;
-  size_t reached = 0;
-  if (carriers_trace(c, v, mask, way, &teachers) != 0)
-    return 0;
-  for (size_t i = 0; i < c->nodes; i++) {
-    if (way[i].at_us != 0)
-      took[reached++] = way[i].at_us - v->born_us;
-    hops = way[i].hops > hops ? way[i].hops : hops;
-  }
-  for (int i = 0; i < CARRIERS_FIELDS; i++)
-    copies += mask >> i & 1 ? v->copies[i] : 0;
-  lua_createtable(L, 0, 8);
-  push_sorted(L, took, reached);
-  lua_setfield(L, -2, "took");
-  set_integer(L, "hops", hops);
-  set_integer(L, "copies", copies);
-  set_integer(L, "teachers", teachers);
-  if (by_node)
-    set_way(L, way, c->nodes);
-  return 1;
-}
-
-/*** When some fields of messages first brought each value to a node, in order.
- * @tparam integer place of the node
- * @tparam integer mask the sum of the fields' bits
- * @treturn {integer,...} */
-static int arrivals(lua_State *L)
-{
-  const struct carriers *c = &check_traffic(L)->carriers;
-  const lua_Integer place = luaL_checkinteger(L, 2);
-  const uint32_t mask = (uint32_t)luaL_checkinteger(L, 3);
-  luaL_argcheck(L, place >= 1 && (lua_Unsigned)place <= c->nodes, 2, "expected a node's place");
-  int64_t *times = lua_newuserdatauv(L, c->by_integer.count * sizeof *times, 0);
-  size_t count = 0;
-  for (const struct carried_value *v = c->first; v != NULL; v = v->next)
-    if ((times[count] = carriers_first_us(v, mask, (size_t)place - 1)) != 0)
-      count++;
-  push_sorted(L, times, count);
-  return 1;
 }
 
 /* --- large worlds ------------------------------------------------------------ */
@@ -406,14 +187,10 @@ static int remove_wall(lua_State *L)
   return 1;
 }
 
-const luaL_Reg world_network_methods[] = {{"arrivals", arrivals},
-                                          {"link_latency", link_latency},
-                                          {"measure", measure},
+const luaL_Reg world_network_methods[] = {{"link_latency", link_latency},
                                           {"regions", regions},
                                           {"remove_wall", remove_wall},
                                           {"share", share},
-                                          {"trace", trace},
-                                          {"traffic", traffic},
                                           {"uplink", uplink},
                                           {"wall", wall},
                                           {"weaken", weaken},

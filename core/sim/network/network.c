@@ -267,11 +267,18 @@ static int never_left(const struct message *m)
   return m->sending.sent_us <= m->src->killed_us && m->src->killed_us < m->sending.left_us;
 }
 
-/* Every message that the network drops passes through here. */
-static void note_drop(struct network *n, uint64_t id, enum drop_reason reason)
+static struct transit transit_of(const struct message *m, const struct endpoint *dest)
 {
-  if (id < n->journaled_ids && n->drops.length <= JOURNAL_BYTES)
-    drops_write(&n->drops, n->schedule->now_us, id, reason);
+  return (struct transit){m->id, m->src->place, dest->place, m->sending.bytes, m->sending.sent_us};
+}
+
+/* Every message that the network drops passes through here. */
+static void note_drop(struct network *n, struct transit m, enum drop_reason reason)
+{
+  if (m.id < n->journaled_ids && n->drops.length <= JOURNAL_BYTES)
+    drops_write(&n->drops, n->schedule->now_us, m.id, reason);
+  if (n->traffic != NULL)
+    traffic_drop(n->traffic, &m, reason == DROP_PARTITION || reason == DROP_RECEIVER_DOWN);
 }
 
 static enum drop_reason closed_reason(const struct endpoint *dest)
@@ -298,7 +305,7 @@ static struct message *take(struct endpoint *dest, int64_t due_us)
     const enum drop_reason reason = why_refused(dest, m);
     if (reason == DROP_NONE)
       return m;
-    note_drop(dest->network, m->id, reason);
+    note_drop(dest->network, transit_of(m, dest), reason);
     free_message(m);
   }
   return NULL;
@@ -330,8 +337,11 @@ static int is_intercepted(const struct endpoint *dest, const struct message *m, 
   if (n->intercept == NULL || is_spared(m->src, dest))
     return 0;
   const enum interception outcome = n->intercept(n->intercept_ctx, m->src, dest, m->id, line);
+  const struct transit transit = transit_of(m, dest);
   if (outcome == INTERCEPT_DROP)
-    note_drop(n, m->id, DROP_TARGETED);
+    note_drop(n, transit, DROP_TARGETED);
+  else if (outcome == INTERCEPT_HOLD && n->traffic != NULL)
+    traffic_hold(n->traffic, &transit);
   return outcome != INTERCEPT_PASS;
 }
 
@@ -347,15 +357,22 @@ static struct slice line_of(struct network *n, const struct message *m)
   return bytes_slice(&n->joined);
 }
 
+/* How long a message that has arrived waited for its receiver to resume. */
+static int64_t paused_us(const struct message *m, const struct endpoint *dest)
+{
+  const int64_t since_us = m->whole_us > dest->paused_us ? m->whole_us : dest->paused_us;
+  return dest->resumed_us > since_us ? dest->resumed_us - since_us : 0;
+}
+
 static void measure_arrival(struct network *n, const struct message *m, const struct endpoint *dest,
                             struct slice line)
 {
   const int64_t now_us = n->schedule->now_us;
+  const struct transit transit = transit_of(m, dest);
   if (m->src->kind == ENDPOINT_CLIENT && dest->place != 0)
     carriers_give(&n->traffic->carriers, line, dest->place - 1, now_us);
   else if (m->src->kind != ENDPOINT_CLIENT && dest->kind != ENDPOINT_CLIENT)
-    traffic_receive(n->traffic, m->src->place, dest->place, line, m->sending.bytes,
-                    m->sending.sent_us, now_us);
+    traffic_receive(n->traffic, &transit, line, paused_us(m, dest), now_us);
 }
 
 static int needs_download(const struct endpoint *src, const struct endpoint *dest)
@@ -388,7 +405,7 @@ static void arrive(struct event *self)
   if (m != NULL && begin_download(dest, m))
     m = NULL;
   if (m != NULL && dest->is_closed) /* it was closed while it waited for this message */
-    note_drop(n, m->id, closed_reason(dest));
+    note_drop(n, transit_of(m, dest), closed_reason(dest));
   const struct slice line = m != NULL && !dest->is_closed ? line_of(n, m) : (struct slice){0};
   if (line.data != NULL && !is_intercepted(dest, m, line)) {
     counts_for(n, m->src, dest)->received++;
@@ -424,6 +441,10 @@ void network_note_change(const struct endpoint *e)
 
 void network_pause(struct endpoint *e, int is_paused)
 {
+  if (is_paused && !e->is_paused)
+    e->paused_us = e->network->schedule->now_us;
+  else if (!is_paused && e->is_paused)
+    e->resumed_us = e->network->schedule->now_us;
   e->is_paused = is_paused;
   wait_for_next(e);
 }
@@ -618,7 +639,8 @@ static struct sending depart(struct endpoint *src, const struct endpoint *dest, 
 {
   struct network *n = src->network;
   const int64_t now_us = n->schedule->now_us;
-  const uint64_t bytes = n->traffic ? traffic_send(n->traffic, src->place, line) : line.length;
+  const uint64_t bytes =
+    n->traffic ? traffic_send(n->traffic, src->place, dest->place, line) : line.length;
   const int is_instant = src == dest || n->is_fast;
   const int64_t began_us = is_instant ? now_us : links_pass_us(&src->uplink.out, now_us, 0);
   const int64_t left_us = is_instant ? now_us : links_pass_us(&src->uplink.out, now_us, bytes);
@@ -676,7 +698,7 @@ int network_send(struct network *n, struct endpoint *src, struct endpoint *dest,
   record(n, "send", id, src, line, sending.began_us - now_us);
   const enum drop_reason loss = is_clients ? DROP_NONE : draw_loss(n, src, dest);
   if (loss != DROP_NONE) {
-    note_drop(n, id, loss);
+    note_drop(n, (struct transit){id, src->place, dest->place, sending.bytes, now_us}, loss);
   } else {
     const int64_t at_us =
       is_clients ? client_due_us(src, dest) : due_us(n, src, dest, sending.left_us);

@@ -55,8 +55,9 @@ struct endpoint {
   int64_t piped_us; /* when its last message leaves its pipe */
 
   struct uplink uplink;
-  size_t place;      /* of a node in the traffic, from 1; else 0 */
-  int64_t killed_us; /* when it was last killed; 0: never */
+  size_t place;                  /* of a node in the traffic, from 1; else 0 */
+  int64_t killed_us;             /* when it was last killed; 0: never */
+  int64_t paused_us, resumed_us; /* when it was last paused, and resumed */
 
   struct network *network;
   size_t pending_bytes;       /* of its messages that are under way */

@@ -1,5 +1,7 @@
 #include "sim/observers/carriers.h"
 
+#include "base/hash.h"
+
 #include <stdlib.h>
 
 static char ruled_out; /* its address stands for such a field in by_path */
@@ -20,6 +22,8 @@ void carriers_free(struct carriers *c)
   }
   map_free(&c->by_integer);
   map_free(&c->by_path);
+  map_free(&c->repeats);
+  bytes_free(&c->histories);
   numbers_free(&c->numbers);
 }
 
@@ -30,9 +34,9 @@ struct carried_value *carriers_find(const struct carriers *c, int64_t integer)
 
 static int scan(struct carriers *c, struct slice line)
 {
-  if (!c->is_broken && numbers_scan(&c->numbers, line) != 0)
-    c->is_broken = 1;
-  return c->is_broken ? -1 : 0;
+  if (c->problem == CARRIERS_OK && numbers_scan(&c->numbers, line) != 0)
+    c->problem = CARRIERS_UNREADABLE;
+  return c->problem == CARRIERS_OK ? 0 : -1;
 }
 
 void carriers_give(struct carriers *c, struct slice line, size_t to, int64_t now_us)
@@ -43,7 +47,7 @@ void carriers_give(struct carriers *c, struct slice line, size_t to, int64_t now
     return;
   const int64_t integer = numbers_at(&c->numbers, 0).integer;
   if (integer < 0 || carriers_find(c, integer) != NULL) {
-    c->is_broken = 1; /* we could not tell the values apart */
+    c->problem = CARRIERS_UNCLEAR_VALUES;
     return;
   }
   struct carried_value *v = calloc(1, sizeof *v);
@@ -51,10 +55,10 @@ void carriers_give(struct carriers *c, struct slice line, size_t to, int64_t now
   if (v == NULL || held_us == NULL || map_set(&c->by_integer, (uint64_t)integer, v) != 0) {
     free(v);
     free(held_us);
-    c->is_broken = 1;
+    c->problem = CARRIERS_NO_MEMORY;
     return;
   }
-  *v = (struct carried_value){integer, to, now_us, .held_us = held_us};
+  *v = (struct carried_value){integer, c->by_integer.count - 1, to, now_us, .held_us = held_us};
   held_us[to] = now_us;
   *(c->last != NULL ? &c->last->next : &c->first) = v;
   c->last = v;
@@ -67,14 +71,34 @@ static uint64_t key_of(const struct carriers *c, struct number_found n)
   return n.path ^ c->numbers.type;
 }
 
+static uint32_t bit_of(const struct carriers *c, const struct carrier_field *field)
+{
+  return (uint32_t)1 << (field - c->fields);
+}
+
+static struct copy_history *histories_of(const struct carriers *c, size_t *count)
+{
+  *count = c->histories.length / sizeof(struct copy_history);
+  return (void *)c->histories.data;
+}
+
 static void rule_out(struct carriers *c, uint64_t key, struct carrier_field *field)
 {
   if (map_set(&c->by_path, key, &ruled_out) != 0)
-    c->is_broken = 1;
+    c->problem = CARRIERS_NO_MEMORY;
   if (field == NULL)
     return;
   const ptrdiff_t i = field - c->fields;
+  const uint32_t others = ~bit_of(c, field);
   *field = (struct carrier_field){0};
+  c->used &= others;
+  for (struct carrier_field *f = c->fields; f < c->fields + CARRIERS_FIELDS; f++)
+    f->beside &= others;
+  size_t count;
+  for (struct copy_history *h = histories_of(c, &count); count > 0; h++, count--)
+    *h =
+      (struct copy_history){h->field & others, h->held == UINT32_MAX ? h->held : h->held & others,
+                            h->delivered & others, h->received & others};
   for (struct carried_value *v = c->first; v != NULL; v = v->next) {
     free(v->arrivals[i]);
     v->arrivals[i] = NULL;
@@ -85,55 +109,140 @@ static void rule_out(struct carriers *c, uint64_t key, struct carrier_field *fie
 /* Makes a candidate of a number's field. Returns NULL if there is no room. */
 static struct carrier_field *add_field(struct carriers *c, struct number_found n)
 {
-  for (struct carrier_field *f = c->fields; f < c->fields + CARRIERS_FIELDS; f++)
-    if (!f->is_used && map_set(&c->by_path, key_of(c, n), f) == 0) {
-      *f = (struct carrier_field){1, (int)(n.path & 1), c->numbers.type, 0};
-      return f;
-    }
-  c->is_broken = 1;
-  return NULL;
+  if (c->used == UINT32_MAX) {
+    c->problem = CARRIERS_TOO_MANY_FIELDS;
+    return NULL;
+  }
+  struct carrier_field *f = &c->fields[__builtin_ctz(~c->used)];
+  if (map_set(&c->by_path, key_of(c, n), f) != 0) {
+    c->problem = CARRIERS_NO_MEMORY;
+    return NULL;
+  }
+  *f = (struct carrier_field){1, (int)(n.path & 1), c->numbers.type, .serial = ++c->fields_added};
+  c->used |= bit_of(c, f);
+  return f;
 }
 
-static void note_arrival(struct carriers *c, struct carried_value *v, struct carrier_field *field,
-                         size_t to, struct arrival arrival)
+/* --- copies --------------------------------------------------------------- */
+
+enum { BLOCK_VALUES = 32 }; /* a pointer has at least this many bits */
+
+static uint64_t block_of(const struct carriers *c, const struct carried_value *v, int field,
+                         const struct passage *p)
 {
-  const ptrdiff_t i = field - c->fields;
-  if (v->arrivals[i] == NULL) {
-    v->arrivals[i] = calloc(c->nodes, sizeof arrival);
-    field->values++;
+  const uint64_t link = (uint64_t)p->from << 32 | p->to;
+  return hash_u64(link) ^ ((uint64_t)c->fields[field].serial << 32 | v->index / BLOCK_VALUES);
+}
+
+/* The first arrival of a value in a field names its sender. For later arrivals, `repeats` has a bit
+ * for each field, link and value. */
+static void mark_delivered(struct carriers *c, const struct carried_value *v, int field,
+                           const struct passage *p)
+{
+  const uint64_t key = block_of(c, v, field, p);
+  const uintptr_t bit = (uintptr_t)1 << v->index % BLOCK_VALUES;
+  if (map_set(&c->repeats, key, (void *)((uintptr_t)map_get(&c->repeats, key) | bit)) != 0)
+    c->problem = CARRIERS_NO_MEMORY;
+}
+
+/* Whether a field has already brought a value over the link of a passage. */
+static inline int was_delivered(const struct carriers *c, const struct carried_value *v, int field,
+                                const struct passage *p)
+{
+  if (v->arrivals[field] == NULL || v->arrivals[field][p->to].at_us == 0)
+    return 0;
+  if (v->arrivals[field][p->to].from == p->from)
+    return 1;
+  const uintptr_t block = (uintptr_t)map_get(&c->repeats, block_of(c, v, field, p));
+  return (int)(block >> v->index % BLOCK_VALUES & 1);
+}
+
+/* The history of a copy that its own field has not yet brought over this link. */
+static struct copy_history history_of(const struct carriers *c, const struct carried_value *v,
+                                      int field, const struct passage *p)
+{
+  struct copy_history h = {.field = (uint32_t)1 << field};
+  for (uint32_t rest = c->used; rest != 0; rest &= rest - 1) {
+    const int i = __builtin_ctz(rest);
+    const struct arrival *at = v->arrivals[i];
+    if (at == NULL)
+      continue;
+    const uint32_t bit = (uint32_t)1 << i;
+    if (at[p->to].at_us != 0) {
+      h.held |= bit;
+      h.delivered |= i != field && was_delivered(c, v, i, p) ? bit : 0;
+    }
+    if (at[p->from].from == p->to && at[p->from].at_us != 0 && at[p->from].at_us <= p->sent_us &&
+        p->from != v->origin)
+      h.received |= bit;
   }
-  if (v->arrivals[i] == NULL) {
-    c->is_broken = 1;
+  if (p->to == v->origin)
+    h.held = UINT32_MAX;
+  return h;
+}
+
+static inline void add_history(struct carriers *c, struct copy_history h)
+{
+  size_t count;
+  for (const struct copy_history *known = histories_of(c, &count); count > 0; known++, count--)
+    if (memcmp(known, &h, sizeof h) == 0)
+      return;
+  if (bytes_append(&c->histories, &h, sizeof h) != 0)
+    c->problem = CARRIERS_NO_MEMORY;
+}
+
+static void note_arrival(struct carriers *c, struct carried_value *v, int field,
+                         const struct passage *p)
+{
+  const uint32_t bit = (uint32_t)1 << field;
+  v->copies[field]++;
+  if (was_delivered(c, v, field, p)) { /* it is resent, whatever the other fields have brought */
+    add_history(c, (struct copy_history){bit, bit, bit, 0});
     return;
   }
-  v->copies[i]++;
-  if (v->arrivals[i][to].at_us == 0)
-    v->arrivals[i][to] = arrival;
-  if (v->held_us[to] == 0)
-    v->held_us[to] = arrival.at_us;
+  add_history(c, history_of(c, v, field, p));
+  if (v->arrivals[field] == NULL) {
+    v->arrivals[field] = calloc(c->nodes, sizeof(struct arrival));
+    c->fields[field].values++;
+  }
+  if (v->arrivals[field] == NULL) {
+    c->problem = CARRIERS_NO_MEMORY;
+    return;
+  }
+  const uint32_t network_us = p->network_us < UINT32_MAX ? (uint32_t)p->network_us : UINT32_MAX;
+  if (v->arrivals[field][p->to].at_us == 0)
+    v->arrivals[field][p->to] = (struct arrival){p->arrived_us, (uint32_t)p->from, network_us};
+  else
+    mark_delivered(c, v, field, p);
+  if (v->held_us[p->to] == 0)
+    v->held_us[p->to] = p->arrived_us;
 }
 
-uint32_t carriers_take(struct carriers *c, struct slice line, size_t from, size_t to,
-                       int64_t sent_us, int64_t now_us)
+uint32_t carriers_take(struct carriers *c, struct slice line, const struct passage *p)
 {
   uint32_t mask = 0;
+  c->histories.length = 0;
   if (scan(c, line) != 0)
     return 0;
-  for (size_t i = 0; i < numbers_count(&c->numbers) && !c->is_broken; i++) {
+  void *known = NULL; /* the field of the previous number; the items of a list share theirs */
+  for (size_t i = 0; i < numbers_count(&c->numbers) && c->problem == CARRIERS_OK; i++) {
     const struct number_found n = numbers_at(&c->numbers, i);
-    void *known = map_get(&c->by_path, key_of(c, n));
+    if (i == 0 || n.path != numbers_at(&c->numbers, i - 1).path)
+      known = map_get(&c->by_path, key_of(c, n));
     if (known == &ruled_out)
       continue;
-    struct carrier_field *field = known;
     struct carried_value *v = carriers_find(c, n.integer);
-    if (v == NULL || v->held_us[from] == 0 || v->held_us[from] > sent_us) {
-      rule_out(c, key_of(c, n), field);
-      mask &= field == NULL ? mask : ~((uint32_t)1 << (field - c->fields));
-    } else if (field != NULL || (field = add_field(c, n)) != NULL) {
-      note_arrival(c, v, field, to, (struct arrival){now_us, (uint32_t)from, 0});
-      mask |= (uint32_t)1 << (field - c->fields);
+    if (v == NULL || v->held_us[p->from] == 0 || v->held_us[p->from] > p->sent_us) {
+      rule_out(c, key_of(c, n), known);
+      known = &ruled_out;
+      mask &= c->used;
+    } else if (known != NULL || (known = add_field(c, n)) != NULL) {
+      note_arrival(c, v, (int)((struct carrier_field *)known - c->fields), p);
+      mask |= bit_of(c, known);
     }
   }
+  for (uint32_t rest = mask; rest != 0; rest &= rest - 1)
+    c->fields[__builtin_ctz(rest)].beside |= mask;
   return mask;
 }
 
@@ -154,16 +263,16 @@ size_t carriers_count(struct carriers *c, struct slice line)
 
 /* Sets the hops of a node and of those between it and the origin. Returns 0, or -1 if the senders
  * do not lead there. */
-static int count_hops(struct arrival *way, size_t nodes, size_t origin, size_t node)
+static int count_hops(struct reached *way, size_t nodes, size_t origin, size_t node)
 {
   uint32_t steps = 0;
   size_t known = node;
-  for (; known != origin && way[known].hops == 0; known = way[known].from) {
-    const int64_t sender_us = way[way[known].from].at_us;
-    if (sender_us == 0 || sender_us > way[known].at_us || ++steps > nodes)
+  for (; known != origin && way[known].hops == 0; known = way[known].arrival.from) {
+    const int64_t sender_us = way[way[known].arrival.from].arrival.at_us;
+    if (sender_us == 0 || sender_us > way[known].arrival.at_us || ++steps > nodes)
       return -1;
   }
-  for (size_t at = node; at != known; at = way[at].from)
+  for (size_t at = node; at != known; at = way[at].arrival.from)
     way[at].hops = way[known].hops + steps--;
   return 0;
 }
@@ -187,16 +296,16 @@ int64_t carriers_first_us(const struct carried_value *v, uint32_t mask, size_t n
 }
 
 int carriers_trace(const struct carriers *c, const struct carried_value *v, uint32_t mask,
-                   struct arrival *out, uint32_t *teachers)
+                   struct reached *out, uint32_t *teachers)
 {
   for (size_t node = 0; node < c->nodes; node++) {
     const int field = first_field(v, mask, node);
-    out[node] = field < 0 ? (struct arrival){0} : v->arrivals[field][node];
+    out[node] = (struct reached){field < 0 ? (struct arrival){0} : v->arrivals[field][node], 0};
     *teachers |= field < 0 ? 0 : (uint32_t)1 << field;
   }
-  out[v->origin] = (struct arrival){v->born_us, (uint32_t)v->origin, 0};
+  out[v->origin] = (struct reached){{v->born_us, (uint32_t)v->origin, 0}, 0};
   for (size_t node = 0; node < c->nodes; node++)
-    if (out[node].at_us != 0 && count_hops(out, c->nodes, v->origin, node) != 0)
+    if (out[node].arrival.at_us != 0 && count_hops(out, c->nodes, v->origin, node) != 0)
       return -1;
   return 0;
 }

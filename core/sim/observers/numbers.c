@@ -96,7 +96,10 @@ static int scan_body(struct numbers *n, struct json_reader *r)
   int more = json_enter(r) == 0 ? json_next_key(r, &key) : -1;
   for (; more == 1; more = json_next_key(r, &key)) {
     int result;
-    if (slice_equal(key, SLICE("msg_id")) || slice_equal(key, SLICE("in_reply_to"))) {
+    if (slice_equal(key, SLICE("msg_id"))) {
+      result = json_skip(r);
+    } else if (slice_equal(key, SLICE("in_reply_to"))) {
+      n->is_reply |= json_peek(r) == JSON_NUMBER;
       result = json_skip(r);
     } else if (slice_equal(key, SLICE("type")) && json_peek(r) == JSON_STRING) {
       result = json_read_string(r, &type);
@@ -110,23 +113,47 @@ static int scan_body(struct numbers *n, struct json_reader *r)
   return more;
 }
 
+/* Enters the object at which a reader stands, and stops at the first field with this name and a
+ * value of this kind. Returns whether there is such a field. */
+static inline int find_field(struct json_reader *r, struct slice name, enum json_kind kind)
+{
+  struct slice key = {0};
+  if (json_enter(r) != 0)
+    return 0;
+  while (json_next_key(r, &key) == 1) {
+    if (slice_equal(key, name) && json_peek(r) == kind)
+      return 1;
+    if (json_skip(r) != 0)
+      return 0;
+  }
+  return 0;
+}
+
+/* Begins to read a line, and stops at its body. Returns whether it has a body. */
+static int find_body(struct json_reader *r, struct slice line, struct bytes *scratch)
+{
+  json_reader_init(r, line, JSON_WIDE_DEPTH + 1, scratch);
+  r->takes_wide = 1;
+  return json_peek(r) == JSON_OBJECT && find_field(r, SLICE("body"), JSON_OBJECT);
+}
+
 int numbers_scan(struct numbers *n, struct slice line)
 {
   struct json_reader r;
-  struct slice key = {0};
   n->found.length = 0;
   n->type = 0;
-  json_reader_init(&r, line, JSON_WIDE_DEPTH + 1, &n->scratch);
-  r.takes_wide = 1;
-  if (json_peek(&r) != JSON_OBJECT || json_enter(&r) != 0)
-    return -1;
-  while (json_next_key(&r, &key) == 1) {
-    if (slice_equal(key, SLICE("body")) && json_peek(&r) == JSON_OBJECT)
-      return scan_body(n, &r);
-    if (json_skip(&r) != 0)
-      return -1;
-  }
-  return -1;
+  n->is_reply = 0;
+  return find_body(&r, line, &n->scratch) ? scan_body(n, &r) : -1;
+}
+
+struct slice numbers_type_name(struct slice line, struct bytes *scratch)
+{
+  struct json_reader r;
+  struct slice name;
+  if (find_body(&r, line, scratch) && find_field(&r, SLICE("type"), JSON_STRING) &&
+      json_read_string(&r, &name) == 0)
+    return name;
+  return SLICE("");
 }
 
 void numbers_free(struct numbers *n)

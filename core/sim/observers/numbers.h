@@ -18,6 +18,7 @@ struct number_found {
 /* All zeroes is ready for use. */
 struct numbers {
   uint64_t type;        /* a hash of the message's type */
+  int is_reply;         /* the message has an in_reply_to */
   struct bytes found;   /* an array of struct number_found */
   struct bytes scratch; /* private */
 };
@@ -28,6 +29,10 @@ int numbers_scan(struct numbers *n, struct slice line);
 
 /* The hash that `type` has for messages of this type. */
 uint64_t numbers_type(struct slice type);
+
+/* The type of the message in a line, or an empty text if it has none. It reads the line only as far
+ * as the type. The result points into the line or into `scratch`. */
+struct slice numbers_type_name(struct slice line, struct bytes *scratch);
 
 static inline size_t numbers_count(const struct numbers *n)
 {

@@ -26,14 +26,26 @@ void traffic_free(struct traffic *t)
     free(link);
   }
   carriers_free(&t->carriers);
+  message_types_free(&t->types);
+  stalls_free(&t->stalls);
   map_free(&t->by_pair);
+  map_free(&t->held);
+  bytes_free(&t->held_sent_us);
   bytes_free(&t->changes);
   free(t->loads);
   free(t);
 }
 
-uint64_t traffic_send(struct traffic *t, size_t from, struct slice line)
+static enum message_route route_of(size_t from, size_t to)
 {
+  if (from == 0 || to == 0)
+    return ROUTE_SERVICE;
+  return from == to ? ROUTE_SELF : ROUTE_NODES;
+}
+
+uint64_t traffic_send(struct traffic *t, size_t from, size_t to, struct slice line)
+{
+  message_types_send(&t->types, route_of(from, to), line);
   uint64_t bytes = line.length;
   if (t->payload_bytes > 0)
     bytes += t->payload_bytes * carriers_count(&t->carriers, line);
@@ -60,17 +72,35 @@ static struct used_link *find_link(struct traffic *t, size_t from, size_t to)
   return link;
 }
 
-void traffic_receive(struct traffic *t, size_t from, size_t to, struct slice line, uint64_t bytes,
-                     int64_t sent_us, int64_t now_us)
+/* When a message left its sender, even if a fault has held it back since. */
+static int64_t first_sent_us(const struct traffic *t, const struct transit *m)
 {
-  t->loads[to].received++;
-  t->loads[to].received_bytes += bytes;
-  if (from == 0 || to == 0 || from == to)
+  const uintptr_t number = (uintptr_t)map_get(&t->held, m->id);
+  int64_t sent_us = m->sent_us;
+  if (number != 0)
+    memcpy(&sent_us, t->held_sent_us.data + (number - 1) * sizeof sent_us, sizeof sent_us);
+  return sent_us;
+}
+
+void traffic_receive(struct traffic *t, const struct transit *m, struct slice line,
+                     int64_t paused_us, int64_t now_us)
+{
+  t->loads[m->to].received++;
+  t->loads[m->to].received_bytes += m->bytes;
+  const enum message_route route = route_of(m->from, m->to);
+  if (route != ROUTE_NODES) {
+    message_types_deliver(&t->types, route, m->id, line);
     return;
-  const uint32_t fields = carriers_take(&t->carriers, line, from - 1, to - 1, sent_us, now_us);
-  struct used_link *link = find_link(t, from, to);
+  }
+  const int64_t sent_us = first_sent_us(t, m);
+  const struct passage p = {m->from - 1, m->to - 1, m->sent_us, now_us,
+                            now_us - sent_us - paused_us};
+  const uint32_t fields = carriers_take(&t->carriers, line, &p);
+  message_types_deliver_taken(&t->types, m->id, line, &t->carriers);
+  stalls_deliver(&t->stalls, p.from, p.to, sent_us);
+  struct used_link *link = find_link(t, m->from, m->to);
   if (link == NULL) {
-    t->carriers.is_broken = 1;
+    t->carriers.problem = CARRIERS_NO_MEMORY;
     return;
   }
   link->messages++;
@@ -78,9 +108,24 @@ void traffic_receive(struct traffic *t, size_t from, size_t to, struct slice lin
     link->carrying++;
 }
 
+void traffic_drop(struct traffic *t, const struct transit *m, int is_outage)
+{
+  if (route_of(m->from, m->to) == ROUTE_NODES &&
+      stalls_drop(&t->stalls, m->from - 1, m->to - 1, first_sent_us(t, m), is_outage) != 0)
+    t->carriers.problem = CARRIERS_NO_MEMORY;
+}
+
+void traffic_hold(struct traffic *t, const struct transit *m)
+{
+  const int64_t sent_us = first_sent_us(t, m);
+  if (bytes_append(&t->held_sent_us, &sent_us, sizeof sent_us) != 0 ||
+      map_set(&t->held, m->id, (void *)(t->held_sent_us.length / sizeof sent_us)) != 0)
+    t->carriers.problem = CARRIERS_NO_MEMORY;
+}
+
 void traffic_change(struct traffic *t, size_t place, int64_t now_us)
 {
   const struct change change = {place, now_us};
   if (bytes_append(&t->changes, &change, sizeof change) != 0)
-    t->carriers.is_broken = 1;
+    t->carriers.problem = CARRIERS_NO_MEMORY;
 }

@@ -1,11 +1,14 @@
 /* traffic.h - measures the messages between servers: the load of each node, the links that they
- * use, and the values that they carry. It changes nothing but the size of a message with values.
+ * use, their types, and the values that they carry. It changes nothing but the size of a message
+ * with values.
  *
  * Nodes have places, from 1. Clients and services have place 0. */
 #ifndef HEARSAY_SIM_OBSERVERS_TRAFFIC_H
 #define HEARSAY_SIM_OBSERVERS_TRAFFIC_H
 
 #include "sim/observers/carriers.h"
+#include "sim/observers/message_types.h"
+#include "sim/observers/stalls.h"
 
 struct load {
   uint64_t sent, received; /* messages */
@@ -32,7 +35,13 @@ struct traffic {
   struct used_link *links;
   struct bytes changes; /* an array of struct change, in order of time */
   struct carriers carriers;
-  struct map by_pair; /* private */
+  struct message_types types;
+  struct stalls stalls;
+
+  /* private */
+  struct map by_pair;
+  struct bytes held_sent_us; /* an array of int64_t: when each held message was first sent */
+  struct map held;           /* by id: its index in that array, plus 1 */
 };
 
 /* Returns NULL on out of memory. Clients give values in requests of `giving_type`. */
@@ -40,11 +49,25 @@ struct traffic *traffic_new(size_t nodes, struct slice giving_type, uint64_t pay
 void traffic_free(struct traffic *t); /* NULL is allowed */
 
 /* Counts a line that a server sends to a server. Returns its size with the payload. */
-uint64_t traffic_send(struct traffic *t, size_t from, struct slice line);
+uint64_t traffic_send(struct traffic *t, size_t from, size_t to, struct slice line);
 
-/* Counts it when it arrives. */
-void traffic_receive(struct traffic *t, size_t from, size_t to, struct slice line, uint64_t bytes,
-                     int64_t sent_us, int64_t now_us);
+/* A message between servers. */
+struct transit {
+  uint64_t id;
+  size_t from, to;
+  uint64_t bytes; /* as traffic_send returned them */
+  int64_t sent_us;
+};
+
+/* Counts a message when it arrives. `paused_us` is how long it waited for a paused receiver. */
+void traffic_receive(struct traffic *t, const struct transit *m, struct slice line,
+                     int64_t paused_us, int64_t now_us);
+
+/* Notes that the network has dropped a message, see stalls_drop. */
+void traffic_drop(struct traffic *t, const struct transit *m, int is_outage);
+
+/* Notes that a fault holds a message back. It returns with the same id, but a later `sent_us`. */
+void traffic_hold(struct traffic *t, const struct transit *m);
 
 /* Notes that a node was killed, or started again. */
 void traffic_change(struct traffic *t, size_t place, int64_t now_us);

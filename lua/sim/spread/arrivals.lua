@@ -6,6 +6,8 @@
 -- @module sim.spread.arrivals
 
 local add = require("sim.base.lists").add
+local filter = require("sim.base.lists").filter
+local map = require("sim.base.lists").map
 local count_of = require("sim.base.reads").count
 
 local arrivals = {}
@@ -23,28 +25,62 @@ local ALL_SUBSETS = 4 -- fields of which each combination is tried
 ---@field copies integer
 ---@field teachers integer
 
--- A counter beside a value can look like a value for a while. So a field with a single number
--- counts only if no other field of its message has carried more values.
----@param fields integer[][] see world:traffic
----@return integer lists the mask of the fields that are lists
----@return integer singles the mask of the others
+--- Why the values of a run could not be traced. The manual explains each reason.
+---@alias sim.spread.Untraced "values-not-found"|"reads-disagree"|"too-few-reads"|"through-services"
+---| "unclear-values"|"too-many-fields"|"unreadable-message"|"out-of-memory"
+
+---@class sim.spread.Field a place in the messages of one type, which may hold values
+---@field bit integer its bit in a mask of fields
+---@field type integer a hash of the message type
+---@field is_list boolean
+---@field values integer how many distinct values it has carried
+---@field beside integer the mask of the fields that were in one message with it
+
+---@param rows integer[][] see world:traffic
+---@return sim.spread.Field[]
+local function fields_of(rows)
+  return map(rows, function(row)
+    return { bit = row[1], type = row[2], is_list = row[3] == 1, values = row[4], beside = row[5] }
+  end)
+end
+
+-- The field that has carried the most values, among those that `is_rival` accepts. A list wins a
+-- tie, and otherwise the earlier field.
+---@param fields sim.spread.Field[]
+---@param is_rival fun(other: sim.spread.Field): boolean
+---@return sim.spread.Field
+local function leader_of(fields, is_rival)
+  local best
+  for _, field in ipairs(filter(fields, is_rival)) do
+    if not best or field.values > best.values
+      or field.values == best.values and field.is_list and not best.is_list then
+      best = field
+    end
+  end
+  return best
+end
+
+-- A counter beside a value can look like a value for a while. So a field is likely to hold values
+-- only if it has carried about as many as the best field in the same messages.
+---@param fields sim.spread.Field[]
+---@return integer lists the mask of the likely fields that are lists
+---@return integer singles the mask of the likely fields with a single number
+---@return integer doubtful the mask of the best single numbers that stand beside a better list
 local function likely_fields(fields)
-  local best, lists, singles = {}, 0, 0
+  local lists, singles, doubtful = 0, 0, 0
   for _, field in ipairs(fields) do
-    local rival = best[field[2]]
-    if not rival or field[4] > rival[4] or field[4] == rival[4] and field[3] > rival[3] then
-      best[field[2]] = field
-    end
-  end
-  for _, field in ipairs(fields) do
-    local leader = best[field[2]]
-    if field[3] == 1 and field[4] * 2 > leader[4] then
-      lists = lists | field[1]
+    local leader = leader_of(fields, function(other) return other.bit & field.beside ~= 0 end)
+    if field.is_list then
+      lists = lists | (field.values * 2 > leader.values and field.bit or 0)
     elseif field == leader then
-      singles = singles | field[1]
+      singles = singles | field.bit
+    elseif field == leader_of(fields, function(other)
+      return other.type == field.type and not other.is_list
+    end) then
+      doubtful = doubtful | field.bit
     end
   end
-  return lists, singles
+  return lists, singles, doubtful
 end
 
 -- Traces all values. Returns nil if the fields leave a gap in the way of one.
@@ -185,31 +221,36 @@ end
 ---@param traffic table see world:traffic
 ---@param outages table<integer, integer[]> by place, see sim.spread
 ---@return sim.spread.Way[]? # nil if the messages and the reads do not show it
+---@return sim.spread.Untraced? # why they do not; nil also if no client gave a value
 function arrivals.find(run, traffic, outages)
-  if not traffic.fields or not traffic.values[1] then
-    return nil
+  if traffic.problem or not traffic.values[1] then
+    return nil, traffic.problem
   end
-  local lists, singles = likely_fields(traffic.fields)
+  local lists, singles, doubtful = likely_fields(fields_of(traffic.fields))
   local reads = reads_of(run)
   local function try(mask)
     local ways, teachers = trace_all(run.world, traffic.values, mask)
-    if mask & singles & ~teachers ~= 0 then -- a single number that is never news is no copy
+    if mask & ~lists & ~teachers ~= 0 then -- a single number that is never news is no copy
       ways = trace_all(run.world, traffic.values, mask & (lists | teachers))
     end
     return ways and agrees_with_reads(run.world, ways, reads, outages) and ways or nil
   end
-  for _, mask in ipairs(masks_to_try(lists | singles)) do
+  local masks = masks_to_try(lists | singles)
+  if doubtful ~= 0 then -- a type may send one value up, and both that field and a list down
+    masks[#masks + 1] = lists | singles | doubtful
+  end
+  for _, mask in ipairs(masks) do
     local ways = try(mask)
     if ways then
       for _, rival in ipairs(rivals_of(run.world, ways, mask)) do
         if try(rival) then
-          return nil -- there are too few reads to tell
+          return nil, "too-few-reads"
         end
       end
       return ways
     end
   end
-  return nil
+  return nil, traffic.fields[1] and "reads-disagree" or "values-not-found"
 end
 
 return arrivals

@@ -3,10 +3,12 @@
 -- @module sim.spread
 
 local arrivals = require "sim.spread.arrivals"
+local delays = require "sim.spread.delays"
 local groups = require "sim.spread.groups"
 local histories = require "sim.record.history"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local message_types = require "sim.spread.message_types"
 local reads = require "sim.base.reads"
 local shape = require "sim.spread.shape"
 local stats = require "sim.base.stats"
@@ -22,6 +24,9 @@ local KEPT_LINKS = 200000
 ---@field way sim.spread.Way
 ---@field count integer of the nodes that should get it
 ---@field times integer[] microseconds until each of those that did, in order
+
+--- Whether a node should get a value that was under way from one time to another.
+---@alias sim.spread.Counts fun(place: integer, from_us: integer, to_us: number): boolean
 
 -- By place: the times at which a node was killed and started again, in turns.
 ---@param changes integer[][]
@@ -172,24 +177,39 @@ local function curve_of(name, reach)
   return { name = name, value = reach.way.value, steps = steps, points = points }
 end
 
--- For the page: the curves of three values, and the way of the median one.
----@param picture table
+-- The fastest value, the median one and the slowest one, by the time to reach every node.
 ---@param reaches sim.spread.Reach[]
----@param world hearsay.world.world
-local function add_curves(picture, reaches, world)
+---@return { fastest: sim.spread.Reach, median: sim.spread.Reach, slowest: sim.spread.Reach }
+local function examples_of(reaches)
   local by_rank = {}
   local ranks = stats.distribution(lists.map(reaches, function(reach)
     local rank = (reach.count - #reach.times) * MISSED_US + reach.times[#reach.times]
     by_rank[rank] = by_rank[rank] or reach
     return rank
   end)) or {}
-  local median = by_rank[ranks["0.5"]]
-  picture.curves = { curve_of("fastest", by_rank[ranks["0"]]), curve_of("median", median),
-    curve_of("slowest", by_rank[ranks["1"]]) }
-  local way = median.way
-  local by_node = assert(world:trace(way.value, way.mask, true))
-  picture.way = { value = way.value, origin = way.origin, senders = by_node.senders,
-    times = lists.map(by_node.times, function(us) return us and us - way.born_us end) }
+  return { fastest = by_rank[ranks["0"]], median = by_rank[ranks["0.5"]],
+    slowest = by_rank[ranks["1"]] }
+end
+
+-- Adds where the time of two values went. For the page, it adds the curves of three values, the way
+-- of the median one, and the `paths` of the two.
+---@param figures table
+---@param picture table
+---@param reaches sim.spread.Reach[]
+---@param run table
+---@param counts sim.spread.Counts
+local function add_examples(figures, picture, reaches, run, counts)
+  local examples = examples_of(reaches)
+  picture.curves = lists.map({ "fastest", "median", "slowest" }, function(name)
+    return curve_of(name, examples[name])
+  end)
+  local typical = delays.follow(run.world, examples.median.way, counts)
+  local slowest = delays.follow(run.world, examples.slowest.way, counts)
+  picture.way = { value = typical.value, origin = typical.origin, senders = typical.senders,
+    times = typical.times }
+  picture.paths = { typical = typical.hops, slowest = slowest.hops }
+  figures["time-breakdown"] = { typical = delays.sum(typical, run.opts.nodes),
+    slowest = delays.sum(slowest, run.opts.nodes) }
 end
 
 --- Measures a run that has ended.
@@ -197,7 +217,7 @@ end
 ---@param chosen sim.spread.Chosen? the graph that its nodes say they use
 ---@return table figures for results.json
 ---@return table picture for the page and for the command topology: `loads` as in world:traffic,
----  `links` as places in pairs, `curves`, and the `way` of one value
+---  `links` as places in pairs, `curves`, the `way` of one value, and `paths`
 ---@return table<sim.Group, table>? by_group see sim.spread.groups
 function spread.measure(run, chosen)
   local opts, traffic = run.opts, run.world:traffic()
@@ -213,11 +233,22 @@ function spread.measure(run, chosen)
     ["node-messages"] = load_of(traffic.loads, 1, opts.nodes),
     ["node-bytes"] = load_of(traffic.loads, 3, opts.nodes),
   }
-  local picture, ways = { loads = traffic.loads }, arrivals.find(run, traffic, outages)
+  ---@type sim.spread.Counts
+  local function counts(place, from_us, to_us)
+    return not (outages[place] and was_down(outages[place], from_us, to_us))
+  end
+  local picture = { loads = traffic.loads }
+  local ways, untraced = arrivals.find(run, traffic, outages)
+  figures["message-types"] = message_types.count(run.world, ways and ways[1].mask)
+  if untraced == "values-not-found" and message_types.only_with_services(figures["message-types"])
+  then
+    untraced = "through-services"
+  end
+  figures.untraced = untraced
   if ways then
     local reaches = lists.map(ways, function(way) return reach_of(run, way, outages) end)
     add_times(figures, reaches)
-    add_curves(picture, reaches, run.world)
+    add_examples(figures, picture, reaches, run, counts)
   end
   local links = used_links(traffic.links, figures.redundancy ~= nil)
   if links[1] then
@@ -233,9 +264,7 @@ function spread.measure(run, chosen)
       picture.links[2 * i - 1], picture.links[2 * i] = link[1], link[2]
     end
   end
-  local by_group = ways and run.layout.groups and groups.measure(run, ways, function(place, ...)
-    return not (outages[place] and was_down(outages[place], ...))
-  end)
+  local by_group = ways and run.layout.groups and groups.measure(run, ways, counts)
   return figures, picture, by_group
 end
 

@@ -18,6 +18,17 @@ local QUANTILES = schema.map(number)
 local LOAD = schema.object({ busiest = number, median = number, node = text })
 local OR_NEVER = schema.either(integer, schema.exactly(false), "a whole number or false")
 
+local DELAY = schema.object({
+  value = integer, origin = text, ["last-node"] = text, hops = integer, ["missed-nodes"] = integer,
+  ["total-ms"] = number, ["network-ms"] = number, ["waiting-ms"] = number, ["dropped-ms"] = number,
+}, {}, schema.any)
+local MESSAGE_TYPE = schema.object({ route = text, sent = number, undelivered = number }, {
+  type = text, new = number, resent = number, ["sent-back"] = number, duplicate = number,
+  ["without-values"] = number,
+}, schema.any)
+local PATH = list(schema.object({ from = integer, to = integer, waiting_us = integer,
+  dropped_us = integer, network_us = integer }))
+
 local FIGURES = schema.object({
   ["value-count"] = integer, ["node-messages"] = LOAD, ["node-bytes"] = LOAD,
 }, {
@@ -28,6 +39,8 @@ local FIGURES = schema.object({
   graph = schema.object({ name = text, links = integer },
     { ["is-given"] = schema.exactly(true), ["leaves-chosen"] = schema.exactly(true) }),
   policy = schema.object({ name = text }, { asked = text, unused = list(text), caveat = text }),
+  ["time-breakdown"] = schema.object({ typical = DELAY, slowest = DELAY }),
+  ["message-types"] = list(MESSAGE_TYPE), untraced = text,
 }, schema.any)
 
 ---@param v any
@@ -45,6 +58,7 @@ spread_schema.picture = schema.object({}, {
     points = list(number) })),
   way = schema.object({ value = integer, origin = integer, times = list(OR_NEVER),
     senders = list(OR_NEVER) }),
+  paths = schema.object({ typical = PATH, slowest = PATH }),
   regions = list(text), region_of = list(integer), neighbours = schema.map(list(text)),
   chosen_neighbours = schema.map(list(text)),
 }, schema.any)

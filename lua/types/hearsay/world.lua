@@ -324,37 +324,6 @@ function a_world:uplink(id, region, bandwidth, download) end
 ---@param latency number seconds
 function a_world:link_latency(sender, receiver, latency) end
 
----Begins to measure the traffic, and to follow the values of clients. Call it once.
----@param ids string[] of all nodes. The results name nodes by their places in this list
----@param giving_type string the type of the requests that give a node a value, an integer
----@param payload integer bytes that each value adds to a message between servers
-function a_world:measure(ids, giving_type, payload) end
-
----The traffic so far, as lists of rows of integers. Times are as `now_us` has them.
----
----- loads: for each node {messages sent, received, bytes sent, received}
----- links: {node, node, messages that arrived, those of them that seemed to have values}
----- changes: {node, time}; a node is killed and started in turns
----- values: {value, the node that got it from a client, time}
----- fields: those of messages that may carry values: {its bit in a mask, a hash of the type of the
----  message, 1 for a list or else 0, how many values it has carried}. Nil if values could not be
----  followed
----@return table
-function a_world:traffic() end
-
----How some fields of messages brought a value to the nodes.
----@param value integer one of `values`, see `traffic`
----@param mask integer the sum of the fields' bits
----@param by_node? boolean (default false) also return `times` and `senders`: for each node when the value first came and from which node, or false
----@return table|nil # `took`, the microseconds until each node that it reached, in order; `hops`, the most that it took to a node; `copies`, how often it arrived; `teachers`, the mask of the fields that were first at some node; or if a node sent the value before these fields brought it there
-function a_world:trace(value, mask, by_node) end
-
----When some fields of messages first brought each value to a node, in order.
----@param place integer of the node
----@param mask integer the sum of the fields' bits
----@return integer[]
-function a_world:arrivals(place, mask) end
-
 ---Gives the scripts of a large world the ids or the topology, before any of them has got it.
 ---Messages then need only a few bytes for it, however many nodes there are.
 ---@param field string "node_ids" or "topology"
@@ -386,6 +355,61 @@ function a_world:restore(name, number) end
 ---@param number integer
 ---@return integer # the messages that it has lost
 function a_world:remove_wall(number) end
+
+---Begins to measure the traffic, and to follow the values of clients. Call it once.
+---@param ids string[] of all nodes. The results name nodes by their places in this list
+---@param giving_type string the type of the requests that give a node a value, an integer
+---@param payload integer bytes that each value adds to a message between servers
+function a_world:measure(ids, giving_type, payload) end
+
+---The traffic so far, as lists of rows of integers. Times are as `now_us` has them.
+---
+---- loads: for each node {messages sent, received, bytes sent, received}
+---- links: {node, node, messages that arrived, those of them that seemed to have values}
+---- changes: {node, time}; a node is killed and started in turns
+---- values: {value, the node that got it from a client, time}
+---- fields: those of messages that may carry values: {its bit in a mask, a hash of the type of the
+---  message, 1 for a list or else 0, how many values it has carried, the mask of the fields that
+---  were in one message with it}. Nil if values could not be followed
+---- problem: why they could not: "out-of-memory", "unreadable-message", "unclear-values" or
+---  "too-many-fields"
+---@return table
+function a_world:traffic() end
+
+---How some fields of messages brought a value to the nodes.
+---@param value integer one of `values`, see `traffic`
+---@param mask integer the sum of the fields' bits
+---@param by_node? boolean (default false) also return `times`, `senders` and `network_us`: for each node when the value first came, from which node, and how long that message was in the network; or false
+---@return table|nil # `took`, the microseconds until each node that it reached, in order; `hops`, the most that it took to a node; `copies`, how often it arrived; `teachers`, the mask of the fields that were first at some node; or if a node sent the value before these fields brought it there
+function a_world:trace(value, mask, by_node) end
+
+---When some fields of messages first brought each value to a node, in order.
+---@param place integer of the node
+---@param mask integer the sum of the fields' bits
+---@return integer[]
+function a_world:arrivals(place, mask) end
+
+---How long a value stayed in a node after messages were dropped that can have held it up.
+---@param from integer the place of the node
+---@param to integer the place of the next node that got the value from it
+---@param got_us integer when the value reached `from`
+---@param sent_us integer when `from` sent the copy that reached `to`
+---@return integer # microseconds, at most `sent_us - got_us`
+function a_world:stalled_us(from, to, got_us, sent_us) end
+
+---Counts the messages between servers so far by type, in no particular order. Each row has:
+---
+---- name: the type; absent in the row that sums up the types after the first hundred
+---- route: "nodes", "service" (to or from a service), or "self" (from a node to itself)
+---- sent, delivered: a message that the network duplicates counts once
+---- replies: the delivered messages between two nodes that had an `in_reply_to`
+---
+---With a mask, the delivered messages between two nodes are divided into `new`, `resent`,
+---`sent_back`, `duplicate` and `without_values`. `has_lookalikes` says that a message without
+---values had a number that may repeat a value.
+---@param mask? integer the sum of the bits of the fields that hold values, see `traffic`
+---@return table[]? # nil if memory ran out
+function a_world:message_types(mask) end
 
 ---Begins to hold messages back, including those that are under way.
 ---@param src string

@@ -6,6 +6,12 @@
 #define LINE(body) SLICE("{\"src\":\"a\",\"dest\":\"b\",\"body\":{" body "}}")
 #define NEWS LINE("\"type\":\"news\",\"values\":[7],\"version\":99")
 
+static uint32_t take_news(struct carriers *c, size_t from, size_t to, int64_t sent_us,
+                          int64_t now_us)
+{
+  return carriers_take(c, NEWS, &(struct passage){from, to, sent_us, now_us, now_us - sent_us});
+}
+
 TEST(the_items_of_a_list_are_one_field_and_ids_are_no_numbers)
 {
   struct numbers n = {0};
@@ -24,20 +30,20 @@ TEST(the_items_of_a_list_are_one_field_and_ids_are_no_numbers)
 TEST(a_value_is_followed_from_node_to_node)
 {
   struct carriers c;
-  struct arrival arrivals[3];
+  struct reached arrivals[3];
   uint32_t teachers = 0;
   carriers_init(&c, 3, SLICE("broadcast"));
   carriers_give(&c, LINE("\"type\":\"broadcast\",\"message\":7"), 0, 100);
-  const uint32_t mask = carriers_take(&c, NEWS, 0, 1, 100, 200);
+  const uint32_t mask = take_news(&c, 0, 1, 100, 200);
   assert_int_equal(__builtin_popcount(mask), 1); /* no client has given the version */
-  assert_int_equal(carriers_take(&c, NEWS, 1, 2, 200, 300), mask);
-  assert_int_equal(carriers_take(&c, NEWS, 0, 2, 200, 400), mask);
+  assert_int_equal(take_news(&c, 1, 2, 200, 300), mask);
+  assert_int_equal(take_news(&c, 0, 2, 200, 400), mask);
   assert_null(carriers_find(&c, 99));
   const struct carried_value *v = carriers_find(&c, 7);
   assert_non_null(v);
   assert_int_equal(carriers_first_us(v, mask, 2), 300);
   assert_int_equal(carriers_trace(&c, v, mask, arrivals, &teachers), 0);
-  assert_int_equal(arrivals[2].from, 1);
+  assert_int_equal(arrivals[2].arrival.from, 1);
   assert_int_equal(arrivals[2].hops, 2);
   assert_int_equal(teachers, mask);
   carriers_free(&c);
@@ -48,7 +54,7 @@ TEST(a_field_is_ruled_out_if_its_sender_cannot_have_had_the_value)
   struct carriers c;
   carriers_init(&c, 3, SLICE("broadcast"));
   carriers_give(&c, LINE("\"type\":\"broadcast\",\"message\":7"), 0, 100);
-  assert_int_equal(carriers_take(&c, NEWS, 1, 2, 100, 200), 0);
-  assert_int_equal(carriers_take(&c, NEWS, 0, 1, 200, 300), 0);
+  assert_int_equal(take_news(&c, 1, 2, 100, 200), 0);
+  assert_int_equal(take_news(&c, 0, 1, 200, 300), 0);
   carriers_free(&c);
 }

@@ -21,17 +21,18 @@ static uint32_t follow_value(void)
 {
   const struct slice news = LINE("{\"count\":9,\"values\":[7],\"type\":\"news\",\"msg_id\":7}");
   struct traffic *t = traffic_new(3, SLICE("add"), 1000);
-  struct arrival way[3] = {0};
+  struct reached way[3] = {0};
   uint32_t teachers = 0;
   if (t == NULL)
     return 0;
   carriers_give(&t->carriers, LINE("{\"type\":\"add\",\"element\":7,\"msg_id\":1}"), 0, 10);
   for (size_t from = 1; from <= 2; from++) {
-    const uint64_t bytes = traffic_send(t, from, news);
-    assert_true(t->carriers.is_broken || bytes == news.length + 1000);
-    traffic_receive(t, from, from + 1, news, bytes, 10 * (int64_t)from, 10 * (int64_t)from + 10);
+    const uint64_t bytes = traffic_send(t, from, from + 1, news);
+    assert_true(t->carriers.problem != CARRIERS_OK || bytes == news.length + 1000);
+    const struct transit m = {from, from, from + 1, bytes, 10 * (int64_t)from};
+    traffic_receive(t, &m, news, 0, m.sent_us + 10);
   }
-  if (!t->carriers.is_broken)
+  if (t->carriers.problem == CARRIERS_OK)
     assert_int_equal(carriers_trace(&t->carriers, t->carriers.first, 1, way, &teachers), 0);
   traffic_free(t);
   return way[2].hops;

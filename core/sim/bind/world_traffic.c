@@ -1,0 +1,318 @@
+/*** The methods of hearsay.world that measure the messages between servers.
+ * @module hearsay.world */
+#include "bind/bind.h"
+#include "sim/bind/world_box.h"
+#include "sim/observers/traffic.h"
+
+#include <stdlib.h>
+
+/*** Begins to measure the traffic, and to follow the values of clients. Call it once.
+ * @tparam {string,...} ids of all nodes. The results name nodes by their places in this list
+ * @tparam string giving_type the type of the requests that give a node a value, an integer
+ * @tparam integer payload bytes that each value adds to a message between servers */
+static int measure(lua_State *L)
+{
+  struct box *b = world_check(L);
+  struct network *n = &b->world->network;
+  luaL_checktype(L, 2, LUA_TTABLE);
+  const struct slice giving_type = bind_check_slice(L, 3);
+  const lua_Integer payload = luaL_checkinteger(L, 4);
+  const size_t count = (size_t)lua_rawlen(L, 2);
+  luaL_argcheck(L, payload >= 0, 4, "expected bytes");
+  luaL_argcheck(L, n->traffic == NULL, 1, "this world measures already");
+  n->traffic = traffic_new(count, giving_type, (uint64_t)payload);
+  if (n->traffic == NULL)
+    return luaL_error(L, "out of memory");
+  for (size_t place = 1; place <= count; place++, lua_pop(L, 1)) {
+    lua_rawgeti(L, 2, (lua_Integer)place);
+    world_check_endpoint(L, b, lua_gettop(L))->place = place;
+  }
+  return 0;
+}
+
+static const struct traffic *check_traffic(lua_State *L)
+{
+  const struct traffic *t = world_check(L)->world->network.traffic;
+  luaL_argcheck(L, t != NULL, 1, "call world:measure first");
+  return t;
+}
+
+/* Appends a list of integers to the list at the top. */
+static void append_row(lua_State *L, const uint64_t *row, int count)
+{
+  lua_createtable(L, count, 0);
+  for (int i = 0; i < count; i++) {
+    lua_pushinteger(L, (lua_Integer)row[i]);
+    lua_rawseti(L, -2, i + 1);
+  }
+  lua_rawseti(L, -2, (lua_Integer)lua_rawlen(L, -2) + 1);
+}
+
+static void push_loads(lua_State *L, const struct traffic *t)
+{
+  lua_newtable(L);
+  for (const struct load *l = t->loads + 1; l <= t->loads + t->carriers.nodes; l++)
+    append_row(L, (uint64_t[]){l->sent, l->received, l->sent_bytes, l->received_bytes}, 4);
+}
+
+static void push_links(lua_State *L, const struct traffic *t)
+{
+  lua_newtable(L);
+  for (const struct used_link *l = t->links; l != NULL; l = l->next)
+    append_row(L, (uint64_t[]){l->a, l->b, l->messages, l->carrying}, 4);
+}
+
+static void push_changes(lua_State *L, const struct traffic *t)
+{
+  struct change c;
+  lua_newtable(L);
+  for (size_t at = 0; at < t->changes.length; at += sizeof c) {
+    memcpy(&c, t->changes.data + at, sizeof c);
+    append_row(L, (uint64_t[]){c.place, (uint64_t)c.at_us}, 2);
+  }
+}
+
+static void push_values(lua_State *L, const struct carriers *c)
+{
+  lua_newtable(L);
+  for (const struct carried_value *v = c->first; v != NULL; v = v->next)
+    append_row(L, (uint64_t[]){(uint64_t)v->integer, v->origin + 1, (uint64_t)v->born_us}, 3);
+}
+
+static void push_fields(lua_State *L, const struct carriers *c)
+{
+  lua_newtable(L);
+  for (int i = 0; i < CARRIERS_FIELDS; i++) {
+    const struct carrier_field *f = &c->fields[i];
+    if (f->is_used)
+      append_row(
+        L, (uint64_t[]){(uint64_t)1 << i, f->type, (uint64_t)f->is_list, f->values, f->beside}, 5);
+  }
+}
+
+/*** The traffic so far, as lists of rows of integers. Times are as `now_us` has them.
+ *
+ * - loads: for each node {messages sent, received, bytes sent, received}
+ * - links: {node, node, messages that arrived, those of them that seemed to have values}
+ * - changes: {node, time}; a node is killed and started in turns
+ * - values: {value, the node that got it from a client, time}
+ * - fields: those of messages that may carry values: {its bit in a mask, a hash of the type of the
+ *   message, 1 for a list or else 0, how many values it has carried, the mask of the fields that
+ *   were in one message with it}. Nil if values could not be followed
+ * - problem: why they could not: "out-of-memory", "unreadable-message", "unclear-values" or
+ *   "too-many-fields"
+ * @treturn table */
+static int traffic(lua_State *L)
+{
+  static const char *const problems[] = {[CARRIERS_NO_MEMORY] = "out-of-memory",
+                                         [CARRIERS_UNREADABLE] = "unreadable-message",
+                                         [CARRIERS_UNCLEAR_VALUES] = "unclear-values",
+                                         [CARRIERS_TOO_MANY_FIELDS] = "too-many-fields"};
+  const struct traffic *t = check_traffic(L);
+  lua_createtable(L, 0, 5);
+  push_loads(L, t);
+  lua_setfield(L, -2, "loads");
+  push_links(L, t);
+  lua_setfield(L, -2, "links");
+  push_changes(L, t);
+  lua_setfield(L, -2, "changes");
+  push_values(L, &t->carriers);
+  lua_setfield(L, -2, "values");
+  if (t->carriers.problem == CARRIERS_OK) {
+    push_fields(L, &t->carriers);
+    lua_setfield(L, -2, "fields");
+  } else {
+    lua_pushstring(L, problems[t->carriers.problem]);
+    lua_setfield(L, -2, "problem");
+  }
+  return 1;
+}
+
+static void set_integer(lua_State *L, const char *field, uint64_t value)
+{
+  lua_pushinteger(L, (lua_Integer)value);
+  lua_setfield(L, -2, field);
+}
+
+static int compare_times(const void *left, const void *right)
+{
+  const int64_t a = *(const int64_t *)left, b = *(const int64_t *)right;
+  return (a > b) - (a < b);
+}
+
+/* Sorts some times, and pushes them as a list. */
+static void push_sorted(lua_State *L, int64_t *times, size_t count)
+{
+  qsort(times, count, sizeof *times, compare_times);
+  lua_createtable(L, (int)count, 0);
+  for (size_t i = 0; i < count; i++) {
+    lua_pushinteger(L, times[i]);
+    lua_rawseti(L, -2, (lua_Integer)i + 1);
+  }
+}
+
+static void set_item(lua_State *L, int list, size_t index, int is_reached, int64_t value)
+{
+  if (is_reached)
+    lua_pushinteger(L, value);
+  else
+    lua_pushboolean(L, 0);
+  lua_rawseti(L, list, (lua_Integer)index + 1);
+}
+
+/* Sets `times`, `senders` and `network_us` in the table at the top. */
+static void set_way(lua_State *L, const struct reached *way, size_t nodes)
+{
+  const int result = lua_gettop(L);
+  for (int i = 0; i < 3; i++)
+    lua_createtable(L, (int)nodes, 0); // result times senders network_us
+  for (size_t i = 0; i < nodes; i++) {
+    const struct arrival a = way[i].arrival;
+    set_item(L, result + 1, i, a.at_us != 0, a.at_us);
+    set_item(L, result + 2, i, a.at_us != 0, (int64_t)a.from + 1);
+    set_item(L, result + 3, i, a.at_us != 0, a.network_us);
+  }
+  lua_setfield(L, result, "network_us");
+  lua_setfield(L, result, "senders");
+  lua_setfield(L, result, "times"); // result
+}
+
+/*** How some fields of messages brought a value to the nodes.
+ * @tparam integer value one of `values`, see `traffic`
+ * @tparam integer mask the sum of the fields' bits
+ * @tparam[opt=false] boolean by_node also return `times`, `senders` and `network_us`: for each
+ *   node when the value first came, from which node, and how long that message was in the network;
+ *   or false
+ * @treturn[1] table `took`, the microseconds until each node that it reached, in order; `hops`, the
+ *   most that it took to a node; `copies`, how often it arrived; `teachers`, the mask of the fields
+ *   that were first at some node
+ * @treturn[2] nil if a node sent the value before these fields brought it there */
+static int trace(lua_State *L)
+{
+  const struct carriers *c = &check_traffic(L)->carriers;
+  const struct carried_value *v = carriers_find(c, luaL_checkinteger(L, 2));
+  const uint32_t mask = (uint32_t)luaL_checkinteger(L, 3);
+  const int by_node = lua_toboolean(L, 4);
+  if (v == NULL)
+    return luaL_argerror(L, 2, "expected a value that a client has given");
+  struct reached *way = lua_newuserdatauv(L, c->nodes * sizeof *way, 0);
+  int64_t *took = lua_newuserdatauv(L, c->nodes * sizeof *took, 0);
+  uint32_t teachers = 0, hops = 0;
+  uint64_t copies = 0;
+  size_t reached = 0;
+  if (carriers_trace(c, v, mask, way, &teachers) != 0)
+    return 0;
+  for (size_t i = 0; i < c->nodes; i++) {
+    if (way[i].arrival.at_us != 0)
+      took[reached++] = way[i].arrival.at_us - v->born_us;
+    hops = way[i].hops > hops ? way[i].hops : hops;
+  }
+  for (int i = 0; i < CARRIERS_FIELDS; i++)
+    copies += mask >> i & 1 ? v->copies[i] : 0;
+  lua_createtable(L, 0, 8);
+  push_sorted(L, took, reached);
+  lua_setfield(L, -2, "took");
+  set_integer(L, "hops", hops);
+  set_integer(L, "copies", copies);
+  set_integer(L, "teachers", teachers);
+  if (by_node)
+    set_way(L, way, c->nodes);
+  return 1;
+}
+
+/*** When some fields of messages first brought each value to a node, in order.
+ * @tparam integer place of the node
+ * @tparam integer mask the sum of the fields' bits
+ * @treturn {integer,...} */
+static int arrivals(lua_State *L)
+{
+  const struct carriers *c = &check_traffic(L)->carriers;
+  const lua_Integer place = luaL_checkinteger(L, 2);
+  const uint32_t mask = (uint32_t)luaL_checkinteger(L, 3);
+  luaL_argcheck(L, place >= 1 && (lua_Unsigned)place <= c->nodes, 2, "expected a node's place");
+  int64_t *times = lua_newuserdatauv(L, c->by_integer.count * sizeof *times, 0);
+  size_t count = 0;
+  for (const struct carried_value *v = c->first; v != NULL; v = v->next)
+    if ((times[count] = carriers_first_us(v, mask, (size_t)place - 1)) != 0)
+      count++;
+  push_sorted(L, times, count);
+  return 1;
+}
+
+/*** How long a value stayed in a node after messages were dropped that can have held it up.
+ * @tparam integer from the place of the node
+ * @tparam integer to the place of the next node that got the value from it
+ * @tparam integer got_us when the value reached `from`
+ * @tparam integer sent_us when `from` sent the copy that reached `to`
+ * @treturn integer microseconds, at most `sent_us - got_us` */
+static int stalled_us(lua_State *L)
+{
+  const struct traffic *t = check_traffic(L);
+  const size_t from = (size_t)luaL_checkinteger(L, 2), to = (size_t)luaL_checkinteger(L, 3);
+  const int64_t got_us = luaL_checkinteger(L, 4), sent_us = luaL_checkinteger(L, 5);
+  luaL_argcheck(L, got_us >= 0 && got_us <= sent_us, 4, "expected a time from 0 to sent_us");
+  lua_pushinteger(L, stalls_duration_us(&t->stalls, from - 1, to - 1, got_us, sent_us));
+  return 1;
+}
+
+/* Sets the counts of a type's classes in the table at the top. */
+static void set_classes(lua_State *L, struct message_classes classes)
+{
+  static const char *const names[MESSAGE_CLASSES] = {[MESSAGE_NEW] = "new",
+                                                     [MESSAGE_DUPLICATE] = "duplicate",
+                                                     [MESSAGE_SENT_BACK] = "sent_back",
+                                                     [MESSAGE_RESENT] = "resent",
+                                                     [MESSAGE_WITHOUT_VALUES] = "without_values"};
+  for (int i = 0; i < MESSAGE_CLASSES; i++)
+    set_integer(L, names[i], classes.counts[i]);
+  lua_pushboolean(L, classes.has_lookalikes);
+  lua_setfield(L, -2, "has_lookalikes");
+}
+
+/*** Counts the messages between servers so far by type, in no particular order. Each row has:
+ *
+ * - name: the type; absent in the row that sums up the types after the first hundred
+ * - route: "nodes", "service" (to or from a service), or "self" (from a node to itself)
+ * - sent, delivered: a message that the network duplicates counts once
+ * - replies: the delivered messages between two nodes that had an `in_reply_to`
+ *
+ * With a mask, the delivered messages between two nodes are divided into `new`, `resent`,
+ * `sent_back`, `duplicate` and `without_values`. `has_lookalikes` says that a message without
+ * values had a number that may repeat a value.
+ * @tparam[opt] integer mask the sum of the bits of the fields that hold values, see `traffic`
+ * @treturn ?{table,...} nil if memory ran out */
+static int message_types(lua_State *L)
+{
+  static const char *const routes[MESSAGE_ROUTES] = {
+    [ROUTE_NODES] = "nodes", [ROUTE_SERVICE] = "service", [ROUTE_SELF] = "self"};
+  const struct traffic *t = check_traffic(L);
+  const int has_mask = !lua_isnoneornil(L, 2);
+  const uint32_t mask = (uint32_t)luaL_optinteger(L, 2, 0);
+  if (t->types.is_broken)
+    return 0;
+  lua_newtable(L);
+  for (const struct message_type *type = t->types.first; type != NULL; type = type->next) {
+    lua_newtable(L); // rows row
+    if (!type->is_rest) {
+      lua_pushlstring(L, type->name, type->name_length);
+      lua_setfield(L, -2, "name");
+    }
+    lua_pushstring(L, routes[type->route]);
+    lua_setfield(L, -2, "route");
+    set_integer(L, "sent", type->sent);
+    set_integer(L, "delivered", type->delivered);
+    set_integer(L, "replies", type->replies);
+    if (has_mask && type->route == ROUTE_NODES)
+      set_classes(L, message_types_classify(type, &t->carriers, mask));
+    lua_rawseti(L, -2, (lua_Integer)lua_rawlen(L, -2) + 1); // rows
+  }
+  return 1;
+}
+
+const luaL_Reg world_traffic_methods[] = {{"arrivals", arrivals},
+                                          {"measure", measure},
+                                          {"message_types", message_types},
+                                          {"stalled_us", stalled_us},
+                                          {"trace", trace},
+                                          {"traffic", traffic},
+                                          {NULL, NULL}};

@@ -1,0 +1,182 @@
+#include "sim/observers/message_types.h"
+
+#include "base/hash.h"
+
+#include <stdlib.h>
+
+struct message_pattern {
+  struct message_pattern *next;
+  uint64_t messages;
+  uint32_t fields_added; /* see struct carriers: later fields reuse the bits of earlier ones */
+  size_t count;
+  struct copy_history histories[];
+};
+
+void message_types_free(struct message_types *t)
+{
+  for (struct message_type *type = t->first, *next_type; type != NULL; type = next_type) {
+    next_type = type->next;
+    for (struct message_pattern *p = type->patterns, *next; p != NULL; p = next) {
+      next = p->next;
+      free(p);
+    }
+    free(type);
+  }
+  map_free(&t->by_name);
+  map_free(&t->by_pattern);
+  bytes_free(&t->is_delivered);
+  bytes_free(&t->scratch);
+}
+
+/* Returns NULL on out of memory. */
+static struct message_type *add_type(struct message_types *t, enum message_route route,
+                                     struct slice name)
+{
+  struct message_type *type = malloc(sizeof *type + name.length);
+  if (type == NULL)
+    return NULL;
+  *type = (struct message_type){.next = t->first, .route = route, .name_length = name.length};
+  if (name.length > 0)
+    memcpy(type->name, name.data, name.length);
+  t->first = type;
+  return type;
+}
+
+/* Finds the type of a line, or adds it. Returns NULL on out of memory. */
+static struct message_type *type_of(struct message_types *t, enum message_route route,
+                                    struct slice line)
+{
+  const struct slice name = numbers_type_name(line, &t->scratch);
+  const uint64_t key = numbers_type(name) + route;
+  struct message_type *type = map_get(&t->by_name, key);
+  if (type != NULL)
+    return type;
+  if (t->named[route] < MESSAGE_TYPES_NAMED) {
+    t->named[route]++;
+    type = add_type(t, route, name);
+    return type != NULL && map_set(&t->by_name, key, type) == 0 ? type : NULL;
+  }
+  if (t->rest[route] == NULL && (t->rest[route] = add_type(t, route, SLICE(""))) != NULL)
+    t->rest[route]->is_rest = 1;
+  return t->rest[route];
+}
+
+void message_types_send(struct message_types *t, enum message_route route, struct slice line)
+{
+  struct message_type *type = type_of(t, route, line);
+  if (type == NULL)
+    t->is_broken = 1;
+  else
+    type->sent++;
+}
+
+/* Marks a message as delivered. Returns whether this is its first delivery. */
+static int is_first_delivery(struct message_types *t, uint64_t id)
+{
+  while (t->is_delivered.length <= id / 8) {
+    if (bytes_append_byte(&t->is_delivered, 0) != 0) {
+      t->is_broken = 1;
+      return 0;
+    }
+  }
+  unsigned char *byte = (unsigned char *)t->is_delivered.data + id / 8;
+  const unsigned char bit = (unsigned char)(1U << id % 8), before = *byte;
+  *byte |= bit;
+  return (before & bit) == 0;
+}
+
+void message_types_deliver(struct message_types *t, enum message_route route, uint64_t id,
+                           struct slice line)
+{
+  struct message_type *type = type_of(t, route, line);
+  if (type == NULL)
+    t->is_broken = 1;
+  else if (is_first_delivery(t, id))
+    type->delivered++;
+}
+
+/* Finds the pattern of the message that `c` has just taken, or adds it. Returns NULL on out of
+ * memory. */
+static struct message_pattern *pattern_of(struct message_types *t, struct message_type *type,
+                                          const struct carriers *c)
+{
+  const struct copy_history *histories = (const void *)c->histories.data;
+  const size_t count = c->histories.length / sizeof *histories;
+  uint64_t key = (uint64_t)(uintptr_t)type ^ (uint64_t)c->fields_added << 48;
+  for (const struct copy_history *h = histories; h < histories + count; h++) /* in any order */
+    key += hash_u64(hash_u64((uint64_t)h->field << 32 | h->held) ^
+                    ((uint64_t)h->delivered << 32 | h->received));
+  struct message_pattern *p = map_get(&t->by_pattern, key);
+  if (p != NULL)
+    return p;
+  p = malloc(sizeof *p + c->histories.length);
+  if (p == NULL || map_set(&t->by_pattern, key, p) != 0) {
+    free(p);
+    return NULL;
+  }
+  *p = (struct message_pattern){type->patterns, 0, c->fields_added, count};
+  if (count > 0)
+    memcpy(p->histories, histories, c->histories.length);
+  type->patterns = p;
+  return p;
+}
+
+void message_types_deliver_taken(struct message_types *t, uint64_t id, struct slice line,
+                                 const struct carriers *c)
+{
+  if (!is_first_delivery(t, id))
+    return;
+  struct message_type *type = NULL;
+  if (c->problem == CARRIERS_OK) /* the line has just been scanned */
+    type = map_get(&t->by_name, c->numbers.type + ROUTE_NODES);
+  if (type == NULL)
+    type = type_of(t, ROUTE_NODES, line);
+  struct message_pattern *p = type == NULL ? NULL : pattern_of(t, type, c);
+  if (p == NULL) {
+    t->is_broken = 1;
+    return;
+  }
+  p->messages++;
+  type->delivered++;
+  type->replies += c->problem == CARRIERS_OK && c->numbers.is_reply;
+}
+
+static enum message_class class_of_copy(struct copy_history h, uint32_t mask)
+{
+  if ((h.field & mask) == 0)
+    return MESSAGE_WITHOUT_VALUES;
+  if ((h.held & mask) == 0)
+    return MESSAGE_NEW;
+  if ((h.delivered & mask) != 0)
+    return MESSAGE_RESENT;
+  return (h.received & mask) != 0 ? MESSAGE_SENT_BACK : MESSAGE_DUPLICATE;
+}
+
+/* The mask of the remaining fields that were already candidates when a pattern was seen. */
+static uint32_t fields_of(const struct message_pattern *p, const struct carriers *c)
+{
+  uint32_t mask = 0;
+  for (int i = 0; i < CARRIERS_FIELDS; i++)
+    if (c->fields[i].is_used && c->fields[i].serial <= p->fields_added)
+      mask |= (uint32_t)1 << i;
+  return mask;
+}
+
+struct message_classes message_types_classify(const struct message_type *type,
+                                              const struct carriers *c, uint32_t mask)
+{
+  struct message_classes classes = {0};
+  for (const struct message_pattern *p = type->patterns; p != NULL; p = p->next) {
+    const uint32_t candidates = fields_of(p, c);
+    enum message_class first = MESSAGE_WITHOUT_VALUES;
+    uint32_t present = 0;
+    for (size_t i = 0; i < p->count; i++) {
+      const enum message_class of_copy = class_of_copy(p->histories[i], mask & candidates);
+      first = of_copy < first ? of_copy : first;
+      present |= p->histories[i].field & candidates;
+    }
+    classes.counts[first] += p->messages;
+    classes.has_lookalikes |= first == MESSAGE_WITHOUT_VALUES && present != 0;
+  }
+  return classes;
+}

@@ -1,0 +1,40 @@
+/* stalls.h - remembers when messages between nodes were dropped. This separates the time that a
+ * value spent in a node after a drop from ordinary waiting, such as for a timer.
+ *
+ * Nodes have places, from 0. All times are those at which messages were sent. Memory: 32 bytes for
+ * each dropped message. */
+#ifndef HEARSAY_SIM_OBSERVERS_STALLS_H
+#define HEARSAY_SIM_OBSERVERS_STALLS_H
+
+#include "base/bytes.h"
+#include "base/map.h"
+
+/* All zeroes is valid and empty. */
+struct stalls {
+  struct bytes drops; /* private */
+  struct map failing; /* private: the links that have delivered nothing since a drop */
+};
+
+void stalls_free(struct stalls *s);
+
+/* Notes a dropped message. `is_outage` says that a partition or a dead node dropped it, and not the
+ * loss of single messages. Returns 0, or -1 on out of memory. */
+int stalls_drop(struct stalls *s, size_t from, size_t to, int64_t sent_us, int is_outage);
+
+/* Notes a delivered message. */
+void stalls_deliver(struct stalls *s, size_t from, size_t to, int64_t sent_us);
+
+/* Node `from` got a value at `got_us`, and sent the copy that reached `to` at `sent_us`. Returns
+ * how much of the time between came after a drop that can have held the value up:
+ *
+ * - a message from `from` to `to`, which may have had the value;
+ * - a message in either direction, also an earlier one, if the next message to get through in that
+ *   direction was sent during this time: a node may back off, or wait for a request or an
+ *   acknowledgement;
+ * - any message to or from `from` that an outage dropped: the value may have needed a detour.
+ *
+ * O(drops). */
+int64_t stalls_duration_us(const struct stalls *s, size_t from, size_t to, int64_t got_us,
+                           int64_t sent_us);
+
+#endif

@@ -1,0 +1,372 @@
+--- Renders where the time of a broadcast went, and where its messages went, as two small tables.
+--- The figures are `time-breakdown` and `message-types` of sim.spread. The terminal gets lines, and
+--- the report gets the same cells, so each quantity has one name and one value in both.
+
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+local terminal = require "cli.terminal"
+
+local breakdown = {}
+
+---@class sim.BreakdownColumn
+---@field key string the key of its figure in results.json
+---@field heading string
+---@field short string the heading for a narrow table
+---@field meaning string? a sentence that explains the heading
+
+---@class sim.BreakdownRow
+---@field label string
+---@field cells string[] one for each column, or fewer if `remark` stands for the rest
+---@field remark string?
+
+---@class sim.BreakdownTable
+---@field title string
+---@field short string the title for a narrow table
+---@field columns sim.BreakdownColumn[]
+---@field rows sim.BreakdownRow[] empty if there is nothing but notes
+---@field notes string[]
+
+---@class sim.BreakdownStyle
+---@field width integer? the columns of the screen; default 80
+---@field color boolean?
+
+local WIDTH = 80
+local MARGINS = 2 -- columns that a screen leaves free
+local GAPS = { wide = 3, narrow = 2 }
+local LABEL = 24 -- columns that the name of a type may take
+local MAX_ROWS = 8
+local NOTABLE = 0.05 -- of all messages; a smaller waste gets no note
+
+-- These complete the sentence "Values could not be traced: ..".
+---@type table<string, string>
+local UNTRACED = {
+  ["values-not-found"] = "no message between nodes has them as plain numbers",
+  ["reads-disagree"] = "the numbers in the messages do not match what the reads show. The nodes "
+    .. "may encode values, or show them late",
+  ["too-few-reads"] = "there were too few reads to tell which messages carry them",
+  ["through-services"] = "the nodes talk only to services",
+  ["unclear-values"] = "the clients' values are not distinct whole numbers",
+  ["too-many-fields"] = "too many fields of the messages look like values",
+  ["unreadable-message"] = "a message could not be read",
+  ["out-of-memory"] = "the simulator ran out of memory",
+}
+
+---@param reason string
+---@return string
+local function untraced_note(reason)
+  return ("Values could not be traced: %s."):format(UNTRACED[reason] or format.clean(reason))
+end
+
+-- Where the time goes -----------------------------------------------------------------------------
+
+---@type sim.BreakdownColumn[]
+local TIME_PARTS = {
+  { key = "network-ms", heading = "in the network", short = "network" },
+  { key = "waiting-ms", heading = "waiting in nodes", short = "waiting" },
+  { key = "dropped-ms", heading = "after drops", short = "after drops",
+    meaning = "After drops: the value was stuck in a node after messages were dropped." },
+}
+local EXAMPLES = { { "typical", "a typical value" }, { "slowest", "the slowest value" } }
+local STABLE_NOTE = "Stable latency can be lower: Maelstrom sees a delay only when a read misses."
+
+-- Rounds the total and its parts so that the printed parts add up to the printed total. The largest
+-- part takes the rounding error.
+---@param delay table an entry of `time-breakdown`
+---@return table<string, string> by key
+local function rounded_times(delay)
+  local total = delay["total-ms"]
+  local digits = total >= 100 and 0 or total >= 1 and 1 or 2
+  local function in_steps(ms)
+    return math.floor(ms * 10 ^ digits + 0.5)
+  end
+  local steps, largest = { ["total-ms"] = in_steps(total) }, TIME_PARTS[1].key
+  local rest = steps["total-ms"]
+  for _, part in ipairs(TIME_PARTS) do
+    steps[part.key] = in_steps(delay[part.key])
+    rest = rest - steps[part.key]
+    largest = delay[part.key] > delay[largest] and part.key or largest
+  end
+  steps[largest] = steps[largest] + rest
+  local texts = {}
+  for key, count in pairs(steps) do
+    local ms = count / 10 ^ digits
+    texts[key] = (ms % 1 == 0 and format.whole(ms) or ("%." .. digits .. "f"):format(ms)) .. " ms"
+  end
+  return texts
+end
+
+---@param label string
+---@param delay table an entry of `time-breakdown`
+---@param columns sim.BreakdownColumn[]
+---@return sim.BreakdownRow
+local function time_row(label, delay, columns)
+  if delay["missed-nodes"] > 0 then
+    return { label = label, cells = { "never" },
+      remark = "it missed " .. format.count(delay["missed-nodes"], "node") }
+  end
+  local texts = rounded_times(delay)
+  texts.hops = format.whole(delay.hops)
+  return { label = label, cells = lists.map(columns, function(of) return texts[of.key] end) }
+end
+
+--- The table of where the time goes. Nil if the run has no such figures, or only one node.
+---@param spread table? the `spread` of a run's results
+---@return sim.BreakdownTable?
+function breakdown.time_table(spread)
+  local delays = spread and spread["time-breakdown"]
+  local built = { title = "Time to reach every node", short = "Time to all nodes", rows = {},
+    columns = { { key = "total-ms", heading = "total", short = "total" },
+      { key = "hops", heading = "hops", short = "hops" }, TIME_PARTS[1], TIME_PARTS[2] },
+    notes = {} }
+  if spread and spread.untraced then
+    built.notes[1] = untraced_note(spread.untraced)
+    return built
+  elseif not delays or delays.slowest.hops + delays.slowest["missed-nodes"] == 0 then
+    return nil
+  end
+  local complete = lists.filter({ delays.typical, delays.slowest }, function(delay)
+    return delay["missed-nodes"] == 0
+  end)
+  if lists.find(complete, function(delay) return delay["dropped-ms"] > 0 end) then
+    table.insert(built.columns, TIME_PARTS[3])
+    table.insert(built.notes, TIME_PARTS[3].meaning)
+  end
+  if complete[1] then
+    table.insert(built.notes, STABLE_NOTE)
+  end
+  built.rows = lists.map(EXAMPLES, function(example)
+    return time_row(example[2], delays[example[1]], built.columns)
+  end)
+  return built
+end
+
+-- Where the messages go ---------------------------------------------------------------------------
+
+local SENT = { key = "sent", heading = "sent", short = "sent" }
+local NEW = { key = "new", heading = "with a new value", short = "new value" }
+local WASTES = {
+  { key = "resent", heading = "resent", short = "resent",
+    meaning = "Resent: the sender had already sent these values to that node." },
+  { key = "sent-back", heading = "sent back", short = "sent back",
+    meaning = "Sent back: these values went back to the node that they came from." },
+}
+-- These columns appear only where they have something to show.
+local RARER_WASTES = {
+  { key = "duplicate", heading = "duplicate", short = "duplicate",
+    meaning = "Duplicate: the receiver already had these values from another node." },
+  { key = "without-values", heading = "empty", short = "empty",
+    meaning = "Empty: these messages had no values." },
+  { key = "undelivered", heading = "lost", short = "lost",
+    meaning = "Lost: the network dropped these messages, or the run ended first." },
+}
+local ROUTES = { service = "to or from a service", self = "from a node to itself" }
+
+---@param part number?
+---@param whole number
+---@return integer
+local function percent(part, whole)
+  return whole > 0 and math.floor((part or 0) / whole * 100 + 0.5) or 0
+end
+
+-- Describes a type whose messages have no shares to show.
+---@param row table an entry of `message-types`
+---@return string?
+local function remark_on(row)
+  local delivered = row.sent - row.undelivered
+  if ROUTES[row.route] then
+    return ROUTES[row.route]
+  elseif delivered > 0 and row["without-values"] == delivered then
+    return (row["is-reply"] and "replies" or "messages")
+      .. (row["may-repeat-values"] and " without new values" or " without values")
+  end
+  return nil
+end
+
+---@param row table an entry of `message-types`
+---@return string
+local function label_of(row)
+  if not row.type then
+    return "other types"
+  end
+  return row.type == "" and "(no type)" or format.cut(format.clean(row.type), LABEL)
+end
+
+---@param types table[] the entries of `message-types` that have shares
+---@param column sim.BreakdownColumn
+---@return boolean
+local function is_needed(types, column)
+  return lists.find(types, function(row) return percent(row[column.key], row.sent) > 0 end) ~= nil
+end
+
+---@param types table[]
+---@param key string
+---@return number
+local function sum_of(types, key)
+  local sum = 0
+  for _, row in ipairs(types) do
+    sum = sum + (row[key] or 0)
+  end
+  return sum
+end
+
+-- Explains the largest group of wasted messages, if it matters: a column, or a whole type.
+---@param types table[] the entries of `message-types` that have shares
+---@param columns sim.BreakdownColumn[]
+---@param total number of all messages
+---@return string?
+local function largest_waste(types, columns, total)
+  local meaning, most = nil, NOTABLE * total
+  for _, row in ipairs(types) do
+    if row.new == 0 and row.sent - row.undelivered > most then
+      meaning, most = ("No message of type %s brought a new value."):format(label_of(row)), row.sent
+    end
+  end
+  for _, column in ipairs(columns) do
+    if column.meaning and sum_of(types, column.key) >= most then
+      meaning, most = column.meaning, sum_of(types, column.key)
+    end
+  end
+  return meaning
+end
+
+--- The table of where the messages go. Nil if the run has no such figures, or no messages.
+---@param spread table? the `spread` of a run's results
+---@param max_types integer the rarest types share the last of this many rows
+---@return sim.BreakdownTable?
+function breakdown.message_table(spread, max_types)
+  local all = spread and spread["message-types"]
+  if not (spread and all and all[1]) then
+    return nil
+  end
+  local shown = table.move(all, 1, #all > max_types and max_types - 1 or #all, 1, {})
+  local shared = lists.filter(shown, function(row) return row.new and not remark_on(row) end)
+  local columns = shared[1] and { SENT, NEW, WASTES[1], WASTES[2] } or { SENT }
+  lists.append(columns, lists.filter(RARER_WASTES, function(column)
+    return is_needed(shared, column)
+  end))
+  local rows = lists.map(shown, function(row)
+    local built = { label = label_of(row), cells = { format.whole(row.sent) },
+      remark = remark_on(row) }
+    for at = 2, (row.new and not built.remark) and #columns or 1 do
+      built.cells[at] = percent(row[columns[at].key], row.sent) .. "%"
+    end
+    return built
+  end)
+  if #shown < #all then
+    local rest = table.move(all, #shown + 1, #all, 1, {})
+    table.insert(rows, { label = format.count(#rest, "more type"),
+      cells = { format.whole(sum_of(rest, "sent")) } })
+  end
+  return { title = "Messages between nodes", short = "Messages", columns = columns, rows = rows,
+    notes = { spread.untraced and untraced_note(spread.untraced)
+      or largest_waste(shared, columns, sum_of(all, "sent")) } }
+end
+
+-- Lines for the terminal --------------------------------------------------------------------------
+
+---@class sim.BreakdownLayout
+---@field title string
+---@field headings string[]
+---@field widths integer[] of the columns, each with the gap before it
+---@field label integer the width of the labels
+---@field total integer
+
+---@param built sim.BreakdownTable
+---@param title string
+---@param is_narrow boolean
+---@return sim.BreakdownLayout
+local function layout_of(built, title, is_narrow)
+  local layout = { title = title, headings = {}, widths = {}, label = #title }
+  for _, row in ipairs(built.rows) do
+    layout.label = math.max(layout.label, 2 + format.columns(row.label))
+  end
+  layout.total = layout.label
+  for at, column in ipairs(built.columns) do
+    layout.headings[at] = is_narrow and column.short or column.heading
+    local width = #layout.headings[at]
+    for _, row in ipairs(built.rows) do
+      width = math.max(width, #(row.cells[at] or ""))
+    end
+    layout.widths[at] = width + (is_narrow and GAPS.narrow or GAPS.wide)
+    layout.total = layout.total + layout.widths[at]
+  end
+  return layout
+end
+
+-- The widest layout that fits. If none does, long labels are cut, and then the last columns go.
+---@param built sim.BreakdownTable
+---@param width integer
+---@return sim.BreakdownLayout
+local function fitting_layout(built, width)
+  local layout = layout_of(built, built.title, false)
+  for _, title in ipairs({ built.title, built.short }) do
+    if layout.total > width then
+      layout = layout_of(built, title, true)
+    end
+  end
+  local cut = math.max(0, math.min(layout.total - width, layout.label - #layout.title))
+  layout.label, layout.total = layout.label - cut, layout.total - cut
+  while layout.total > width and layout.widths[2] do
+    layout.total = layout.total - table.remove(layout.widths)
+  end
+  return layout
+end
+
+---@param built sim.BreakdownTable?
+---@param style sim.BreakdownStyle
+---@return string[]
+local function lines_of(built, style)
+  local lines, width = {}, math.min(style.width or WIDTH, WIDTH) - MARGINS
+  if not built then
+    return lines
+  end
+  local layout = fitting_layout(built, width)
+  local function cells(texts)
+    local padded = {}
+    for at = 1, math.min(#texts, #layout.widths) do
+      padded[at] = format.pad_left(texts[at], layout.widths[at])
+    end
+    return table.concat(padded)
+  end
+  if built.rows[1] then
+    lines[1] = terminal.paint(style, "bold", format.pad(layout.title, layout.label))
+      .. terminal.paint(style, "dim", cells(layout.headings))
+  end
+  for _, row in ipairs(built.rows) do
+    local line = format.pad(format.cut("  " .. row.label, layout.label), layout.label)
+      .. cells(row.cells) .. (row.remark and (" "):rep(GAPS.wide) .. row.remark or "")
+    table.insert(lines, format.cut(line, width))
+  end
+  for _, note in ipairs(built.notes) do
+    for _, line in ipairs(format.wrap(note, width)) do
+      table.insert(lines, terminal.paint(style, "dim", line))
+    end
+  end
+  return lines
+end
+
+--- The lines of where the time goes, or of why values could not be traced. There may be none.
+---@param spread table? the `spread` of a run's results
+---@param style sim.BreakdownStyle
+---@return string[]
+function breakdown.time(spread, style)
+  return lines_of(breakdown.time_table(spread), style)
+end
+
+--- The lines of where the messages go. There may be none.
+---@param spread table? the `spread` of a run's results
+---@param style sim.BreakdownStyle
+---@param max_rows integer? rare types share a row to stay within this many lines; default 8
+---@return string[]
+function breakdown.messages(spread, style, max_rows)
+  max_rows = max_rows or MAX_ROWS
+  local max_types = max_rows - 1
+  local lines = lines_of(breakdown.message_table(spread, max_types), style)
+  while #lines > max_rows and max_types > 2 do
+    max_types = max_types - 1
+    lines = lines_of(breakdown.message_table(spread, max_types), style)
+  end
+  return lines
+end
+
+return breakdown

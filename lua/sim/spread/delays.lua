@@ -1,0 +1,75 @@
+--- Divides the time that a value took to reach its last node into three parts: the time in the
+--- network, the time waiting in nodes, and the time in nodes after messages were dropped.
+
+local json = require "hearsay.json"
+
+local delays = {}
+
+---@class sim.spread.Hop one step of a value's path. Its three times follow each other in this order
+---@field from integer the sender's place
+---@field to integer the receiver's place
+---@field waiting_us integer how long the value waited in the sender, or for a paused receiver
+---@field dropped_us integer how long it then stayed in the sender after a drop
+---@field network_us integer how long the message that delivered it was in the network
+
+---@class sim.spread.Journey how one value reached the nodes
+---@field value integer
+---@field origin integer the place of the node that got it from a client
+---@field last integer the place of the last node that it reached
+---@field missed integer how many nodes that were up it never reached
+---@field times (integer|false)[] by place: microseconds until the node had it
+---@field senders (integer|false)[] by place: the node that first brought it
+---@field hops sim.spread.Hop[] the path from the origin to the last node
+
+--- Follows a value back from the last node that it reached.
+---@param world hearsay.world.world
+---@param way sim.spread.Way
+---@param counts sim.spread.Counts
+---@return sim.spread.Journey
+function delays.follow(world, way, counts)
+  local trace = assert(world:trace(way.value, way.mask, true))
+  local last, missed, times = way.origin, 0, {}
+  for place, time_us in ipairs(trace.times) do
+    times[place] = time_us and time_us - way.born_us
+    if counts(place, way.born_us, time_us or math.huge) then
+      if not time_us then
+        missed = missed + 1
+      elseif time_us > trace.times[last] then
+        last = place
+      end
+    end
+  end
+  local hops, to = json.array(), last
+  while to ~= way.origin do
+    local from, network_us = trace.senders[to], trace.network_us[to]
+    local got_us = trace.times[from]
+    local sent_us = math.max(got_us, trace.times[to] - network_us)
+    local dropped_us = world:stalled_us(from, to, got_us, sent_us)
+    table.insert(hops, 1, { from = from, to = to, waiting_us = sent_us - got_us - dropped_us,
+      dropped_us = dropped_us, network_us = trace.times[to] - sent_us })
+    to = from
+  end
+  return { value = way.value, origin = way.origin, last = last, missed = missed, times = times,
+    senders = trace.senders, hops = hops }
+end
+
+--- Sums up a journey for `time-breakdown` in results.json.
+---@param journey sim.spread.Journey
+---@param ids string[] the ids of the nodes, by place
+---@return table
+function delays.sum(journey, ids)
+  local network_us, waiting_us, dropped_us = 0, 0, 0
+  for _, hop in ipairs(journey.hops) do
+    network_us = network_us + hop.network_us
+    waiting_us = waiting_us + hop.waiting_us
+    dropped_us = dropped_us + hop.dropped_us
+  end
+  return {
+    value = journey.value, origin = ids[journey.origin], ["last-node"] = ids[journey.last],
+    hops = #journey.hops, ["missed-nodes"] = journey.missed,
+    ["total-ms"] = journey.times[journey.last] / 1000, ["network-ms"] = network_us / 1000,
+    ["waiting-ms"] = waiting_us / 1000, ["dropped-ms"] = dropped_us / 1000,
+  }
+end
+
+return delays
