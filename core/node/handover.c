@@ -27,8 +27,12 @@ static void run_with_successors(struct waiter *self)
     n->successor = NULL;
     task_resume(t, 0);
     t = n->successor;
-    if (t == NULL || left == 0 || is_share_used(n))
+    if (t == NULL || left == 0)
       return;
+    if (is_share_used(n)) {
+      n->has_cut_queue = 1;
+      return;
+    }
     heap_remove(&n->waiting, &t->waiter.item);
   }
 }
@@ -86,5 +90,7 @@ void handover_end_turn(struct node *n)
     struct waiter *w = (struct waiter *)heap_pop(&n->postponed);
     w->wake(w);
   }
+  n->is_behind = n->has_cut_queue || n->postponed.first != NULL;
+  n->has_cut_queue = 0;
   n->share_end_us = 0;
 }

@@ -18,7 +18,8 @@ void handover_to_all(struct heap *queue);
 /* Queues the running task behind the postponed ones, if any. Returns whether it must yield. */
 int handover_wait_for_postponed(struct task *t);
 
-/* Gives the rest of the share to the postponed tasks. Call it at the end of each turn. */
+/* Gives the rest of the share to the postponed tasks, and sets the node's `is_behind`. Call it at
+ * the end of each turn. */
 void handover_end_turn(struct node *n);
 
 #endif

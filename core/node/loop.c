@@ -3,13 +3,17 @@
  *
  * It also pauses its input after DISK_LAG_BYTES during one sync that a task waits for. But replies
  * and messages of other nodes come on the same input. If the node may get any, the pause ends after
- * PAUSE_US, and the node refuses the requests of clients until the sync ends. */
+ * PAUSE_US, and the node refuses the requests of clients until the sync ends.
+ *
+ * Finally, it pauses its input while MANY_TASKS are unfinished and the callers of a lock or a group
+ * commit wait for the processor (see handover.h). Every PAUSE_US it takes the lines up to the first
+ * that starts another waiting task, so that replies and heartbeats still arrive. */
 #include "node/loop.h"
 
 #include "node/task.h"
 
 enum { TURN_BYTES = 256 << 10, OUTPUT_HIGH = 64 << 20, DRAIN_US = 10 * 1000000 };
-enum { DISK_LAG_BYTES = 4 << 20, PAUSE_US = 100000 };
+enum { DISK_LAG_BYTES = 4 << 20, PAUSE_US = 100000, MANY_TASKS = 1024 };
 
 /* Returns until when to take no input, given that time from the last turn; 0: the disk keeps up. */
 static int64_t pause_until(const struct node *n, int64_t now_us, int64_t until_us)
@@ -21,6 +25,11 @@ static int64_t pause_until(const struct node *n, int64_t now_us, int64_t until_u
   return until_us == 0 || until_us == NODE_NEVER ? now_us + PAUSE_US : until_us;
 }
 
+static int is_overloaded(const struct node *n)
+{
+  return n->is_behind && n->busy_count >= MANY_TASKS;
+}
+
 static void refuse_clients_if(struct node *n, int refuses)
 {
   if (refuses && !n->refuses_clients)
@@ -29,18 +38,20 @@ static void refuse_clients_if(struct node *n, int refuses)
 }
 
 /* Hands complete lines to the node. At the end of the input, the last needs no newline. Stops
- * after TURN_BYTES of output, so long replies do not pile up. Returns whether it stopped early. */
+ * after TURN_BYTES of output, so long replies do not pile up, and when a line adds to the tasks of
+ * an overloaded node. Returns whether it stopped early. */
 static int feed(struct node *n, const struct posix *p, struct lines *lines, int is_end)
 {
   size_t enough = posix_pending(p) + TURN_BYTES;
   struct slice line;
   enum lines_result result;
   while ((result = lines_next(lines, &line)) != LINES_MORE) {
+    const size_t busy_count = n->busy_count;
     if (result == LINES_LINE)
       node_receive(n, line);
     else
       node_refuse_long_line(n, line);
-    if (posix_pending(p) >= enough)
+    if (posix_pending(p) >= enough || (is_overloaded(n) && n->busy_count > busy_count))
       return 1;
   }
   if (is_end && lines_last(lines, &line) == LINES_LINE)
@@ -53,7 +64,7 @@ int loop_run(struct node *n, struct posix *p, struct error *e)
   struct lines lines;
   enum posix_result in = POSIX_OK, out = POSIX_OK;
   int64_t give_up_us = NODE_NEVER; /* on handlers that outlive the input */
-  int64_t paused_until_us = 0;
+  int64_t paused_until_us = 0, fed_at_us = 0;
   int has_lines = 0; /* whether unhandled lines may be left */
   lines_init(&lines, (size_t)n->limits.line_bytes);
   while (in != POSIX_FAILED && (out == POSIX_OK || out == POSIX_AGAIN) &&
@@ -61,7 +72,8 @@ int loop_run(struct node *n, struct posix *p, struct error *e)
     const int64_t first_id = n->next_msg_id;
     paused_until_us = pause_until(n, p->now_us, paused_until_us);
     const int is_paused = paused_until_us != 0 && p->now_us < paused_until_us;
-    const int has_room = posix_pending(p) < OUTPUT_HIGH && !is_paused;
+    const int is_catching_up = is_overloaded(n) && p->now_us < fed_at_us + PAUSE_US;
+    const int has_room = posix_pending(p) < OUTPUT_HIGH && !is_paused && !is_catching_up;
     int want = out == POSIX_AGAIN ? POSIX_WRITABLE : 0;
     if (has_room && !has_lines && in != POSIX_END)
       want |= POSIX_READABLE;
@@ -73,17 +85,25 @@ int loop_run(struct node *n, struct posix *p, struct error *e)
       has_lines = 1;
     }
     refuse_clients_if(n, !is_paused && node_disk_lag_bytes(n) >= DISK_LAG_BYTES);
-    if (has_room && has_lines)
+    if (has_room && has_lines) {
       has_lines = feed(n, p, &lines, in == POSIX_END);
+      fed_at_us = p->now_us;
+    }
+    const size_t unfinished = n->unfinished;
     node_advance(n);
     if (first_id != n->next_msg_id)
       task_start_time_outs(n, first_id);
     if (in == POSIX_END && !n->input_is_closed) {
       node_close_input(n);
       give_up_us = p->now_us + DRAIN_US;
+    } else if (in == POSIX_END && n->is_behind && n->unfinished < unfinished) {
+      give_up_us = p->now_us + DRAIN_US; /* the handlers lack only the processor */
     }
     out = posix_flush(p, e);
   }
+  if (n->unfinished > 0 && p->now_us >= give_up_us)
+    node_logf(n, "hearsay: warning the input has ended; gave up on %zu unanswered %s after %d s",
+              n->unfinished, n->unfinished == 1 ? "request" : "requests", DRAIN_US / 1000000);
   for (; out == POSIX_AGAIN; out = posix_flush(p, e)) /* however slow the reader is */
     (void)posix_wait(p, POSIX_WRITABLE, NODE_NEVER);
   lines_free(&lines);

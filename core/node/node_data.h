@@ -57,6 +57,8 @@ struct node {
   struct task *successor; /* the running task has passed a lock to it */
   struct heap postponed;  /* a wait queue */
   int64_t share_end_us;   /* from the start of the turn; 0: the share has not begun */
+  int has_cut_queue;      /* this turn's share ended before the queue of a lock did */
+  int is_behind;          /* the last turn's share was too short for the tasks that could run */
 
   struct long_waits long_waits;
 
