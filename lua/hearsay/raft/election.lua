@@ -104,8 +104,7 @@ function Election:begin_term(term)
   self.deadline = math.max(self.deadline, node.now() + rounds * server.timing.rtt)
   server:follow(nil)
   server:set_term(term, server.id)
-  server:sync()
-  if self:wins(term, false) and server.term == term then
+  if server.status:try_sync() and self:wins(term, false) and server.term == term then
     server:lead()
   end
 end

@@ -9,6 +9,7 @@
 -- @module hearsay.raft.follower
 
 local codec = require "hearsay.raft.codec"
+local errors = require "hearsay.errors"
 local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
 
@@ -193,7 +194,9 @@ function Follower:ack(body)
   else
     reply.conflict = server.log:conflict(body.prev_index)
   end
-  server:sync()
+  if not server.status:try_sync() then
+    return nil, errors.new("crash", tostring(server.log.failure))
+  end
   reply.term = server.term
   return reply
 end

@@ -171,8 +171,8 @@ function Replication:run_round()
   for _, follower in ipairs(self.peers) do
     follower:run_round(heartbeat)
   end
-  server:sync() -- while the others write theirs (dissertation, section 10.2.1)
-  if self:is_current() then
+  -- The leader writes its log while the others write theirs (dissertation, section 10.2.1).
+  if server.status:try_sync() and self:is_current() then
     if node.is_checked and last > self.match then
       facts.counted(server, server.id, last)
     end

@@ -187,8 +187,13 @@ function Requests:ask(operation, bytes)
     return request.result, request.err
   end
   server.status:note_expiry()
+  local cause = server.log.failure
+    and "this node cannot write its log: " .. tostring(server.log.failure)
   if operation ~= nil and request.term then
-    return nil, errors.new("timeout", "the change may yet be made")
+    return nil, errors.new("timeout",
+      "the change may yet be made" .. (cause and "; " .. cause or ""))
+  elseif cause then
+    return nil, errors.new("temporarily_unavailable", cause)
   end
   return nil, errors.new("temporarily_unavailable", request.index
     and "this node is behind the leader" or "there is no leader that a majority follows")

@@ -140,6 +140,17 @@ local function sum_up(self)
   self.refused, self.expired, self.summed_at = 0, 0, node.now()
 end
 
+--- Syncs the server's log, for work that repeats while the disk fails. That failure raises no
+--- error, since check_service logs it once.
+---@return boolean is_synced
+function Status:try_sync()
+  local is_synced, why = pcall(self.server.sync, self.server)
+  if not (is_synced or self.server.log.failure) then
+    error(why, 0)
+  end
+  return is_synced
+end
+
 --- Tells the host whether this server can serve its clients.
 function Status:check_service()
   local server = self.server
