@@ -7,6 +7,7 @@
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local register_search = require "sim.checkers.register_search"
+local sorted = require "hearsay.sorted"
 local value = require "sim.base.value"
 local witness_of = require "sim.checkers.register_witness"
 
@@ -18,19 +19,24 @@ linearizable.budget = 200000
 local SHARP_SHARE = 10 -- a sharp search gets this part of the budget, and one for each operation
 local DETAILED = 8 -- keys whose failure is described
 
+-- The fields of an operation's request. The read of a single register may have none.
+local function fields_of(op)
+  return type(op.value) == "table" and op.value or {}
+end
+
 -- The value that a read shows, or that a change leaves in the register.
 local function value_after(op)
   if op.f == "read" then
     return op.result
   end
-  return op.value[op.f == "cas" and "to" or "value"]
+  return fields_of(op)[op.f == "cas" and "to" or "value"]
 end
 
 -- An operation as results describe it. Times are nanoseconds.
 local function describe(op)
   return {
-    process = op.process, node = op.node, f = op.f, from = op.value.from, value = value_after(op),
-    type = op.outcome or "info", ["invoke-time"] = op.invoke_us * 1000,
+    process = op.process, node = op.node, f = op.f, from = fields_of(op).from,
+    value = value_after(op), type = op.outcome or "info", ["invoke-time"] = op.invoke_us * 1000,
     ["complete-time"] = (op.outcome == "ok" or op.outcome == "fail") and op.complete_us * 1000
       or nil,
     error = op.outcome == "fail" and op.error and op.error.name or nil,
@@ -55,11 +61,11 @@ local function describe_obstacle(ops, obstacle, is_sharp)
   local expected = value.text(value_after(op))
   local seen = register_search.observation(op)
   if seen then
-    return { key = op.value.key, op = describe(op), possible = states, open = open,
+    return { key = fields_of(op).key, op = describe(op), possible = states, open = open,
       expected = seen.to, unless = seen.unless,
       witness = describe_witness(ops, obstacle, is_sharp, {}) }
   elseif op.f == "cas" then
-    expected = value.text(op.value.from)
+    expected = value.text(fields_of(op).from)
   end
   local is_given, giver, over, refused = expected == "null", nil, nil, nil
   for _, other in ipairs(ops) do
@@ -82,7 +88,7 @@ local function describe_obstacle(ops, obstacle, is_sharp)
   end
   local is_clear = giver and over and giver.complete_index < over.invoke_index
   return {
-    key = op.value.key, op = describe(op), expected = expected, possible = states, open = open,
+    key = fields_of(op).key, op = describe(op), expected = expected, possible = states, open = open,
     ["ever-given?"] = is_given,
     ["refused-by"] = not is_given and refused and describe(refused) or nil,
     ["given-by"] = is_clear and describe(giver) or nil,
@@ -97,7 +103,7 @@ local function split(history)
   local by_key, keys = {}, {}
   for _, op in ipairs(history) do
     if op.f == "read" or op.f == "write" or op.f == "cas" then
-      local key = value.text(op.value.key)
+      local key = value.text(fields_of(op).key)
       if not by_key[key] then
         keys[#keys + 1] = key
       end
@@ -126,6 +132,13 @@ local function find_null_reads(ops)
   return reads, first
 end
 
+-- Returns a field of a read among operations without a key. Such a field selects what is read, so
+-- the operations are not those of one register.
+local function field_of_reads(ops)
+  local read = lists.find(ops, function(op) return op.f == "read" and next(fields_of(op)) end)
+  return read and tostring(sorted.keys(read.value)[1])
+end
+
 --- Judges a history.
 -- @tparam {operation,...} history "read" {key}, whose result is a value; "write" {key, value};
 --   "cas" {key, from, to}. Keys and values are any JSON values. A key begins as null
@@ -143,19 +156,26 @@ end
 --     later one (overwritten-by); `witness`, see sim.checkers.register_witness
 --   - null-read-count: reads of null after a change of the key was acknowledged; null-read, the
 --     first of them. Knossos accepts them
+--   - unknown-field: the operations without a key do not fit one register, but their reads have
+--     this field, which may be the key under another name. They are not judged
 function linearizable.check(history, options)
   local budget = options and options.search_budget or linearizable.budget
   local by_key, keys = split(history)
   local results, failures, given_up = {}, value.array({}), value.array({})
   local worst = value.array({})
-  local null_count, null_read = 0, nil
+  local null_count, null_read, unknown_field = 0, nil, nil
   for _, key in ipairs(keys) do
     local ops = by_key[key]
-    local name = ops[1].value.key
-    if name == nil then -- a workload with one register; the lists below cannot hold nil
+    local name = fields_of(ops[1]).key
+    local is_keyless = name == nil
+    if is_keyless then -- a workload with one register; the lists below cannot hold nil
       name = json.null
     end
     local verdict, configurations, obstacle = register_search.run(ops, budget)
+    local field = verdict == false and is_keyless and field_of_reads(ops)
+    if field then
+      verdict, unknown_field = "unknown", field
+    end
     results[key] = {
       ["valid?"] = verdict, ["op-count"] = #ops, configurations = configurations,
     }
@@ -163,7 +183,7 @@ function linearizable.check(history, options)
     null_count = null_count + #nulls
     null_read = null_read or nulls[1] and { key = name, op = describe(nulls[1]),
       ["given-by"] = describe(first_change) }
-    if verdict == "unknown" then
+    if verdict == "unknown" and not field then
       given_up[#given_up + 1] = name
     elseif not verdict then
       failures[#failures + 1] = name
@@ -180,6 +200,7 @@ function linearizable.check(history, options)
     ["worst-failures"] = worst,
     ["null-read-count"] = null_count,
     ["null-read"] = null_read,
+    ["unknown-field"] = unknown_field,
   }
 end
 

@@ -33,12 +33,21 @@ local function errors_of(result)
   return { type(errors) == "string" and errors or nil }
 end
 
+-- The words of lin-kv, if a workload without words has reused its checker, and that has failed.
+local function register_words(result)
+  local failures = result["worst-failures"]
+  return result["search-budget"] and not result.errors and type(failures) == "table" and failures[1]
+    and workloads.get("lin-kv").words
+end
+
 local GENERAL = {
   good = function() return "the checker found nothing wrong" end,
   unknown = "too little to judge",
   bad = function(result, wrong)
     local errors = errors_of(result)
-    if type(errors[1]) == "string" then
+    if register_words(result) then
+      register_words(result).bad(result, wrong)
+    elseif type(errors[1]) == "string" then
       table.insert(wrong, format.cut(format.clean(errors[1]), WIDTH)
         .. (errors[2] and (" (and %s)"):format(format.count(#errors - 1, "more error")) or ""))
     else
@@ -48,6 +57,9 @@ local GENERAL = {
     end
   end,
   explain = function(result, page)
+    if register_words(result) then
+      return register_words(result).explain(result, page)
+    end
     local cases = {}
     for i, said in ipairs(errors_of(result)) do
       cases[i] = { said = said, witness = i == 1 and result.witness or nil }

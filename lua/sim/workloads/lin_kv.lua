@@ -177,9 +177,10 @@ end
 
 local function explain_key(failure, page)
   local op, expected = failure.op, format.cut(failure.expected or "", 40)
-  page:row("Key " .. format.short(failure.key), ("No order of its operations explains %s. When "
-    .. "that ended, the key can only have been %s."):format(operation(op), possible(failure)),
-    nil, failure)
+  local label = failure.key == nil and "Register" or "Key " .. format.short(failure.key)
+  page:row(label, ("No order of its operations explains %s. When that ended, the %s can only have "
+    .. "been %s."):format(operation(op), failure.key == nil and "register" or "key",
+    possible(failure)), nil, failure)
   if failure["overwritten-by"] then
     page:row("", ("It was last set to %s by %s, and then overwritten by %s."):format(expected,
       operation(failure["given-by"]), operation(failure["overwritten-by"])), nil,
@@ -217,7 +218,9 @@ lin_kv.words = {
   end,
   unknown = "not decided: there were too many orders to try",
   bad = function(result, wrong)
-    wrong[#wrong + 1] = format.count(#result.failures, "key is", "keys are") .. " not linearizable"
+    local is_single = result["key-count"] == 1 and value.is_null(result.failures[1])
+    wrong[#wrong + 1] = (is_single and "the register is"
+      or format.count(#result.failures, "key is", "keys are")) .. " not linearizable"
   end,
   explain = function(result, page)
     for i, failure in ipairs(result["worst-failures"]) do

@@ -3,7 +3,6 @@
 
 local extension = require "sim.base.extension"
 local format = require "sim.base.format"
-local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 local workloads = require "sim.workloads"
@@ -69,27 +68,32 @@ local function missing_field(history)
   return nil
 end
 
---- Operations without a key share one register. That may be meant, so it only explains a failure.
+---@param run sim.Run
 ---@param checked sim.Checked
+---@return sim.CheckerName? checker
 ---@return string? need
-local function missing_key(checked)
-  if lists.contains(checked.workload.failures or {}, json.null) then
-    return 'the field "key" to tell registers apart, so it saw only one'
+local function find_need(run, checked)
+  local workload, field = workloads.get(run.workload), checked.workload["unknown-field"]
+  local checker = reused_checker(workload)
+  local need = checker and missing_operations(checker, workload)
+    or checker == "linearizable" and missing_field(run.history)
+  if need then
+    return checker, need
+  elseif type(field) == "string" then -- also if the workload's own checker has called ours
+    return "linearizable", ('the field "key" to tell registers apart. The reads have "%s" instead, '
+      .. "so they were not judged"):format(field)
   end
-  return nil
+  return nil, nil
 end
 
 ---@param run sim.Run
 ---@param report sim.Report
 ---@param checked sim.Checked
 return function(run, report, checked)
-  local workload = workloads.get(run.workload)
-  local checker = extension.is_file(run.workload) and reused_checker(workload)
-  if not checker then
+  if not extension.is_file(run.workload) then
     return
   end
-  local need = missing_operations(checker, workload)
-    or checker == "linearizable" and (missing_field(run.history) or missing_key(checked))
+  local checker, need = find_need(run, checked)
   if need then
     local summary = ("sim.checkers.%s needs %s"):format(checker, need)
     report("misnamed", { evidence = { summary = format.clean(summary) } })

@@ -72,10 +72,41 @@ describe("a reused checker", function()
     end)
   end
 
-  it("names a missing key only beside a failure", function()
-    local bad = run_file(sh:write("k.lua", REGISTER:format("cas", "cas", "{ from = 1, to = 2 }")))
-    assert.equal("INVALID", bad.decision.mark)
-    assert.matches('needs the field "key"', headline.of(bad, bad.decision))
+  -- The node answers each read with 1, although the workload writes only 2.
+  local function run_reads(name, read, check)
+    return run_file(sh:write(name .. ".lua", ([[local calls = 0
+      local check = require("sim.checkers.linearizable").check
+      return { check = %s,
+        operations = { write = { reply = { value = require("sim.base.schema").any } },
+          read = { reply = { value = require("sim.base.schema").any } } },
+        generator = function()
+          return function()
+            calls = calls + 1
+            if calls %% 2 == 0 then return "read", %s end
+            return "write", { value = 2 }
+          end
+        end }]]):format(check or "check", read)))
+  end
+
+  for i, check in ipairs({ "check", "function(...) return check(...) end" }) do
+    it("only warns if the key has another name, with " .. check, function()
+      local done = run_reads("named" .. i, "{ name = 1 }", check)
+      assert.same({ "DOUBT", true }, { done.decision.mark, done.results["valid?"] })
+      assert.matches('needs the field "key".*The reads have "name"',
+        headline.of(done, done.decision))
+    end)
+  end
+
+  for i, read in ipairs({ "{}", "nil" }) do
+    it("shows the read that does not fit one register, if its value is " .. read, function()
+      local done = run_reads("single" .. i, read)
+      assert.equal("INVALID", done.decision.mark)
+      assert.equal("the register is not linearizable", headline.of(done, done.decision))
+      assert.matches("explains n0's read of 1", require("sim.show.verdict").of(done).rows[1].text)
+    end)
+  end
+
+  it("accepts one register without a key", function()
     local good = run_file(sh:write("one.lua", REGISTER:format("write", "write", "{ value = 2 }")))
     assert.equal("VALID", good.decision.mark)
   end)
