@@ -45,6 +45,7 @@ describe("a search", function()
     local found = explore(script, ALONE)
     assert.equal("late", failure_of(found).kind)
     assert.matches("mine.lua:4: a timer every 100 s", verdicts.pending(failure_of(found))[1])
+    assert.matches("mine.lua:4$", failure_of(found).findings[1].location)
     local test = found.failures[1].command .. " --no-report --store " .. sh:path("store") .. " "
     local option = verdicts.remedies(failure_of(found))[1]:match("%-%-quiet%-time %d+")
     assert.equal(1, sh:run(test).status)

@@ -19,7 +19,7 @@ local timeline = require "sim.record.timeline"
 ---@field seconds number from the end of the load until the values or answers had come
 ---@field is_at_most true? they may have come much sooner
 ---@field is_of_values boolean
----@field timer {seconds: number, place: string}? only in runs that 0.13.0 stored
+---@field timer {seconds: number, place: string}? the only one that the script had pending
 ---@field cured sim.Finding[] the outlines of the findings that the wait removes
 ---@field needs_no_fault true? they are late without the faults too
 

@@ -96,6 +96,18 @@ local function bisect_quiet(run, cause, options, allowed)
   return high
 end
 
+-- The pending timer of the user's script, if it has exactly one.
+---@param run sim.Run
+---@return {seconds: number, place: string}?
+local function only_timer(run)
+  local timers = lists.filter(run.pending or {}, function(of)
+    return of.kind == "timer" and not of.is_library
+  end)
+  local timer = #timers == 1 and timers[1]
+  return timer and { place = timer.place, seconds = (timer.period_us or timer.left_us or 0) / 1e6 }
+    or nil
+end
+
 -- Repeats a run with more time. If it passes then, only a search measures the delay.
 ---@param run sim.Run
 ---@param cause sim.Finding
@@ -122,6 +134,7 @@ local function wait_longer(run, cause, options, allowed, budget)
       crash = ended and (ended.evidence.summary or ended.code) }
   end
   local delay = { seconds = waited_in(patient), cured = reruns.cured(run, patient),
+    timer = only_timer(run),
     is_of_values = options["quiet-time"] ~= nil or patient.history[#patient.history].round ~= nil }
   if options["quiet-time"] and delay.seconds == 0 then
     delay.seconds = budget and options["quiet-time"] or bisect_quiet(run, cause, options, allowed)
