@@ -55,6 +55,16 @@ describe("a stored run", function()
       sh:run(sh.root .. "/sim check", options).out)
   end)
 
+  it("is shown by a browser that Ctrl-C in the terminal does not reach", function()
+    os.execute("mkdir " .. sh:path("browser"))
+    local group = "cut -d ' ' -f 5 /proc/$$/stat 2>/dev/null || ps -o pgid= -p $$"
+    os.execute("chmod +x " .. sh:write("browser/xdg-open",
+      ("#!/bin/sh\n(%s) >%s\n"):format(group, sh:path("group"))))
+    local ours = sh:run(("PATH=%s:$PATH ./sim report --open %s >/dev/null; %s")
+      :format(sh:path("browser"), folder, group))
+    assert.not_equal(assert(tonumber(ours.out)), assert(tonumber(sh:read("group"))))
+  end)
+
   it("is shown by the system's program for pages, with --open", function()
     os.execute("mkdir " .. sh:path("bin"))
     sh:write("bin/xdg-open", '#!/bin/sh\necho "$1" >"' .. sh.folder .. '/opened"\n')

@@ -73,9 +73,17 @@ printf '%%s\n' %s >&2]]):format(escape.path(path),
     escape.shell(NO_BROWSER .. escape.terminal(path)))
 end
 
+-- The command that starts the opener in the background, outside our process group, so that Ctrl-C
+-- does not close a browser that it has started. macOS lacks setsid, but its shell has job control.
+local function detached_opener(path)
+  return ([[
+if command -v setsid >/dev/null; then detach=setsid; else detach=; set -m 2>/dev/null; fi
+$detach /bin/sh -c %s </dev/null >/dev/null &]]):format(escape.shell(opener(path)))
+end
+
 --- Opens a page without waiting: a browser that was not running may return only when it is closed.
 function report.open_in_background(path)
-  os.execute(("(%s) </dev/null >/dev/null &"):format(opener(path)))
+  os.execute(detached_opener(path))
 end
 
 --- Writes a page, and opens it in the browser if `is_shown`. Returns its path, or raises a failure.
@@ -87,7 +95,7 @@ function report.write(path, html, is_shown)
   os.remove(path .. ".new")
   failure.need(ok, why and ("cannot write %s: %s"):format(path, why:match("[^:%s][^:]*$")))
   if is_shown then
-    os.execute(opener(path))
+    os.execute(detached_opener(path) .. " wait")
   end
   return path
 end
