@@ -15,6 +15,10 @@ local results = require "sim.run.results"
 local store = require "sim.store"
 local system = require "sim.base.system"
 
+-- The store, inside the usual one, for the runs that this command repeats. It has its own `latest`,
+-- so store/latest stays the run of the last `test`.
+local REPEATS = "repeated"
+
 local report = {
   summary = "write the page of a run: store/latest/report.html",
   usage = { "[DIR] [--open] [--edn]" },
@@ -23,8 +27,8 @@ local report = {
       .. "the folder of a run, store/WORKLOAD/TIME. The page is one file and needs no network, so "
       .. "you can send it to somebody.",
     "Without DIR it shows the run that you saw last. If that was in watch, challenge, explore or "
-      .. "shrink, it first repeats and stores the run. Runs of compare, and those in another "
-      .. "--store, do not count.",
+      .. "shrink, it first repeats the run into store/repeated, and leaves store/latest alone. "
+      .. "Runs of compare, and those in another --store, do not count.",
     "DIR may also be a run that Maelstrom stored. Its page shows the history, without messages.",
   },
   examples = {
@@ -99,10 +103,9 @@ end
 
 local function show_remembered(last, opts)
   local root = last_run.folder() or failure.need(system.run("mktemp -d"))
-  local why = last.problem or store_again(last, root)
+  local why = last.problem or store_again(last, root .. "/" .. REPEATS)
   if not why then
-    last.note = (last_run.read() or last).note -- that of the repeat
-    return show_stored(root .. "/latest", opts, last)
+    return show_stored(("%s/%s/latest"):format(root, REPEATS), opts, last)
   end
   local title, lines = ("The last run of %s cannot be repeated"):format(last.by), { why }
   local changed = last_run.changed_files(last)
