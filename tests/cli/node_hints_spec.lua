@@ -41,10 +41,21 @@ describe("a printed table", function()
     assert.is_true(#log < 1200)
   end)
 
-  it("keeps a nested table with __tostring closed, unless it is one of our errors", function()
+  it("calls the __tostring of a nested table, which may print too", function()
+    local log = run([[local Entry = { __tostring = function(e)
+        print({ "inner" })
+        return "entry " .. e.n
+      end }
+      local e = setmetatable({ n = 1 }, Entry)
+      print({ e }, { last = e })]]).err
+    has("{entry 1}\t{last = entry 1}\n", log)
+    assert.not_matches('"inner"}{', log)
+  end)
+
+  it("keeps a table closed if its __tostring fails, unless it is one of our errors", function()
     local log = run([[local login = setmetatable({ "secret" }, { __tostring = error })
       print({ { login }, require("hearsay.errors").new("abort", "why") })]]).err
-    assert.matches('{{%(has __tostring%)}, {code = 14, .*text = "why"}}', log)
+    assert.matches('{{%(error in __tostring%)}, {code = 14, .*text = "why"}}', log)
   end)
 
   it("is the text of an error in the log, but not in a reply", function()

@@ -267,6 +267,25 @@ static void copy_lazy_list(struct copier *c, struct snapshot_entry *e)
   e->count = 1;
 }
 
+static int call_tostring(lua_State *L)
+{
+  (void)luaL_tolstring(L, 1, NULL);
+  return 1;
+}
+
+/* Returns the text of the __tostring of the table at the top. An error in it costs only that text. */
+static struct snapshot_atom own_text(struct copier *c)
+{
+  struct slice text = SLICE("(error in __tostring)");
+  lua_pushcfunction(c->L, call_tostring);
+  lua_pushvalue(c->L, -2);
+  if (lua_pcall(c->L, 1, 1, 0) == LUA_OK)
+    text.data = lua_tolstring(c->L, -1, &text.length);
+  const struct snapshot_atom atom = text_atom(c, SNAPSHOT_WORDS, text);
+  lua_pop(c->L, 1);
+  return atom;
+}
+
 // NOLINTNEXTLINE(misc-no-recursion): SNAPSHOT_DEPTH ends it
 static void copy(struct copier *c, struct snapshot_atom key, int depth)
 {
@@ -281,8 +300,8 @@ static void copy(struct copier *c, struct snapshot_atom key, int depth)
     copy_library_object(c, &e, depth);
   else if (type == LUA_TTABLE && is_lazy(c->L))
     copy_lazy_list(c, &e);
-  else if (type == LUA_TTABLE && c->context->keeps_masks && is_masked(c->L))
-    e.value = text_atom(c, SNAPSHOT_WORDS, SLICE("(has __tostring)"));
+  else if (type == LUA_TTABLE && c->context->calls_tostring && is_masked(c->L))
+    e.value = own_text(c);
   else if (type == LUA_TTABLE)
     copy_table(c, &e, depth);
   else if (class >= CLASS_COLLECTION)

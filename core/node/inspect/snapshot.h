@@ -1,5 +1,6 @@
 /* snapshot.h - a bounded copy of a Lua value, outside of Lua. It can be printed, and compared with
- * a later one. Taking it calls no metamethod and allocates nothing in the state.
+ * a later one. Unless the context has `calls_tostring`, taking it calls no metamethod and allocates
+ * nothing in the state.
  *
  * A table is data, unless it is one of our modules or its metatable has `__hearsay_data = false`.
  * The library's protocols declare that, and then only their sets and logs are copied. */
@@ -49,7 +50,7 @@ struct snapshot_context {
   uint64_t work;       /* entries visited so far */
   int depth;           /* at most SNAPSHOT_DEPTH; each level less needs two slots less */
   int opens_protocols; /* it treats their objects as data */
-  int keeps_masks;     /* it opens no table to which the script has given a __tostring */
+  int calls_tostring;  /* a table with the script's __tostring is copied as the text it returns */
   int is_thorough;     /* it counts the fields of large tables, and keeps more of strings */
 };
 
