@@ -113,6 +113,12 @@ describe("a recorded run", function()
     has(description, "variables:\n  t = {me = (cycle)}\n")
   end)
 
+  it("cuts a set's list between its values", function()
+    assert.matches("all = {100000,[%d,]*,1000%d%d,%.%.}", (steps_of(
+      'local set = require("hearsay.seen").new() for i = 100000, 100040 do set:add(i) end',
+      "local all = set:values()")))
+  end)
+
   it("keeps values as text", function()
     has(steps_of("local t = {}", [[t["\27[2J"] = "a\n\255"]]), [[t["\x1B[2J"] = "a\x0A\xFF"]])
   end)

@@ -261,6 +261,11 @@ static void copy_lazy_list(struct copier *c, struct snapshot_entry *e)
 {
   struct snapshot_entry items = {.key = {.bits = 1}, .span = 1};
   items.value = text_atom(c, SNAPSHOT_WORDS, lazy_items(c->L, -1));
+  size_t whole = items.value.is_cut ? items.value.length : 0; /* cut it between two entries */
+  while (whole > 0 && lazy_items(c->L, -1).data[whole - 1] != ',')
+    whole--;
+  if (whole > 0)
+    items.value.length = (uint16_t)whole;
   add_entry(c, &items);
   e->value.type = SNAPSHOT_TABLE;
   e->value.bits = items.value.bits; /* so that it is not compared by field once it is filled */

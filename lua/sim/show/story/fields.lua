@@ -10,16 +10,44 @@ local ENVELOPE = { type = true, kind = true, msg_id = true, in_reply_to = true }
 local USUAL, MIN_SAMPLE = 0.75, 8 -- a usual value is in this share of at least so many messages
 local SAMPLE = 2000 -- messages of a kind
 local MAX_FIELDS, COLUMNS = 10, 60 -- of a message, and of a value, unless they decide
+local MIN_COLUMNS = 12 -- for the beginning of an entry
 local WIDE = 400 -- columns of a value that decides
 local OPAQUE = 40 -- bytes of a string without spaces
 
--- Shortens a text in the middle, since the end of a list is often what has changed.
----@param text string
+--- Returns a value as JSON. A long list or object loses entries in the middle, since the end of a
+--- list is often what has changed. If even the first entry is too long, it is shortened too.
+---@param v any
 ---@param columns integer
 ---@return string
-local function shortened(text, columns)
-  local tail = format.columns(text) > columns and utf8.offset(text, -(columns // 3))
-  return tail and format.cut(text, columns - columns // 3) .. text:sub(tail) or text
+function fields.shortened(v, columns)
+  local text = format.clean(value.text(v))
+  if format.columns(text) <= columns or type(v) ~= "table" or not next(v)
+    or value.is_wide(v) then
+    return type(v) == "string" and format.cut(text, math.max(columns, MIN_COLUMNS)) or text
+  end
+  local is_list, keys = value.is_array(v), sorted.keys(v)
+  local function entry(at, room)
+    local name = is_list and "" or format.clean(value.text(keys[at])) .. ":"
+    return name .. fields.shortened(v[keys[at]], room - #name)
+  end
+  local head, tail, room = {}, {}, columns - #"[..]"
+  local function take(list, at, reserved)
+    local whole = keys[#head + #tail + 1] and entry(at, math.maxinteger)
+    if whole and format.columns(whole) < room - reserved then
+      room, list[#list + 1] = room - format.columns(whole) - 1, whole
+      return true
+    end
+  end
+  repeat until not take(tail, #keys - #tail, columns - #"[..]" - columns // 3)
+  repeat until not take(head, #head + 1, 0)
+  head[1] = head[1] or room >= MIN_COLUMNS and entry(1, room) or nil
+  if #head + #tail < #keys then
+    table.insert(head, "..")
+  end
+  for at = #tail, 1, -1 do
+    table.insert(head, tail[at])
+  end
+  return text:sub(1, 1) .. table.concat(head, ",") .. text:sub(-1)
 end
 
 ---@param v any
@@ -29,7 +57,7 @@ local function shown(v, columns)
   if type(v) == "string" and #v > OPAQUE and not v:find(" ") then
     return ("(%s)"):format(format.count(#v, "byte"))
   end
-  return shortened(format.clean(value.text(v)), columns)
+  return fields.shortened(v, columns)
 end
 
 -- A value in which two messages differ. If both would look the same, it shows where they part.
@@ -38,7 +66,8 @@ end
 ---@return string
 local function differing(v, other)
   if other ~= nil and shown(v, WIDE) == shown(other, WIDE) then
-    return format.excerpt(value.text(v), value.text(other), COLUMNS)
+    local excerpt = format.excerpt(value.text(v), value.text(other), COLUMNS)
+    return (excerpt:gsub("^%.%.%d+,", "..,"):gsub(",%d+%.%.$", ",..")) -- no part of a number
   end
   return shown(v, WIDE)
 end

@@ -1,10 +1,10 @@
 --- Tells the clients' operations in a story.
 
+local fields = require "sim.show.story.fields"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local proofs = require "sim.show.story.proofs"
 local roles = require "sim.server.roles"
-local value = require "sim.base.value"
 
 local operation_events = {}
 
@@ -14,7 +14,7 @@ local QUOTED = 200 -- columns of a value
 ---@param v any
 ---@return string
 local function quote(v)
-  return v == nil and "" or " " .. format.cut(value.text(v), QUOTED)
+  return v == nil and "" or " " .. fields.shortened(v, QUOTED)
 end
 
 ---@param op sim.Operation
