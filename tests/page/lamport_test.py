@@ -179,14 +179,14 @@ class MessagesTest(DiagramCase):
 
     def test_lost_messages_and_those_that_the_end_cut_off_are_told_apart(self):
         b = self.open("partitioned")
-        lost = b.run("""
-            const {messages, end_us} = hearsay.data;
-            return messages.filter(m => m.received === Infinity && m.until < end_us).length""")
-        self.assertIn("of which %d never arrived" % lost, self.text("#messages .messages p"))
+        reasons = b.run("return hearsay.data.messages.flatMap(m => m.drop ?? [])")
+        self.assertEqual({"dropped by a partition"}, set(reasons))
+        self.assertIn("; {:,} lost (×)".format(len(reasons)), self.text("#messages .messages p"))
         self.assertEqual([[False, False, True, False], [0], [True, True, False]], b.run("""
             const data = {nodes: ["n0", "n1"], operations: [],
               faults: [{from_us: 0, to_us: 9, cut: {n1: ["n0"]}}]};
-            const {messages} = hearsay.prepare(data, JSON.stringify([[0, 5, 9], [1, 6], [2], [5]]
+            const {messages} = hearsay.prepare(data, JSON.stringify(
+              [[0, 5, 9], [1, 6], [2, "partition"], [2]]
               .map(([sent, ...received]) => [sent, "n0", "n1", {type: "a"}, ...received])));
             return [messages.map(m => m.isLost), messages.filter(m => m.isTwice).map(m => m.index),
               [[1, 0, 1], [1, 1, 0], [9, 0, 1]].map(

@@ -73,7 +73,7 @@ local function way_of(run, case)
     return { time = message.sent_us * 1000, kind = "message", node = message.src,
       text = ("%s sends it to %s"):format(message.src, message.dest),
       arrows = { { src = message.src, dest = message.dest, kind = message.kind,
-        sent = message.sent_us * 1000,
+        sent = message.sent_us * 1000, drop = message.drop and message.drop.reason,
         received = message.received_us and message.received_us * 1000 } } }
   end) or nil
 end

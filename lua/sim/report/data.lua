@@ -251,14 +251,16 @@ local function shorten(body)
 end
 
 --- Shortens the message journal to an array of `[sent, src, dest, body, received, ..]`, in
--- microseconds since the load began. A lost message has no `received`, a duplicate has two. Copies
--- bodies as text, since decoding them takes ten times as long. Takes 0.5 s for 100,000 messages.
+-- microseconds since the load began. A duplicate has two `received`. A lost message has the reason
+-- for its drop instead, and one that is still on its way has neither. Copies bodies as text, since
+-- decoding them takes ten times as long. Takes 0.5 s for 100,000 messages.
 -- @tparam string journal the text of messages.jsonl
 -- @tparam integer start_us when the load began, by the journal's clock
+-- @tparam[opt] table dropped see drops.read in sim.record.drops
 -- @treturn[1] string JSON, a line for each message
 -- @treturn[2] nil
 -- @treturn[2] string which line is not as `./sim test` writes it
-function data.messages(journal, start_us)
+function data.messages(journal, start_us, dropped)
   local lines, ids, received, number, at = {}, {}, {}, 0, 1
   while at <= #journal do
     local ending = journal:find("\n", at, true) or #journal + 1 -- quicker than gmatch
@@ -280,7 +282,8 @@ function data.messages(journal, start_us)
     end
   end
   for i, id in ipairs(ids) do
-    lines[i] = lines[i] .. (received[id] or "") .. "]"
+    local drop = not received[id] and dropped and dropped[tonumber(id)]
+    lines[i] = lines[i] .. (drop and (',"%s"'):format(drop.reason) or received[id] or "") .. "]"
   end
   return "[" .. table.concat(lines, ",\n") .. "]"
 end

@@ -55,12 +55,12 @@ hearsay.panel({
     const place = s("rect", { class: "shown", y: 2, height: 42 }); // of the window in the strip
     const focus = s("path", { class: "chosen" });
 
-    // Where the arrow of a message is, in pixels. A lost message ends halfway. A message within a
-    // lane (a node to itself, a client to a client) is level.
+    // Where the arrow of a message is, in pixels. It ends halfway if it never arrived. A message
+    // within a lane (a node to itself, a client to a client) is level.
     function arrowOf(m) {
       const ax = f.x(m.sent), ay = f.y(lanes[m.from]);
       const bx = f.x(m.until), by = f.y(lanes[m.to]);
-      return m.isLost ? [ax, ay, (ax + bx) / 2, (ay + by) / 2] : [ax, ay, bx, by];
+      return m.received < Infinity ? [ax, ay, bx, by] : [ax, ay, (ax + bx) / 2, (ay + by) / 2];
     }
     const line = (points) => "M" + points.map((v) => v.toFixed(1)).join(" ");
 
@@ -194,7 +194,7 @@ hearsay.panel({
       const [from, to] = [nameOf(m.from), nameOf(m.to)];
       const at = m.received, took = milliseconds((at - m.sent) / 1000);
       const fate = at < Infinity ? `received ${seconds(at, 6)}, after ${took} ms`
-        : m.isLost ? "never arrived" : "under way when the run ended";
+        : m.drop ?? "had not arrived by the end";
       return [`${m.type}: ${from} to ${to}`, `sent ${seconds(m.sent, 6)}, ${fate}`
         + (m.isTwice ? ", and once more" : ""), shared.bodyText(m)].filter(Boolean);
     }
@@ -351,7 +351,7 @@ hearsay.panel({
       const PAIRS = 50, pairs = Map.groupBy(data.between, (m) => m.from * 65536 + m.to);
       const busiest = [...pairs].sort((a, b) => b[1].length - a[1].length || a[0] - b[0]);
       return h("details", {}, h("summary", {}, "Messages by type and by pair of nodes"),
-        shared.table(["Type", "Messages", "Between nodes", "Never arrived"], order.map((type) =>
+        shared.table(["Type", "Messages", "Between nodes", "Lost"], order.map((type) =>
           [type.name, whole(type.all), whole(type.between), whole(type.lost)]),
         "Messages by type"),
         busiest.length > 0 && [h("h3", {}, busiest.length > PAIRS
@@ -362,9 +362,12 @@ hearsay.panel({
     }
 
     const lost = order.reduce((sum, type) => sum + type.lost, 0);
+    const waiting = messages.filter((m) => m.received === Infinity).length - lost;
+    const missing = [lost && `${whole(lost)} lost (×)`,
+      waiting && `${whole(waiting)} had not arrived by the end`].filter(Boolean);
     root.append(h("div", { class: "messages" },
       h("p", {}, `${whole(messages.length)} messages`,
-        lost ? `, of which ${whole(lost)} never arrived (×).` : "; all arrived."),
+        `; ${missing.join(", and ") || "all arrived"}.`),
       h("div", { class: "controls types", role: "group", "aria-label": "Types" }, typeButtons),
       h("div", { class: "controls" }, nodeChoice,
         h("label", { class: "muted" }, clientsBox, " clients"), fromField,

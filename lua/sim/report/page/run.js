@@ -2,18 +2,29 @@
 // data.nodes, and times are microseconds since the load began.
 (() => {
   const SERVICES = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
+  const LOSSES = { partition: "dropped by a partition", "network-loss": "lost at random",
+    "loss-fault": "lost at random during a fault", targeted: "dropped by a fault",
+    "receiver-down": "lost, since its receiver was down",
+    "sender-killed": "lost, since its sender was killed before it had left",
+    "client-gone": "lost, since its client no longer waited" };
+
+  // The words for the reason of a drop, see sim.record.drops.
+  hearsay.lossText = (reason) => LOSSES[reason] ?? "lost";
 
   // Sets data.messages, in the order of sending; data.between, those without a client at either
   // end; and data.end_us, the time of the last event. If a message never arrived, `received` is
-  // Infinity and `until` is when it would have. It is lost unless the run ended before that.
+  // Infinity, and `until` only says how far to draw its arrow. It is lost if the network recorded
+  // that it dropped it, and `drop` then says why.
   function readMessages(data, list, place) {
     const usual = new Map(); // the latency of the first message over each route
     const route = (m) => m.from * 65536 + m.to;
     let longest = 0;
     data.end_us = 0;
-    data.messages = list.map(([sent, src, dest, body, received, again], index) => {
+    data.messages = list.map(([sent, src, dest, body, fate, again], index) => {
+      const isLost = typeof fate === "string", received = isLost ? undefined : fate;
       const m = { index, sent, received: received ?? Infinity, from: place(src), to: place(dest),
-        type: String(body.type), body, isTwice: again !== undefined };
+        type: String(body.type), body, isTwice: again !== undefined, isLost,
+        drop: isLost ? hearsay.lossText(fate) : undefined };
       data.end_us = Math.max(data.end_us, again ?? received ?? sent);
       if (received === undefined) return m;
       longest = Math.max(longest, received - sent);
@@ -23,7 +34,6 @@
     for (const m of data.messages) {
       const hasArrived = m.received < Infinity;
       m.until = hasArrived ? m.received : m.sent + (usual.get(route(m)) || longest / 2 || 1);
-      m.isLost = !hasArrived && m.until < data.end_us;
       m.isBetweenNodes = m.from < data.drawn && m.to < data.drawn;
     }
     data.between = data.messages.filter((m) => m.isBetweenNodes);

@@ -1,8 +1,9 @@
 // sequence.js - the messages of a story as a small sequence diagram. Time runs downwards, in steps
 // of events, so that a millisecond and a minute are equally easy to read.
 
-/** @typedef {{src: string, dest: string, kind: string, sent: number, received?: number}} Arrow */
 /**
+ * @typedef {{src: string, dest: string, kind: string, sent: number, received?: number,
+ *   drop?: string}} Arrow
  * @typedef {{text: string, line?: number, file?: string, "is-source"?: boolean,
  *   values?: string}} ScriptLine
  * @typedef {{time: number, kind: string, text: string, node?: string, arrows?: Arrow[],
@@ -18,7 +19,7 @@
  */
 function sequenceFigure(events, title, data, shared) {
   const { h, s, seconds, cut } = shared;
-  const ROW = 22, TOP = 46, LEFT = 104, RIGHT = 34, WIDEST = 720, RADIUS = 8, LOST = 0.7;
+  const ROW = 22, TOP = 46, LEFT = 104, RIGHT = 34, WIDEST = 720, RADIUS = 8, UNDELIVERED = 0.7;
 
   const arrows = events.flatMap((event) => event.arrows ?? []);
   const names = new Set([...arrows.flatMap((a) => [a.src, a.dest]),
@@ -50,16 +51,20 @@ function sequenceFigure(events, title, data, shared) {
    * @param {string} kind of its event
    */
   function drawArrow(arrow, row, x, kind) {
-    const isLost = arrow.received === undefined, part = isLost ? LOST : 1;
+    const hasArrived = arrow.received !== undefined, isLost = arrow.drop !== undefined;
+    const part = hasArrived ? 1 : UNDELIVERED;
+    const fate = isLost ? hearsay.lossText(arrow.drop) : "had not arrived by the end";
     const x1 = x(arrow.src), x2 = x1 + (x(arrow.dest) - x1) * part, y1 = y(row);
-    const y2 = isLost ? y1 + ROW / 2 : Math.max(y(rowAt(arrow.received ?? 0)), y1);
+    const y2 = hasArrived ? Math.max(y(rowAt(arrow.received ?? 0)), y1) : y1 + ROW / 2;
     const angle = Math.atan2(y2 - y1, x2 - x1) * 180 / Math.PI;
     const way = Math.sign(x2 - x1) || (arrow.src === lanes[0] ? 1 : -1);
     const end = isLost ? "M-4,-4L4,4M-4,4L4,-4" : "M-9,-3.5L-1,0L-9,3.5Z";
     return s("g", { class: `flight is-${kind}${isLost ? " is-lost" : ""}` },
-      s("title", {}, `${arrow.kind} from ${arrow.src} to ${arrow.dest}`),
+      s("title", {}, `${arrow.kind} from ${arrow.src} to ${arrow.dest}`
+        + (hasArrived ? "" : `: ${fate}`)),
       s("line", { x1, y1, x2, y2 }),
-      s("path", { d: end, transform: `translate(${x2},${y2}) rotate(${angle})` }),
+      (hasArrived || isLost)
+        && s("path", { d: end, transform: `translate(${x2},${y2}) rotate(${angle})` }),
       s("text", { x: x1 + way * (RADIUS + 6), y: y1 - 4,
         "text-anchor": way < 0 ? "end" : "start" }, cut(arrow.kind, 20)));
   }

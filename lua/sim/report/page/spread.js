@@ -70,7 +70,8 @@ hearsay.panel({
       if (!hasValues) return `${count(flights.length, "message")} between nodes.`;
       const known = learned.map((l) => l.at - start).filter((us) => us < Infinity)
         .sort((x, y) => x - y);
-      const half = known[Math.ceil(servers / 2) - 1], lost = flights.filter((f) => f.isLost).length;
+      const half = known[Math.ceil(servers / 2) - 1];
+      const lost = flights.filter((f) => f.received === Infinity).length;
       if (!known.length) return `Value ${value} reached no node.`;
       return `A client gave value ${value} to ${origin < 0 ? "a node" : name(origin)} at `
         + `${seconds(start)}. ${half === undefined ? "" : `Half of the nodes knew it after ${
@@ -181,7 +182,7 @@ hearsay.panel({
         const list = story.flights.filter((f) => f.sent <= t
           && t < f.until + (f.isLost ? stay : f.until === f.sent ? flash : 0)).slice(-MOST_FLIGHTS);
         for (const f of list) {
-          const far = f.isLost ? 0.5 : 1;
+          const far = f.received < Infinity ? 1 : 0.5;
           const part = calm.matches ? far
             : Math.min(far, (t - f.sent) / Math.max(1, f.until - f.sent));
           const { end, path } = route(f.from, f.to, part);
