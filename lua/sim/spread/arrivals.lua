@@ -216,6 +216,44 @@ local function rivals_of(world, ways, mask)
   return rivals
 end
 
+-- The mask of the single numbers that have carried at most half of the values, as a counter does.
+---@param fields sim.spread.Field[]
+---@param value_count integer
+---@return integer
+local function rare_singles(fields, value_count)
+  local mask = 0
+  for _, field in ipairs(fields) do
+    mask = mask | (not field.is_list and field.values * 2 <= value_count and field.bit or 0)
+  end
+  return mask
+end
+
+---@param ways sim.spread.Way[]
+---@return integer # how many pairs of a value and a node were reached
+local function count_reached(ways)
+  local count = 0
+  for _, way in ipairs(ways) do
+    count = count + #way.took
+  end
+  return count
+end
+
+-- A counter can equal a value by chance, and then seems to bring it early. So a suspect field
+-- counts only if the other fields fail to explain the run without it.
+---@param ways sim.spread.Way[]
+---@param suspects integer a mask of fields
+---@param try fun(mask: integer): sim.spread.Way[]?
+---@return sim.spread.Way[]
+local function without_counters(ways, suspects, try)
+  for _, bit in ipairs(bits_of(ways[1].mask & suspects)) do
+    local others = try(ways[1].mask & ~bit)
+    if others and count_reached(others) == count_reached(ways) then
+      ways = others
+    end
+  end
+  return ways
+end
+
 --- The way of each value, in the order in which nodes got them from clients.
 ---@param run table see sim.run.runner
 ---@param traffic table see world:traffic
@@ -226,7 +264,8 @@ function arrivals.find(run, traffic, outages)
   if traffic.problem or not traffic.values[1] then
     return nil, traffic.problem
   end
-  local lists, singles, doubtful = likely_fields(fields_of(traffic.fields))
+  local fields = fields_of(traffic.fields)
+  local lists, singles, doubtful = likely_fields(fields)
   local reads = reads_of(run)
   local function try(mask)
     local ways, teachers = trace_all(run.world, traffic.values, mask)
@@ -247,7 +286,7 @@ function arrivals.find(run, traffic, outages)
           return nil, "too-few-reads"
         end
       end
-      return ways
+      return without_counters(ways, rare_singles(fields, #traffic.values), try)
     end
   end
   return nil, traffic.fields[1] and "reads-disagree" or "values-not-found"

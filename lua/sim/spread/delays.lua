@@ -15,6 +15,7 @@ local delays = {}
 ---@class sim.spread.Journey how one value reached the nodes
 ---@field value integer
 ---@field origin integer the place of the node that got it from a client
+---@field start_us integer when the origin got it, since the load began
 ---@field last integer the place of the last node that it reached
 ---@field missed integer how many nodes that were up it never reached
 ---@field times (integer|false)[] by place: microseconds until the node had it
@@ -22,11 +23,12 @@ local delays = {}
 ---@field hops sim.spread.Hop[] the path from the origin to the last node
 
 --- Follows a value back from the last node that it reached.
----@param world hearsay.world.world
+---@param run sim.Driver
 ---@param way sim.spread.Way
 ---@param counts sim.spread.Counts
 ---@return sim.spread.Journey
-function delays.follow(world, way, counts)
+function delays.follow(run, way, counts)
+  local world = run.world
   local trace = assert(world:trace(way.value, way.mask, true))
   local last, missed, times = way.origin, 0, {}
   for place, time_us in ipairs(trace.times) do
@@ -49,8 +51,8 @@ function delays.follow(world, way, counts)
       dropped_us = dropped_us, network_us = trace.times[to] - sent_us })
     to = from
   end
-  return { value = way.value, origin = way.origin, last = last, missed = missed, times = times,
-    senders = trace.senders, hops = hops }
+  return { value = way.value, origin = way.origin, start_us = way.born_us - run.start_us,
+    last = last, missed = missed, times = times, senders = trace.senders, hops = hops }
 end
 
 --- Sums up a journey for `time-breakdown` in results.json.

@@ -192,7 +192,7 @@ local function examples_of(reaches)
 end
 
 -- Adds where the time of two values went. For the page, it adds the curves of three values, the way
--- of the median one, and the `paths` of the two.
+-- of the median one, and the `journeys` of the two.
 ---@param figures table
 ---@param picture table
 ---@param reaches sim.spread.Reach[]
@@ -203,11 +203,11 @@ local function add_examples(figures, picture, reaches, run, counts)
   picture.curves = lists.map({ "fastest", "median", "slowest" }, function(name)
     return curve_of(name, examples[name])
   end)
-  local typical = delays.follow(run.world, examples.median.way, counts)
-  local slowest = delays.follow(run.world, examples.slowest.way, counts)
+  local typical = delays.follow(run, examples.median.way, counts)
+  local slowest = delays.follow(run, examples.slowest.way, counts)
   picture.way = { value = typical.value, origin = typical.origin, senders = typical.senders,
     times = typical.times }
-  picture.paths = { typical = typical.hops, slowest = slowest.hops }
+  picture.journeys = { typical = typical, slowest = slowest }
   figures["time-breakdown"] = { typical = delays.sum(typical, run.opts.nodes),
     slowest = delays.sum(slowest, run.opts.nodes) }
 end
@@ -217,7 +217,7 @@ end
 ---@param chosen sim.spread.Chosen? the graph that its nodes say they use
 ---@return table figures for results.json
 ---@return table picture for the page and for the command topology: `loads` as in world:traffic,
----  `links` as places in pairs, `curves`, the `way` of one value, and `paths`
+---  `links` as places in pairs, `curves`, the `way` of one value, and two `journeys`
 ---@return table<sim.Group, table>? by_group see sim.spread.groups
 function spread.measure(run, chosen)
   local opts, traffic = run.opts, run.world:traffic()

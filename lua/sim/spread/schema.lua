@@ -26,8 +26,12 @@ local MESSAGE_TYPE = schema.object({ route = text, sent = number, undelivered = 
   type = text, new = number, resent = number, ["sent-back"] = number, duplicate = number,
   ["without-values"] = number,
 }, schema.any)
-local PATH = list(schema.object({ from = integer, to = integer, waiting_us = integer,
-  dropped_us = integer, network_us = integer }))
+local JOURNEY = schema.object({
+  value = integer, origin = integer, last = integer, missed = integer, start_us = schema.number,
+  times = list(OR_NEVER), senders = list(OR_NEVER),
+  hops = list(schema.object({ from = integer, to = integer, waiting_us = integer,
+    dropped_us = integer, network_us = integer })),
+}, {}, schema.any)
 
 local FIGURES = schema.object({
   ["value-count"] = integer, ["node-messages"] = LOAD, ["node-bytes"] = LOAD,
@@ -58,7 +62,7 @@ spread_schema.picture = schema.object({}, {
     points = list(number) })),
   way = schema.object({ value = integer, origin = integer, times = list(OR_NEVER),
     senders = list(OR_NEVER) }),
-  paths = schema.object({ typical = PATH, slowest = PATH }),
+  journeys = schema.object({ typical = JOURNEY, slowest = JOURNEY }),
   regions = list(text), region_of = list(integer), neighbours = schema.map(list(text)),
   chosen_neighbours = schema.map(list(text)),
 }, schema.any)
