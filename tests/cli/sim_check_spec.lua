@@ -104,13 +104,13 @@ describe("./sim check", function()
       edn("1 read nil | ok 500", "0 add 1 | ok 1", "1 read nil | ok 1"),
       edn("0 add 1 | ok 1", "0 add 2 | fail 2", "1 read nil | ok #{1 2}"),
     }) do
-      assert.matches("^! VALID", check(text).out)
+      assert.matches("^! WARNING", check(text).out)
       assert.same({ 0, 1 }, { check(text).status, check(text, "--strict").status })
     end
   end)
 
   it("doubts a counter that nobody read in the end", function()
-    assert.matches("^! VALID", check(edn("1 read nil | ok 0", "0 add 1 | ok 1")).out)
+    assert.matches("^! WARNING", check(edn("1 read nil | ok 0", "0 add 1 | ok 1")).out)
   end)
 
   it("judges processes that have names", function()

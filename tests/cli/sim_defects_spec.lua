@@ -17,12 +17,12 @@ describe("a node whose final read lacks values", function()
   it("keeps Maelstrom's verdict, and is marked on the screen and in the store", function()
     local ran = at:run("./sim test " .. RUN)
     assert.equal(0, ran.status)
-    assert.matches("! VALID for Maelstrom, which overlooks a defect: " .. LACKS, ran.text)
+    assert.matches("! WARNING VALID in Maelstrom, which overlooks a defect: " .. LACKS, ran.text)
     assert.matches("no message to n1 contains it", ran.text)
     assert.not_matches("every reader", ran.text)
     assert.is_true(at:stored("results.json")["valid?"])
     assert.matches(LACKS, at:stored("results.json").defects[1].summary)
-    assert.matches("^! VALID: .*" .. LACKS, at:run("./sim check").out)
+    assert.matches("^! WARNING: .*" .. LACKS, at:run("./sim check").out)
     assert.equal("DEFECT", store_list(at.sh:path("store"))[1].verdict)
   end)
 
@@ -31,7 +31,7 @@ describe("a node whose final read lacks values", function()
     local results = at:stored("results.json")
     results.defects = nil
     at.sh:write("store/latest/results.json", json.encode(results))
-    assert.matches("^! VALID.*the same verdict, and lacks the defects", at:run("./sim check").out)
+    assert.matches("^! WARNING.*the same verdict, and lacks the defects", at:run("./sim check").out)
     assert.equal(0, at:run("./sim report").status)
   end)
 
@@ -43,7 +43,7 @@ describe("a node whose final read lacks values", function()
 
   it("is marked by watch", function()
     local opts = arguments.read(require("sim.base.kinds").command_words(RUN), "watch")
-    assert.matches(" ! VALID .*" .. LACKS,
+    assert.matches(" ! WARNING .*" .. LACKS,
       (watch.render(nil, watch.run(opts)):gsub("%s+", " ")))
   end)
 

@@ -124,7 +124,7 @@ describe("the repeat", function()
   end)
 
   it("names an error that only it reaches", function()
-    assert.matches("either: script error on n.: mine.lua:6: oh",
+    assert.matches("also fails with .*: script error on n.: mine.lua:6: oh",
       sim("test", NODE .. "node.every(500, function() error('oh') end)").text)
   end)
 
@@ -144,7 +144,8 @@ end)
 
 describe("a failing run", function()
   it("lists timers and sleeps of any length", function()
-    assert.matches("Pending at 15 s mine.lua:7: a task waiting up to 4,985 s more, on 3 nodes "
+    assert.matches("Timers and tasks still waiting at the end "
+      .. "mine.lua:7: a task waiting up to 4,985 s more, on 3 nodes "
       .. "mine.lua:6: a timer every 40 s, on 3 nodes", sim("test",
       LATE .. "\nnode.spawn(function() node.sleep(5000) end)").text, 1, true)
   end)

@@ -62,7 +62,8 @@ describe("the screen", function()
   it("has a doubt if such a message does no harm, also after check", function()
     local screen = test(with("values:add(msg.body.value)",
       'values:add(msg.body.value) node.send(msg.src, { type = "ack" })'))
-    local doubt = '! VALID:? for Maelstrom, but %d+ messages of the type "ack" had no handler'
+    local doubt = '! WARNING:? VALID in Maelstrom, but %d+ messages of the type "ack" '
+      .. 'had no handler'
     assert.matches(doubt, screen)
     assert.matches(doubt,
       (sh:run("./sim check " .. sh:path("store/latest")).out:gsub("%s+", " ")))

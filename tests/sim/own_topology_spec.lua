@@ -93,13 +93,13 @@ describe("the topology of a script", function()
   it("is not held to the limits of --challenge under faults", function()
     local ran = sh:run(("./sim test --challenge 3e %s --faults partition@0-4 --time-limit 5 "
       .. "--no-report --store %s"):format(SCRIPT, sh:path("store")))
-    assert.matches("\n the limits of 3e hold only without faults\n", ran.out)
+    assert.matches("\n 3e's limits do not apply to a run with faults\n", ran.out)
   end)
 
   it("is held to the limits of --challenge by test and watch", function()
     local ran = sh:run(("./sim test --challenge 3e %s topology=line --time-limit 6 --no-report "
       .. "--store %s"):format(SCRIPT, sh:path("store")))
-    assert.matches("25 nodes.*! VALID.* over the limits of 3e: stable%s+everywhere, median",
+    assert.matches("25 nodes.*! WARNING.* too slow for challenge 3e: median",
       ran.out)
     local opts = require("sim.options.parser").parse({ SCRIPT, "--challenge", "3e", "--time-limit",
       "2" }, require("sim.commands").find("watch"))

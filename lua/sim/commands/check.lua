@@ -100,7 +100,8 @@ function check.main(opts)
     io.stdout:write("Simulator limit: ", notice, "\n")
   end
   local has_doubt = verdict.mark ~= marks.word(verdict.valid) or verdict.valid == true and logged[1]
-  io.stdout:write(has_doubt and "! " or "", verdicts.line(verdict), "\n")
+  io.stdout:write(has_doubt and "! " or "", verdict.mark == "VALID" and logged[1] and "WARNING: "
+    or "", ("%s: %s\n"):format(verdicts.words(verdict)))
   for _, problem in ipairs(logged) do
     io.stdout:write(table.concat({ problem.text, table.unpack(problem.excerpt) }, "\n  "), "\n")
   end

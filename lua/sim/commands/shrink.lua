@@ -56,7 +56,8 @@ local function print_verdict(opts)
   io.stdout:write(verdict.valid == false and "This run shows too little to be shrunk.\n"
     or "This run does not fail: there is nothing to shrink.\n")
   io.stdout:write(table.concat(closing.lines({ width = style.width,
-    mark = format.wrap(terminal.signs(style)[verdict.mark] .. " " .. verdicts.line(verdict), width),
+    mark = format.wrap(("%s %s: %s"):format(terminal.signs(style)[verdict.mark],
+      verdicts.words(verdict)), width),
     evidence = lists.map(verdicts.notes(verdict), function(note)
       return format.wrap(note, width)
     end),

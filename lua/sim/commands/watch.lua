@@ -18,7 +18,6 @@ local inputs = require "hearsay.inputs"
 local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
-local marks = require "sim.verdict.marks"
 local next_step = require "sim.show.next_step"
 local options = require "sim.options"
 local prepared = require "sim.server.prepared"
@@ -232,13 +231,14 @@ end
 local function closing_lines(before, now, style)
   local verdict, was = now.verdict, nil
   if before and before.verdict.mark ~= verdict.mark then
-    local word = marks.word(before.verdict.valid)
-    was = word ~= before.verdict.mark and "! " .. word or word ~= marks.word(verdict.valid) and word
+    was = verdicts.words(before.verdict)
   end
-  local mark = terminal.signs(style)[verdict.mark] .. " " .. marks.word(verdict.valid)
+  local word, text = verdicts.words(verdict)
+  was = was ~= word and was
+  local mark = terminal.signs(style)[verdict.mark] .. " " .. word
     .. (was and " (was " .. was .. ")" or "")
   local lines = { paint(style, verdict.mark, mark) .. "  "
-    .. wrapped(verdict.headline, style, format.columns(mark) + 2),
+    .. wrapped(text, style, format.columns(mark) + 2),
     now.standing and wrapped(now.standing, style) }
   if now.additions and not (before and before.additions) then
     table.insert(lines, paint(style, "dim", wrapped(now.additions, style)))

@@ -10,6 +10,8 @@
 ---              whether the machine lacks what a program needs
 ---   facts      which statements of the nodes broke
 ---   fidelity   whether the run is about the user's script, as real nodes run it
+---   disconnected   whether the script's graph has separate parts
+---   script_errors  where scripts raised errors, and on how many nodes
 ---   floats     why a script has sent 5.0 for 5
 ---   misreads   which fields were nil, beside one of nearly that name
 ---   refusals   which messages had no handler, or lacked a field
@@ -29,6 +31,7 @@ local dead_tasks = require "sim.diagnosis.dead_tasks"
 local explain_floats = require "sim.diagnosis.floats"
 local facts = require "sim.diagnosis.facts"
 local fidelity = require "sim.diagnosis.fidelity"
+local find_disconnected_graph = require "sim.diagnosis.disconnected"
 local format = require "sim.base.format"
 local ignored = require "sim.diagnosis.ignored"
 local incidents = require "sim.record.incidents"
@@ -38,6 +41,7 @@ local our_limits = require "sim.diagnosis.our_limits"
 local refusals = require "sim.diagnosis.refusals"
 local reloads = require "sim.diagnosis.reloads"
 local replies = require "sim.diagnosis.replies"
+local script_errors = require "sim.diagnosis.script_errors"
 local shortfall = require "sim.diagnosis.shortfall"
 local storms = require "sim.diagnosis.storms"
 local warnings = require "sim.base.warnings"
@@ -106,13 +110,15 @@ local function collect_warnings(run)
     if count > 0 and run.opts.engine.server then -- it logs the errors that it has handled too
       warnings.add(list, "logged errors", id, nil, first, count)
     elseif count > 0 then
-      incidents.add(run, { kind = "script error", node = id, text = assert(first), count = count,
-        excerpt = crashes.excerpt(world:unexcused_log(id)) })
+      script_errors.add(run, id, assert(first), count)
     end
     collect_race(run, id, log)
     local own = log:find(OWN_WARNING, 1, true) and log:match(OWN_WARNING .. "([^\r\n]+)")
     if own then
       warnings.add(list, "node warnings", id, nil, own)
+      local warning = warnings.find(list, "node warnings")
+      warning["same-count"] = (warning["same-count"] or 0)
+        + (format.clean(own) == warning.text and 1 or 0)
     end
   end
   local sent, links = run.counts.servers.sent, (#run.opts.nodes) ^ 2
@@ -156,6 +162,7 @@ function diagnosis.conclude(run, message)
     replies.add_headline(run, run.problems[1], message)
   end
   fidelity.collect(run)
+  find_disconnected_graph(run)
   collect_warnings(run)
   warn_of_early_messages(run)
   warn_of_c_modules(run)

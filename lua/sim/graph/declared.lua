@@ -68,6 +68,14 @@ function declared.of(world)
   return found
 end
 
+--- Whether a script does not use the graph that it has chosen: a handler has set other neighbours,
+--- or its policy ignores the graph.
+---@param found sim.graph.Declared
+---@return boolean?
+function declared.is_set_aside(found)
+  return found.is_replaced or found.policy and lists.contains(found.policy.unused or {}, "topology")
+end
+
 --- The neighbours that each node has built from its script's first table or function.
 ---@param world table
 ---@return sim.graph.Neighbours? # nil if no node has stated any
@@ -80,6 +88,20 @@ function declared.neighbours(world)
     end
   end
   return next(neighbours) and neighbours or nil
+end
+
+--- Returns how many graphs a script has built, on the node that has built the most.
+---@param world table
+---@return integer
+function declared.graph_count(world)
+  local count = 0
+  for _, statement in ipairs(world:facts("has")) do
+    local built = statement.subject:find("^built graph ") and json.decode(statement.value)
+    if type(built) == "table" then
+      count = math.max(count, math.tointeger(built.number) or 0)
+    end
+  end
+  return count
 end
 
 --- The nodes that a table or a file names; nil if there is none that can be read.

@@ -210,26 +210,36 @@ local function best_published(task)
   return best
 end
 
--- The figures that count.
+-- The figures that count: the key, the label in tables that scripts read, and the name for people.
 local ROWS = {
-  { "servers", "messages per operation", format.ratio },
-  { "median", "%s, median ms", format.milliseconds },
-  { "most", "%s, max ms", format.milliseconds },
+  { "servers", "messages per operation", "messages per operation", format.ratio, "" },
+  { "median", "%s, median ms", "median %s", format.milliseconds, " ms" },
+  { "most", "%s, max ms", "maximum %s", format.milliseconds, " ms" },
 }
+
+local LATENCIES = { ["stable everywhere"] = "stable latency", ["lag of polls"] = "lag of polls",
+  answer = "reply time" }
+
+--- Returns the name for people of the latency in the figures of a run, such as "stable latency".
+-- @tparam table figures see sim.run.results
+function challenges.latency_name(figures)
+  return LATENCIES[figures.unit] or figures.unit
+end
 
 --- Says whether a run passes its challenge.
 -- @tparam table task of challenges.tasks
 -- @tparam table figures see sim.run.results
 -- @treturn boolean whether it passes
--- @treturn {table,...} its figures as texts: label, value; and if the challenge has limits, limit,
---   is_met, and published, the figure of the best published solution
+-- @treturn {table,...} its figures as texts: key, label, name, value, unit; and if the challenge
+--   has limits, limit, is_met, and published, the figure of the best published solution
 -- @treturn string the author of that solution, or nil
 function challenges.judge(task, figures)
   local is_passed, rows, best = figures.valid == true, {}, task.limits and best_published(task)
   for i, row in ipairs(ROWS) do
-    local key, label, text = table.unpack(row)
+    local key, label, name, text, unit = table.unpack(row)
     local figure = figures[key]
-    rows[i] = { label = label:format(figures.unit), value = text(figure) }
+    rows[i] = { key = key, label = label:format(figures.unit), value = text(figure), unit = unit,
+      name = name:format(challenges.latency_name(figures)) }
     if best then
       rows[i].limit, rows[i].published = format.whole(task.limits[key]), text(best[key])
       rows[i].is_met = figure < task.limits[key]

@@ -12,6 +12,7 @@ local warnings = require "sim.base.warnings"
 ---| "script error" # a node logged an uncaught error
 ---| "broken fact"
 ---| "different graphs" # see sim.diagnosis.fidelity
+---| "disconnected graph" # see sim.diagnosis.disconnected; no finding follows from it
 ---| "different commits" # see sim.run.settle.final_lists
 ---| "data race" # see sim.program.races
 ---| "graph fails"
@@ -32,6 +33,7 @@ local warnings = require "sim.base.warnings"
 ---@field text string
 ---@field time integer? nanoseconds since the load began
 ---@field count integer? default: 1
+---@field node_count integer? of a script error: the nodes whose first error is at the same line
 ---@field summary string? for the verdict
 ---@field advice string? a further row
 ---@field excerpt string[]? further rows, with the script's line
@@ -54,6 +56,7 @@ incidents.LABELS = {
   ["malformed reply"] = "malformed replies", ["second reply"] = "second replies",
   ["unknown request"] = "unknown requests", ["degraded"] = "degraded", ["limit"] = "limit",
   ["different commits"] = "different commits", ["data race"] = "data races",
+  ["disconnected graph"] = "disconnected graph",
 }
 
 local text, integer = schema.text, schema.integer
@@ -61,7 +64,8 @@ local text, integer = schema.text, schema.integer
 --- The schema of a list of incidents in a file.
 incidents.schema = schema.list(schema.object(
   { kind = text, node = text, text = text, count = integer },
-  { time = integer, summary = text, rule = text, name = text, excuses = text }, schema.any))
+  { time = integer, summary = text, rule = text, name = text, excuses = text,
+    node_count = integer }, schema.any))
 
 --- The `kind` of an incident's warning.
 ---@param incident sim.Incident

@@ -23,19 +23,13 @@ local own_topology = {
   FILE = "graph file",
 }
 
----@param found sim.graph.Declared
----@return boolean?
-local function is_set_aside(found)
-  return found.is_replaced or found.policy and lists.contains(found.policy.unused or {}, "topology")
-end
-
 --- The graph that the nodes say they use, if it has a name.
 ---@param run sim.Run
 ---@return sim.spread.Chosen?
 function own_topology.chosen(run)
   local file, found = run.cluster.graph_files[1], declared.of(run.world)
   local name = found.name
-  if is_set_aside(found) then
+  if declared.is_set_aside(found) then
     return nil
   elseif file then
     return { name = file.name, neighbours = file.graph.neighbours }
@@ -52,7 +46,7 @@ end
 ---@param chosen sim.spread.Chosen?
 function own_topology.record(run, chosen)
   local found = declared.of(run.world)
-  if run.opts.mix or not found.is_own or is_set_aside(found) then
+  if run.opts.mix or not found.is_own or declared.is_set_aside(found) then
     return
   end
   run.spread["chosen-graph"] = chosen and chosen.name or shape.OWN
@@ -101,16 +95,32 @@ function own_topology.policy(run)
   return not run.opts.mix and declared.of(run.world).policy or nil
 end
 
+-- Whether the argument topology=NAME makes the script choose that graph. This loads the script.
+---@param opts sim.Description
+---@param name string
+---@return boolean
+local function takes_argument(opts, name)
+  if not opts.engine.is_script or opts.mix then
+    return false
+  end
+  local probed = require "sim.program.probe"({ opts.program.words[1], "topology=" .. name })
+  local chosen = probed and (probed.graphs.files[1] or probed.graphs)
+  return chosen and chosen.name == name or false
+end
+
 --- Warns that a run has used another graph than that of --topology.
 ---@param run sim.Run
 ---@param given string
 ---@param used string
 function own_topology.warn(run, given, used)
-  local is_chosen = own_topology.chosen(run)
+  local advice = "Do the nodes ignore the topology message?"
+  if own_topology.chosen(run) then
+    advice = "The script chooses its own topology; " .. (takes_argument(run.opts, given)
+      and ("write topology=%s in place of the option"):format(given) or "set that to given")
+  end
   warnings.add(run.warnings, own_topology.UNUSED, "--topology " .. given, nil,
     ("the values took %s instead. %s"):format(used == "own graph" and "another graph" or used,
-      is_chosen and "The script chooses its own topology; set that to given"
-        or "Do the nodes ignore the topology message?"))
+      advice))
 end
 
 --- Warns if the values of a run that was measured did not follow an explicit --topology, or the

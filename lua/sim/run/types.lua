@@ -60,6 +60,7 @@
 ---@field advice string? a further row
 ---@field excerpt string[]? further rows, with the script's line
 ---@field cause sim.ExitCause? of an exit
+---@field same-count integer? of "node warnings": the nodes that logged this same text
 ---@field our-limit sim.Excuses? it is no mistake, see sim.diagnosis.our_limits
 
 --- The record of a run (sim.record), and what has been concluded from it.

@@ -10,7 +10,6 @@ local groups = require "sim.show.groups"
 local headline = require "sim.show.verdict.headline"
 local kinds = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
-local marks = require "sim.verdict.marks"
 local measures = require "sim.show.measures"
 local next_step = require "sim.show.next_step"
 local program = require "cli.program"
@@ -140,8 +139,8 @@ end
 local function verdict(page, run, more)
   local record = verdicts.of(run)
   local mark = page:lines_of(function(part)
-    part:row(page.signs[record.mark] .. " " .. marks.word(record.valid), record.headline, "bold",
-      record.mark)
+    local word, text = verdicts.words(record)
+    part:row(page.signs[record.mark] .. " " .. word, text, "bold", record.mark)
     for _, line in ipairs(format.wrap(headline.standing(run) or "", page.width - 2)) do
       part:line(line)
     end

@@ -237,7 +237,7 @@ function commands.watch(at, c)
   at.sh:write("watched", "")
   local ran = attempt(at, join("./sim watch", run_options(c), "--operations 20", c.arguments, ONCE))
   if ran and not is_refusal(ran.out) then
-    expect(ran.text:find("%f[%w]VALID") and not ran.text:find("! VALID"), ran, "it does not pass")
+    expect(ran.text:find("%f[%w]VALID") and not ran.text:find("! WARNING"), ran, "it does not pass")
   end
 end
 

@@ -101,7 +101,7 @@ describe("the story of an application", function()
     sh:write("exits.lua", (sh:read("jobs.lua"):gsub("request.element", "7")))
     local out = sh.sim([=[test exits.lua worker=fragile -w any.lua --time-limit 2 ]=]
       .. [=[--load '[[0.1,0,"add"]]' --faults reset:api@1-1.6]=]).out
-    assert.matches("! VALID", out)
+    assert.matches("! WARNING", out)
     assert.matches("a program of worker exited", sh:read("store/latest/run.json"))
     assert.matches("until 1.%d+ s, when it fails", sh.sim(out:match("sim (replay .*)\n$")).out)
   end)

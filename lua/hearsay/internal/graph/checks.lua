@@ -111,11 +111,12 @@ function checks.both_ways(neighbours, ids)
   return both, one_way[1] and "one-way links: " .. listed(one_way, 3)
 end
 
---- Names the nodes that are apart from the largest part of a graph.
+--- Returns the separate parts of a graph, the largest first. Each part is a list of ids.
 ---@param both hearsay.internal.graph.Neighbours with each link at both ends
 ---@param ids string[]
----@return string? # nil if the graph has one part
-function checks.why_parted(both, ids)
+---@return string[][] parts
+---@return table<string, string[]> part_of the part of each id
+function checks.parts(both, ids)
   local parts, part_of = {}, {}
   for _, id in ipairs(ids) do
     if not part_of[id] then
@@ -126,10 +127,19 @@ function checks.why_parted(both, ids)
     end
     table.insert(part_of[id], id)
   end
+  table.sort(parts, function(a, b) return #a > #b or #a == #b and a.number < b.number end)
+  return parts, part_of
+end
+
+--- Names the nodes that are apart from the largest part of a graph.
+---@param both hearsay.internal.graph.Neighbours with each link at both ends
+---@param ids string[]
+---@return string? # nil if the graph has one part
+function checks.why_parted(both, ids)
+  local parts, part_of = checks.parts(both, ids)
   if not parts[2] then
     return nil
   end
-  table.sort(parts, function(a, b) return #a > #b or #a == #b and a.number < b.number end)
   local others = lists.filter(ids, function(id) return part_of[id] ~= parts[1] end)
   return ("the graph is not connected: it has %d parts, and no path leads from %s to %s")
     :format(#parts, parts[1][1], listed(others, NAMED))

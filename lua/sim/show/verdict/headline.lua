@@ -1,6 +1,7 @@
 --- Puts the findings that decide a verdict into one line, such as "3 values lost".
 
 local anomalies = require "sim.diagnosis.anomalies"
+local causes = require "sim.show.verdict.causes"
 local challenges = require "sim.options.challenges"
 local convergence = require "sim.checkers.convergence"
 local ending = require "sim.diagnosis.ending"
@@ -9,6 +10,7 @@ local fidelity = require "sim.diagnosis.fidelity"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
+local own_topology = require "sim.run.own_topology"
 local records = require "sim.record"
 local stale = require "sim.services.stale"
 local timing = require "sim.show.verdict.timing"
@@ -129,9 +131,13 @@ end
 
 ---@param run sim.Run
 ---@param decision sim.Decision
+---@param known sim.KnownCause? it comes before these, so they leave it out
 ---@return string
-local function invalid(run, decision)
-  local findings, cause = finding.unexplained(decision.findings), assert(decision.cause)
+local function symptoms(run, decision, known)
+  local cause = assert(decision.cause)
+  local findings = lists.filter(finding.unexplained(decision.findings), function(found)
+    return not known or found.evidence.incident ~= known.incident
+  end)
   if finding.first({ cause }, "broken fact", "script error", "stuck") then -- it says most
     return headline.phrase(cause, run)
   end
@@ -152,6 +158,23 @@ local function invalid(run, decision)
   lists.append(told, defects_in(refutations[1] and failing or findings))
   lists.append(told, finding.all(failing, "diverged"))
   return phrases(lists.contains(told, cause) and told or { cause, table.unpack(told) }, run)
+end
+
+---@param run sim.Run
+---@param decision sim.Decision
+---@return string
+local function invalid(run, decision)
+  local known = causes.find(run, decision)
+  if not known then
+    return symptoms(run, decision)
+  elseif known.explains then
+    return known.phrase
+  end
+  local text, lost = symptoms(run, decision, known), run.results.workload["lost-count"]
+  if math.type(lost) == "integer" and text == format.count(lost, "value") .. " lost" then
+    return ("%s, and %s lost"):format(known.phrase, format.count(lost, "value was", "values were"))
+  end
+  return known.phrase .. "; " .. text
 end
 
 ---@param run sim.Run
@@ -233,19 +256,24 @@ function headline.standing(run)
   elseif missed then
     return not headline.reservation(run, run.decision) and headline.phrase(missed, run) or nil
   end
-  return (challenges.is_plain(run.opts) and "within the limits of %s"
-    or "the limits of %s hold only without faults"):format(run.challenge)
+  if not challenges.is_plain(run.opts) then
+    return ("%s's limits do not apply to a run with faults"):format(run.challenge)
+  end
+  return ("within the limits of %s%s"):format(run.challenge,
+    own_topology.warning(run) and ", but without using --topology " .. run.opts.topology or "")
 end
 
 --- The line that follows the word VALID, INVALID or UNKNOWN.
 ---@param run sim.Run
 ---@param decision sim.Decision
+---@param is_brief boolean? leaves out the figures of missed limits, since a table shows them
 ---@return string
-function headline.of(run, decision)
+function headline.of(run, decision, is_brief)
   local reservation = headline.reservation(run, decision)
   local missed = finding.first(decision.findings, "over the limits")
-  if reservation and missed and missed ~= decision.cause then
-    reservation = reservation .. "; " .. headline.phrase(missed, run)
+  if reservation and missed then
+    local limits = is_brief and timing.brief_limits(missed) or timing.limits(missed)
+    reservation = missed == decision.cause and limits or reservation .. "; " .. limits
   end
   if decision.mark == "VALID" then
     return good(run, decision)
@@ -257,7 +285,7 @@ function headline.of(run, decision)
     return ("%s. That is wrong, but %s gives no verdict on this run"):format(reservation,
       checker_of(run))
   end
-  return ("for %s, %s %s"):format(run.policy == "maelstrom" and "Maelstrom" or "the checker",
+  return ("%s, %s %s"):format(run.policy == "maelstrom" and "in Maelstrom" or "for the checker",
     decision.mark == "DEFECT" and "which overlooks a defect:" or "but", reservation)
 end
 

@@ -12,6 +12,8 @@ local rows_of = require "sim.show.verdict.rows"
 local schema = require "sim.base.schema"
 local sources = require "sim.nemesis.sources"
 
+---@alias sim.Word "VALID"|"WARNING"|"UNKNOWN"|"INVALID"
+
 ---@class sim.Verdict
 ---@field mark sim.Mark
 ---@field valid sim.Validity
@@ -143,6 +145,20 @@ end
 ---@return string
 function verdicts.line(verdict)
   return marks.word(verdict.valid) .. ": " .. verdict.headline
+end
+
+--- Returns the word that follows the sign of a verdict, and the text after that word. A valid run
+--- with the sign "!" gets the word WARNING, since "! VALID" reads as "not valid".
+---@param verdict sim.Verdict
+---@param headline string? replaces the verdict's own
+---@return sim.Word word
+---@return string text
+function verdicts.words(verdict, headline)
+  headline = headline or verdict.headline
+  if verdict.valid == true and verdict.mark ~= "VALID" then
+    return "WARNING", "VALID " .. headline
+  end
+  return assert(marks.word(verdict.valid)), headline
 end
 
 --- The other limits of ours that a run has met, a sentence for each.

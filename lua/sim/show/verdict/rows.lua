@@ -1,17 +1,20 @@
 --- Puts the evidence of the findings of a run, and its warnings, into rows (sim.diagnosis.rows).
 
+local causes = require "sim.show.verdict.causes"
 local convergence = require "sim.checkers.convergence"
 local dead_tasks = require "sim.diagnosis.dead_tasks"
 local ending = require "sim.diagnosis.ending"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local headline = require "sim.show.verdict.headline"
+local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 local misreads = require "sim.diagnosis.misreads"
 local pages = require "sim.diagnosis.rows"
 local pending = require "sim.diagnosis.pending"
 local remedies = require "sim.show.verdict.remedies"
 local replies = require "sim.diagnosis.replies"
+local script_errors = require "sim.diagnosis.script_errors"
 local silence = require "sim.diagnosis.silence"
 local stale = require "sim.services.stale"
 local timing = require "sim.show.verdict.timing"
@@ -84,6 +87,19 @@ local function add_failures(run, decision, add)
   end
 end
 
+-- Says where and how often a warning occurred.
+---@param warning sim.Warning
+---@param run sim.Run
+---@return string
+local function source_of(warning, run)
+  if warning.count > 1 and warning["same-count"] == warning.count then
+    return ("%s%s nodes logged this warning"):format(
+      warning.count == run.opts.node_count and "All " or "", format.whole(warning.count))
+  end
+  return (warning.count > 1 and format.whole(warning.count) .. ", first: " or "") .. warning.node
+    .. (warning.time and " at " .. format.seconds(warning.time) or "")
+end
+
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@param add sim.AddRow
@@ -93,14 +109,14 @@ local function add_warnings(run, decision, add)
   local is_quoted = {}
   for _, warning in ipairs(run.warnings) do
     local is_harmless = warning.kind == misreads.FIELDS and decision.mark == "VALID"
+      or warning.kind == incidents.LABELS["disconnected graph"] -- it has a row if it is the cause
     if warning.text ~= crash and not warning["our-limit"] and not is_harmless then
-      local count = warning.count > 1 and format.whole(warning.count) .. ", first: " or ""
-      local when = warning.time and " at " .. format.seconds(warning.time) or ""
       local log = lists.contains(FROM_LOGS, warning.kind) and "node-logs/" .. warning.node .. ".log"
       add((warning.kind:gsub("^%l", string.upper)),
         lists.contains(REMARKS, warning.kind) and "remark" or "warning",
-        count .. warning.node .. when .. ": " .. printable(warning.text),
-        { kind = warning.kind, log = log or nil, quote = log and warning.text or nil })
+        source_of(warning, run) .. ": " .. printable(warning.text),
+        { kind = warning.kind, log = log or nil,
+          quote = log and (script_errors.split(warning.text) or warning.text) or nil })
       for _, line in ipairs(warning.excerpt or {}) do
         if not is_quoted[line] then
           add("", "remark", line, { kind = "excerpt" })
@@ -125,9 +141,14 @@ local function of_nodes(run, decision)
     table.insert(rows, { label = label, severity = severity, text = text, about = "nodes",
       kind = more.kind, log = more.log, case = more.case, quote = more.quote })
   end
+  local known = causes.find(run, decision)
+  if known and known.incident.kind == "disconnected graph" then
+    add("Graph", "error", known.sentence, { kind = incidents.label(known.incident) })
+  end
   for _, found in ipairs(run.findings) do
     local problem = found.evidence.problem
-    if problem and not problem["our-limit"] then -- else the limit says the same
+    local is_repeated = problem and (problem["our-limit"] or known and known.explains == problem)
+    if problem and not is_repeated then
       add("Nodes", "error", ("%s at %s: %s"):format(problem.node, format.seconds(problem.time),
         printable(problem.brief or problem.text)),
         { kind = "problem", log = problem.log, quote = problem.headline })
@@ -211,7 +232,7 @@ local function of_pending(run, decision)
   for i, of in ipairs(is_due and { table.unpack(run.pending, 1, PENDING) } or {}) do
     local rest = i == PENDING and run.pending[i + 1]
       and (", and more at %s"):format(format.count(#run.pending - i, "line")) or ""
-    rows[i] = { label = i == 1 and ("Pending at %.0f s"):format(of.time / 1e9) or "",
+    rows[i] = { label = i == 1 and "Timers and tasks still waiting at the end" or "",
       text = pending.describe(of) .. rest, severity = "remark", about = "scripts",
       kind = "pending" }
   end

@@ -43,13 +43,48 @@ function words.slow_reply(_, run)
     slow.seconds, slow.timeout)
 end
 
+--- Says what kind of limit a run has missed, such as "too slow".
+---@param found sim.Finding with the code "over the limits"
+---@return string
+function words.shortfall(found)
+  local missed = found.evidence.missed or {}
+  local is_slow = lists.find(missed, function(row) return row.key ~= "servers" end)
+  if is_slow and missed[1].key == "servers" then
+    return "too slow and too many messages"
+  end
+  return is_slow and "too slow" or "too many messages"
+end
+
+--- Names the challenge whose limits a run has missed, without the figures.
+---@param found sim.Finding
+---@return string
+function words.brief_limits(found)
+  return found.evidence.summary
+    or ("%s for challenge %s"):format(words.shortfall(found), found.location)
+end
+
 ---@param found sim.Finding
 ---@return string
 function words.limits(found)
-  return found.evidence.summary or ("over the limits of %s: %s"):format(found.location,
+  return found.evidence.summary or ("%s: %s"):format(words.brief_limits(found),
     table.concat(lists.map(found.evidence.missed, function(row)
-      return ("%s %s (limit %s)"):format(row.label, row.value, row.limit)
+      return ("%s %s%s (limit %s%s)"):format(row.name, row.value, row.unit, row.limit, row.unit)
     end), "; "))
+end
+
+---@param run sim.Run
+---@param options string those of the longer wait
+---@return string
+local function waited_in_vain(run, options)
+  local wait, workload = assert(run.wait), run.results.workload
+  local quiet_time = wait.options["quiet-time"]
+  if wait.crash then
+    return ("The run also fails with %s: %s"):format(options, format.clean(wait.crash))
+  elseif quiet_time and workloads.get(run.workload).spreads
+    and (workload["lost-count"] or 0) > 0 then
+    return ("The values were still missing after %g s."):format(quiet_time)
+  end
+  return ("The run also fails with %s."):format(options)
 end
 
 --- Says which options allow a delay, or how long the run has waited in vain.
@@ -82,8 +117,7 @@ function words.rows(run)
   end
   if options and not (wait.delay or gap) then
     add("Waited", timing.had_long_outage(run) and "options" or "history",
-      ("It does not pass with %s either%s"):format(options,
-        wait.crash and ": " .. format.clean(wait.crash) or "."))
+      waited_in_vain(run, options), "waited")
   end
   return rows
 end

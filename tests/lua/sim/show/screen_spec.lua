@@ -153,8 +153,8 @@ describe("the screen", function()
     h:did(10, "n1", "broadcast", 1)
     h:did(20, "n2", "read", nil, { 1, 1, 99 })
     local text = render(h.ops)
-    has(text, "! VALID for Maelstrom, which overlooks a defect: 1 value is twice in one read, "
-      .. "1 value was read that nobody sent Twice")
+    has(text, "! WARNING VALID in Maelstrom, which overlooks a defect: "
+      .. "1 value is twice in one read, 1 value was read that nobody sent Twice")
     has(text, "value 1: 2 times in the read at n2 at 0.021 s.")
     has(text, "Never sent 99")
   end)

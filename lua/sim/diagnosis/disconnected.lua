@@ -1,0 +1,37 @@
+--- Records that the graph which a script has built for itself has several separate parts.
+
+local checks = require "hearsay.internal.graph.checks"
+local declared = require "sim.graph.declared"
+local incidents = require "sim.record.incidents"
+local lists = require "sim.base.lists"
+
+-- Returns the links of the script's graph. Returns nil if the values may have other routes: the
+-- script has a second graph, or a node has not built its part, or the values took other links.
+---@param run sim.Run
+---@return sim.graph.Neighbours?
+local function only_graph(run)
+  local used = run.spread and run.spread.graph
+  local found, file = declared.of(run.world), run.cluster.graph_files[1]
+  if run.opts.mix or not found.is_own or declared.is_set_aside(found)
+    or used and used["leaves-chosen"] then
+    return nil
+  end
+  local neighbours = file and file.graph.neighbours or declared.neighbours(run.world)
+  if not neighbours or declared.graph_count(run.world) > 1
+    or lists.find(run.opts.nodes, function(id) return not neighbours[id] end) then
+    return nil
+  end
+  return neighbours
+end
+
+--- Adds the incident "disconnected graph" to a run that has ended, while its world is still open.
+---@param run sim.Run
+return function(run)
+  local neighbours, ids = only_graph(run), run.opts.nodes
+  local parts = neighbours and checks.parts(checks.both_ways(neighbours, ids), ids) or {}
+  if parts[2] then
+    incidents.add(run, { kind = "disconnected graph", node = parts[1][1],
+      text = ("It has %d separate parts. For example, %s cannot reach %s."):format(#parts,
+        parts[1][1], parts[2][1]) })
+  end
+end

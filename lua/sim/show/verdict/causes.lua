@@ -1,0 +1,72 @@
+--- The mistakes that lead the headline of an invalid run: an error in the script, or a graph that
+--- is not connected. The user should fix these first, so their symptoms come after them.
+
+local finding = require "sim.verdict.finding"
+local format = require "sim.base.format"
+local incidents = require "sim.record.incidents"
+local script_errors = require "sim.diagnosis.script_errors"
+
+---@class sim.KnownCause
+---@field incident sim.Incident
+---@field phrase string the start of the headline
+---@field sentence string says more about it
+---@field explains sim.Problem? the early end of the run, if that only repeats the error
+
+local causes = {}
+
+---@param run sim.Run
+---@param incident sim.Incident
+---@return string
+local function where_raised(run, incident)
+  local count = incident.node_count or 1 -- runs of earlier releases do not have it
+  if count == 1 then
+    return incident.node
+  elseif count == run.opts.node_count then
+    return ("all %s nodes"):format(format.whole(count))
+  end
+  return ("%s of %s nodes"):format(format.whole(count), format.whole(run.opts.node_count))
+end
+
+---@param run sim.Run
+---@param decision sim.Decision
+---@return sim.KnownCause?
+local function script_error(run, decision)
+  local found = finding.first(decision.findings, "script error")
+  local fatal = finding.fatal(decision.findings)
+  local incident, problem = found and found.evidence.incident, fatal and fatal.evidence.problem
+  if not (found and incident) or problem and problem.crash then -- a crash names its own error
+    return nil
+  end
+  local located, origin = script_errors.split(incident.text)
+  local subject = origin and origin:gsub("^%l", string.upper) .. " failed" or "This error occurred"
+  return { incident = incident, phrase = located or assert(found.evidence.summary),
+    sentence = ("%s on %s."):format(subject, where_raised(run, incident)),
+    explains = problem and problem.text:find(incident.text, 1, true) and problem or nil }
+end
+
+---@param run sim.Run
+---@param decision sim.Decision
+---@return sim.KnownCause?
+local function disconnected_graph(run, decision)
+  local incident = incidents.first(run, "disconnected graph")
+  local symptom = finding.symptom(decision.cause)
+  if incident and finding.first({ symptom }, "history", "diverged") then
+    return { incident = incident, phrase = "The graph is not connected", sentence = incident.text }
+  end
+  return nil
+end
+
+--- Returns nil unless the run is invalid and has such a mistake. A broken invariant and a node that
+--- is stuck say more than these.
+---@param run sim.Run
+---@param decision sim.Decision
+---@return sim.KnownCause?
+function causes.find(run, decision)
+  if decision.mark ~= "INVALID"
+    or finding.first({ decision.cause }, "broken fact", "script error", "stuck") then
+    return nil
+  end
+  return script_error(run, decision) or disconnected_graph(run, decision)
+end
+
+return causes
