@@ -101,6 +101,12 @@ describe("a recorded run", function()
     assert.matches("variables:\n  sums = {x = [%d.]+, add = function}\n$", description)
   end)
 
+  it("leaves out a class, but not a table that has data beside a function", function()
+    local _, description = steps_of("local Class, mixed = {}, { f = print, n = 1 } "
+      .. "Class.__index, Class.new = Class, print", "Class.new(mixed)")
+    assert.matches("variables:\n  mixed = {n = 1, f = function}\n$", description)
+  end)
+
   it("has a callback before the message that it decides", function()
     assert.matches("returns 5\n3 %b|| sends cas",
       (steps_of("", 'require("hearsay.kv").lin:update("k", function()\nreturn 2 + 3\nend, 0)')))

@@ -76,6 +76,11 @@ void snapshot_context_free(struct snapshot_context *c)
   map_free(&c->classes);
 }
 
+int snapshot_has_no_data(const struct snapshot_context *c, lua_State *L)
+{
+  return lua_isfunction(L, -1) || map_get(&c->modules, address_of(L, -1)) != NULL;
+}
+
 /* These two have an object and its metatable at the top. */
 static uintptr_t classify_table(lua_State *L)
 {
@@ -104,7 +109,7 @@ static uintptr_t classify_userdata(lua_State *L, struct snapshot_context *contex
 static uintptr_t class_of(struct copier *c)
 {
   lua_State *L = c->L;
-  if (map_get(&c->context->modules, address_of(L, -1)) != NULL)
+  if (snapshot_has_no_data(c->context, L))
     return CLASS_CODE;
   if (!lua_getmetatable(L, -1))
     return CLASS_DATA;
@@ -245,7 +250,7 @@ static void copy_table(struct copier *c, struct snapshot_entry *e, int depth)
 static void copy_library_object(struct copier *c, struct snapshot_entry *e, int depth)
 {
   lua_State *L = c->L;
-  if (map_get(&c->context->modules, e->value.bits) == NULL)
+  if (!snapshot_has_no_data(c->context, L))
     for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1), c->context->work++)
       if (lua_type(L, -1) == LUA_TUSERDATA && class_of(c) >= CLASS_COLLECTION) {
         copy(c, atom_at(c, -2), depth + 1);
@@ -324,6 +329,19 @@ int snapshot_take(struct snapshot *s, struct snapshot_context *c, lua_State *L)
     return -1;
   copy(&copier, (struct snapshot_atom){0}, 0);
   return copier.result;
+}
+
+int snapshot_is_code(const struct snapshot *s)
+{
+  const struct snapshot_entry *root = snapshot_root(s);
+  if (root->value.type != SNAPSHOT_TABLE)
+    return root->value.type == SNAPSHOT_CODE;
+  for (const struct snapshot_entry *e = root + 1; e < root + root->span; e += e->span) {
+    const int is_meta = e->key.length >= 2 && memcmp(s->texts.data + e->key.start, "__", 2) == 0;
+    if (e->value.type != SNAPSHOT_CODE && !is_meta)
+      return 0;
+  }
+  return root->span > 1;
 }
 
 int snapshot_is_message(const struct snapshot *s)

@@ -60,6 +60,13 @@ int snapshot_context_init(struct snapshot_context *c, struct node *n, lua_State 
 /* Replaces `s` by a copy of the value at the top. */
 int snapshot_take(struct snapshot *s, struct snapshot_context *c, lua_State *L);
 
+/* Whether the value at the top is a function or one of our modules, which never hold data. */
+int snapshot_has_no_data(const struct snapshot_context *c, lua_State *L);
+
+/* Whether a snapshot is of code, which is not worth showing: a value that can hold no data, an
+ * object of the library, or a class or module of the script that has only functions so far. */
+int snapshot_is_code(const struct snapshot *s);
+
 /* Whether it has exactly the fields of the message that a handler gets. */
 int snapshot_is_message(const struct snapshot *s);
 

@@ -1,28 +1,18 @@
 #include "sim/recorder/task_dump.h"
 
+#include "node/inspect/snapshot.h"
 #include "node/inspect/stacks.h"
 #include "node/task.h"
 
-enum { MAX_FRAMES = 40, SLOTS = 4 };
+enum { MAX_FRAMES = 40, SLOTS = 12 };
 
 struct printer {
   lua_State *L;
   struct bytes *to;
   int result;
+  struct snapshot_context context;
+  struct snapshot upvalue; /* only its first level, to see whether it is code */
 };
-
-/* Whether the value at the top is a function, or a table with one, as a module is. */
-static int is_code(lua_State *L)
-{
-  if (!lua_istable(L, -1))
-    return lua_isfunction(L, -1);
-  for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1))
-    if (lua_isfunction(L, -1)) {
-      lua_pop(L, 2);
-      return 1;
-    }
-  return 0;
-}
 
 static void put_variable(struct printer *p, const char *kind, const char *name)
 {
@@ -44,7 +34,8 @@ static void put_frame(struct printer *p, lua_Debug *frame)
     lua_pop(p->L, 1);
   }
   for (int i = 1; is_lua && (name = lua_getupvalue(p->L, -1, i)) != NULL; i++) {
-    if (!is_code(p->L))
+    p->result |= snapshot_take(&p->upvalue, &p->context, p->L);
+    if (p->result == 0 && !snapshot_is_code(&p->upvalue))
       put_variable(p, "upvalue", name);
     lua_pop(p->L, 1);
   }
@@ -53,10 +44,13 @@ static void put_frame(struct printer *p, lua_Debug *frame)
 
 static int put_stack(lua_State *co, struct bytes *to)
 {
-  struct printer p = {co, to, 0};
+  struct printer p = {.L = co, .to = to};
   lua_Debug frame;
   if (!lua_checkstack(co, SLOTS))
     return -1;
+  p.result = snapshot_context_init(&p.context, node_of(co), co);
+  p.context.depth = 2;
+  p.context.opens_protocols = 1;
   for (int level = 0; lua_getstack(co, level, &frame); level++) {
     if (level == MAX_FRAMES) {
       p.result |= bytes_append_slice(to, SLICE("  ..\n"));
@@ -64,6 +58,8 @@ static int put_stack(lua_State *co, struct bytes *to)
     }
     put_frame(&p, &frame);
   }
+  snapshot_free(&p.upvalue);
+  snapshot_context_free(&p.context);
   return p.result;
 }
 

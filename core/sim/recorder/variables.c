@@ -84,13 +84,6 @@ static void note_extent(struct search *s, struct extent function)
     s->functions[s->function_count++] = function;
 }
 
-static int is_code(const struct variables *v)
-{
-  return lua_isfunction(v->stack, -1) ||
-         (lua_istable(v->stack, -1) &&
-          map_get(&v->context.modules, (uintptr_t)lua_topointer(v->stack, -1)) != NULL);
-}
-
 /* If closures of one function each have their own upvalue of a name, that is a local of a loop or
  * of a call. Then this also takes the first one back. */
 static int is_one_of_many(struct search *s, struct extent function, const char *name, void *id)
@@ -133,8 +126,9 @@ static void take_upvalues(struct search *s, struct extent function)
       return;
   for (int i = 1, holder = 0; (name = lua_getupvalue(L, -1, i)) != NULL; i++) { // function value
     void *id = lua_upvalueid(L, -2, i);
-    if (!is_code(s->found) && map_get(&s->upvalues, (uintptr_t)id) == NULL &&
-        !has_twin(s->found, name) && !is_one_of_many(s, function, name, id)) {
+    if (!snapshot_has_no_data(&s->found->context, L) &&
+        map_get(&s->upvalues, (uintptr_t)id) == NULL && !has_twin(s->found, name) &&
+        !is_one_of_many(s, function, name, id)) {
       s->result |= map_set(&s->upvalues, (uintptr_t)id, s);
       holder = holder != 0 ? holder : hold(s, -2);
       add(s->found, "", name,
@@ -245,7 +239,7 @@ static void take_fields(struct search *s, const char *prefix, const char *const 
   lua_State *L = s->found->stack;
   int holder = 0;
   for (lua_pushnil(L); lua_next(L, -2) != 0; lua_pop(L, 1)) { // table name value
-    int is_scripts = lua_type(L, -2) == LUA_TSTRING && !is_code(s->found);
+    int is_scripts = lua_type(L, -2) == LUA_TSTRING && !snapshot_has_no_data(&s->found->context, L);
     for (size_t i = 0; is_scripts && ours[i] != NULL; i++)
       is_scripts = strcmp(lua_tostring(L, -2), ours[i]) != 0;
     if (!is_scripts)
@@ -348,7 +342,7 @@ int variables_describe(struct node *n, struct bytes *to)
   v.context.is_thorough = 1;
   for (size_t i = 0; i < v.count && result == 0; i++) {
     result = variables_copy(&v, i, &value);
-    if (result != 0 || snapshot_root(&value)->value.type == SNAPSHOT_CODE)
+    if (result != 0 || snapshot_is_code(&value))
       continue;
     result |= bytes_format(to, "%s  %s = ", heading, v.all[i].name);
     result |= snapshot_print(&value, snapshot_root(&value), VALUE_BYTES, to);

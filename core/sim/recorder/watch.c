@@ -67,27 +67,14 @@ static void keep_scratch(struct watch *w, struct snapshot *kept)
   w->scratch = before;
 }
 
-/* Whether it is a class or a module without data: a table of functions, perhaps with __index. */
-static int has_only_code(const struct snapshot *s)
-{
-  const struct snapshot_entry *root = snapshot_root(s);
-  for (const struct snapshot_entry *e = root + 1; e < root + root->span; e++) {
-    const struct slice key = {s->texts.data + e->key.start, e->key.length};
-    if (e->value.type != SNAPSHOT_CODE && !slice_equal(key, SLICE("__index")))
-      return 0;
-  }
-  return root->span > 1 && root->value.type == SNAPSHOT_TABLE;
-}
-
 /* A new name for code or for the handler's message is no news. */
 static void compare(struct look l, struct snapshot *kept)
 {
   struct watch *w = l.watch;
   if (w->text->result != 0)
     return;
-  const int is_code = snapshot_root(&w->scratch)->value.type == SNAPSHOT_CODE ||
-                      (l.scope == SCOPE_VARIABLE && has_only_code(&w->scratch));
-  if (kept->entries.length > 0 || !(is_code || snapshot_is_message(&w->scratch)))
+  if (kept->entries.length > 0 ||
+      !(snapshot_is_code(&w->scratch) || snapshot_is_message(&w->scratch)))
     w->text->result |= snapshot_changes(kept, &w->scratch, write_change, &l);
   keep_scratch(w, kept);
 }
