@@ -12,6 +12,7 @@ struct timer {
   int64_t period_us; /* 0: runs once */
   double jitter;
   int has_failed; /* its function could not be called, and the log says so */
+  int is_cancelled;
 };
 
 enum { RETRY_US = 10000 };
@@ -92,8 +93,19 @@ void timer_cancel(lua_State *L)
   t->period_us = 0;
   if (t->waiter.item.sequence == 0)
     return;
+  t->is_cancelled = 1;
   heap_remove(&t->node->waiting, &t->waiter.item);
   release(L, t);
+}
+
+enum timer_state timer_state(lua_State *L, int index)
+{
+  const struct timer *t = luaL_testudata(L, index, TIMER_TYPE);
+  if (t == NULL)
+    return TIMER_NONE;
+  if (t->waiter.item.sequence != 0)
+    return TIMER_PENDING;
+  return t->is_cancelled ? TIMER_CANCELLED : TIMER_FIRED;
 }
 
 void timer_each(struct node *n, void (*fn)(void *ctx, struct timer_view timer), void *ctx)

@@ -16,6 +16,12 @@ void timer_push(struct node *n, lua_State *L, int index, int64_t delay_us, int64
 /* Cancels the timer at index 1 if it is pending. Raises if the value is not a timer. */
 void timer_cancel(lua_State *L);
 
+enum timer_state { TIMER_NONE, TIMER_PENDING, TIMER_FIRED, TIMER_CANCELLED };
+
+/* Returns the state of the timer at `index`, or TIMER_NONE if the value is not a timer. Its function
+ * is its user value. Makes no Lua object. */
+enum timer_state timer_state(lua_State *L, int index);
+
 struct timer_view {
   int64_t due_us;
   int64_t period_us; /* 0: runs once */

@@ -107,6 +107,14 @@ describe("a recorded run", function()
     assert.matches("variables:\n  mixed = {n = 1, f = function}\n$", description)
   end)
 
+  it("names a timer by its line, and says whether it has fired or was cancelled", function()
+    local text, description = steps_of("local a, b, c", "a = node.after(0.1, function() end)\n"
+      .. "b = node.every(9, function() end)\nc = node.after(9, function() end)\nc:cancel()")
+    has(text, "| a = timer from line 3\n")
+    has(description, "a = timer from line 3, already fired\n  b = timer from line 4\n"
+      .. "  c = timer from line 5, cancelled\n")
+  end)
+
   it("has a callback before the message that it decides", function()
     assert.matches("returns 5\n3 %b|| sends cas",
       (steps_of("", 'require("hearsay.kv").lin:update("k", function()\nreturn 2 + 3\nend, 0)')))

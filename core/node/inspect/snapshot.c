@@ -1,9 +1,13 @@
 #include "node/inspect/snapshot.h"
 
 #include "base/hash.h"
+#include "node/timer.h"
+#include "script/frames.h"
 #include "script/lazy.h"
 
 #include <lauxlib.h>
+
+#include <stdio.h>
 
 enum { MAX_FIELDS = 1000, MAX_ENTRIES = 8000, MAX_TEXT_BYTES = 80, MAX_HASHED_BYTES = 4096 };
 enum { MAX_COUNTED = 20000000, LONG_TEXT_BYTES = 200 };
@@ -277,6 +281,25 @@ static void copy_lazy_list(struct copier *c, struct snapshot_entry *e)
   e->count = 1;
 }
 
+/* Names the timer at the top by the line of its function. It keeps its address as its identity, so
+ * firing does not count as a change of the variable that holds it. */
+static void copy_timer(struct copier *c, struct snapshot_entry *e)
+{
+  static const char *const states[] = {
+    [TIMER_PENDING] = "", [TIMER_FIRED] = ", already fired", [TIMER_CANCELLED] = ", cancelled"};
+  const char *state = states[timer_state(c->L, -1)];
+  char text[64];
+  lua_Debug function;
+  lua_getiuservalue(c->L, -1, 1);
+  (void)lua_getinfo(c->L, ">S", &function);
+  if (frames_is_scripts(&function))
+    (void)snprintf(text, sizeof text, "timer from line %d%s", function.linedefined, state);
+  else
+    (void)snprintf(text, sizeof text, "timer%s", state);
+  e->value = text_atom(c, SNAPSHOT_WORDS, slice_of(text));
+  e->value.bits = address_of(c->L, -1);
+}
+
 static int call_tostring(lua_State *L)
 {
   (void)luaL_tolstring(L, 1, NULL);
@@ -316,6 +339,8 @@ static void copy(struct copier *c, struct snapshot_atom key, int depth)
     copy_table(c, &e, depth);
   else if (class >= CLASS_COLLECTION)
     copy_collection(c, &e, class - CLASS_COLLECTION);
+  else if (timer_state(c->L, -1) != TIMER_NONE)
+    copy_timer(c, &e);
   e.span = (uint32_t)(entry_count(c) - place);
   memcpy(c->to->entries.data + place * sizeof e, &e, sizeof e);
 }

@@ -21,6 +21,13 @@ static void print_scratch(struct watch *w)
     snapshot_print(&w->scratch, snapshot_root(&w->scratch), VALUE_BYTES, &w->printed);
 }
 
+static void write_whole(struct watch *w)
+{
+  w->printed.length = 0;
+  print_scratch(w);
+  step_text_string(w->text, "whole", bytes_slice(&w->printed));
+}
+
 /* Notes a changed field. Returns whether another name has reported it already. */
 static int is_told(struct watch *w, uint64_t field)
 {
@@ -52,11 +59,8 @@ static void write_change(void *ctx, struct snapshot_change change)
   step_text_string(w->text, "path", change.path);
   step_text_string(w->text, "value", change.value);
   step_text_flag(w->text, "is_state", is_state(l, change));
-  if (l->scope == SCOPE_VARIABLE) {
-    w->printed.length = 0;
-    print_scratch(w);
-    step_text_string(w->text, "whole", bytes_slice(&w->printed));
-  }
+  if (l->scope == SCOPE_VARIABLE)
+    write_whole(w);
 }
 
 static void keep_scratch(struct watch *w, struct snapshot *kept)
@@ -73,9 +77,16 @@ static void compare(struct look l, struct snapshot *kept)
   struct watch *w = l.watch;
   if (w->text->result != 0)
     return;
+  const size_t events = w->text->events;
   if (kept->entries.length > 0 ||
       !(snapshot_is_code(&w->scratch) || snapshot_is_message(&w->scratch)))
     w->text->result |= snapshot_changes(kept, &w->scratch, write_change, &l);
+  if (l.scope == SCOPE_VARIABLE && kept->entries.length > 0 && w->text->events == events &&
+      kept->texts.length != w->scratch.texts.length) { /* one of its timers has ended */
+    step_text_event(w->text, "update", NULL);
+    step_text_string(w->text, "name", slice_of(l.name));
+    write_whole(w);
+  }
   keep_scratch(w, kept);
 }
 

@@ -10,10 +10,11 @@ local lists = require "sim.base.lists"
 ---@field call integer? tells apart the calls of a task that are under way; 0 if it is not known
 
 ---@alias sim.ActionKind "load"|"call"|"line"|"return"|"set"|"add"|"send"|"raise"|"cut"
----  |"request"|"sleep"|"wait"|"end"
+---  |"update"|"request"|"sleep"|"wait"|"end"
 
 --- One thing that a step does. Its last one is a request, a sleep, a wait or the end of the task.
 --- "load" is a line of the main part. After "cut", lines are missing until a new one runs.
+--- "update" only has the new text of a variable whose timer has fired or was cancelled.
 ---@class sim.Action: sim.Place
 ---@field kind sim.ActionKind
 ---@field name string? of a variable

@@ -20,7 +20,7 @@ local lists = require "sim.base.lists"
 ---@field count integer of the actions so far
 ---@field changers table<string, sim.StepRow> by variable, the row that has changed it last
 
-local SILENT = { load = true, request = true, ["end"] = true }
+local SILENT = { load = true, update = true, request = true, ["end"] = true }
 
 -- Lua goes back and forth between the lines of one statement. Returns the row that it is back at.
 ---@param call sim.StepRow[]
