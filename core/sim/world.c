@@ -61,6 +61,7 @@ void world_free(struct world *w)
   chunks_free(w->chunks);
   tally_free(&w->profile);
   bytes_free(&w->steps.text);
+  code_lines_free(&w->steps.code);
   bytes_free(&w->modules.path);
   tally_free(&w->modules.loaded);
   tally_free(&w->modules.missing);

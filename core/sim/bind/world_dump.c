@@ -159,7 +159,8 @@ static void set_string(lua_State *L, const char *name, const char *value)
 
 /*** The steps since `record_steps`.
  * @treturn string a line of JSON for each
- * @treturn table the limits that the record has met */
+ * @treturn table the limits that the record has met
+ * @treturn string the lines that have code: see core/sim/recorder/code_lines.h */
 static int steps(lua_State *L)
 {
   const struct steps_record *r = &world_check(L)->world->steps;
@@ -172,7 +173,8 @@ static int steps(lua_State *L)
   lua_setfield(L, -2, "has_lines");
   lua_pushboolean(L, r->has_large_tables);
   lua_setfield(L, -2, "has_large_tables");
-  return 2;
+  push_bytes(L, &r->code.text);
+  return 3;
 }
 
 /*** The first lines at which tasks of scripts have died of an error such as a time-out.

@@ -212,6 +212,11 @@ static void follow(lua_State *L, lua_Debug *event)
       follow_other_return(s, L);
     return;
   }
+  if (event->event == LUA_HOOKCALL || event->event == LUA_HOOKTAILCALL) {
+    (void)lua_getinfo(L, "f", event);
+    code_lines_add(&s->record->code, L, event);
+    lua_pop(L, 1);
+  }
   const int is_new = is_new_line(s, event);
   if (is_new && s->is_loading) {
     set_place(&s->at, event, event->currentline);
@@ -411,7 +416,7 @@ void steps_note_loaded(struct node *n)
     return;
   s->is_loading = 0;
   if (s->record->blind_us == 0) {
-    s->text.result |= variables_find(&s->watch.variables, n);
+    s->text.result |= variables_find(&s->watch.variables, n, &s->record->code);
     s->watch.has_large_tables = s->watch.variables.is_partial;
     watch_variables(&s->watch, NULL);
   }

@@ -8,6 +8,7 @@
 #define HEARSAY_SIM_RECORDER_STEPS_H
 
 #include "node/node_data.h"
+#include "sim/recorder/code_lines.h"
 
 /* The record of a cluster. Its owner fills the first five fields. */
 struct steps_record {
@@ -17,6 +18,7 @@ struct steps_record {
   uint64_t effort; /* multiplies the limits of size and work */
 
   struct bytes text;
+  struct code_lines code;
   uint64_t work, serial;
   /* Since when the hook is off, variables are not watched, and nothing is recorded; or 0. */
   int64_t coarse_us, blind_us, full_us;

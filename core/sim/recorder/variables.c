@@ -40,6 +40,7 @@ struct extent {
 
 struct search {
   struct variables *found;
+  struct code_lines *code;
   void (*take)(struct search *s, struct extent function); /* which is at the top */
   struct map depths;   /* by address: the least depth at which it was visited */
   struct map upvalues; /* the ids of those that are known */
@@ -147,6 +148,8 @@ static void visit_function(struct search *s, uintptr_t depth)
   lua_Debug info;
   lua_pushvalue(L, -1);
   (void)lua_getinfo(L, ">S", &info);
+  if (frames_is_scripts(&info) && s->code != NULL)
+    code_lines_add(s->code, L, &info);
   if (frames_is_scripts(&info))
     s->take(s, (struct extent){info.source, info.linedefined, info.lastlinedefined});
   for (int i = 1; lua_getupvalue(L, -1, i) != NULL; i++)
@@ -289,9 +292,9 @@ static void tell_namesakes_apart(struct variables *v)
   }
 }
 
-int variables_find(struct variables *v, struct node *n)
+int variables_find(struct variables *v, struct node *n, struct code_lines *code)
 {
-  struct search s = {.found = v};
+  struct search s = {.found = v, .code = code};
   *v = (struct variables){0};
   if (variables_prepare(n) != 0)
     return -1;
@@ -338,7 +341,7 @@ int variables_describe(struct node *n, struct bytes *to)
   struct variables v;
   struct snapshot value = {0};
   const char *heading = "variables:\n";
-  int result = variables_find(&v, n);
+  int result = variables_find(&v, n, NULL);
   v.context.is_thorough = 1;
   for (size_t i = 0; i < v.count && result == 0; i++) {
     result = variables_copy(&v, i, &value);

@@ -6,6 +6,7 @@
 #define HEARSAY_SIM_RECORDER_VARIABLES_H
 
 #include "node/inspect/snapshot.h"
+#include "sim/recorder/code_lines.h"
 
 enum { VARIABLES_MAX = 200 };
 
@@ -31,8 +32,8 @@ struct variables {
 int variables_prepare(struct node *n);
 
 /* Call it between turns. Returns 0, or -1 on out of memory; call variables_free in both cases, and
- * free the latest search of a node first. */
-int variables_find(struct variables *v, struct node *n);
+ * free the latest search of a node first. Unless `code` is NULL, it gets the functions that it meets. */
+int variables_find(struct variables *v, struct node *n, struct code_lines *code);
 
 /* Copies the value of all[index]. Returns 0, or -1 on out of memory. */
 int variables_copy(struct variables *v, size_t index, struct snapshot *to);

@@ -49,6 +49,7 @@ local lists = require "sim.base.lists"
 ---@field list sim.ScriptStep[] in their true order
 ---@field sender table<integer, sim.ScriptStep> by the id of a message
 ---@field request_of table<sim.Operation, sim.Message>
+---@field code table<string, table<integer, true>> by file, lines that are known to have instructions
 ---@field coarse_us integer? from then on, lines were not recorded
 ---@field blind_us integer? from then on, variables were not watched
 ---@field full_us integer? from then on, nothing was recorded
@@ -118,7 +119,12 @@ end
 ---@param journal sim.Journal
 ---@return sim.Steps
 function steps.read(run, journal)
-  local text, self = run.world:steps()
+  local text, self, code = run.world:steps()
+  self.code = {}
+  for line, file in code:gmatch("(%d+) ([^\n]*)") do
+    self.code[file] = self.code[file] or {}
+    self.code[file][tonumber(line)] = true
+  end
   for _, name in ipairs({ "coarse_us", "blind_us", "full_us" }) do
     self[name] = self[name] > 0 and self[name] - run.start_us or nil
   end

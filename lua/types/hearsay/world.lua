@@ -591,6 +591,7 @@ function a_world:record_steps(has_lines, effort) end
 ---The steps since `record_steps`.
 ---@return string # a line of JSON for each
 ---@return table # the limits that the record has met
+---@return string # the lines that have code: see core/sim/recorder/code_lines.h
 function a_world:steps() end
 
 ---The first lines at which tasks of scripts have died of an error such as a time-out.

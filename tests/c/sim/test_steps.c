@@ -36,6 +36,7 @@ static void end(struct fixture *f)
 {
   steps_stop(f->node.node);
   bytes_free(&f->record.text);
+  code_lines_free(&f->record.code);
   bytes_free(&f->text);
   fixture_drop(&f->node);
 }

@@ -240,7 +240,7 @@ local function tell_script(self, record)
   local told = tell_outline(self, teller)
   tell_messages(self, teller, self.passing)
   local closing = script.tell({ record = record, focus = focus_of(run, self.proof), told = told,
-    source = sources.new(run.opts.program.words[1]), add = self.add, places = places })
+    source = sources.new(run, record), add = self.add, places = places })
   tell_outcome(self)
   tell_background(self)
   sort(self.events, RANKS_WITH_STEPS, places)

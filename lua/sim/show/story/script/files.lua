@@ -10,14 +10,6 @@ local sorted = require "hearsay.sorted"
 ---@field text string[] its lines
 ---@field unrun integer[]? the lines that never ran, if the record has all that did
 
--- Lua has no instruction for some lines, such as the head of a function.
----@param line sim.SourceLine
----@return boolean
-local function can_run(line)
-  return not (line.is_empty or line.quote:find("^#!") or line.quote:find("%f[%w_]function%f[^%w_]")
-    or line.quote:find("^local [%w_, ]*$") or line.quote:find("^while true do"))
-end
-
 ---@param record sim.Steps
 ---@param source sim.Source
 ---@return sim.StoryFile[]
@@ -37,7 +29,7 @@ return function(record, source)
     local name, text, unrun = source:name(path), json.array(), json.array()
     for number, line in ipairs(source:lines(path)) do
       text[number] = line.text
-      if not ran[path][number] and can_run(line) then
+      if line.is_code and not ran[path][number] then
         table.insert(unrun, number)
       end
     end

@@ -26,7 +26,7 @@ return function(run, until_us, width)
   local record = steps.read(run, journal.read(run))
   local problem = proofs.problem(run) -- without one, later probes are not in the journal
   until_us = math.min(until_us, math.max(run.duration_us, problem and problem.time // 1000 or 0))
-  local source = sources.new(run.opts.program.words[1])
+  local source = sources.new(run, record)
   local words = words_of.new(run, record, source, VALUE_COLUMNS)
   return lists.map(record.list, function(step)
     if step.time_us > until_us or not (step.is_scripts or step.message or step.events[2]) then

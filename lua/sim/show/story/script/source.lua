@@ -1,4 +1,5 @@
---- The user's files, as a story quotes them. The look of a line only decides its layout.
+--- The user's files, as a story quotes them. Lua itself says which lines have code. The look of a
+--- line only decides its layout.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -7,13 +8,15 @@ local system = require "sim.base.system"
 ---@class sim.SourceLine
 ---@field text string with its indentation
 ---@field quote string without it
----@field is_empty boolean it has no code, or only words such as `end` and `else`
+---@field is_empty boolean it has only words such as `end` and `else`, which are not worth a row
+---@field is_code boolean it has instructions, and is not empty
 ---@field is_branch boolean
 ---@field is_send boolean it only sends or returns a body, whose fields it does not compute
 ---@field opens integer the brackets that it leaves open
 
 ---@class sim.Source
 ---@field private script string
+---@field private code table<string, table<integer, true>>
 ---@field private files table<string, sim.SourceLine[]>
 local Source = {}
 Source.__index = Source
@@ -32,13 +35,15 @@ local function computes(body)
 end
 
 ---@param raw string
+---@param has_instructions boolean?
 ---@return sim.SourceLine
-local function line_of(raw)
+local function line_of(raw, has_instructions)
   local text = format.clean((raw:gsub("\t", "  ")))
   local quote = text:match("%S.*%S") or text:match("%S?$")
   local code = quote:gsub('"[^"]*"', '""'):gsub("%-%-.*", "")
-  return { text = text, quote = quote,
-    is_empty = not code:gsub("%w+", FILLERS):find("[^%s)},;]") or code:find("^end%s*,") ~= nil,
+  local is_empty = not code:gsub("%w+", FILLERS):find("[^%s)},;]") or code:find("^end%s*,") ~= nil
+  return { text = text, quote = quote, is_empty = is_empty,
+    is_code = has_instructions == true and not is_empty,
     is_branch = lists.contains(BRANCHES, code:match("^[%w_]+")),
     is_send = lists.find(SENDS, function(pattern) return code:find(pattern) end) ~= nil
       and not computes(code:match("{.*}")),
@@ -47,10 +52,12 @@ end
 
 local MISSING = line_of("(no source)")
 
----@param script string the path of the nodes' script
+---@param run sim.Run
+---@param record sim.Steps
 ---@return sim.Source
-function source.new(script)
-  return setmetatable({ script = script, files = {} }, Source)
+function source.new(run, record)
+  return setmetatable({ script = run.opts.program.words[1], code = record.code, files = {} },
+    Source)
 end
 
 ---@param file string
@@ -58,7 +65,10 @@ end
 function Source:lines(file)
   if not self.files[file] then
     local text = (system.read(file) or ""):gsub("\r\n?", "\n"):gsub("[^\n]$", "%0\n")
-    self.files[file] = lists.map(lists.matches(text, "([^\n]*)\n"), line_of)
+    self.files[file] = {}
+    for number, raw in ipairs(lists.matches(text, "([^\n]*)\n")) do
+      self.files[file][number] = line_of(raw, (self.code[file] or {})[number])
+    end
   end
   return self.files[file]
 end
@@ -94,7 +104,7 @@ end
 ---@return integer
 function Source:after(place)
   local lines, line = self:lines(place.file), place.line + 1
-  while lines[line] and lines[line].is_empty do
+  while lines[line] and not lines[line].is_code do
     line = line + 1
   end
   return line
