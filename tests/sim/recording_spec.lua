@@ -130,7 +130,7 @@ describe("a recorded run", function()
   it("cuts a set's list between its values", function()
     assert.matches("all = {100000,[%d,]*,1000%d%d,%.%.}", (steps_of(
       'local set = require("hearsay.seen").new() for i = 100000, 100040 do set:add(i) end',
-      "local all = set:values()")))
+      "local all = set:since(0)")))
   end)
 
   it("keeps values as text", function()
