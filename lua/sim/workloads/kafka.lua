@@ -366,9 +366,22 @@ local function explain_unseen(unseen, page, label)
   end
 end
 
+-- The errors of a kind, without those that only follow from a duplicate; nil if none is left.
+local function errors_of(result, name)
+  local found = result[name]
+  local derived = found and found["from-duplicate-count"]
+  if not derived then
+    return found
+  elseif derived == found.count then
+    return nil
+  end
+  return { count = found.count - derived,
+    errs = lists.filter(found.errs, function(err) return not err["from-duplicate"] end) }
+end
+
 local function count_errors(result, wrong)
   for _, kind in ipairs(kinds) do
-    local found = result[kind[1]]
+    local found = errors_of(result, kind[1])
     wrong[#wrong + 1] = found and format.count(found.count, kind[2], kind[3]) or nil
   end
 end
@@ -414,7 +427,7 @@ kafka.words = {
   end,
   explain = function(result, page)
     for _, kind in ipairs(kinds) do
-      local found = result[kind[1]]
+      local found = errors_of(result, kind[1])
       if found then
         (kind[5] and explain or explain_unseen)(found, page, kind[4], kind[5])
       end
@@ -460,7 +473,7 @@ end
 
 function kafka.defects(result, proof)
   for _, kind in ipairs(overlooked) do
-    local found = result[kind[1]]
+    local found = errors_of(result, kind[1])
     if found then
       proof:defect(kind[1], format.count(found.count, kind[2], kind[3]))
       explain(found, proof, kind[4], kind[5])

@@ -75,7 +75,8 @@ local function describe_errors(list)
       described[i][name] = describe(field)
     end
   end
-  return { count = #list, errs = described }
+  local derived = lists.filter(list, function(err) return err.fields["from-duplicate"] end)
+  return { count = #list, errs = described, ["from-duplicate-count"] = derived[1] and #derived }
 end
 
 -- Counts and lists unseen messages by key.

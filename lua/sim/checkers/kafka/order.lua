@@ -12,6 +12,9 @@
 -- A process keeps its place in the logs that an assign names again. In other logs it may start at
 -- any offset. Messages are compared by rank, see sim.checkers.kafka.versions, since logs may have
 -- gaps.
+--
+-- As in Jepsen, a message at several offsets has only one rank, so its neighbours seem to be out of
+-- order. Such an error has the field from-duplicate if the client saw the offsets in order.
 -- @module sim.checkers.kafka.order
 
 local order = {}
@@ -22,27 +25,29 @@ local function distance(earlier, later)
   return earlier.rank and later.rank and later.rank - earlier.rank or 1
 end
 
-local function report(errors, kind, earlier, later, ops)
+local function report(errors, kind, earlier, later, ops, are_offsets_right)
   local log, delta = later.log, distance(earlier, later)
   errors:add(kind, ops[#ops], {
     key = log.key, values = { earlier, later }, delta = delta, ops = ops,
     skipped = delta > 1 and table.move(log.by_rank, earlier.rank + 1, later.rank - 1, 1, {}) or nil,
-  }, math.abs(delta))
+    ["from-duplicate"] = are_offsets_right or nil,
+  }, are_offsets_right and -1 or math.abs(delta))
 end
 
 local function judge_poll(op, reads, last, errors)
   for _, read in ipairs(reads) do
     local before = last[read.log.key]
-    for _, message in ipairs(read.messages) do
+    for i, message in ipairs(read.messages) do
+      local rank = read.log.rank_of[read.pairs[i][1]] -- of the offset that this poll shows
       local delta = before and distance(before.message, message) or 1
       if delta ~= 1 and not (before.was_empty and delta < 1) then
         local kind = delta < 1 and "nonmonotonic-poll" or before.was_empty and "late-poll-skip"
           or "poll-skip"
         local is_within = before.op == op
         report(errors, is_within and "int-" .. kind or kind, before.message, message,
-          is_within and { op } or { before.op, op })
+          is_within and { op } or { before.op, op }, rank == before.rank + 1)
       end
-      before = { message = message, op = op }
+      before = { message = message, op = op, rank = rank }
     end
     last[read.log.key] = before
   end
@@ -56,7 +61,9 @@ end
 local function judge_send(op, message, last, errors)
   local before = last[message.log.key]
   if before and distance(before.message, message) < 1 then
-    report(errors, "nonmonotonic-send", before.message, message, { before.op, op })
+    local are_acknowledged = before.op.outcome == "ok" and op.outcome == "ok"
+    report(errors, "nonmonotonic-send", before.message, message, { before.op, op },
+      are_acknowledged and before.op.result < op.result)
   end
   last[message.log.key] = { message = message, op = op }
 end

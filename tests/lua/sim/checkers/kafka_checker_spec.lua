@@ -237,3 +237,23 @@ describe("the checker of kafka", function()
       unseen.messages.b[1] })
   end)
 end)
+
+describe("a message at two offsets", function()
+  local TWICE = "n1 send a 5 @0; n1 send a 6 @1; n1 send a 7 @3; n2 poll a 0:5 1:6 2:6 3:7"
+
+  local function headline(result)
+    local wrong = {}
+    require("sim.workloads.kafka").words.bad(result, wrong)
+    return table.concat(wrong, ", ")
+  end
+
+  it("keeps Jepsen's errors of order in the results, but not in the headline", function()
+    assert.equal("duplicate 1 int-nonmonotonic-poll 1 int-poll-skip 1", faults(TWICE))
+    assert.equal("1 message at several offsets", headline(check(TWICE)))
+  end)
+
+  it("does not hide a true gap", function()
+    assert.equal("1 message at several offsets, 1 gap within polls",
+      headline(check(TWICE .. "; n3 poll a 0:5 3:7")))
+  end)
+end)
