@@ -63,4 +63,5 @@ return {
   (require "sim.explore.styles.alone"),
   (require "sim.explore.styles.last_partition"),
   (require "sim.explore.styles.latency"),
+  (require "sim.explore.styles.long_logs"),
 }

@@ -1,0 +1,30 @@
+--- The style with one long log. Maelstrom replaces a key after 16 messages, so no other seed
+--- reaches the end of a page or of a segment.
+---
+--- Its load stays below that of the kafka challenges, and it has no faults and no latency.
+--- Otherwise the final polls of a correct node with small pages would run out of time.
+
+local lists = require "sim.base.lists"
+
+local MESSAGES = 300 -- in the log
+local RATE, SECONDS = 200, 4 -- half of the operations are sends
+
+---@type sim.Style
+return {
+  name = "long log",
+  noun = ("log of %d messages"):format(MESSAGES),
+  help = ("one key gets %d messages, without faults"):format(MESSAGES),
+  needs = "the workload `kafka`",
+  weight = {}, borrows = { first = 3, step = 64 },
+  is_scheduled = true, suits_challenge = true,
+  conflicts = { "time-limit", "rate", "key-count", "max-writes-per-key" },
+  faults = function() return {} end,
+  why_not = function(plan)
+    return not lists.contains(plan.traits.load_styles, "one-log") and "the workload has no logs"
+      or nil
+  end,
+  draw = function()
+    return { ["node-count"] = 2, concurrency = { count = 2, per_node = true }, rate = RATE,
+      ["time-limit"] = SECONDS, ["key-count"] = 1, ["max-writes-per-key"] = MESSAGES }
+  end,
+}
