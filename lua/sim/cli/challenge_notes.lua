@@ -9,7 +9,7 @@ local PARTITIONS = "no value is lost or doubled in a run with partitions of up t
 local COMMITS = "each node lists the load's commits before the final polls, and both end with the "
   .. "same messages"
 local REPLICAS = "both nodes end with the same data, and the writes of two transactions do not "
-  .. "interleave (G0)"
+  .. "interleave"
 local LIN_KV = "The nodes may keep their data in [the service `lin-kv`](#the-service-lin-kv)."
 
 ---@type table<string, {advice: string?, also: string?, unchecked: string?}>

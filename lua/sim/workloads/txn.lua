@@ -110,16 +110,29 @@ local function prove_dropped(result, proof, is_list)
   end
 end
 
+local function describe_write(case)
+  return ("At %s a transaction at %s wrote %s to key %s"):format(format.seconds(case.op.time),
+    case.op.node, format.short(case.value), format.short(case.key))
+end
+
 local function defects(result, proof, is_list)
   prove_dropped(result, proof, is_list)
   local mixed, odd = result["interleaved-writes"], result.unwritten[1]
   if mixed then
     local case = mixed.first
     proof:defect("interleaved writes", format.count(mixed.count, "transaction saw",
-      "transactions each saw") .. " the write of another between two of its own (G0)")
-    proof:row("Interleaved writes", ("At %s one at %s wrote %s to key %s, read %s, and wrote %s.")
-      :format(format.seconds(case.op.time), case.op.node, format.short(case.value),
-        format.short(case.key), format.short(case.read), format.short(case["then"])), nil, case)
+      "transactions each saw") .. " the write of another between two of its own")
+    proof:row("Interleaved writes", ("%s, read %s, and wrote %s."):format(describe_write(case),
+      format.short(case.read), format.short(case["then"])), nil, case)
+  end
+  local unread = result["unread-writes"]
+  if unread then
+    local case = unread.first
+    proof:defect("unread writes", format.count(unread.count, "transaction does not see its",
+      "transactions do not see their") .. " own write")
+    proof:row("Own write", ("%s, and then read %s."):format(describe_write(case),
+      value.is_null(case.read) and "nothing" or "the older value " .. format.short(case.read)),
+      nil, case)
   end
   for _, name in ipairs(result["beyond-elle"]) do
     proof:defect(name, ("%s (%s, %s)"):format(meaning_of(name), name,

@@ -70,8 +70,8 @@ end
 --   nobody wrote. As in Maelstrom, those make the verdict unknown for lists, and do not change it
 --   for registers. Without any dependency it is unknown for lists and false for registers. If
 --   a reply has a key of the wrong type, the verdict is unknown and the only other key is `error`.
---   Registers without an anomaly may have dropped-writes and interleaved-writes, see
---   sim.checkers.txn.overlooked
+--   Registers without an anomaly may have dropped-writes, interleaved-writes and unread-writes,
+--   see sim.checkers.txn.overlooked
 function txn.check(history, options, is_list)
   local wrong = transactions.wrong_key(history)
   if wrong then
@@ -110,6 +110,7 @@ function txn.check(history, options, is_list)
     ["valid?"] = valid,
     ["dropped-writes"] = may_miss and overlooked.dropped(book, book.seen_by == "realtime") or nil,
     ["interleaved-writes"] = may_miss and forbidden.G0 and overlooked.interleaved(book) or nil,
+    ["unread-writes"] = may_miss and overlooked.unread(book) or nil,
     ["anomaly-types"] = types,
     ["beyond-elle"] = beyond,
     ["nothing-to-judge"] = not is_related,

@@ -112,8 +112,8 @@ local function interleaving(book, txn)
   end
 end
 
---- Finds transactions that saw the write of a concurrent one between two of their own. Each of the
---- two then overwrote the other, which is G0.
+--- Finds transactions that saw the write of a concurrent one between two of their own. So the two
+--- were not isolated. That need not be a write cycle (G0), since the second write may have lost.
 ---@param book table see sim.checkers.txn.transactions, with versions
 ---@return sim.Overlooked?
 function overlooked.interleaved(book)
@@ -121,6 +121,53 @@ function overlooked.interleaved(book)
   for _, txn in ipairs(book.list) do
     local case = txn.is_ok and #txn.ops > 2 and interleaving(book, txn)
     found = case and count(found, case) or found
+  end
+  return found
+end
+
+-- Returns a case if a transaction wrote a key, and then read a version that its node had before
+-- that write. Any other version may have arrived in between, which the weak models allow.
+---@param book table
+---@param txn table
+---@param shown table<integer, true> the versions in the node's replies before the transaction began
+---@return table? case
+local function unread_write(book, txn, shown)
+  local own, earlier = {}, {} -- by key: its last write; by version: it was there before that write
+  for _, micro in ipairs(txn.ops) do
+    local key = book:key(micro[2])
+    local version = book:version(key, micro[3])
+    if micro[1] ~= "r" then
+      own[key], earlier[version] = version, true
+    elseif not own[key] then
+      earlier[version] = true
+    elseif version ~= own[key]
+      and (earlier[version] or shown[version] or version == book.initial[key]) then
+      return { key = micro[2], value = book.value_of[own[key]], read = micro[3],
+        op = event(txn.op, txn.op.invoke_us) }
+    end
+  end
+  return nil
+end
+
+--- Finds transactions that miss their own write.
+---@param book table see sim.checkers.txn.transactions, with versions
+---@return sim.Overlooked?
+function overlooked.unread(book)
+  if not book.counts.internal then -- each case is also one of Elle's `internal`
+    return nil
+  end
+  local found, shown_by_node = nil, {}
+  for _, at in ipairs(beginnings_and_ends(book)) do
+    local shown = shown_by_node[at.txn.op.node] or {}
+    shown_by_node[at.txn.op.node] = shown
+    if at.is_end then
+      for _, micro in ipairs(at.txn.ops) do
+        shown[book:version(book:key(micro[2]), micro[3])] = true
+      end
+    else
+      local case = unread_write(book, at.txn, shown)
+      found = case and count(found, case) or found
+    end
   end
   return found
 end
