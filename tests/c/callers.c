@@ -1,5 +1,6 @@
-/* With CMOCKA_TEST_ABORT, cmocka aborts at a failure while its stack is still there. The handler
- * prints that stack, and then lets cmocka end the test as usual. */
+/* The assertions of assertions.h ask for their callers. Any other failure of cmocka aborts, because
+ * of CMOCKA_TEST_ABORT, while its stack is still there. The handler of that signal prints the stack,
+ * and then lets cmocka end the test as usual. */
 #include "callers.h"
 
 #include "unit.h"
@@ -39,6 +40,22 @@ static char *list_calls(void)
   return text;
 }
 
+/* Takes the next place in a test or its helpers from the text of list_calls. Returns its file, or
+ * NULL at the end. */
+static const char *next_call(char **rest, int *line)
+{
+  while (*rest != NULL) {
+    char *place = strstr(strsep(rest, "\n"), "tests/c/");
+    const char *file = strsep(&place, ":");
+    if (place != NULL && strstr(file, "/unit.c") == NULL && strstr(file, "/callers.c") == NULL &&
+        strstr(file, "/assertions.c") == NULL) {
+      *line = (int)strtol(place, NULL, 10);
+      return file;
+    }
+  }
+  return NULL;
+}
+
 static void end_test(int signal_number)
 {
   (void)signal_number;
@@ -47,12 +64,9 @@ static void end_test(int signal_number)
   const char *test_file = "unknown"; /* with the innermost call in the test's own file */
   int test_line = 0;
   print_error("\n");
-  for (char *rest = list_calls(); rest != NULL;) {
-    char *place = strstr(strsep(&rest, "\n"), "tests/c/");
-    const char *file = strsep(&place, ":");
-    if (place == NULL || strstr(file, "/unit.c") != NULL || strstr(file, "/callers.c") != NULL)
-      continue;
-    const int line = (int)strtol(place, NULL, 10);
+  char *rest = list_calls();
+  int line = 0;
+  for (const char *file; (file = next_call(&rest, &line)) != NULL;) {
     print_error("  at %s:%d\n", file, line);
     if (test_line == 0 && strstr(file, "/test_") != NULL) {
       test_file = file;
@@ -63,6 +77,28 @@ static void end_test(int signal_number)
   _fail(test_file, test_line);
 }
 #endif
+
+void callers_append(char *message, size_t size)
+{
+#ifdef __GLIBC__
+  if (getpid() != tester) /* a test's child must abort, and not run the other tests */
+    return;
+  char *rest = list_calls();
+  char *runner = strstr(rest, "tests/c/unit.c"); /* only `main` is beyond it */
+  if (runner != NULL)
+    *runner = '\0';
+  int line = 0;
+  (void)next_call(&rest, &line); /* the assertion itself */
+  for (const char *file; (file = next_call(&rest, &line)) != NULL;) {
+    const size_t used = strlen(message);
+    (void)snprintf(message + used, size - used, "\n  called from %s:%d", file, line);
+  }
+  (void)unsetenv("CMOCKA_TEST_ABORT");
+#else
+  (void)message;
+  (void)size;
+#endif
+}
 
 int callers_set_up(void **state)
 {

@@ -26,10 +26,10 @@ static void pass(void **state)
   (void)state;
 }
 
-static void assert_names_line(const char *output, int line)
+static void assert_names_line(const char *output, int line, const char *after)
 {
   char place[64];
-  (void)snprintf(place, sizeof place, "test_unit.c:%d: error", line);
+  (void)snprintf(place, sizeof place, "test_unit.c:%d%s", line, after);
   if (strstr(output, place) == NULL)
     fail_msg("no %s in %s", place, output);
 }
@@ -43,9 +43,9 @@ TEST(names_the_line_of_each_failing_test_and_runs_all_others)
   (void)snprintf(words[2], sizeof *words, "/proc/%d/exe", (int)getpid());
   unit_output_of((char *[]){words[0], words[1], words[2], words[3], NULL}, output, sizeof output);
   assert_non_null(strstr(output, "PASSED  ] 101 test"));
-  assert_names_line(output, SLICE_LINE);
+  assert_names_line(output, SLICE_LINE, ": error");
 #ifdef __GLIBC__
-  assert_names_line(output, HELPER_LINE);
+  assert_names_line(output, HELPER_LINE, "\n");
 #endif
 }
 

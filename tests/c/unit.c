@@ -10,15 +10,6 @@
 static struct CMUnitTest *tests;
 static size_t count;
 
-void unit_compare(struct slice got, struct slice expected, const char *file, int line)
-{
-  if (slice_equal(got, expected))
-    return;
-  print_error("%.*s, expected %.*s\n", (int)got.length, got.data, (int)expected.length,
-              expected.data);
-  _fail(file, line);
-}
-
 void unit_add(const char *name, CMUnitTestFunction test)
 {
   struct CMUnitTest *more = realloc(tests, (count + 1) * sizeof *tests);

@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-#include "base/bytes.h"
+#include "assertions.h"
 
 /* Defines a test. The program runs all tests of its file, in their order. */
 #define TEST(name) \
@@ -37,11 +37,6 @@
 
 #define COUNT_OF(array) (sizeof(array) / sizeof *(array))
 
-/* Compares a slice with another one, or with a zero-terminated text. */
-#define assert_slice_equal(...) unit_compare(__VA_ARGS__, __FILE__, __LINE__)
-#define assert_slice(slice, text) assert_slice_equal(slice, slice_of(text))
-
-void unit_compare(struct slice got, struct slice expected, const char *file, int line);
 void unit_add(const char *name, CMUnitTestFunction test);
 
 /* Runs a program to its end, and puts the start of its output and errors into `text`, with a zero

@@ -23,6 +23,14 @@ describe("scripts/test", function()
     assert.equal("results\n", sh:run("ls -d results*", { cwd = sh.folder }).out)
   end)
 
+  it("shows a failed C assertion in one line", function()
+    sh:write("asserts", "#!/bin/sh\nprintf '1..2\\nok 1 - a\\nnot ok 2 - b\\n# f() is 0, expected 1"
+      .. "\\n# t.c:12: error: Failure!\\n# not ok - tests\\n'\n")
+    sh:run("chmod +x asserts", { cwd = sh.folder })
+    assert.matches("1 failed\n    t.c:12: b: f%(%) is 0, expected 1\n1 passed, 1 failed\n$",
+      sh:run(command_for("asserts")).out)
+  end)
+
   it("runs the quick or the slow tests of a spec", function()
     sh:write("mixed_spec.lua", ('it("a", function() end) it("b #%s", function() error() end)')
       :format("slow"))
