@@ -241,12 +241,17 @@ local function graph_hint(self)
   return nil
 end
 
-local latest = {} -- `nodes`: the cluster of the running test, unless an error has given its hint
+-- `nodes`: the cluster of the running test, unless an error has given its hint. `raised`: whether
+-- the function of its last `eventually` raised an error.
+local latest = {}
+
+local RAISED_IN_WAIT = "nodes:eventually stops at the first error or failed assertion in its "
+  .. "function. To keep waiting, return false from it; return true when the condition holds"
 
 -- Under busted, prints that hint after the first test of a file that fails with it.
 local function hint_after_failure(self)
   local busted = package.loaded.busted
-  latest.nodes = self
+  latest.nodes, latest.raised = self, false
   if latest.is_subscribed or type(busted) ~= "table" or not busted.subscribe then
     return
   end
@@ -259,6 +264,9 @@ local function hint_after_failure(self)
   busted.subscribe({ "test", "end" }, function(_, _, status)
     if latest.nodes and (status == "failure" or status == "error") then
       local is_open, hint = pcall(graph_hint, latest.nodes)
+      if latest.raised then
+        is_open, hint = true, RAISED_IN_WAIT
+      end
       if is_open and hint and not is_told[hint] then
         is_told[hint] = true
         io.stderr:write("hearsay.testing: note: ", format.clean(hint), "\n")
@@ -541,21 +549,42 @@ function Nodes:resume(id, ...)
   end
 end
 
+-- Calls the condition of `eventually`. It has no pcall, so that an error keeps its traceback.
+local function try_condition(holds)
+  latest.raised = true
+  local returned = table.pack(holds())
+  latest.raised = false
+  return returned
+end
+
+-- Explains why `eventually` has timed out. A function that returns nothing could never succeed, so
+-- the nodes are not to blame.
+local function why_timed_out(self, returned)
+  if returned.n == 0 then
+    return "the function returned nothing, and must return true. Assertions that pass do not count"
+  end
+  local hint = graph_hint(self)
+  return ("the function returned %s, and must return true%s"):format(returned[1],
+    hint and ". " .. hint or "")
+end
+
 --- Lets time pass until a condition holds.
 -- @tparam number bound seconds
--- @tparam fun():boolean holds the condition; called 100 times within the bound
+-- @tparam fun():boolean holds returns true when the condition holds; called 100 times within the
+--   bound. An error or a failed assertion in it ends the wait
 -- @treturn number seconds until it held
 -- @raise when it does not hold within the bound
 function Nodes:eventually(bound, holds)
   local start = self:now()
-  while not holds() do
+  local returned = try_condition(holds)
+  while not returned[1] do
     if self:now() - start >= bound then
-      local hint = graph_hint(self)
+      local why = why_timed_out(self, returned)
       latest.nodes = nil
-      error(("the condition did not hold within %g s%s"):format(bound, hint and ". " .. hint or ""),
-        2)
+      error(("the condition did not hold within %g s: %s"):format(bound, why), 2)
     end
     self:run(bound / 100)
+    returned = try_condition(holds)
   end
   return self:now() - start
 end

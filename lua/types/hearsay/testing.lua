@@ -159,7 +159,7 @@ function a_nodes:resume(id) end
 ---
 ---Raises when it does not hold within the bound
 ---@param bound number seconds
----@param holds fun():boolean the condition; called 100 times within the bound
+---@param holds fun():boolean returns true when the condition holds; called 100 times within the bound. An error or a failed assertion in it ends the wait
 ---@return number # seconds until it held
 function a_nodes:eventually(bound, holds) end
 
