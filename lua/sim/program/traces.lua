@@ -35,6 +35,21 @@ local function frame(file, line, foreign)
   return { file = file, line = line, is_own = not has_any(file, foreign) }
 end
 
+-- The top folders of Go's standard library. Their names identify it wherever Go is installed.
+local GO_LIBRARY = " archive bufio bytes cmp compress container context crypto database debug "
+  .. "embed encoding errors expvar flag fmt go hash html image index internal io iter log maps "
+  .. "math mime net os path plugin reflect regexp runtime slices sort strconv strings structs sync "
+  .. "syscall testing text time unicode unique unsafe weak "
+
+---@param call string the line of a Go trace that names the function
+---@param file string
+---@return boolean
+local function is_go_library(call, file)
+  local package = call:match("^ *([%w_/]+)%.")
+  return package ~= nil and GO_LIBRARY:find(" " .. package:match("^[^/]*") .. " ", 1, true) ~= nil
+    and file:find("%f[^/\0]" .. package .. "/[^/]+$") ~= nil
+end
+
 ---@type sim.TraceReader
 function traces.go(lines, at)
   local frames = {}
@@ -42,9 +57,7 @@ function traces.go(lines, at)
     local file, line = lines[i]:match("^%s+(.-%.go):(%d+)")
     if file then
       local found = frame(file, line, { "@v%d", "/vendor/", "%f[%w]runtime/[%w_/]+%.go$" })
-      local package = lines[i - 1]:match("^ *([%w_/]+)%.") -- a standard one has no dot
-      found.is_own = found.is_own and not (package and package ~= "main"
-        and file:find("/src/" .. package .. "/[^/]+$") and file:find("go[^/]*/[%w.]*/?src/"))
+      found.is_own = found.is_own and not is_go_library(lines[i - 1], file)
       frames[#frames + 1] = found
     elseif frames[1] and lines[i]:find("^goroutine %d") then
       break

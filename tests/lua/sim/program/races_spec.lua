@@ -28,6 +28,16 @@ describe("a data race", function()
       { both[1].verb, both[1].place, both[2].verb, both[2].place })
   end)
 
+  it("names the user's line wherever Go is installed", function()
+    for _, root in ipairs({ "/opt/homebrew/Cellar/go/1.21.13/libexec/src/", "/usr/local/go/src/",
+      "/opt/hostedtoolcache/go/1.22.0/x64/src/", "/sdk/src/", "" }) do
+      local race = races.first(report(call("reflect.Value.Int", root .. "reflect/value.go:1461")
+        .. call("encoding/json.Marshal", root .. "encoding/json/encode.go:162")
+        .. call("mine/store.Save", "/home/me/go/src/mine/store/store.go:19")))
+      assert.equal("store.go:19", race[1].place)
+    end
+  end)
+
   it("counts without its earlier stack", function()
     assert.equal("an unknown line",
       races.first(report("  [failed to restore the stack]\n"))[1].place)
