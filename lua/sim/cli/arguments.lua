@@ -3,15 +3,29 @@
 local commands = require "sim.commands"
 local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
+local fitting_challenges = require "sim.cli.fitting_challenges"
 local limits = require "sim.options.limits"
 local lists = require "sim.base.lists"
-local option_table = require "sim.options.table"
 local options = require "sim.options"
 local ours = require "cli.program"
 local parser = require "sim.options.parser"
 local program = require "sim.program"
+local unused = require "sim.options.unused"
 
 local arguments = {}
+
+-- Returns a command's words with more options, which go before any "--".
+---@param words string[]
+---@param ... string
+---@return string[]
+local function with_options(words, ...)
+  local at = 1
+  while words[at] and words[at] ~= "--" do
+    at = at + 1
+  end
+  return lists.append(lists.append({ table.unpack(words, 1, at - 1) }, { ... }),
+    { table.unpack(words, at) })
+end
 
 -- Builds the project in a folder that is given as the program, if the user wants that.
 ---@param opts sim.CommandLine
@@ -20,36 +34,12 @@ local function build_project(opts, words)
   local bin = (opts.run or opts).bin
   local folder = bin and program.locate(bin[1], bin[2] ~= nil)
   if folder and program.is_folder(folder) then
-    local at = 1
-    while words[at] and words[at] ~= "--" do
-      at = at + 1
-    end
-    table.insert(words, at, "--build")
     local own_build = require "sim.program.own_build"
-    lists.append(opts.notes,
-      own_build.prepare(folder, opts.build == true, ours.sim .. " " .. escape.command(words)))
+    lists.append(opts.notes, own_build.prepare(folder, opts.build == true,
+      ours.sim .. " " .. escape.command(with_options(words, "--build"))))
   elseif opts.build then
     table.insert(opts.notes, "--build is ignored: it needs the folder of a project")
   end
-end
-
--- The place of the first word that is neither an option nor the value of one.
----@param args string[]
----@param command sim.Command
----@return integer?
-local function place_of_operand(args, command)
-  local all, at = option_table.of(command), 1
-  while args[at] and args[at] ~= "--" and not args[at]:find("^%-%-bin%f[=\0]") do
-    local word = args[at]
-    if not word:find("^%-") then
-      return at
-    end
-    local option = lists.find(all, function(one)
-      return one.name and word == "--" .. one.name or one.short and word == "-" .. one.short
-    end)
-    at = at + (option and option.takes and 2 or 1)
-  end
-  return nil
 end
 
 --- Raises a failure if they are wrong.
@@ -59,11 +49,9 @@ end
 ---@return sim.CommandLine
 function arguments.read(args, name, on_parsed)
   local command = assert(commands.find(name))
-  local at = command.takes_recorded and place_of_operand(args, command)
-  local recorded = at and require("sim.store.recorded").read(args[at])
-  if recorded then
-    args = lists.append(lists.append({}, args), recorded.arguments)
-    table.remove(args, at)
+  local words, recorded = { name, table.unpack(args) }, nil
+  if command.takes_recorded then
+    recorded, args, command = require("sim.cli.stored_options").find(args, command)
   end
   local opts, why = parser.parse(args, command, commands)
   opts = failure.need(opts, why, failure.BAD_OPTIONS)
@@ -71,18 +59,21 @@ function arguments.read(args, name, on_parsed)
   if on_parsed then
     on_parsed(opts)
   end
-  if opts.help or opts.merge then
+  if opts.help then
     return opts
+  elseif not opts.merge then
+    build_project(opts, words)
   end
-  build_project(opts, { name, table.unpack(args) })
-  if opts.run then
+  if opts.run and not opts.merge then
     local run, notes = options.resolve(opts.run,
       setmetatable({ challenge = opts.challenge }, { __index = command }))
     opts.asked, opts.run = opts.run.given, run
     lists.append(opts.notes, notes)
     limits.check_seeds(run, opts.seeds or opts.test_count or 1)
     limits.check_encoding(opts.given)
+    fitting_challenges(run, function(...) return with_options(words, ...) end)
   end
+  lists.append(opts.notes, unused.of(opts, command))
   return opts
 end
 

@@ -6,6 +6,7 @@ local challenges = require "sim.options.challenges"
 local ci = require "sim.ci"
 local clone = require "sim.program.clone"
 local entries = require "sim.grade.entries"
+local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local grade = require "sim.grade"
 local json = require "hearsay.json"
@@ -14,6 +15,7 @@ local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local marks = require "sim.verdict.marks"
+local open_report = require "sim.cli.open_report"
 local program = require "cli.program"
 local results = require "sim.run.results"
 local rounds = require "sim.grade.rounds"
@@ -56,6 +58,8 @@ local challenge = {
   options = {
     { name = "bin", takes = "PROGRAM", parse = kinds.command_words,
       help = "The program, or a command in quotes" },
+    { name = "challenge", takes = "NAME", values = names, parse = kinds.any_text, shown = "NAME",
+      help = "Another way to give NAME, as in the other commands" },
     { name = "seed", takes = "N", parse = kinds.integer(0, 1 << 53), default = 1,
       help = "The first seed" },
     { name = "seeds", takes = "N", parse = kinds.integer(1, 10000),
@@ -71,7 +75,7 @@ local challenge = {
     { name = "no-sandbox", help = "Run a Lua script as a process, so that it can load C modules" },
     { name = "native", help = "Build source code for this machine, and run it in virtual time" },
     { name = "wasm", help = "Build source code for WebAssembly" },
-    ci.junit, ci.markdown,
+    ci.junit, ci.markdown, open_report.option,
     { name = "json", help = "Print the results as JSON and nothing else" },
   },
   status = "0 passed, 1 not passed, 2 interrupted or cannot judge, 254 bad options, "
@@ -80,14 +84,23 @@ local challenge = {
 
 -- One word is enough: a challenge means the current folder, and a program means all challenges.
 function challenge.presets(opts)
-  local word = opts.operand
-  if not word or opts.given.bin then
-    return {}
-  elseif entries.is_name(word) or not (word:find("[./]") or system.exists(word)) then
-    return { bin = "." }
+  local word, name = opts.operand, opts.challenge
+  local is_program = word and not opts.given.bin and not entries.is_name(word)
+    and (word:find("[./]") or system.exists(word))
+  if is_program then
+    opts.operand = name or "all"
+    return { bin = kinds.quote(word) }
   end
-  opts.operand = "all"
-  return { bin = kinds.quote(word) }
+  failure.need(not (word and name) or word == name,
+    ("%s and --challenge %s name different challenges; give only one"):format(word, name))
+  opts.operand = word or name
+  return opts.operand and { bin = "." } or {}
+end
+
+function challenge.why_unused(opts, name)
+  if not opts.operand and name ~= "build" then -- --build has a note of its own
+    return "without a name, challenge only lists the challenges"
+  end
 end
 
 local function read_passed()
@@ -177,7 +190,9 @@ function challenge.main(opts)
   end
   rounds.run(sheets, { seed = opts.seed, seeds = opts.seeds, duration = opts.duration,
     threads = opts.threads, json = opts.json, on_stall = on_stall }, shown)
-  return status or conclude(opts, shown, missing)
+  status = status or conclude(opts, shown, missing)
+  open_report.after(opts)
+  return status
 end
 
 return challenge

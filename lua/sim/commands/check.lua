@@ -12,6 +12,7 @@ local models = require "sim.checkers.txn.models"
 local results = require "sim.run.results"
 local store = require "sim.store"
 local system = require "sim.base.system"
+local unused = require "sim.options.unused"
 local verdicts = require "sim.show.verdict"
 local workloads = require "sim.workloads"
 
@@ -92,6 +93,11 @@ function check.main(opts)
   if not run then -- a node that crashes at its start leaves no history
     return nil, logged[1] and not lone_history.find(folder)
       and ("%s has no history: %s"):format(folder, logged[1].text) or why, status
+  end
+  local why_unused = opts.consistency_models
+    and unused.in_workload("consistency-models", run.workload)
+  if why_unused then
+    io.stderr:write("hearsay: ", unused.warning({ "--consistency-models" }, why_unused), "\n")
   end
   local before = run.results
   run.results, run.details = results.build(run)

@@ -22,6 +22,7 @@ local parts = require "sim.store.parts"
 local plan = require "sim.compare.plan"
 local results = require "sim.run.results"
 local rows_of = require "sim.compare.rows"
+local sources = require "sim.nemesis.sources"
 local statistics = require "sim.compare.statistics"
 local sweep = require "sim.compare.sweep"
 local system = require "sim.base.system"
@@ -40,7 +41,7 @@ local compare = {
       .. "--nemesis and --faults choose other faults. You can repeat --bin, and give --topology a "
       .. "list. "
       .. "Prints a table, the cheapest script first. With several seeds it shows the worst of each "
-      .. "figure, and below that the means with their 95% confidence intervals.",
+      .. "figure, and also the means with their 95% confidence intervals.",
     "Give a parameter a range or a list to get a row for each value, or for each combination of "
       .. "values. You can also sweep --node-count, --rate, --latency, --loss and the percentage in "
       .. "--mix. With --mix, an extra row shows the unmixed cluster. With --challenge or --limits "
@@ -60,7 +61,7 @@ local compare = {
       .. "--latency 50 --seeds 10 --page loss.html" },
   },
   takes_run = true, takes_several = true, swept = { "mix", table.unpack(plan.SWEPT) },
-  first_value = plan.first_value,
+  first_value = plan.first_value, adds_faults = true,
   options = {
     { name = "seeds", takes = "N", parse = kinds.integer(1, 1000000), default = 1,
       is_neutral = true, help = "Number of seeds for each run, from --seed up" },
@@ -99,6 +100,29 @@ end
 
 -- The options of a challenge are defaults.
 compare.presets = challenges.presets_of
+
+-- The options that --merge uses; faults and --payload decide how rows are ranked. It has notes of
+-- its own about a program, and about --page.
+local FOR_MERGE = { "merge", "challenge", "limits", "cost", "csv", "wide", "json", "color",
+  "payload", "bin", "page", table.unpack(sources.options) }
+
+local function has_range(opts)
+  local texts = lists.append({}, opts.args)
+  for _, name in ipairs(compare.swept) do
+    lists.append(texts, opts.several[name])
+  end
+  return lists.find(texts, function(text) return text:find("..", 1, true) end)
+end
+
+function compare.why_unused(opts, name)
+  if opts.merge and not lists.contains(FOR_MERGE, name) then
+    return "--merge only reads files"
+  elseif opts.json and (name == "csv" or name == "wide") then
+    return "--json prints all figures as JSON"
+  elseif name == "steps" and not has_range(opts) then
+    return "no parameter has a range, such as window=0.1..3"
+  end
+end
 
 local function say(note)
   io.stderr:write("hearsay: ", format.clean(note), "\n")

@@ -18,6 +18,7 @@ local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local marks = require "sim.verdict.marks"
+local open_report = require "sim.cli.open_report"
 local parts = require "sim.store.parts"
 local plans = require "sim.explore.plan"
 local progress = require "sim.base.progress"
@@ -68,7 +69,7 @@ local explore = {
     { "the second thousand, on another machine",
       "explore challenges/broadcast_3d.lua --seed 1001 --seeds 1000 --json" },
   },
-  takes_run = true, prefers_virtual_time = true,
+  takes_run = true, prefers_virtual_time = true, adds_faults = true,
   options = {
     { name = "seeds", takes = "N", parse = kinds.integer(1, 1000000000),
       shown = "1000, for a minute at most", is_neutral = true,
@@ -90,7 +91,7 @@ local explore = {
       help = "Print the first failure as it was found" },
     shrunk.option,
     { name = "json", is_neutral = true, help = "Print the results as JSON and nothing else" },
-    ci.junit, ci.markdown,
+    ci.junit, ci.markdown, open_report.option,
     { name = "merge", is_neutral = true, help = "Combine the --json files of several machines" },
   },
   status = "0 no run failed, 1 one did, 2 interrupted, no run could be judged, the checker "
@@ -100,6 +101,17 @@ local explore = {
 --- The options that --challenge stands for.
 function explore.presets(opts)
   return opts.challenge and challenges.search_presets(opts.challenge, opts.given) or {}
+end
+
+-- The options that --merge uses. It has a note of its own about a program, and about --open.
+local FOR_MERGE = { "merge", "json", "junit", "markdown", "color", "all-messages", "bin", "open" }
+
+function explore.why_unused(opts, name)
+  if opts.merge and not lists.contains(FOR_MERGE, name) then
+    return "--merge only reads files"
+  elseif name == "all-messages" and not (opts.shrinks or opts.merge) then
+    return "--no-shrink prints no story"
+  end
 end
 
 local function is_real_time(opts)
@@ -294,6 +306,7 @@ function explore.main(opts)
     screen.totals(totals, verdict, opts, caveat)
   end
   ci.write(opts, ci_search.suite(totals, opts.run.given.bin --[[@as string?]], verdict, caveat))
+  open_report.after(opts)
   return marks.status(verdict.valid)
 end
 

@@ -19,6 +19,9 @@
 --   - takes_several: whether --bin and --topology may be given several times
 --   - options: its own options, in the form of those in sim.options.table
 --   - presets(opts): returns the texts of options that count unless they are given, by name
+--   - why_unused(opts, name): returns why an option that the user typed has no effect in this form
+--     of the command, or nil. The user gets a warning, see sim.options.unused
+--   - adds_faults: whether its runs have faults that the options do not name
 --   - status: its exit statuses, as one text
 --   - main(opts): runs it, and returns the exit status. It gets its own options, and those of a
 --     run as the description `opts.run`, see sim.options.parser. If it cannot run, it raises a
@@ -68,9 +71,9 @@ commands.common = {
     "nemesis", "faults", "seed", "json", "open" },
   watch = { "challenge", "node-count", "rate", "time-limit", "latency", "nemesis" },
   explore = { "workload", "bin", "node-count", "seeds", "for", "challenge", "also", "without",
-    "collect", "no-shrink", "json" },
-  shrink = { "workload", "node-count", "rate", "nemesis", "faults", "seed" },
-  replay = { "node-count", "operations", "faults", "seed", "full", "until", "dump" },
+    "collect", "no-shrink", "json", "open" },
+  shrink = { "workload", "challenge", "node-count", "rate", "nemesis", "faults", "seed", "open" },
+  replay = { "challenge", "node-count", "operations", "faults", "seed", "full", "until", "dump" },
   compare = { "topology", "challenge", "limits", "seeds", "csv", "page" },
 }
 

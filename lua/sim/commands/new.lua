@@ -334,6 +334,14 @@ local function write_policy(words)
   return 0
 end
 
+function new.why_unused(opts, name)
+  if not opts.operand then
+    return "without a name, new only lists what it can write"
+  elseif name == "solution" and not task_of(opts.operand) then
+    return opts.operand .. " is not a challenge"
+  end
+end
+
 function new.main(opts)
   if not opts.operand then
     return list()

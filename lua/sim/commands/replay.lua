@@ -2,6 +2,7 @@
 -- they happened; or dumps its nodes, see sim.dump.
 -- @module sim.commands.replay
 
+local challenges = require "sim.options.challenges"
 local dump = require "sim.dump"
 local drops = require "sim.record.drops"
 local failure = require "sim.base.failure"
@@ -39,7 +40,7 @@ local replay = {
     "You can also replay a stored run from its folder. For a native program or a server, you can "
       .. "replay a failure from the output of explore --json. If the replay "
       .. "differs from the original, it lists the programs and search paths that have changed "
-      .. "since.",
+      .. "since. Options that you add, such as --seed, replace the stored ones.",
     "With --steps it prints what Lua scripts do, in place of the messages: what wakes each task, "
       .. "each line that it runs, and what that line changes or sends.",
     "With --dump it saves the state of the nodes at the failure: their files, their calls to the "
@@ -54,7 +55,10 @@ local replay = {
       "replay challenges/kafka_5b.lua --time-limit 3 --until 2 --dump dump" },
   },
   takes_run = true, takes_recorded = true, prefers_virtual_time = true,
+  presets = challenges.presets_of,
   options = {
+    { name = "challenge", takes = "NAME", shown = "none", values = challenges.option.values,
+      help = "Take the options of a challenge, such as 3c" },
     { name = "full", help = "Print whole messages, however wide the terminal is" },
     { name = "steps", help = "Print each step of Lua scripts, with its lines and variables" },
     { name = "until", key = "until_s", takes = "SECONDS", parse = kinds.number(0, 1000000),
@@ -64,6 +68,12 @@ local replay = {
   },
   status = "0 it ran, 2 interrupted, 254 bad options, 255 could not run or write",
 }
+
+function replay.why_unused(opts, name)
+  if name == "full" and opts.dump and not opts.steps then
+    return "--dump prints no messages, and its steps.txt always has whole ones"
+  end
+end
 
 local function text_of(v)
   return v == nil and "" or " " .. value.text(v)
@@ -141,7 +151,10 @@ local CHANGES = { variable = "  %s has changed; it was %q", changed = "  %s has 
 
 -- Says whether the run is the recorded one, and if not, what has changed.
 local function compare(recorded, run)
-  if not recorded.fingerprint then
+  if recorded.changes[1] then
+    return { ("This is not the recorded run, since you gave %s."):format(
+      format.join(recorded.changes, " and ")) }
+  elseif not recorded.fingerprint then
     return { "The recorded run was interrupted or in real time, so this one may differ." }
   elseif recorded.fingerprint == run.fingerprint then
     return { "This run repeats the recorded one." }

@@ -125,10 +125,23 @@ local function show_remembered(last, opts)
     opts.open)
 end
 
-function report.main(opts)
+--- Writes the page, and returns its path.
+---@param opts {operand: string?, open: boolean?, edn: boolean?}
+---@return string
+function report.write(opts)
   local last = not opts.operand and last_run.read() or nil
-  io.stdout:write(last and not last.is_stored and show_remembered(last, opts)
-    or show_stored(find_folder(opts.operand), opts, last), "\n")
+  return last and not last.is_stored and show_remembered(last, opts)
+    or show_stored(find_folder(opts.operand), opts, last)
+end
+
+function report.why_unused(opts, name)
+  if name == "edn" and maelstrom_run.is_in(opts.operand or "store/latest") then
+    return "Maelstrom has written these files itself"
+  end
+end
+
+function report.main(opts)
+  io.stdout:write(report.write(opts), "\n")
   return 0
 end
 

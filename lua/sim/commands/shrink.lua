@@ -11,6 +11,8 @@ local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
 local nemesis = require "sim.nemesis"
 local next_step = require "sim.show.next_step"
+local open_report = require "sim.cli.open_report"
+local printer = require "sim.options.printer"
 local progress = require "sim.base.progress"
 local results = require "sim.run.results"
 local runner = require "sim.run.runner"
@@ -23,11 +25,12 @@ local FAILS = 1
 
 local shrink = {
   summary = "find the smallest run that still fails",
-  usage = { "SCRIPT [OPTIONS] [-- ARGUMENTS]" },
+  usage = { "SCRIPT [OPTIONS] [-- ARGUMENTS]", "STORED-RUN [OPTIONS]" },
   about = {
     "Takes the options of a failing run, and finds the fewest nodes, faults and operations with "
       .. "which it still fails. Prints the events that lead to the failure, and the command that "
-      .. "repeats the smaller run.",
+      .. "repeats the smaller run. The folder of a stored run, such as store/latest, can stand for "
+      .. "its program and options.",
   },
   examples = {
     { "why it loses values", "shrink challenges/broadcast_3b.lua --node-count 5 "
@@ -38,9 +41,9 @@ local shrink = {
   options = {
     { name = "challenge", takes = "NAME", shown = "none", values = challenges.option.values,
       help = "Take the options of a challenge, such as 3c" },
-    shrunk.option,
+    shrunk.option, open_report.option,
   },
-  takes_run = true, in_virtual_time = true,
+  takes_run = true, takes_recorded = true, in_virtual_time = true,
   status = "0 it does not fail, 1 it fails, 2 interrupted or cannot judge, "
     .. "254 bad options, 255 could not run",
 }
@@ -71,10 +74,17 @@ function shrink.main(opts)
   local found = shrinker.run(opts.run,
     { given = {}, args = opts.args, faults = nemesis.names(opts.run) }, shown)
   if not found then
-    return print_verdict(opts)
+    local status = print_verdict(opts)
+    if opts.open then
+      last_run.remember({ by = "shrink", command = printer.command(opts.run),
+        challenge = opts.challenge }, opts.run)
+    end
+    open_report.after(opts)
+    return status
   end
   io.stdout:write(shrunk.render(found, terminal.style(opts), opts.all_messages))
   last_run.remember({ by = "shrink", command = found.command }, opts.run)
+  open_report.after(opts)
   return FAILS
 end
 

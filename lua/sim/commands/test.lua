@@ -205,10 +205,21 @@ function test.shortcut(args)
   return paths and busted.run(paths, busteds or {})
 end
 
+local function is_spec(run)
+  return run.engine.is_script and busted.is_spec(run.program.words[1], run.args)
+end
+
+function test.why_unused(opts, name)
+  if name ~= "bin" and is_spec(opts.run) then
+    return "a spec starts its own nodes. Busted's options go after --"
+  elseif name == "no-report" and opts.open then
+    return "--open needs the report"
+  end
+end
+
 function test.main(opts)
-  local script = opts.run.engine.is_script and opts.run.program.words[1]
-  if script and busted.is_spec(script, opts.run.args) then
-    return busted.run({ script }, opts.run.args)
+  if is_spec(opts.run) then
+    return busted.run({ opts.run.program.words[1] }, opts.run.args)
   end
   local has_script = lists.find(opts.run.engine.parts or { opts.run.engine }, function(engine)
     return engine.is_script

@@ -69,6 +69,26 @@ function topology.memory(opts)
   return links * LINK_BYTES, ("the %s links of %s"):format(format.whole(links), opts.operand)
 end
 
+---@param operand string?
+---@return boolean
+local function is_run(operand)
+  return operand ~= nil and graph.is_file(operand) and system.exists(operand .. "/run.json")
+end
+
+---@param opts table
+---@param name string
+---@return string?
+function topology.why_unused(opts, name)
+  if is_run(opts.operand) and name ~= "dot" and name ~= "json" then
+    return "a stored run has its own graph"
+  elseif name == "nodes" and opts.node_count then
+    return "--node-count names the nodes"
+  elseif name == "json" and opts.dot then
+    return "--dot prints only the graph"
+  end
+  return nil
+end
+
 local function stop_if_interrupted()
   failure.need(machine.wait(0), "interrupted", failure.INTERRUPTED)
 end
@@ -240,8 +260,7 @@ function topology.main(opts)
   failure.need(not (graph.is_file(opts.operand) and maelstrom_run.is_in(opts.operand)),
     ("%s is a run of Maelstrom, whose history has no links; make the run with %s test"):format(
       opts.operand, program.sim))
-  local is_run = graph.is_file(opts.operand) and system.exists(opts.operand .. "/run.json")
-  local drawing = is_run and of_run(opts.operand) or while_building(of_name, opts)
+  local drawing = is_run(opts.operand) and of_run(opts.operand) or while_building(of_name, opts)
   if opts.dot then
     io.stdout:write(dot.write(drawing))
   elseif opts.json then

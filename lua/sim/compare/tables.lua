@@ -162,7 +162,8 @@ local function changed_policies(rows, style)
   end))
 end
 
---- Maelstrom's figures; for broadcast and sets the true ones; and the means.
+--- Maelstrom's figures; for broadcast and sets the true ones; and the means. With several seeds, a
+--- terminal gets the details first, so that the verdicts do not scroll away.
 ---@param rows sim.compare.Row[]
 ---@param style table `color`, `width`: see cli.terminal
 ---@param goal {needs_faults: boolean?, shows_faults: boolean?} see sim.compare.Goal
@@ -172,14 +173,20 @@ function tables.text(rows, style, goal, is_brief)
   local policy = not is_brief and tables.policy_column(rows) or nil
   local text = columns.render(rows, lists.append({ policy }, tables.figure_columns(rows, is_brief)),
     style) .. (is_brief and changed_policies(rows, style) or "")
+  local delivery = ""
   if not is_brief
     and lists.find(rows, function(row) return row.plain.graph and not row.plain.is_empty end) then
-    text = text .. "\nDelivery figures\n" .. columns.render(rows, true_columns("plain"), style)
+    delivery = "\nDelivery figures\n" .. columns.render(rows, true_columns("plain"), style)
       .. "\nDelivery figures under faults\n"
       .. columns.render(rows, true_columns("faulty"), style)
   end
   local why = reasons(rows, style, goal.shows_faults and not goal.needs_faults)
-  return text .. (why ~= "" and "\n" .. why or "") .. means.text(rows, style, goal)
+  why = why ~= "" and "\n" .. why or ""
+  local averages = means.text(rows, style, goal)
+  if style.width and averages ~= "" then
+    return (delivery .. averages):gsub("^\n", "") .. "\n" .. text .. why
+  end
+  return text .. delivery .. why .. averages
 end
 
 return tables

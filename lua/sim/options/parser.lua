@@ -22,12 +22,15 @@ local workloads = require "sim.workloads"
 ---@field operand {name: string}?
 ---@field takes_words boolean?
 ---@field takes_run boolean?
+---@field takes_recorded boolean?
 ---@field takes_several boolean?
 ---@field swept string[]? more options whose texts it gets in `several`
 ---@field first_value? fun(name: string, text: string): string the one that such a text begins with
 ---@field shortcut? fun(args: string[]): integer? may do the work before they are read; its status
 ---@field in_virtual_time boolean?
 ---@field prefers_virtual_time boolean?
+---@field adds_faults boolean?
+---@field why_unused? fun(opts: sim.CommandLine, name: string): string?
 ---@field presets? fun(opts: table): table<string, string|true> texts of options that are not given
 
 --- A parsed command line. It has the command's own options by their names with underscores, each
@@ -36,6 +39,7 @@ local workloads = require "sim.workloads"
 ---@field run sim.Description of a command that takes the options of a run
 ---@field given table<string, string|true> the text of each of its own options that was given
 ---@field asked table<string, string|true>? the same for its run, before any were chosen for it
+---@field typed string[] the names of all options that the user gave, without presets
 ---@field operand string?
 ---@field args string[] words such as window=0.1, and what follows --
 ---@field parameter_count integer? how many of them came before --
@@ -70,8 +74,14 @@ local function flags_of(command)
   return flags
 end
 
+-- Options that mean the same in different commands. `test` has Maelstrom's name.
+local SYNONYMS = { ["--seeds"] = "--test-count", ["--test-count"] = "--seeds" }
+
 -- Refuses an option that a command does not take, with a hint.
 local function refuse_option(flag, command, commands)
+  if flags_of(command)[SYNONYMS[flag]] then
+    refuse("%s does not take %s; use %s to run several seeds", command.name, flag, SYNONYMS[flag])
+  end
   local owners = lists.filter(commands and commands.names or {}, function(owner)
     return flags_of(commands.find(owner))[flag]
   end)
@@ -261,6 +271,7 @@ local function parse(args, command, commands)
   if opts.merge and opts.given.bin then
     table.insert(opts.notes, ("--merge only reads files; %s does not run"):format(opts.given.bin))
   end
+  opts.typed = sorted.keys(opts.given)
   local presets = command.presets and command.presets(opts) or {}
   for _, preset in ipairs(sorted.keys(presets)) do
     if not opts.given[preset] then

@@ -44,7 +44,10 @@ local check = schema.object(
     after = text },
   { arguments = schema.list(text), fingerprint = text, problem = text, note = text }, schema.any)
 
-local last_run = {}
+local last_run = {
+  --- Whether this process has remembered a run.
+  is_fresh = false,
+}
 
 ---@param content string?
 ---@return string
@@ -120,6 +123,7 @@ function last_run.remember(seen, opts)
     problem = problem and escape.terminal(problem), files = hashes_of_inputs(),
     is_stored = seen.is_stored, program = program.sim, note = note, after = latest() }, true)
   system.write(folder .. "/" .. NAME, is_text and encoded .. "\n" or "")
+  last_run.is_fresh = true
 end
 
 --- Remembers the run that `challenge` has shown.

@@ -1,4 +1,4 @@
---- Reads what `replay` needs from the folder of a stored run, or from the JSON of a finding.
+--- Reads what `replay` and `shrink` need from a stored run, or from the JSON of a finding.
 
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
@@ -12,6 +12,7 @@ local system = require "sim.base.system"
 ---@field arguments string[]
 ---@field fingerprint string? nil if the run cannot repeat
 ---@field provenance sim.Provenance?
+---@field changes string[]? the options and arguments by which the user has changed the run
 
 local recorded = {}
 

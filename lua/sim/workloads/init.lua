@@ -118,8 +118,8 @@ local function advice(types, known, fit)
   return own
 end
 
---- The name of the workload for a script that handles these types of messages; or nil, and what is
--- missing.
+--- The name of the workload for a script that handles these types of messages; or nil, what is
+-- missing, and the list of workloads that fit.
 function workloads.infer(types)
   local known, fit, partial = {}, {}, nil
   for _, name in ipairs(workloads.names) do
@@ -140,7 +140,7 @@ function workloads.infer(types)
   end
   local what = #types > 0 and table.concat(types, ", ") or "nothing"
   return nil, ("cannot tell the workload from what the script handles (%s): %s")
-    :format(what, advice(types, known, fit))
+    :format(what, advice(types, known, fit)), fit
 end
 
 -- The part of a reply that the history keeps.

@@ -41,7 +41,7 @@ describe("options", function()
       log_net_recv = false, color = "auto", help = false,
       notes = {}, is_neutral = { build = true, color = true }, edn = false, ambush = {},
       adversary = {}, fault_scale = 1, may_refuse = false, outlast_timers = false, strict = false,
-      has_bin_option = true,
+      has_bin_option = true, typed = { "bin" },
     }, opts)
   end)
 
@@ -87,7 +87,7 @@ describe("options", function()
     { { "--topolgy", "grid" }, "unknown option --topolgy; did you mean --topology?" },
     { { "--frobnicate" }, "unknown option --frobnicate; ./sim help test lists them all" },
     { { "--seeds", "5" },
-      "--seeds is an option of challenge and explore and compare; test does not take it" },
+      "test does not take --seeds; use --test-count to run several seeds" },
     { { "counter" }, 'unexpected word "counter"; the program is x.lua already, and its arguments '
       .. "go after --" },
     { { "--rate" }, "--rate needs a value: HZ" },

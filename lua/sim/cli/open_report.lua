@@ -1,0 +1,27 @@
+--- Implements --open for the commands that store no run themselves: explore, challenge and shrink.
+--- It does what `report --open` would do afterwards.
+
+local last_run = require "sim.store.last_run"
+local machine = require "hearsay.machine"
+
+local open_report = {
+  option = { name = "open", is_neutral = true,
+    help = "Afterwards, show the report of the run in the browser" },
+}
+
+--- Opens the page of the run that the command has shown, if the user asked for it. It writes only
+--- to stderr, since stdout may be JSON.
+---@param opts sim.CommandLine
+function open_report.after(opts)
+  if not (opts.open and machine.wait(0)) then
+    return
+  end
+  io.stdout:flush()
+  if last_run.is_fresh then
+    io.stderr:write(require("sim.commands.report").write({ open = true }), "\n")
+  else
+    io.stderr:write("hearsay: warning: --open has no effect: there is no run to show\n")
+  end
+end
+
+return open_report
