@@ -9,35 +9,27 @@ local MAX_REPEATS = 4 -- rows of a line in one step; the last one is shown too
 -- them, a reader would take the values from the first time that those assignments ran. A racing
 -- task also shows the locals with which it waits, since those may be stale when it goes on.
 ---@param chosen sim.ChosenStep
----@param source sim.Source
 ---@return table<sim.Action, true>
-local function inputs_of(chosen, source)
-  local is_input, by_call, latest, loop_of = {}, {}, {}, {}
+local function inputs_of(chosen)
+  local is_input, latest, last = {}, {}, chosen.rows[#chosen.rows]
   for _, row in ipairs(chosen.rows) do
-    local quote = source:at(row).quote
-    latest = by_call[row.siblings] or {}
-    by_call[row.siblings] = latest
-    if quote:find("^for ") then
-      loop_of[latest] = row.actions
-    end
     if chosen.is_quoted[row] then
-      for name in quote:gsub("^for .-[=(]", ""):gmatch("%f[%w_.][%w_]+") do
-        is_input[latest[name] or false] = true
+      local inputs = lists.append({}, row.inputs)
+      for _, loop in ipairs(row.loops) do
+        lists.append(inputs, loop.actions)
       end
-      for _, action in ipairs(loop_of[latest] or {}) do
+      for _, action in ipairs(inputs) do
         is_input[action] = true
       end
     end
     for _, action in ipairs(row.actions) do
-      if action.path == "" then
+      if chosen.is_racing and row.siblings == last.siblings and action.path == "" then
         latest[action.name] = action
       end
     end
   end
-  if chosen.is_racing then
-    for _, action in pairs(latest) do
-      is_input[action] = true
-    end
+  for _, action in pairs(latest) do
+    is_input[action] = true
   end
   return is_input
 end
@@ -51,7 +43,7 @@ end
 ---@return sim.ShownRow[]
 ---@return table<integer, sim.ShownRow[]> by_line
 local function shown_rows(chosen, source, hides)
-  local shown, by_line, is_input = {}, {}, chosen.is_brief and {} or inputs_of(chosen, source)
+  local shown, by_line, is_input = {}, {}, chosen.is_brief and {} or inputs_of(chosen)
   for _, row in ipairs(chosen.rows) do
     local is_quoted = chosen.is_quoted[row]
     local actions = lists.filter(row.actions, function(action)

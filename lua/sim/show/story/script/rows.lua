@@ -8,6 +8,8 @@ local lists = require "sim.base.lists"
 ---@field actions sim.Action[]
 ---@field siblings sim.StepRow[] the rows of its call in this step
 ---@field order integer
+---@field inputs sim.Action[] the latest assignments in its call to the names on its line
+---@field loops sim.StepRow[] the latest rounds of the `for` loops of its call and of its callers
 ---@field to integer? the line that follows in its call; 0 if that returns; nil if it is not known
 ---@field is_head boolean? the first line of a function, which has only got its arguments
 ---@field is_next_round boolean? of a `for` that has run before in this call and step
@@ -47,8 +49,8 @@ end
 ---@return sim.StepRow
 local function add(self, place)
   local call = self.calls[place.call or 0] or {}
-  local row = { file = place.file, line = place.line, actions = {}, siblings = call,
-    order = self.count }
+  local row = { file = place.file, line = place.line, call = place.call or 0, actions = {},
+    siblings = call, order = self.count }
   self.rows[#self.rows + 1], call[#call + 1], self.calls[place.call or 0] = row, row, call
   return row
 end
@@ -67,7 +69,7 @@ local function enter_line(self, action)
   elseif call then
     call[#call].to = action.line
   end
-  local is_next_round = call and self.source:at(action).quote:find("^for ")
+  local is_next_round = call and self.source:at(action).keyword == "for"
     and call[#call].line >= action.line
     and lists.find(call, function(earlier) return earlier.line == action.line end) ~= nil
   add(self, action).is_next_round = is_next_round
@@ -119,6 +121,29 @@ local function take(self, action)
   end
 end
 
+-- Gives each row its `inputs` and its `loops`.
+---@param rows sim.StepRow[]
+---@param source sim.Source
+local function link_inputs(rows, source)
+  local by_call, loops = {}, {}
+  for _, row in ipairs(rows) do
+    local code, latest = source:at(row), by_call[row.siblings] or {}
+    loops = lists.filter(loops, function(loop)
+      return loop.call < row.call or loop.siblings == row.siblings and loop.line ~= row.line
+    end)
+    if code.keyword == "for" then
+      table.insert(loops, row)
+    end
+    by_call[row.siblings], row.loops = latest, loops
+    row.inputs = lists.map(code.names, function(name) return latest[name] end)
+    for _, action in ipairs(row.actions) do
+      if action.path == "" then
+        latest[action.name] = action
+      end
+    end
+  end
+end
+
 ---@param step sim.ScriptStep
 ---@param source sim.Source
 ---@return sim.StepRow[]
@@ -139,6 +164,7 @@ return function(step, source)
     end
   end
   table.sort(self.rows, function(a, b) return a.order < b.order end)
+  link_inputs(self.rows, source)
   return lists.filter(self.rows, function(row)
     local code = source:at(row)
     local is_after_sleep = row.is_resumed and step.cause == "resume" and not code.is_branch

@@ -10,6 +10,8 @@ local system = require "sim.base.system"
 ---@field quote string without it
 ---@field is_empty boolean it has only words such as `end` and `else`, which are not worth a row
 ---@field is_code boolean it has instructions, and is not empty
+---@field keyword string? the word with which it begins
+---@field names string[] that it reads
 ---@field is_branch boolean
 ---@field is_send boolean it only sends or returns a body, whose fields it does not compute
 ---@field opens integer the brackets that it leaves open
@@ -41,10 +43,12 @@ local function line_of(raw, has_instructions)
   local text = format.clean((raw:gsub("\t", "  ")))
   local quote = text:match("%S.*%S") or text:match("%S?$")
   local code = quote:gsub('"[^"]*"', '""'):gsub("%-%-.*", "")
+  local keyword = code:match("^[%w_]+")
   local is_empty = not code:gsub("%w+", FILLERS):find("[^%s)},;]") or code:find("^end%s*,") ~= nil
   return { text = text, quote = quote, is_empty = is_empty,
     is_code = has_instructions == true and not is_empty,
-    is_branch = lists.contains(BRANCHES, code:match("^[%w_]+")),
+    keyword = keyword, is_branch = lists.contains(BRANCHES, keyword),
+    names = lists.matches(code:gsub("^for .-[=(]", ""), "%f[%w_.][%w_]+"),
     is_send = lists.find(SENDS, function(pattern) return code:find(pattern) end) ~= nil
       and not computes(code:match("{.*}")),
     opens = #code:gsub("[^({]", "") - #code:gsub("[^)}]", "") }
