@@ -38,6 +38,7 @@ local lists = require "sim.base.lists"
 ---@field number integer its place among all steps
 ---@field message sim.Message? that has woken it
 ---@field is_copy boolean that message has arrived before
+---@field is_last_firing true? no timer with its function fires later or is still pending
 ---@field request sim.Message? whose reply it then waits for
 ---@field previous sim.ScriptStep? of its task
 ---@field next sim.ScriptStep?
@@ -114,6 +115,22 @@ local function fill_files(step)
   end
 end
 
+---@param self sim.Steps
+---@param run sim.Run
+local function mark_last_firings(self, run)
+  local last = {} -- by node and line
+  for _, step in ipairs(self.full_us and {} or self.list) do
+    if step.cause == "timer" and step.line then
+      last[step.node .. ":" .. step.line] = step
+    end
+  end
+  for _, step in pairs(last) do
+    step.is_last_firing = not lists.find(select(3, run.world:timers(step.node)), function(wait)
+      return wait.kind == "timer" and wait.line == step.line
+    end) or nil
+  end
+end
+
 --- Reads the record. It is empty if the run has none.
 ---@param run sim.Run whose world is open
 ---@param journal sim.Journal
@@ -152,6 +169,7 @@ function steps.read(run, journal)
     link_actions(self, step, journal)
     list[step.number], latest[step.task or 0] = step, step
   end
+  mark_last_firings(self, run)
   return self
 end
 

@@ -15,6 +15,7 @@ local words = require "sim.show.story.script.words"
 ---@field shape string is equal for the steps of a node that take the same way
 ---@field is_brief boolean?
 ---@field is_racing boolean? its task then waits, while another one serves a client too
+---@field is_end boolean? its timer never fires again, or its task ends without another line
 ---@field is_shown boolean?
 ---@field count integer with the steps of its shape that follow and are not shown
 ---@field last_us integer of the last of those
@@ -83,9 +84,11 @@ local function candidate(step, telling)
       has[part], shape[#shape + 1] = true, part
     end
   end
-  lists.append(shape, { step.node, step.cause, step.message and step.message.kind })
+  local is_end = step.is_last_firing or step.cause == "resume" and not (step.next or rows[1])
+  lists.append(shape, { step.node, is_end and "end" or step.cause,
+    step.message and step.message.kind })
   return { step = step, rows = rows, is_quoted = {}, shape = table.concat(shape, " "), count = 1,
-    last_us = step.time_us }
+    last_us = step.time_us, is_end = is_end }
 end
 
 -- What can be seen of a step without its lines.
@@ -135,12 +138,25 @@ local function is_early(step, focus)
   return true
 end
 
+-- Names the branch that a row takes. `if not old or new >= old` takes one branch with and without
+-- `old`, but for different reasons. So the name includes the locals of the condition that are nil.
+---@param row sim.StepRow
+---@param to integer
+---@param source sim.Source
+---@return string
+local function branch_of(row, to, source)
+  local nils = lists.map(source:at(row).is_branch and row.inputs or {}, function(action)
+    return action.value == "nil" and action.name or nil
+  end)
+  return ("%s>%d %s"):format(key_of(row), to, table.concat(nils, " "))
+end
+
 -- Steps before the load come last, so that an idle round of a timer does not use up its lines.
 ---@param all sim.ChosenStep[]
----@param focus sim.Focus
+---@param telling sim.ScriptTelling
 ---@param is_brief boolean
-local function show_firsts(all, focus, is_brief)
-  local is_seen, early, ways = {}, {}, {}
+local function show_firsts(all, telling, is_brief)
+  local is_seen, early, ways, focus = {}, {}, {}, telling.focus
   local function is_first(one, key)
     local is_new = not is_seen[key]
     is_seen[key], one.is_shown = true, one.is_shown or is_new
@@ -161,7 +177,7 @@ local function show_firsts(all, focus, is_brief)
       if row.line and not row.is_next_round and (not is_brief or has_change(row.actions)) then
         local is_new_line = is_first(one, key_of(row))
         local way = row.to or row.is_resumed and not one.step.next and 0
-        local is_new_way = tells_ways and way and is_first(one, key_of(row) .. ">" .. way)
+        local is_new_way = tells_ways and way and is_first(one, branch_of(row, way, telling.source))
         one.is_quoted[row] = tells_ways and is_first_turn(one, row) or is_new_way or is_new_line
       end
       if has_kind(row.actions, "raise") and is_first(one, "error at " .. key_of(row)) then
@@ -171,9 +187,12 @@ local function show_firsts(all, focus, is_brief)
     for _, mishap in ipairs(mishaps_of(one.step, focus.run)) do
       is_first(one, mishap)
     end
+    if one.is_end then
+      is_first(one, "end " .. one.step.node .. key_of(one.step))
+    end
   end
   for _, one in ipairs(all) do
-    if not is_early(one.step, focus) then
+    if one.is_end or not is_early(one.step, focus) then
       visit(one, true)
     elseif one.rows[2] then
       table.insert(early, one)
@@ -262,12 +281,15 @@ local function show_hidden_series(all, telling)
 end
 
 -- The step at which the failure shows has its locals. That a value repeats may be the failure.
+-- A long story has quoted no condition so far, and those of this step have decided its answer.
 ---@param one sim.ChosenStep
-local function show_failing(one)
+---@param source sim.Source
+local function show_failing(one, source)
   local is_seen = {}
   one.is_shown = true
   for _, row in ipairs(one.rows) do
-    if lists.find(row.actions, function(action) return action.name and not action.is_state end) then
+    if one.is_brief and source:at(row).is_branch and not row.is_next_round
+      or lists.find(row.actions, function(set) return set.name and not set.is_state end) then
       one.is_quoted[row] = one.is_quoted[row] or not is_seen[key_of(row)]
       is_seen[key_of(row)] = true
     end
@@ -288,14 +310,14 @@ function choice.take(steps, telling, failing, is_brief)
   if telling.record.coarse_us then
     continue_shapes(all, telling.record.coarse_us, telling.focus.run)
   end
-  show_firsts(all, telling.focus, is_brief)
+  show_firsts(all, telling, is_brief)
   show_changes(all, telling, is_brief)
   show_longest_sleeps(all)
   if not is_brief then
     show_hidden_series(all, telling)
   end
   if by_step[failing] then
-    show_failing(by_step[failing])
+    show_failing(by_step[failing], telling.source)
   end
   for _, one in ipairs(all) do -- an answer or a time-out needs its request
     local asking = by_step[one.step.asker or one.step.previous]

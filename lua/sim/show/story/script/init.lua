@@ -122,6 +122,9 @@ local function draft(self, chosen, words)
       return library.folds(self.focus.run, message)
     end, quotes_answer[step.next])
     local text = words:heading(step, name_of(self, step.node, step.op))
+    if one.is_end then
+      text = text .. (step.is_last_firing and " for the last time" or ", and so does its task")
+    end
     if one.count > 1 then
       text = ("%s (%s more like it until %s)"):format(text, format.whole(one.count - 1),
         format.seconds(one.last_us * 1000))
