@@ -115,6 +115,32 @@ describe("a recorded run", function()
       .. "  c = timer from line 5, cancelled\n")
   end)
 
+  it("says that a condition is false, or that a loop ends, only where that is so", function()
+    local text = steps_of("local no, yes = false, true", table.concat({
+      "if no then", "  -- a comment", "  print(1)", "  print(2)", "end",
+      "for _ in pairs({}) do", "  print(3)", "  print(4)", "end",
+      "while yes do", "  if yes then", "    break", "  end", "  print(5)", "  print(6)", "end",
+      "if yes then", "  local function f()", "    print(7)", "  end", "  print(8)", "end",
+      "if yes then", "else", "  print(9)", "  print(10)", "end" }, "\n"))
+    has(text, "3 | if no then | false\n")
+    has(text, "8 | for _ in pairs({}) do | the loop ends\n")
+    has(text, "13 | if yes then | continues at line 19\n")
+    assert.not_matches("yes then | false", text)
+  end)
+
+  it("knows the lines that never ran, also in a handler, but no comment among them", function()
+    local run = record(sh:write("unrun.lua", table.concat({ 'local node = require "hearsay"',
+      "--[[", "print(0)", "]]", 'node.on("echo", function(msg)', "  while true do",
+      "    if msg then", "      break", "    end", "    print(1)", "  end",
+      '  return { type = "echo_ok", echo = msg.body.echo }', "end)",
+      'node.on("other", function()', "  print(2)", "end)" }, "\n")),
+      "-w echo --node-count 1 --time-limit 1")
+    local _ <close> = run.world
+    local steps = require("sim.diagnosis.steps").read(run, { messages = {}, by_id = {} })
+    local source = require("sim.show.story.script.source").new(run, steps)
+    assert.same({ 10, 15 }, require("sim.show.story.script.files")(steps, source)[1].unrun)
+  end)
+
   it("has a callback before the message that it decides", function()
     assert.matches("returns 5\n3 %b|| sends cas",
       (steps_of("", 'require("hearsay.kv").lin:update("k", function()\nreturn 2 + 3\nend, 0)')))

@@ -13,6 +13,7 @@ local system = require "sim.base.system"
 ---@field keyword string? the word with which it begins
 ---@field names string[] that it reads
 ---@field is_branch boolean
+---@field shape "block"|"guard"|nil it opens a block, or is all of `if .. then return .. end`
 ---@field is_send boolean it only sends or returns a body, whose fields it does not compute
 ---@field opens integer the brackets that it leaves open
 
@@ -36,6 +37,16 @@ local function computes(body)
   return not body or (body:find("[-+*/%%#([]") or body:find("%.%.") or body:find(" or ")) ~= nil
 end
 
+---@param code string
+---@return "block"|"guard"|nil
+local function shape_of(code)
+  local _, thens = code:gsub("%f[%w_]then%f[^%w_]", "")
+  if code:find("^if .* then return%f[^%w_].*end%s*$") and thens == 1 then
+    return "guard"
+  end
+  return code:find(thens == 1 and "%f[%w_]then%s*$" or "%f[%w_]do%s*$") and "block" or nil
+end
+
 ---@param raw string
 ---@param has_instructions boolean?
 ---@return sim.SourceLine
@@ -48,6 +59,7 @@ local function line_of(raw, has_instructions)
   return { text = text, quote = quote, is_empty = is_empty,
     is_code = has_instructions == true and not is_empty,
     keyword = keyword, is_branch = lists.contains(BRANCHES, keyword),
+    shape = shape_of(code),
     names = lists.matches(code:gsub("^for .-[=(]", ""), "%f[%w_.][%w_]+"),
     is_send = lists.find(SENDS, function(pattern) return code:find(pattern) end) ~= nil
       and not computes(code:match("{.*}")),
@@ -103,15 +115,16 @@ function Source:statement_end(place)
   return line
 end
 
---- The next line that has code.
+--- Returns the next line that has code, and whether only comments lie before that line.
 ---@param place sim.Place
 ---@return integer
+---@return boolean is_adjacent
 function Source:after(place)
-  local lines, line = self:lines(place.file), place.line + 1
+  local lines, line, is_adjacent = self:lines(place.file), place.line + 1, true
   while lines[line] and not lines[line].is_code do
-    line = line + 1
+    line, is_adjacent = line + 1, is_adjacent and not lines[line].keyword
   end
-  return line
+  return line, is_adjacent
 end
 
 return source

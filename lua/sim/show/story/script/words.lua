@@ -185,6 +185,27 @@ function Words:is_obvious(action, row)
       == "return" .. action.value:gsub(" ", "")
 end
 
+-- Says which branch a condition took, unless the next row shows that. The record has only the line
+-- that ran next, so this names that line where it does not prove the value of the condition.
+---@private
+---@param row sim.StepRow
+---@param has_gap boolean?
+---@return string?
+function Words:outcome(row, has_gap)
+  local code, after, is_adjacent = self.source:at(row), self.source:after(row)
+  local has_body = code.shape == "block" and is_adjacent and row.to ~= after + 1
+  if row.to == 0 then
+    return "the function ends"
+  elseif row.to == after and not has_gap then
+    return nil
+  elseif has_body and row.to == after then
+    return code.keyword ~= "for" and "true" or nil
+  elseif has_body or code.shape == "guard" then
+    return (code.keyword == "for" or code.keyword == "while") and "the loop ends" or "false"
+  end
+  return "continues at line " .. row.to
+end
+
 --- A row with some of its actions.
 ---@param row sim.StepRow
 ---@param actions sim.Action[]
@@ -203,9 +224,8 @@ function Words:line(row, actions, step, is_quoted, has_gap)
     line.text = format.clean(table.concat(texts, "; "))
     return line
   end
-  if code.is_branch and row.to and not texts[1]
-    and (has_gap or row.to ~= self.source:after(row)) then
-    texts[1] = row.to > 0 and "goes to " .. row.to or "the function ends"
+  if code.is_branch and row.to and not texts[1] then
+    texts[1] = self:outcome(row, has_gap)
   end
   line.text, line["is-source"] = code.quote, true
   line.values = texts[1] and format.clean(table.concat(texts, "; "))
