@@ -128,6 +128,50 @@ describe("an adjacency list", function()
   end)
 end)
 
+describe("a table of neighbours", function()
+  local NOTE = "a table of nodes and their neighbours"
+  reads({
+    { 'node,neighbors\nn0,"n1,n2"\nn1,n2\nn2,\n', "n0-n1 n0-n2 n1-n2", NOTE },
+    { "Node;Peers;Region\na;b c;east\nb;c;west\nc;;west\n", "a-b a-c b-c", NOTE },
+    { "node,neighbours\nn0,n1,n2\nn1,n2;n3\n", "n0-n1 n0-n2 n1-n2 n1-n3", NOTE },
+    { "id,neighbor 1,neighbor 2\n0,1,2\n1,2,\n", "0-1 0-2 1-2", NOTE },
+    { "node,links\nn0,\"['n1', 'n2']\"\nn1,[]\n", "n0-n1 n0-n2", NOTE },
+    { 'name,connected to\nNew York,"Los Angeles, Rome"\nRome,New York\n',
+      "New York-Los Angeles New York-Rome Rome-New York", NOTE },
+  })
+end)
+
+describe("a name", function()
+  for text, message in pairs({
+    ['source,target\nn0,"n1,n2"\n'] = 'line 2: "n1,n2" seems to be several nodes',
+    ["a b, c\na c\nb c\n"] = 'line 1: "a b" seems to be several nodes',
+    ["n0-n1 n1-n2\n"] = 'line 1: "n0-n1" seems to be several nodes',
+    ["n0: n1(10)\n"] = "seems to be a node with a latency",
+    ["(n0, n1)\n"] = "half a pair of brackets",
+    ["# a comment\nn0/n1\n"] = 'Line 2 has only the name "n0/n1"',
+    ["n0 to n1\n"] = 'Write a link as "a b"',
+  }) do
+    it("that shows a misread line is refused: " .. text:gsub("%c", " "), function()
+      assert.matches(message, select(2, parse(text)), 1, true)
+    end)
+  end
+
+  reads({
+    { 'source,target\n"Washington, DC",New York\n', "Washington, DC-New York", "" },
+    { "1 2\n1-1 1\n1-2 1\n", "1-2 1-1-1 1-2-1", "" },
+    { "0-0 0-1\n0-1 1-1\n", "0-0-0-1 0-1-1-1", "" },
+    { "n0: ['n1', \"n2\"] and n3\n", "n0-n1 n0-n2 n0-n3", "" },
+    { "| from | to |\n|---|---|\n| n0 | n1 |\n", "n0-n1", "" },
+    { "node1,node2,latency\nnode1,node3,5\n", "node1-node3:5", "" },
+  })
+
+  it("such as node1 is not taken for a heading", function()
+    local text = "node1 node2\nnode2 node3\n"
+    assert.equal("node1-node2 node2-node3", (read(text)))
+    assert.matches("line 1: node1 node2 is read as a link", parse(text).warning)
+  end)
+end)
+
 describe("another kind of file", function()
   for text, name in pairs({
     ["<?xml version='1.0'?>\n<graphml>"] = "GraphML", ["graph [\n  node [\n"] = "GML",
@@ -153,6 +197,7 @@ describe("arrows", function()
     { "a -> b\nb->c;\n", "a-b b-c", "both directions" },
     { "a -- b 20\nb <-> c: 5 ms\n", "a-b:20 b-c:5", "both directions" },
     { "0 -> 1, 2\n2 -> 3 -> 4 # a chain\n4 ->\n", "0-1 0-2 2-3 3-4", "both directions" },
+    { "n0-n1\nn1--n2 20\nn2–n3-n4\na-b\n", "n0-n1 n1-n2:20 n2-n3 n3-n4 a-b", "both directions" },
     { "us-east - eu-west\n", "us-east-eu-west", "both directions" },
   })
 end)

@@ -17,7 +17,8 @@ local adjacency = {}
 ---@param row sim.graph.Row
 ---@return string[]?
 local function after_colon(row)
-  local node, rest = row.text:gsub("%s#.*", ""):match("^%s*([^%s:,;]+)%s*:(.*)$")
+  local text = row.text:gsub("%s#.*", ""):gsub('"([^%s"]+)"', "%1"):gsub("'([^%s']+)'", "%1")
+  local node, rest = text:gsub("%sand%s", " "):match("^%s*([^%s:,;]+)%s*:(.*)$")
   return node and (rest == "" or rest:find("^%s") or not rest:find(":"))
     and lists.append({ node }, lists.matches(rest, "[^%s,;%[%]]+")) or nil
 end

@@ -1,20 +1,34 @@
 --- Reads links that are drawn as arrows.
 ---
----     a -> b          a -- b 20          a -> b, c          a <-> b <-> c
+---     a -> b          a -- b 20          a -> b, c          a <-> b <-> c          n0-n1
 
 local edge_list = require "hearsay.internal.graph_file.edge_list"
 local failure = require "hearsay.internal.failure"
 local lists = require "hearsay.internal.lists"
 
-local ARROWS = { "<?[-=]+>", "%s%-+%s", "→", "↔" }
+local ARROWS = { "<?[-=]+>", "<%-+", "<>", "%s%-+%s", "%s–%s", "%s—%s", "→", "←", "↔" }
 
 local arrows = {}
+
+-- Puts spaces around a dash between two nodes. Names have dashes too, so the line must be
+-- unambiguous: it has only ids and perhaps a latency, or it is one word with one dash.
+---@param text string
+---@return string
+local function with_spaced_dashes(text)
+  local plain = text:gsub("–", "-"):gsub("—", "-")
+  local chain, rest = plain:match("^%s*(n?%d+%-[-n%d]*%d)(.*)$")
+  if chain and (rest:find("^[%s;]*$") or rest:find("^[%s,;:]+[%d.]+ ?m?s?%s*$")) then
+    return chain:gsub("%-+", " - ") .. rest:gsub("^[%s,;:]+", " ")
+  end
+  local from, to = plain:match("^%s*([%w_]+)%-+([%w_]+)%s*$")
+  return from and from .. " - " .. to or text
+end
 
 -- The words before, between and after the arrows of a line.
 ---@param text string
 ---@return string[][]
 local function groups_of(text)
-  text = text:gsub("%s#.*", "")
+  text = with_spaced_dashes((text:gsub("%s#.*", "")))
   for _, arrow in ipairs(ARROWS) do
     text = text:gsub(arrow, "\n")
   end

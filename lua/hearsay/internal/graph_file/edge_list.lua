@@ -78,6 +78,25 @@ local function headings(cells)
   return joined
 end
 
+-- Whether a row such as "node1 node2" is a link, and no header: one of its names comes again below.
+---@param rows sim.graph.Row[]
+---@param place integer of the row
+---@return boolean
+local function has_numbered_node(rows, place)
+  local cells = rows[place].cells
+  if cells[3] and not latencies.number(cells[3]) then
+    return false
+  end
+  for _, cell in ipairs({ cells[1], cells[2] }) do
+    for i = place + 1, cell:find("%a ?[_-]?%d+$") and #rows or 0 do
+      if rows[i].text ~= rows[place].text and lists.contains(rows[i].cells, cell) then
+        return true
+      end
+    end
+  end
+  return false
+end
+
 --- Finds the header, if there is one. It may stand below a title, or in a comment.
 ---@param rows sim.graph.Row[]
 ---@param is_node fun(name: string): boolean
@@ -86,7 +105,7 @@ function edge_list.header(rows, is_node)
   local unknown
   for i = 1, math.min(#rows, 5) do
     local cells, below = rows[i].cells, rows[i + 1] and rows[i + 1].cells
-    if is_node(cells[1]) or cells[2] and is_node(cells[2]) then
+    if is_node(cells[1]) or cells[2] and is_node(cells[2]) or has_numbered_node(rows, i) then
       break
     end
     local found = named_header(headings(cells), i + 1, is_node)
@@ -144,6 +163,15 @@ local function warning_of_counts(edges)
     :format(first.line, first.from, first.to)
 end
 
+---@param row sim.graph.Row the first of a file without a header
+---@return string?
+local function warning_of_headings(row)
+  local is_like_header = not row.cells[3] and row.cells[1]:find("%d$")
+    and named_header(row.cells, 2, function() return false end)
+  return is_like_header and ("line %d: %s is read as a link. If it is a header, delete it")
+    :format(row.number, rows_of.shown(row.text)) or nil
+end
+
 --- Reads the rows as edges. Raises a failure that names a bad line.
 ---@param rows sim.graph.Row[]
 ---@param header sim.graph.Header?
@@ -172,7 +200,7 @@ function edge_list.read(rows, header)
     notes[#notes + 1] = latencies.take(edges, texts_of(3), "the third column")
   end
   return { nodes = {}, edges = edges, notes = notes,
-    warning = not header and warning_of_counts(edges) or nil }
+    warning = not header and (warning_of_counts(edges) or warning_of_headings(rows[1])) or nil }
 end
 
 return edge_list

@@ -7,6 +7,8 @@ local edge_list = require "hearsay.internal.graph_file.edge_list"
 local failure = require "hearsay.internal.failure"
 local matrix = require "hearsay.internal.graph_file.matrix"
 local message = require "hearsay.internal.graph_file.message"
+local misreads = require "hearsay.internal.graph_file.misreads"
+local neighbour_table = require "hearsay.internal.graph_file.neighbour_table"
 local rows_of = require "hearsay.internal.graph_file.rows"
 
 ---@class sim.graph.Edge
@@ -59,6 +61,10 @@ local function read(rows, text, is_node)
   local square = matrix.find_named(rows)
   if square then
     return matrix.read(square)
+  end
+  local neighbours = neighbour_table.read(rows)
+  if neighbours then
+    return neighbours
   end
   local header = edge_list.header(rows, is_node)
   if header and header.is_sure then
@@ -127,7 +133,12 @@ function file.parse(content, is_node)
   local rows = rows_of.read(text)
   failure.need(rows[1], NO_LINKS)
   local found = arrows.read(rows) or read(rows, text, is_node)
+  if not found.edges[1] and found.nodes[1] then
+    failure.raise(('%s. Line %d has only the name "%s"'):format(NO_LINKS, found.nodes[1].line,
+      rows_of.shown(found.nodes[1].name)))
+  end
   failure.need(found.edges[1], NO_LINKS)
+  misreads.refuse(found.edges)
   return with_doubts(found)
 end
 

@@ -150,6 +150,9 @@ function latencies.take(edges, texts, source, meaning)
         and "it could have thousands or decimals; write it as 1200 or as 1.2"
         or not (ms and ms >= 0 and ms <= MAX_MS)
         and ("expected %s from 0 to %s"):format(unit.name, layout.whole(MAX_MS / unit.ms))
+      if hint and not text:find("^[%d.+-]") then
+        hint = hint .. '. Write a link as "a b" or "a b 20", and neighbours as "a: b c d"'
+      end
       if hint then
         failure.raise(("line %d: the latency %s: %s"):format(edge.line, rows.shown(text), hint))
       end

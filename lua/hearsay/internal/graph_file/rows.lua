@@ -11,6 +11,7 @@ local layout = require "cli.layout"
 ---@field comment? string[] the cells of a comment right above it
 
 local SPREADSHEET_ERROR = "^#%u[%u/0]+[!?A][,;\t]" -- such as #N/A, which is no comment
+local MARKDOWN_RULE = "^%s*|[%s:]*%-%-[%s:|-]*$" -- below the header of a table
 
 local rows = {}
 
@@ -123,7 +124,7 @@ function rows.read(text)
     local remark = line:match('^%s*"?[#%%]+(.*)') or line:match("^%s*//(.*)")
     if remark and not line:find(SPREADSHEET_ERROR) then
       comment = cells_of(remark, false)
-    elseif not line:find('^"?sep=') and not line:find("^```") then
+    elseif not (line:find('^"?sep=') or line:find("^```") or line:find(MARKDOWN_RULE)) then
       local cells, width, attributes = cells_of(line:gsub("%s#.*", ""), is_csv)
       if cells[1] then
         found[#found + 1] = { number = number, text = line, cells = cells, width = width,
