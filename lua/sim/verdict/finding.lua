@@ -30,6 +30,7 @@ local lists = require "sim.base.lists"
 ---| "too little"
 ---| "no final read"
 ---| "misnamed"
+---| "contradiction"
 ---| "other program"
 ---| "different graphs"
 ---| "graph fails"
@@ -133,6 +134,7 @@ finding.CODES = {
   entry("undecided", "gap", "the checker gave up, or cannot read the values"),
   entry("too little", "gap", "the checker needs more operations"),
   entry("no final read", "gap", "no final read succeeded"),
+  entry("contradiction", "gap", "your checker says valid, and also reports an error"),
   entry("misnamed", "gap", "your workload reuses a checker that needs other operations or fields"),
   entry("other program", "gap", "an old parameter ran another program in place of your script"),
   entry("different graphs", "violation", "two nodes disagree on a link of the script's graph"),

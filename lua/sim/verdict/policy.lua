@@ -53,6 +53,7 @@ local MAELSTROM = {
   ["too little"] = "UNKNOWN",
   ["no final read"] = "DOUBT",
   ["misnamed"] = "DOUBT",
+  ["contradiction"] = "DOUBT",
   ["other program"] = "DOUBT",
   ["different graphs"] = "DOUBT",
   ["graph fails"] = "DOUBT",

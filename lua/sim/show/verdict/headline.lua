@@ -14,6 +14,7 @@ local own_topology = require "sim.run.own_topology"
 local records = require "sim.record"
 local stale = require "sim.services.stale"
 local timing = require "sim.show.verdict.timing"
+local value = require "sim.base.value"
 local words = require "sim.diagnosis.words"
 local workloads = require "sim.workloads"
 
@@ -72,6 +73,12 @@ local PHRASES = {
   end,
   ["checker failed"] = function(found)
     return "the workload's checker failed: " .. found.evidence.result.error:match("^[^\n]*")
+  end,
+  ["contradiction"] = function(found)
+    local field = found.evidence.result[found.location]
+    local first = type(field) == "table" and field[1] or field
+    return ('its result has "valid?" true, and also %s: %s'):format(found.location,
+      format.cut(format.clean(type(first) == "string" and first or value.text(first)), 200))
   end,
   ["no final read"] = function()
     return "no final read succeeded, so nothing shows what the nodes have kept"

@@ -1,8 +1,10 @@
 --- Turns the results of the checkers into findings.
 
 local ending = require "sim.diagnosis.ending"
+local extension = require "sim.base.extension"
 local histories = require "sim.record.history"
 local incidents = require "sim.record.incidents"
+local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 local workloads = require "sim.workloads"
@@ -18,6 +20,22 @@ local function has_too_little(workload, result)
   return result["valid?"] == "unknown"
 end
 
+-- The field in which a valid result also reports a failure, if it has such a field.
+---@param result table
+---@return string?
+local function contradicting_field(result)
+  if result.valid == false then
+    return "valid"
+  end
+  return lists.find({ "errors", "error" }, function(name)
+    local field = result[name]
+    if type(field) == "table" then
+      return next(field) ~= nil
+    end
+    return field and field ~= 0 and field ~= "" and field ~= json.null
+  end)
+end
+
 ---@param run sim.Run
 ---@param report sim.Report
 ---@param result table
@@ -26,7 +44,12 @@ local function judge_result(run, report, result)
   local evidence = { result = result } ---@type sim.Evidence
   if result.error and result["valid?"] == "unknown" then
     report("checker failed", { evidence = evidence })
-  elseif result["valid?"] == true or ending.lacks_final_phase(run) then
+  elseif result["valid?"] == true then
+    local field = extension.is_file(run.workload) and contradicting_field(result)
+    if field then
+      report("contradiction", { location = field, evidence = evidence })
+    end
+  elseif ending.lacks_final_phase(run) then
     return
   elseif result["valid?"] == "unknown" then
     report(has_too_little(workload, result) and "too little" or "undecided",
