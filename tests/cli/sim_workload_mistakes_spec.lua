@@ -37,6 +37,15 @@ describe("a workload's mistake", function()
     { "put.request = { key = 1 }", "operations.put.request is a table, not a function" },
     { "put.perform = true", "operations.put.perform is a boolean, not a function" },
     { "put.request = function() return { key = print } end", "a request is not JSON: key: " },
+    { "w.generator = function() end", "generator returned nothing" },
+    { "w.final = function() end", "final returned nothing" },
+    { "w.generator = function() return print, 5 end", "second result of generator is a number" },
+    { "w.generator = function() return function() return {} end end", "it drew a table" },
+    { "w.setup = function() return function() end end", "setup must give a request for n0" },
+    { 'put.perform = function(_, ask) ask({ type = "put" }) end', "function that gets the reply" },
+    { 'put.reply = { "had" }', "operations.put.reply is not a table with a schema" },
+    { "w.replies = { put = true }", "replies.put is not a table with a schema" },
+    { 'w.words = "fine"', "words is a string, not a table" },
     { 'w.final = "put"', "final is a string, not a function" },
     { 'w.final = require("sim.workloads").once("read")', "read, but its operations are put" },
   }) do
@@ -77,6 +86,27 @@ describe("a workload's mistake", function()
       assert.matches(shown, (text:gsub("%s+", " ")))
     end)
   end
+
+  it("gets no clean mark if a valid result also reports an error", function()
+    for fields, shown in pairs({ ['errors = { "two leaders" }'] = "errors: two leaders",
+      ["errors = 3"] = "errors: 3", ['error = "stale"'] = "error: stale",
+      ["valid = false"] = "valid: false" }) do
+      local status, text = run(
+        ('w.check = function() return { ["valid?"] = true, %s } end'):format(fields))
+      assert.equal(0, status)
+      assert.matches("! WARNING .*" .. shown, text)
+    end
+    for _, fields in ipairs({ "errors = {}", "errors = 0", "valid = true" }) do
+      assert.matches("✔ VALID", select(2, run(
+        ('w.check = function() return { ["valid?"] = true, %s } end'):format(fields))))
+    end
+  end)
+
+  it("may fail an operation with a plain text", function()
+    local status, text = run('put.perform = function(_, _, done) done(nil, "no leader") end')
+    assert.equal(2, status)
+    assert.matches("no put succeeded.*n0: no leader", text)
+  end)
 
   it("is the same error in a search", function()
     local status, text = run("put.reply.had = schema.bolean", "explore --seeds 2")

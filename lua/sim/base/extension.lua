@@ -8,6 +8,7 @@
 -- @module sim.base.extension
 
 local sources = require "sim.base.sources"
+local user_code = require "sim.base.user_code"
 
 local extension = {}
 
@@ -19,12 +20,15 @@ local loaded = {} -- by path, so that a run and its report use the same table
 -- file once more, with variables of its own.
 function extension.loader(what, fields, convert)
   local function load_by(run, path)
-    local ok, found = pcall(run, path)
+    local ok, found = xpcall(run, user_code.describe, path)
     if not ok then
-      return nil, tostring(found)
+      return nil, found
     elseif type(found) ~= "table" then
       return nil, ("%s: expected a file that returns a %s, a table, not a %s"):format(path, what,
         type(found))
+    end
+    for name, field in next, found do
+      rawset(found, name, user_code.keep_on_stack(field))
     end
     ok, found = pcall(convert, found, path)
     if not ok then
@@ -41,6 +45,7 @@ function extension.loader(what, fields, convert)
     if not loaded[path] then
       local found, why = load_by(sources.run, path)
       if not found then
+        sources.reject(path)
         return nil, why
       end
       loaded[path] = found

@@ -84,7 +84,7 @@ function kinds.one_of(list, load)
       return text
     elseif load and text:find("%.lua$") then
       local found, message = load(text)
-      return found and text, not found and "expected a usable file; " .. message or nil
+      return found and text, message
     end
     return nil, kinds.suggest(text, list)
   end

@@ -7,6 +7,7 @@
 local assets = require "sim.base.assets"
 local inputs = require "hearsay.inputs"
 local system = require "sim.base.system"
+local user_code = require "sim.base.user_code"
 
 local OURS = { hearsay = true, sim = true, cli = true } -- the first part of a module's name
 
@@ -18,6 +19,7 @@ local texts = {}
 local copies = {}
 ---@type table<string, any>
 local modules = {}
+local has_rejected = false
 
 --- Reads a file, as system.read does.
 ---@param path string
@@ -49,6 +51,7 @@ local function compile(name, path, env)
     return nil, "cannot open " .. why
   end
   local code = text:gsub("^\xEF\xBB\xBF", ""):gsub("^#[^\n]*", "") -- as loadfile does
+  user_code.add(path)
   return load(code, "@" .. path, "bt", env)
 end
 
@@ -144,10 +147,22 @@ function sources.all()
   return texts
 end
 
+--- Records that a file has a mistake. A file that does not exist has none.
+---@param path string
+function sources.reject(path)
+  has_rejected = has_rejected or texts[path] ~= nil
+end
+
+--- Whether a file that was read has a mistake, which the user can repair by saving it.
+---@return boolean
+function sources.has_rejected()
+  return has_rejected
+end
+
 --- Forgets all texts. From now on it takes these copies in place of files.
 ---@param stored? table<string, string> as sources.all returned them
 function sources.reset(stored)
-  texts, copies = {}, stored or {}
+  texts, copies, has_rejected = {}, stored or {}, false
   for module in pairs(modules) do
     modules[module] = nil
   end

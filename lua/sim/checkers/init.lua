@@ -8,6 +8,7 @@
 -- @module sim.checkers
 
 local sorted = require "hearsay.sorted"
+local user_code = require "sim.base.user_code"
 
 local checkers = {}
 
@@ -28,11 +29,13 @@ function checkers.merge_valid(verdicts)
 end
 
 local function describe_failure(err)
-  return { ["valid?"] = "unknown", error = debug.traceback(tostring(err), 2) }
+  local traceback = debug.traceback(tostring(err), 2)
+  local mistake = type(err) == "string" and user_code.explain(traceback)
+  return { ["valid?"] = "unknown", error = mistake or traceback }
 end
 
 --- Runs several checkers over one history. If one raises an error, its result is unknown, with the
--- traceback as `error`.
+-- traceback as `error`; or for a user's checker, the message and the quoted line.
 -- @tparam table by_name name to a function (history, options) that returns a result and details
 -- @treturn table name to result, and the merged verdict as `["valid?"]`
 -- @treturn table name to details
@@ -44,7 +47,7 @@ function checkers.compose(by_name, history, options)
       error(result, 0)
     end
     results[name] = result
-    details[name] = detail or {}
+    details[name] = type(detail) == "table" and detail or {}
     verdicts[i] = result["valid?"]
   end
   results["valid?"] = checkers.merge_valid(verdicts)

@@ -11,6 +11,7 @@ local machine = require "hearsay.machine"
 local sources = require "sim.base.sources"
 local topology = require "hearsay.topology"
 local topology_names = require "hearsay.topology.names"
+local user_code = require "sim.base.user_code"
 
 local graph = {}
 
@@ -112,6 +113,7 @@ local function run_file(path)
   if type(made) ~= "function" then
     return made
   end
+  made = user_code.keep_on_stack(made)
   return function(...) return call_interruptibly(made, ...) end
 end
 
@@ -121,7 +123,7 @@ end
 ---@return hearsay.internal.graph.Host
 function graph.host(seed, regions)
   return { read = sources.read, run = run_file, seed = seed, regions = regions,
-    excerpt = require "hearsay.excerpt" }
+    describe_error = user_code.describe }
 end
 
 --- Builds a graph. Raises a failure that says what is wrong with a file.

@@ -83,9 +83,11 @@ local function switch(self, cluster, opts, stream, fault, tries)
         turn = stream == "nemesis " .. name and count or nil }
       local begin = spared.begin(opts, faults.get(name))
       for _ = 1, tries or 1 do
-        window.text, finish, window.silenced, window.cut, more =
+        local warning
+        window.text, finish, window.silenced, window.cut, more, warning =
           begin(cluster, random, nodes, others, kind)
         window.struck, window.absences = more and more.struck, more and more.absences
+        self.mistakes[name] = warning or self.mistakes[name]
         if finish then
           break
         end
@@ -157,9 +159,10 @@ end
 --   text, from_us, to_us, silenced, cut}, with times since now. silenced: the nodes that cannot
 --   reply, or nil; cut: a node to the nodes that it does not hear, or nil. `origins` has, by
 --   number, what --faults needs to repeat a window: {nodes, others, kind, turn}. If it waits for
---   one message, also `caught`, its id, or else is_idle. The caller may set `on_heal(window)`
+--   one message, also `caught`, its id, or else is_idle. The caller may set `on_heal(window)`.
+--   `mistakes` has a warning for each user's fault that returned doubtful results, by its path
 function nemesis.start(cluster, opts, scheduled)
-  local self = { windows = {}, origins = {}, count = 0, is_over = false,
+  local self = { windows = {}, origins = {}, mistakes = {}, count = 0, is_over = false,
     start_us = cluster.world:now_us() }
   local closes = {}
   for i, name in ipairs(opts.nemesis) do

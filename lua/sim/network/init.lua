@@ -9,6 +9,7 @@ local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 local sources = require "sim.base.sources"
+local user_code = require "sim.base.user_code"
 
 local network = { names = { "world", "datacenter" } }
 
@@ -40,6 +41,10 @@ function network.kind(text)
     return text
   end
   local hint = kinds.suggest(text, network.names)
+  if text:find("%.%a+$") then
+    return nil, "expected a file of Lua or JSON. A table of latencies between nodes is a graph: "
+      .. "--topology " .. kinds.quote(text)
+  end
   return nil, hint:find("^expected") and hint .. ", or a file of Lua or JSON" or hint
 end
 
@@ -71,7 +76,7 @@ local function load(name)
     failure.need(found ~= nil, "not JSON: " .. tostring(why))
   else
     local ok
-    ok, found = pcall(sources.run, name)
+    ok, found = xpcall(sources.run, user_code.describe, name)
     failure.need(ok, tostring(found))
   end
   failure.need(type(found) == "table", "expected a table with some of the fields "
@@ -146,7 +151,7 @@ local function place_nodes(given, regions, ids)
   for place, id in ipairs(ids) do
     local ok, region = true, type(given) == "table" and given[id] or nil
     if type(given) == "function" then
-      ok, region = pcall(given, id, place)
+      ok, region = xpcall(given, user_code.describe, id, place)
     end
     failure.need(ok, tostring(region))
     if region ~= nil and not lists.contains(regions, region) then

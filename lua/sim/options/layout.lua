@@ -10,6 +10,7 @@ local lists = require "sim.base.lists"
 local mixed = require "sim.options.groups"
 local nemesis = require "sim.nemesis"
 local network = require "sim.network"
+local sources = require "sim.base.sources"
 
 ---@class sim.Layout
 ---@field opts sim.Description
@@ -40,6 +41,7 @@ layout.LARGE = 300
 local function reading(option, text, fn, ...)
   local result, why = failure.catch(fn, text, ...)
   if not result then
+    sources.reject(text)
     failure.raise(("--%s %s: %s"):format(option, kinds.quote(text), why), failure.BAD_OPTIONS)
   end
   return result

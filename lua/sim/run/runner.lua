@@ -37,6 +37,7 @@ local records = require "sim.record"
 local results = require "sim.run.results"
 local run_load = require "sim.run.load"
 local settle = require "sim.run.settle"
+local sorted = require "hearsay.sorted"
 local stale = require "sim.services.stale"
 local timers = require "sim.run.settle.timers"
 local warnings = require "sim.base.warnings"
@@ -88,6 +89,9 @@ local function make_history(run)
   local stop_census = census.start(run)
   local message = why_failed(run_load, run, nemesis)
   nemesis.stop()
+  for _, path in ipairs(sorted.keys(nemesis.mistakes)) do
+    warnings.add(run.warnings, "fault mistakes", path, nil, nemesis.mistakes[path])
+  end
   failure.need(not message, message)
   settle.run(run, "history")
   if opts.quiet_time and not run.rules.final then
@@ -305,7 +309,7 @@ function runner.run(opts, how)
     and kinds_without_success(record)
   if kinds then
     run.kinds_without_success = kinds
-    failure.catch(settle.run, run, "judged")
+    why_failed(settle.run, run, "judged")
     record = judge(run)
   end
   if run.has_whole_probes and record.decision.valid ~= false and not record.interrupted then

@@ -10,6 +10,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local schema = require "sim.base.schema"
 local sorted = require "hearsay.sorted"
+local user_code = require "sim.base.user_code"
 
 local BUILDERS = { "exactly", "list", "tuple", "object", "map", "either" }
 local SCHEMAS = { "any", "boolean", "integer", "number", "text" }
@@ -76,6 +77,46 @@ local function misspelt(t, known, prefix)
   end)
 end
 
+---@param fields_of_reply any
+---@param place string
+local function check_fields(fields_of_reply, place)
+  if type(fields_of_reply) ~= "table" or fields_of_reply[1] ~= nil then
+    error(place .. " is not a table with a schema for each field of the reply", 0)
+  end
+end
+
+-- An error with a name and a text, which stored runs need. Any other value becomes such an error.
+---@param err any
+---@return table
+local function completed(err)
+  if type(err) ~= "table" then
+    return { code = 13, name = "crash", text = tostring(err) }
+  elseif err.name and err.text then
+    return err
+  end
+  return setmetatable({ name = err.name or "crash", text = err.text or err.name or "no text" },
+    { __index = err })
+end
+
+-- Returns a `perform` whose calls of `ask` and `done` are checked at once. Otherwise a wrong
+-- argument would fail only when the reply comes, far from the user's line.
+---@param perform function
+---@return function
+local function with_checked_calls(perform)
+  perform = user_code.keep_on_stack(perform)
+  return function(op, ask, done, process)
+    local function checked_ask(body, answer)
+      if type(body) ~= "table" or not is_callable(answer) then
+        error("ask takes the body of a request, and a function that gets the reply", 2)
+      end
+      return ask(body, answer)
+    end
+    return perform(op, checked_ask, function(result, err)
+      return done(result, err and completed(err))
+    end, process)
+  end
+end
+
 ---@param name string
 ---@param operation any
 ---@param found sim.WorkloadMistakes
@@ -83,9 +124,13 @@ local function inspect_operation(name, operation, found)
   local place = "operations." .. name
   if type(operation) ~= "table" then
     error(("%s is a %s, not a table"):format(place, type(operation)), 0)
-  elseif operation.reply and type(operation.reply) ~= "table" then
-    error(place .. ".reply is not a table with a schema for each field of the reply", 0)
+  elseif operation.reply then
+    check_fields(operation.reply, place .. ".reply")
   end
+  if type(operation.perform) == "function" and user_code.has(operation.perform) then
+    operation.perform = with_checked_calls(operation.perform)
+  end
+  operation.request = user_code.keep_on_stack(operation.request)
   lists.append(found.others, misspelt(operation, fields.operation_type, place .. "."))
   for _, field in ipairs(names_in(operation.reply or {})) do
     local why = operation.reply[field] and why_no_schema(operation.reply[field])
@@ -104,9 +149,21 @@ function mistakes.inspect(workload, path)
       error(("%s is a %s, not a function"):format(field, type(workload[field])), 0)
     end
   end
+  for _, field in ipairs({ "replies", "styles", "words" }) do
+    if workload[field] and type(workload[field]) ~= "table" then
+      error(("%s is a %s, not a table"):format(field, type(workload[field])), 0)
+    end
+  end
+  for _, name in ipairs(names_in(workload.replies or {})) do
+    check_fields(workload.replies[name], "replies." .. name)
+  end
   local operations = type(workload.operations) == "table" and workload.operations or {}
   for _, name in ipairs(names_in(operations)) do
     inspect_operation(name, operations[name], found)
+  end
+  if workload.spreads and not operations[workload.spreads] then
+    table.insert(found.others, "spreads has no effect, since it is not the name of an operation")
+    workload.spreads = nil
   end
   found_in[workload] = found
 end
@@ -124,6 +181,9 @@ end
 ---@param text string
 function mistakes.raise(workload, text)
   local path = found_in[workload] and found_in[workload].path
+  if path and text:sub(1, #path + 1) == path .. ":" then -- the text begins with a line of that file
+    failure.raise("a mistake in the workload " .. text, failure.BAD_OPTIONS)
+  end
   failure.raise(("a mistake in the workload%s: %s"):format(path and " " .. path or "", text),
     failure.BAD_OPTIONS)
 end
@@ -157,11 +217,17 @@ function mistakes.call_generator(workload, field, generator, ...)
     mistakes.raise(workload, ("%s is a %s, not a function"):format(field, type(generator)))
   end
   local generate, observe = generator(...)
-  if generate and not is_callable(generate) then
-    mistakes.raise(workload, ("%s returned a %s, not a function that draws the next operation")
-      :format(field, type(generate)))
+  local function refuse()
+    mistakes.raise(workload, user_code.at(generator, ("%s returned %s, not a function that draws "
+      .. "the next operation"):format(field, generate and "a " .. type(generate) or "nothing")))
   end
-  return generate, observe
+  if generate and not is_callable(generate) then
+    refuse()
+  elseif observe and not is_callable(observe) then
+    mistakes.raise(workload, user_code.at(generator,
+      ("the second result of %s is a %s, not a function"):format(field, type(observe))))
+  end
+  return user_code.keep_on_stack(generate) or refuse, observe -- a run may draw no operation
 end
 
 --- The seconds that a client waits for a reply, if the workload says so.
@@ -186,7 +252,14 @@ function mistakes.setup(workload, ...)
     mistakes.raise(workload, ("setup returned a %s, not a function from a node's id to a request")
       :format(type(request_for)))
   end
-  return request_for
+  return request_for and function(id)
+    local body = request_for(id)
+    if type(body) ~= "table" then
+      mistakes.raise(workload, user_code.at(request_for,
+        ("setup must give a request for %s, which is a table; it gave %s"):format(id, type(body))))
+    end
+    return body
+  end
 end
 
 --- The operation of a name that a generator has drawn.
@@ -195,7 +268,10 @@ end
 ---@return table
 function mistakes.operation(workload, name)
   local operation = workload.operations[name]
-  if not operation then
+  if not operation and type(name) ~= "string" then
+    mistakes.raise(workload, ("a generator must draw the name of an operation and then its value; "
+      .. "it drew a %s"):format(type(name)))
+  elseif not operation then
     mistakes.raise(workload, ("it drew the operation %s, but its operations are %s"):format(
       tostring(name), table.concat(sorted.keys(workload.operations), ", ")))
   end

@@ -21,7 +21,7 @@ local topology_names = require "hearsay.topology.names"
 ---@class hearsay.internal.graph.Host
 ---@field read fun(path: string): string?, string? the text of a file, or nil and why not
 ---@field run fun(path: string): any as dofile
----@field excerpt? fun(err: string): string further lines, which quote that of the error
+---@field describe_error? fun(err: any): string the message handler for errors of the user's code
 ---@field seed? integer of a random graph; the default is 1, so that all nodes draw the same
 ---@field regions? table<string, string> the region of each node
 
@@ -46,10 +46,15 @@ local function of_table(made, ids)
     latencies = {} }
 end
 
----@param err string of the user's code
+-- Calls the user's code, and raises its error as a failure.
 ---@param host hearsay.internal.graph.Host
-local function raise(err, host)
-  failure.raise(err .. (host.excerpt and host.excerpt(err) or ""))
+---@param fn function
+---@param ... any its arguments
+---@return any
+local function call(host, fn, ...)
+  local has_run, result = xpcall(fn, host.describe_error or tostring, ...)
+  failure.need(has_run, result)
+  return result
 end
 
 ---@param make function
@@ -58,10 +63,7 @@ end
 ---@return hearsay.internal.graph.Graph
 local function of_function(make, ids, host)
   local random = require("hearsay.topology.random_graphs").stream(host.seed or 1)
-  local has_run, made = pcall(make, lists.append({}, ids), random, host.regions or {})
-  if not has_run then
-    raise(tostring(made), host)
-  end
+  local made = call(host, make, lists.append({}, ids), random, host.regions or {})
   failure.need(type(made) == "table",
     "expected its function to return a table of id to a list of ids, not " .. type(made))
   return of_table(made, ids)
@@ -72,10 +74,7 @@ end
 ---@return table|function
 local function run(path, host)
   read(path, host)
-  local has_run, made = pcall(host.run, path)
-  if not has_run then
-    raise(tostring(made), host)
-  end
+  local made = call(host, host.run, path)
   failure.need(type(made) == "function" or type(made) == "table" and next(made),
     "expected a file that returns function(ids, random), or a table of id to a list of ids")
   return made

@@ -5,6 +5,7 @@
 local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"
+local own = require "sim.nemesis.own"
 local record = require "sim.nemesis.record"
 local released = require "sim.compat.faults"
 
@@ -27,7 +28,7 @@ for place, name in ipairs(faults.all) do
 end
 
 local load_file = extension.loader("fault", { { "begin", "function" } }, function(fault)
-  return record.complete(released.adapt(fault))
+  return record.complete(released.adapt(own.checked(fault)))
 end)
 
 --- Loads a fault from a file. Returns its record, or nil and what is wrong with the file.

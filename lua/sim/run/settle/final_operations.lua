@@ -33,6 +33,8 @@ local function perform(run, workers, generator)
     instant_us, at_once = world:now_us(), world:now_us() == instant_us and at_once + 1 or 1
     if f and at_once > MAX_AT_ONCE + #run.workers then
       mistakes.raise(run.rules, "final never returns nil, so the run does not end")
+    elseif wait and not tonumber(wait) then
+      mistakes.raise(run.rules, "the third result of final is not the seconds to wait")
     end
     local function act()
       if f and world:now_us() < limit_us then

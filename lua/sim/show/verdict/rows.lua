@@ -154,6 +154,10 @@ local function of_nodes(run, decision)
         { kind = "problem", log = problem.log, quote = problem.headline })
     end
   end
+  local failed = finding.first(run.findings, "checker failed")
+  for line in (failed and failed.evidence.result.error or ""):gmatch("\n  (> [^\n]*)") do
+    add("", "remark", printable(line), { kind = "excerpt" })
+  end
   add_silences(run, decision.valid == true and "warning" or "error", add)
   add_failures(run, decision, add)
   for _, mistake in ipairs(replies.mistakes(run)) do

@@ -1,0 +1,81 @@
+--- Checks what the `begin` of a user's fault returns, so that a mistake there is reported at the
+--- user's line. sim.nemesis.record describes those results.
+
+local failure = require "sim.base.failure"
+local user_code = require "sim.base.user_code"
+
+local own = {}
+
+---@param value any
+---@return boolean
+local function is_callable(value)
+  return type(value) == "function" or type(value) == "table" and getmetatable(value) ~= nil
+end
+
+---@param value any
+---@return boolean
+local function is_text(value)
+  return type(value) == "string" or type(value) == "number"
+end
+
+-- Says what is wrong with results with which no run could go on.
+---@param text any
+---@param finish any
+---@param cut any
+---@param more any
+---@return string?
+local function why_unusable(text, finish, cut, more)
+  if finish and not is_callable(finish) then
+    return ("begin must return a description, and then the function that ends the fault; it "
+      .. "returned %s and %s"):format(type(text), type(finish))
+  end
+  for _, senders in pairs(type(cut) == "table" and cut or { cut or nil }) do
+    if type(senders) ~= "table" then
+      return "the links to cut must be a table from each receiver to a list of senders"
+    end
+  end
+  if more and (type(more) ~= "table" or more.effects and not is_callable(more.effects)) then
+    return "the fifth result of begin must be a table, whose field effects is a function"
+  end
+  return nil
+end
+
+-- Says what is doubtful about results with which a run can go on.
+---@param text any
+---@param finish any
+---@param cut table?
+---@return string?
+local function why_doubtful(text, finish, cut)
+  if finish and not is_text(text) then
+    return "begin returned no description; return one before the function that ends the fault"
+  elseif is_text(text) and not finish then
+    return "begin returned only a description, so the fault is not counted and never ends; "
+      .. "return the function that ends it too"
+  elseif cut and cut[1] then
+    return "a list of groups cuts no link; give a table from each receiver to a list of senders"
+  end
+  return nil
+end
+
+--- Returns the fault, whose `begin` now checks its results. A sixth result is a warning about them.
+---@param fault table
+---@return table
+function own.checked(fault)
+  local begin = fault.begin
+  if type(begin) ~= "function" then
+    return fault
+  end
+  function fault.begin(...)
+    local text, finish, silenced, cut, more = begin(...)
+    if type(text) == "function" and finish == nil then
+      text, finish = nil, text
+    end
+    local why = why_unusable(text, finish, cut, more)
+    failure.need(not why, why and user_code.at(begin, why), failure.BAD_OPTIONS)
+    return is_text(text) and text or "the fault is on", user_code.keep_on_stack(finish), silenced,
+      cut, more, why_doubtful(text, finish, cut)
+  end
+  return fault
+end
+
+return own
