@@ -134,6 +134,8 @@ describe("a table of neighbours", function()
     { 'node,neighbors\nn0,"n1,n2"\nn1,n2\nn2,\n', "n0-n1 n0-n2 n1-n2", NOTE },
     { "Node;Peers;Region\na;b c;east\nb;c;west\nc;;west\n", "a-b a-c b-c", NOTE },
     { "node,neighbours\nn0,n1,n2\nn1,n2;n3\n", "n0-n1 n0-n2 n1-n2 n1-n3", NOTE },
+    { 'My graph,\nneighbors,node\n"n1,n2",n0\n', "n0-n1 n0-n2", NOTE },
+    { "source,target,connections\nn0,n1,7\n", "n0-n1", "" },
     { "id,neighbor 1,neighbor 2\n0,1,2\n1,2,\n", "0-1 0-2 1-2", NOTE },
     { "node,links\nn0,\"['n1', 'n2']\"\nn1,[]\n", "n0-n1 n0-n2", NOTE },
     { 'name,connected to\nNew York,"Los Angeles, Rome"\nRome,New York\n',
@@ -178,6 +180,7 @@ describe("another kind of file", function()
     ["digraph { a -> b }"] = "Graphviz's DOT", ["*vertices 3\n1 a\n"] = "Pajek",
     ["%%MatrixMarket matrix\n3 3 2\n2 1 5\n"] = "Matrix Market", ['{"nodes": []}'] = "JSON",
     [",0,1,2\n0,0,1,\n1,1,0,\n7,1,1,\n"] = "a matrix",
+    ["a,b,city\n0,5,a\n5,0,b\n"] = "a matrix with the names of its rows in column 3",
     ["PK\3\4"] = "a workbook", ["Id,Label\n0,a\n"] = "a table of nodes",
     [",a,b,c\na,0,1,1\nb,1,0,1\nd,1,1,0\n"] = "a matrix, but no column is named as line 4 begins",
   }) do

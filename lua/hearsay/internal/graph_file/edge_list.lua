@@ -49,6 +49,13 @@ local function named_header(cells, first, is_node)
   return header.from and header.to and header or nil
 end
 
+--- Whether some headings name both ends of a link, as source and target do.
+---@param cells string[]
+---@return boolean
+function edge_list.names_both_ends(cells)
+  return named_header(cells, 2, function() return false end) ~= nil
+end
+
 -- Whether the first row is a header in words that we do not know.
 ---@param cells string[]
 ---@param below string[] the cells of the next row
@@ -167,7 +174,7 @@ end
 ---@return string?
 local function warning_of_headings(row)
   local is_like_header = not row.cells[3] and row.cells[1]:find("%d$")
-    and named_header(row.cells, 2, function() return false end)
+    and edge_list.names_both_ends(row.cells)
   return is_like_header and ("line %d: %s is read as a link. If it is a header, delete it")
     :format(row.number, rows_of.shown(row.text)) or nil
 end

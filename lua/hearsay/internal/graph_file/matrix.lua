@@ -154,10 +154,31 @@ function matrix.find_bare(rows)
   return nil
 end
 
+-- Finds a column after the first that has exactly the other headings, beside columns of numbers.
+---@param rows sim.graph.Row[]
+---@return integer?
+local function later_column_of_names(rows)
+  local heading = rows[1].cells
+  for column = 2, #heading == #rows and #rows > 2 and #heading or 0 do
+    local matching = lists.filter({ table.unpack(rows, 2) }, function(row)
+      local name = row.cells[column]
+      return lists.contains(heading, name) and not entry(name)
+        and #lists.filter(row.cells, entry) == #row.cells - 1
+    end)
+    if #matching == #rows - 1 then
+      return column
+    end
+  end
+  return nil
+end
+
 --- Raises a failure if rows that are no matrix seem meant as one: numbers follow names that the
 --- first row has too.
 ---@param rows sim.graph.Row[]
 function matrix.refuse_near_miss(rows)
+  local column = later_column_of_names(rows)
+  failure.need(not column, ("it seems to be a matrix with the names of its rows in column %s; "
+    .. "make that the first column"):format(column))
   local heading, is_heading, matches, odd = rows[1].cells, {}, 0, nil
   for _, name in ipairs(heading) do
     is_heading[name] = not entry(name) or heading[1] == ""

@@ -3,6 +3,8 @@
 ---     node,neighbors          node,neighbor 1,neighbor 2
 ---     n0,"n1,n2"              n0,n1,n2
 
+local edge_list = require "hearsay.internal.graph_file.edge_list"
+local failure = require "hearsay.internal.failure"
 local lists = require "hearsay.internal.lists"
 
 local neighbour_table = {}
@@ -12,25 +14,37 @@ local LIST_HEADINGS = { "neighbors", "neighbours", "peers", "links", "targets", 
   "connectedto", "linkedto", "adjacent", "children" }
 local NUMBERED_HEADINGS = { "neighbor", "neighbour", "peer", "link", "target", "child" }
 
+local TITLES = 5 -- rows that may stand above the header
 local WORD, ITEM = "[^%s,;|%[%]{}'\"]+", "[^,;|%[%]{}]+"
 
--- The places of the columns with neighbours, or nil if the cells are not such a header.
----@param cells string[]
----@return integer[]?
-local function neighbour_columns(cells)
-  local columns, has_list = {}, false
-  for place, cell in ipairs(cells) do
-    local heading = cell:lower():gsub("%W", "")
-    if place == 1 and not lists.contains(NODE_HEADINGS, heading) then
-      return nil
-    elseif lists.contains(LIST_HEADINGS, heading) then
-      has_list = true
-      table.insert(columns, place)
-    elseif lists.contains(NUMBERED_HEADINGS, heading:match("^(%a+)%d+$")) then
-      table.insert(columns, place)
+---@class sim.graph.NeighbourHeader
+---@field row integer its place among the rows, since a title may stand above it
+---@field width integer
+---@field node integer the column of the nodes
+---@field neighbours integer[] the columns of their neighbours
+
+---@param rows sim.graph.Row[]
+---@return sim.graph.NeighbourHeader?
+local function find_header(rows)
+  for row = 1, math.min(#rows, TITLES) do
+    local node, neighbours, has_list = nil, {}, false
+    for place, cell in ipairs(rows[row].cells) do
+      local heading = cell:lower():gsub("%W", "")
+      if lists.contains(NODE_HEADINGS, heading) then
+        node = node or place
+      elseif lists.contains(LIST_HEADINGS, heading) then
+        has_list = true
+        table.insert(neighbours, place)
+      elseif lists.contains(NUMBERED_HEADINGS, heading:match("^(%a+)%d+$")) then
+        table.insert(neighbours, place)
+      end
+    end
+    local is_edge_list = edge_list.names_both_ends(rows[row].cells) and not neighbours[2]
+    if node and not is_edge_list and (has_list or neighbours[2]) then
+      return { row = row, width = #rows[row].cells, node = node, neighbours = neighbours }
     end
   end
-  return (has_list or columns[2]) and columns or nil
+  return nil
 end
 
 -- The names in a cell. Spaces separate them only if each word is a node, since a name may have
@@ -51,30 +65,31 @@ local function names_in(cell, has_row)
   end)
 end
 
---- Returns nil if the first row is not the header of such a table.
+--- Returns nil unless the rows begin with the header of such a table.
 ---@param rows sim.graph.Row[]
 ---@return sim.graph.File?
 function neighbour_table.read(rows)
-  local header = rows[1].cells
-  local columns = neighbour_columns(header)
-  if not columns then
+  local header = find_header(rows)
+  if not header then
     return nil
   end
   local has_row, nodes, edges = {}, {}, {}
-  for i = 2, #rows do
-    has_row[rows[i].cells[1]] = true
+  for i = header.row + 1, #rows do
+    has_row[rows[i].cells[header.node] or ""] = true
   end
-  for i = 2, #rows do
-    local names = {}
-    for place, cell in ipairs(rows[i].cells) do
-      local continues_list = place > #header and columns[#columns] == #header -- it had no quotes
-      if place == 1 or continues_list or lists.contains(columns, place) then
+  for i = header.row + 1, #rows do
+    local cells, line = rows[i].cells, rows[i].number
+    local names = names_in(cells[header.node] or "", has_row)
+    failure.need(names[1], ("line %d: the column of the nodes is empty"):format(line))
+    for place, cell in ipairs(cells) do
+      -- A list in the last column may lack its quotes, and so go on in further cells.
+      if lists.contains(header.neighbours, math.min(place, header.width)) then
         lists.append(names, names_in(cell, has_row))
       end
     end
-    nodes[#nodes + 1] = names[1] and { name = names[1], line = rows[i].number }
+    table.insert(nodes, { name = names[1], line = line })
     for k = 2, #names do
-      edges[#edges + 1] = { from = names[1], to = names[k], line = rows[i].number }
+      table.insert(edges, { from = names[1], to = names[k], line = line })
     end
   end
   return { nodes = nodes, edges = edges,
