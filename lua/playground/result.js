@@ -23,6 +23,7 @@ export function createResult(shared, root, strike) {
       requestAnimationFrame(() => swap(frame, done));
       return;
     }
+    page.querySelector("main").classList.remove("two-halves"); // the playback fills the frame
     fit(frame);
     const { film, data } = view.eval("hearsay");
     if (root.firstChild !== frame) view.scrollTo(0, root.firstChild.contentWindow.scrollY);

@@ -34,17 +34,22 @@ class ReportTest(RunCase):
 
     def test_a_defect_has_its_mark_and_its_evidence(self):
         self.open("defect")
-        self.assertEqual("! Valid", self.text("main h1"))
+        self.assertEqual("! Warning", self.text("main h1"))
         self.assertIn("n1 lacks", self.text(".verdict"))
         self.assertEqual("What went wrong", self.text("#anomalies h2"))
 
     def test_a_failing_run_begins_with_what_went_wrong_and_folds_equal_cases(self):
         self.open("lossy")
-        self.assertEqual(["verdict", "anomalies", "operations"], self.all("main > section", "e.id")[:3])
+        self.assertEqual(["verdict", "spread", "overview", "anomalies", "operations"],
+                         self.all("main > section", "e.id")[:5])
+        self.browser.click(".verdict a")
         self.assertLess(self.boxes("#anomalies .case")[0][1], 450)
         self.assertRegex(self.text("#anomalies .case + details summary"), r"^\d+ more cases? like this")
         self.open(CALM)
-        self.assertEqual(["verdict", "spread", "figures"], self.all("main > section", "e.id")[:3])
+        self.assertEqual(["verdict", "spread", "overview", "figures"],
+                         self.all("main > section", "e.id")[:4])
+        self.open("kafka")
+        self.assertEqual(["verdict", "anomalies", "operations"], self.all("main > section", "e.id")[:3])
 
     def test_figures_stand_beside_limits_and_published_ones(self):
         b = self.open(CALM)
@@ -60,7 +65,7 @@ class ReportTest(RunCase):
         self.open(PARTITIONED)
         shown = [text.replace(" ms", "") for text in self.all(".measures.minor .value")[1:]]
         self.browser.open(runs.index(PARTITIONED))
-        self.assertEqual(shown, self.all("td span[title='stable everywhere']"))
+        self.assertEqual(shown, self.all("td span[title='stable latency']"))
 
     def test_a_long_word_does_not_widen_the_list_of_runs(self):
         self.open("echo").open(runs.index("echo"))
@@ -127,7 +132,7 @@ class ReportTest(RunCase):
         b = self.open(CALM)
         self.assertEqual(self.text(".minor .measure:nth-child(2) .value"),
                          self.text("#distribution tbody td:nth-child(3)") + " ms")
-        self.assertRegex(self.label("#distribution svg"), "^stable everywhere: ")
+        self.assertRegex(self.label("#distribution svg"), "^stable latency: ")
         b.click("#distribution button:nth-child(2)")
         self.assertRegex(self.label("#distribution svg"), "^broadcast answered: ")
         self.assertEqual(["broadcast answered"], self.all("#distribution [aria-pressed=true]"))

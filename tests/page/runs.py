@@ -1,9 +1,11 @@
 """The pages that the tests look at. Each is made once, when it is first asked for."""
 import atexit
+import json
 import os
 import shutil
 import subprocess
 import tempfile
+from pathlib import Path
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 THREE_E = ["-w", "broadcast", "--bin", "./node challenges/broadcast_3e.lua", "--node-count", "25",
@@ -16,6 +18,9 @@ COMMANDS = {
     "chosen": ["challenges/broadcast_3e.lua", "topology=random:4", "--challenge", "3d",
                "--time-limit", "2"],
     "over": ["challenges/broadcast_3d.lua", "topology=tree4", "--challenge", "3d"],
+    "ring": ["challenges/broadcast_3e.lua", "topology=ring", "--challenge", "3e", "--seed", "1"],
+    "disconnected": ["tests/page/disconnected.lua", "--challenge", "3e", "--time-limit", "3"],
+    "encoded": ["tests/sim/costly/codec.lua", "codec=ranges", "--challenge", "3d", "--time-limit", "3"],
     "long": ["challenges/broadcast_3b.lua", "--time-limit", "1",
              "--load", '[[0.1,0,"broadcast",123456789012]]'],
     "lossy": ["--bin", "challenges/broadcast_3b.lua", "--rate", "20", "--time-limit", "20",
@@ -85,6 +90,21 @@ def page(name):
     store = os.path.join(_folder, name)
     return _made(os.path.join(store, "latest", "report.html"), "test", "--store", store,
                  *COMMANDS[name])
+
+
+def of_last_release():
+    """The path of the page of a run that has no breakdowns, as release 0.14.0 stored it."""
+    folder = shutil.copytree(os.path.dirname(page("short")), os.path.join(_folder, "old"))
+    for name, holder, keys in (("results.json", "spread", ["time-breakdown", "message-types"]),
+                               ("run.json", "spread", ["time-breakdown", "message-types"]),
+                               ("run.json", "picture", ["journeys"])):
+        path = Path(folder, name)
+        stored = json.loads(path.read_text())
+        for key in keys:
+            del stored[holder][key]
+        path.write_text(json.dumps(stored))
+    subprocess.run(["./sim", "report", folder], cwd=ROOT, capture_output=True, check=True)
+    return os.path.join(folder, "report.html")
 
 
 def index(name):

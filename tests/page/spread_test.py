@@ -95,7 +95,7 @@ class SpreadTest(DiagramCase):
         start = self.press(STAGE, "home")
         first = self.press(STAGE, "right")
         self.assertGreater(first["time"], start["time"])
-        self.assertRegex(self.text("#said"), r"^\+ .* of 25 nodes know it$")
+        self.assertRegex(self.text("#said"), r"^[\d,.]+ ms, \d+ of 25 nodes know it$")
         self.assertGreater(self.press(STAGE, "right")["time"], first["time"])
         self.assertEqual(first["time"], self.press(STAGE, "left")["time"])
         self.set("[aria-label=Speed]", 0.001)  # so that it cannot end between two keys
@@ -149,7 +149,7 @@ class SpreadTest(DiagramCase):
     def test_the_shape_is_that_of_the_messages(self):
         self.open("calm")
         self.assertIn("The script chose the topology star. Nodes talk over a star around n0", self.text(".about"))
-        self.assertIn("Values came in hub_down, hub_up.", self.text(".about"))
+        self.assertIn("Values travelled in hub_down, hub_up messages.", self.text(".about"))
         self.open("large")
         self.assertIn("Nodes talk over a grid", self.text(".about"))
 

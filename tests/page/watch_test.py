@@ -29,6 +29,7 @@ class WatchTest(PageCase):
             env={**os.environ, "PATH": "%s:%s" % (self.folder, os.environ["PATH"])})
         self.addCleanup(self.watch.wait)
         self.addCleanup(self.watch.kill)
+        self.addCleanup(self.browser.ask, "POST", "/url", {"url": "about:blank"})  # ends the polling
         end = time.monotonic() + 120
         while not self.opened.read_text():
             self.assertLess(time.monotonic(), end, "watch opens no page")
@@ -47,6 +48,27 @@ class WatchTest(PageCase):
         self.assertIn(graph, self.text("#spread"))
         return self.text("#figures")
 
+    def test_it_lists_the_last_ten_saves_on_the_first_screen(self):
+        self.open(self.folder / self.opened.read_text().strip(), 1280, 800)
+        self.figures_of("star")
+        first, place = self.all("#saves tbody tr", "e.innerText.split('\\t')")[0], self.boxes(".stage")
+        self.assertEqual(["1", "star"], first[:2])
+        self.assertEqual(self.all(".measures.minor .value"), first[2:5])
+
+        self.save('"star" "broken"')
+        self.wait("hearsay.data.problem")
+        self.assertEqual([["2", "", "", "", "", "✘ does not run"], first],
+                         self.all("#saves tbody tr", "e.innerText.split('\\t')"))
+
+        for number in range(3, 13):
+            self.save('"%s"' % ["ring", "grid"][number % 2])
+            self.wait("hearsay.data.saves[0].number === %d" % number)
+        self.assertEqual([str(n) for n in range(12, 2, -1)], self.all("#saves tbody td:first-child"))
+        self.assertEqual(["ring", "grid"] * 5, self.all("#saves tbody td:nth-child(2)"))
+        self.assertEqual(place, self.boxes(".stage"))
+        bottoms = [box[3] for box in self.boxes("#saves, #where-time, #where-messages")]
+        self.assertEqual([True] * 3, [bottom <= 800 for bottom in bottoms])
+
     def test_it_shows_two_edits_an_error_and_the_repair(self):
         browser = self.open(self.folder / self.opened.read_text().strip())
         figures = [self.figures_of("star")]
@@ -60,7 +82,7 @@ class WatchTest(PageCase):
         self.save('"star" "</script>"')
         self.wait("hearsay.data.problem")
         self.assertRegex(self.text("main"), r"mine.lua:\d+: .*</script>")
-        self.assertNotIn("✔", self.text("body"))
+        self.assertNotIn("✔", self.text("#verdict") + self.text("#follow"))
 
         self.save('"star"')
         self.assertEqual(figures[0], self.figures_of("star"))

@@ -15,6 +15,7 @@ local layout = require "sim.options.layout"
 local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
 local measures = require "sim.run.measures"
+local overview = require "sim.report.overview"
 local reads = require "sim.base.reads"
 local roles = require "sim.server.roles"
 local run_results = require "sim.run.results"
@@ -72,7 +73,8 @@ end
 local function picture(run)
   local all = run.picture
   return all and { loads = all.loads, curves = all.curves, regions = all.regions,
-    region_of = all.region_of, way = data.is_large(run) and all.way or nil }
+    region_of = all.region_of, way = data.is_large(run) and all.way or nil,
+    journeys = not data.is_large(run) and all.journeys or nil }
 end
 
 -- Latencies of values or polls, for workloads where these matter more than the latency of answers:
@@ -198,9 +200,11 @@ function data.of_history(run)
   local own_measures, states = measure_lists(run)
   local has_failed = verdict.mark ~= "VALID" -- the figures explain a missed limit
     and not finding.first({ run.decision.cause }, "over the limits")
+  local title, detail = overview.limit_verdict(run)
   return {
     verdict = { mark = verdict.mark, word = marks.word(verdict.valid), kind = verdict.kind,
-      headline = verdict.headline },
+      headline = verdict.headline, title = title, detail = detail },
+    latencyName = challenges.latency_name(run.details.figures),
     figures = keys.figures(run), limits = verdicts.limits(verdict),
     net = results.net, stats = results.stats, waits = waits(run.details.workload),
     anomalies = anomalies.list(run), nodes = json.array(run.opts.nodes),
@@ -209,25 +213,36 @@ function data.of_history(run)
   }
 end
 
+-- A challenge's limits and the published figures are those of a plain network without faults.
+local function is_plain(run)
+  local spread = run.results.spread
+  return not (run.opts.network or run.opts.loss or run.faults[1]
+    or spread and spread["has-link-latencies"])
+end
+
+--- The name of the challenge whose limits apply to a run, or nil.
+function data.challenge_of(run)
+  return is_plain(run) and run.challenge or nil
+end
+
 --- Builds the data.
 -- @tparam table run see sim.report.render
+-- @tparam[opt] boolean has_saves the page also lists the saves of `watch`
 -- @treturn table for json.encode
-function data.build(run)
+function data.build(run, has_saves)
   local opts, results = run.opts, run.results
   local facts = screen.facts(opts, run.workload, results.spread)
   facts[#facts + 1] = not sources.names(opts)[1] and "no faults" or nil
-  -- A challenge's limits and the published figures are those of a plain network without faults.
-  local is_calm = not (opts.network or opts.loss or run.faults[1]
-    or results.spread and results.spread["has-link-latencies"])
   local built = data.of_history(run)
   built.run = {
     workload = run.workload, script = run.script, seed = results.seed, facts = facts,
     date = run.date, fingerprint = results.fingerprint,
-    challenge = is_calm and run.challenge or nil,
+    challenge = data.challenge_of(run),
     command = run_results.command(run, opts, run.decision),
     load_us = math.floor(opts.time_limit * 1e6), duration_us = run.duration_us,
   }
-  built.challenge = is_calm and challenges.find(run.workload, opts) or nil
+  built.overview = overview.build(run, built.run.challenge, has_saves or false)
+  built.challenge = is_plain(run) and challenges.find(run.workload, opts) or nil
   built.roleNames = opts.roles and lists.map(opts.nodes, function(id)
     return roles.name(opts.roles, id)
   end)

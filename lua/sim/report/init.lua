@@ -10,16 +10,17 @@ local lists = require "sim.base.lists"
 local page = require "sim.report.page"
 local system = require "sim.base.system"
 
+-- The order of the page. The panels of the first screen move to the front, in the same order.
 local PANELS = {
   "run", "verdict", "anomalies", "story_source", "story", "sequence", "operations", "views",
   "measures", "reach", "time", "gauges", "distribution", "load", "mesh", "layout", "values",
-  "spread", "lamport", "details",
+  "spread", "overview", "lamport", "details",
 }
 
 -- A large cluster has too many messages to show.
 local LARGE_PANELS = {
-  "run", "verdict", "anomalies", "operations", "views", "measures", "reach", "load", "time",
-  "gauges", "distribution", "details",
+  "run", "verdict", "anomalies", "operations", "overview", "views", "measures", "reach", "load",
+  "time", "gauges", "distribution", "details",
 }
 
 local HISTORY_PANELS = {
@@ -29,6 +30,7 @@ local HISTORY_PANELS = {
 ---@class sim.PageExtras
 ---@field notes string[]? stand beside the mark
 ---@field follow {script: string, version: string, time: string}? see sim.report.live
+---@field saves sim.PageSave[]? the last saves under `watch`, the newest first
 
 ---@class sim.PageProblem
 ---@field title string
@@ -41,6 +43,7 @@ local report = {}
 local function render(title, panels, built, extras, messages)
   extras = extras or {}
   built.notes, built.follow = lists.map(extras.notes or {}, escape.terminal), extras.follow
+  built.saves = extras.saves
   return page.render(title, lists.append({ extras.follow and "follow" }, panels), built, messages)
 end
 
@@ -54,13 +57,13 @@ function report.render(run, extras)
   local journal = data.is_large(run) and "" or run.journal
   local messages, why = data.messages(journal, run.results["start-us"], drops.read(run))
   failure.need(messages, ("%s: %s"):format(run.store, why))
-  local built = data.build(run)
+  local built = data.build(run, extras ~= nil and extras.saves ~= nil)
   return render(title_of(built), built.isLarge and LARGE_PANELS or PANELS, built, extras, messages)
 end
 
 --- Returns the HTML of a page that says why there is no run: a sim.PageProblem.
 function report.render_problem(problem, extras)
-  return render(problem.title, { "problem" },
+  return render(problem.title, { "problem", "overview" },
     { problem = { title = problem.title, text = escape.terminal(problem.text) } }, extras)
 end
 

@@ -1,12 +1,14 @@
 --- The page of `watch --open`: one file that each run replaces, and a small script beside it. The
 --- page polls that script, and so needs no server. See page/follow.js.
 
+local data = require "sim.report.data"
 local digest = require "hearsay.digest"
 local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
 local json = require "hearsay.json"
 local last_run = require "sim.store.last_run"
 local machine = require "hearsay.machine"
+local overview = require "sim.report.overview"
 local report = require "sim.report"
 local system = require "sim.base.system"
 
@@ -15,10 +17,13 @@ local system = require "sim.base.system"
 ---@field private folder string
 ---@field private script string the name of the file that the page polls
 ---@field private version string? of the page that is written
+---@field private saves sim.PageSave[] the newest first
 local Live = {}
 Live.__index = Live
 
 local live = {}
+
+local SAVES = 10 -- that the page lists
 
 --- Chooses the page's files, and removes those of earlier days. Raises a failure if no folder can
 --- be written.
@@ -30,7 +35,7 @@ function live.new(command)
   system.run(("find %s/watch-??????.html %s/watch-??????.js -mtime +1 -exec rm -f {} +")
     :format(escape.path(folder), escape.path(folder)))
   return setmetatable({ folder = folder, path = ("%s/%s.html"):format(folder, name),
-    script = name .. ".js" }, Live)
+    script = name .. ".js", saves = {} }, Live)
 end
 
 --- Tells the open page what `watch` is doing.
@@ -42,12 +47,26 @@ function Live:announce(state)
   end
 end
 
+---@private
+---@param shown sim.Run|sim.PageProblem
+function Live:add_save(shown)
+  local save = { mark = "INVALID", outcome = "does not run", figures = json.array() }
+  if shown.opts then
+    ---@cast shown sim.Run
+    save = overview.save(shown, data.challenge_of(shown))
+  end
+  save.number = self.saves[1] and self.saves[1].number + 1 or 1
+  table.insert(self.saves, 1, save)
+  self.saves[SAVES + 1] = nil
+end
+
 --- Replaces the page, and opens it the first time. Raises a failure if it cannot write.
 ---@param shown sim.Run|sim.PageProblem a run, or why there is none
 ---@param notes string[]
 function Live:show(shown, notes)
   local is_first, version = not self.version, ("%.6f"):format(machine.now())
-  local extras = { notes = notes,
+  self:add_save(shown)
+  local extras = { notes = notes, saves = self.saves,
     follow = { script = self.script, version = version, time = os.date("%H:%M:%S") } }
   local render = shown.opts and report.render or report.render_problem
   last_run.folder() -- the user may have removed the store

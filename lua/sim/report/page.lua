@@ -31,7 +31,8 @@ function page.render(title, panels, data, journal)
   end
   local parts = {
     title = title:gsub("[&<>]", ENTITIES),
-    style = piece("page.css") .. piece("diagrams.css") .. piece("story.css"),
+    style = piece("page.css") .. piece("diagrams.css") .. piece("story.css")
+      .. piece("overview.css"),
     data = embed(json.encode(data, true)),
     journal = embed(journal or "[]"),
     scripts = table.concat(scripts, "\n"),

@@ -2,7 +2,8 @@
 //
 // A panel is {name, title, when(data), draw(root, data, shared)}: `draw` fills a section of the
 // page, once; `when`, which may be missing, says whether the page has it; a title may be a function
-// of the data. `shared` is `hearsay` itself. Texts become text nodes, never HTML.
+// of the data. isOnFirstScreen(data), and after it isFirst(data), move a panel to the front.
+// `shared` is `hearsay` itself. Texts become text nodes, never HTML.
 const hearsay = (() => {
   const panels = [];
   const SVG = "http://www.w3.org/2000/svg";
@@ -40,6 +41,10 @@ const hearsay = (() => {
   };
   const count = (n, noun) => `${whole(n)} ${n === 1 ? noun : noun + "s"}`;
   const cut = (text, most) => text.length > most ? text.slice(0, most - 1) + "…" : text;
+
+  // The tone and the sign of each mark of a verdict.
+  const MARKS = { VALID: ["good", "✔"], INVALID: ["bad", "✘"], UNKNOWN: ["unknown", "?"],
+    DEFECT: ["unknown", "!"], DOUBT: ["unknown", "!"] };
 
   const THEMES = ["auto", "light", "dark"]; // see page.css
   function themeButton() {
@@ -101,9 +106,11 @@ const hearsay = (() => {
     const data = hearsay.data = JSON.parse(text("data"));
     if (hearsay.prepare) hearsay.prepare(data, text("journal"));
     main.replaceChildren();
-    const rank = (p) => p.isFirst?.(data) ? 0 : 1;
-    for (const p of [...panels].sort((a, b) => rank(a) - rank(b))) {
-      if (p.when && !p.when(data)) continue;
+    const rank = (p) => p.isOnFirstScreen?.(data) ? 0 : p.isFirst?.(data) ? 1 : 2;
+    const shown = panels.filter((p) => !p.when || p.when(data)).sort((a, b) => rank(a) - rank(b));
+    // The verdict is followed by two panels side by side, see overview.css.
+    main.classList.toggle("two-halves", shown.filter((p) => rank(p) === 0).length === 3);
+    for (const p of shown) {
       const root = h("div", { class: "panel" });
       const title = typeof p.title === "function" ? p.title(data) : p.title;
       main.append(h("section", { id: p.name, "aria-label": title },
@@ -128,5 +135,5 @@ const hearsay = (() => {
   }
 
   return { h, s, button, whole, ratio, milliseconds, seconds, sizeText, count, cut, themeButton,
-    say, responsive, table, choice, onKeys, panel, start };
+    MARKS, say, responsive, table, choice, onKeys, panel, start };
 })();

@@ -11,7 +11,7 @@ hearsay.panel({
       (answers[`${op.f} answered`] ||= []).push((op.complete_us - op.invoke_us) / 1000);
     }
     const sets = Object.keys(answers).sort().map((name) => ({ name, list: answers[name] }));
-    if (waits?.latency.length) sets.unshift({ name: data.figures.unit, list: [...waits.latency] });
+    if (waits?.latency.length) sets.unshift({ name: data.latencyName, list: [...waits.latency] });
     sets.forEach((set) => set.list.sort((a, b) => a - b));
     let chosen = sets[0];
     const box = h("div", {});

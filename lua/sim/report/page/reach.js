@@ -95,7 +95,7 @@ hearsay.panel({
       h("div", { class: "value" }, figure), h("div", { class: "muted" }, name));
     root.append(h("div", { class: "measures plain" },
       spread["mean-ms"] !== undefined
-        && measure(`${milliseconds(spread["mean-ms"])} ms`, "until a node has a value, mean"),
+        && measure(`${milliseconds(spread["mean-ms"])} ms`, "mean delivery time"),
       measure(whole(spread.hops["1"]), "hops to the last node, max"),
       spread.redundancy && measure(spread.redundancy.toFixed(2), "redundancy"),
       measure(sizeText(spread["bytes-per-value"]), "sent for each value")));

@@ -34,7 +34,8 @@ hearsay.panel({
         "$1-$2-$3 $4:$5:$6");
       const { figures } = run;
       /** @param {number} ms one of Maelstrom's figures, as in compare and challenge */
-      const latency = (ms) => h("span", { title: figures?.unit }, milliseconds(ms));
+      const latency = (ms) => h("span", { title: figures?.unit.replace("stable everywhere",
+        "stable latency") }, milliseconds(ms));
       /** @param {number | undefined} value @param {(value: number) => any} format */
       const cell = (value, format) => value === undefined ? "" : format(value);
       return [

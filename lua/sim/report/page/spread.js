@@ -4,10 +4,10 @@
 // The drawing depends only on the moment t; playing, scrubbing and stepping change t. With "reduced
 // motion" messages are lines instead of moving dots.
 hearsay.panel({
-  name: "spread", title: "Between the nodes",
-  when: (data) => data.between.length > 0,
-  isFirst: (data) => !data.hasFailed
-    && data.operations.some((op) => op.gives !== undefined),
+  name: "spread", bare: true,
+  title: (data) => data.spread ? "How a value spread" : "Messages between the nodes",
+  when: (data) => data.between.length > 0 || data.spread && data.servers > 1,
+  isOnFirstScreen: (data) => data.spread,
   draw(root, data, shared) {
     const { h, s, whole, milliseconds, seconds, frame, steps, shade, responsive, count,
       button } = shared;
@@ -26,12 +26,12 @@ hearsay.panel({
     let story, t, speed, isPlaying = false, last = 0;
     let render = () => {}, renderTime = () => {};
 
-    const took = (us) => us < 1e6 ? `${milliseconds(us / 1000)} ms` : seconds(us, 2);
+    const took = (us) => `${milliseconds(us / 1000)} ms`;
     const name = data.nameAt;
 
     // The story of a value, or of all messages between nodes while the load ran: `flights`, its
     // messages; `steps`, the times of all events; `origin`, the node to which a client gave the
-    // value, or -1.
+    // value, or -1; `route`, the nodes from the last one that learned it back to the origin.
     function storyOf(spread) {
       const { value, start, took: span, missing, learned, carriers } = spread
         || { start: 0, took: 0, missing: 1, learned: [], carriers: data.between };
@@ -42,9 +42,18 @@ hearsay.panel({
       const end = latest + Math.max(1, (latest - start) * REST);
       const times = [start, end, ...learned.map((l) => l.at),
         ...flights.flatMap((f) => [f.sent, f.until])];
-      return { value, learned, start, end, flights,
+      return { value, learned, start, latest, end, flights, route: routeOf(value, learned),
         steps: times.filter((us) => us >= start && us <= end).sort((x, y) => x - y),
         origin: learned.findIndex((l) => l.by && l.from === null) };
+    }
+
+    function routeOf(value, learned) {
+      const journey = Object.values(data.picture?.journeys ?? {}).find((j) => j.value === value);
+      const last = Math.max(...learned.map((l) => l.at).filter((at) => at < Infinity));
+      const route = [];
+      let node = journey ? journey.last - 1 : learned.findIndex((l) => l.at === last);
+      for (; learned[node] && !route.includes(node); node = learned[node].from) route.push(node);
+      return route;
     }
 
     /* --- what is said ------------------------------------------------------------------------ */
@@ -57,14 +66,14 @@ hearsay.panel({
       graph && [graph.isChosen ? "The script chose " : "Nodes were given ",
         ...graph.name ? ["the topology ", h("code", {}, graph.name)] : ["a graph of its own"]],
       !graph ? "Nodes talk " : layout.follows ? ". Nodes talk " : ", but nodes talk ",
-      layout.shape === "apart" ? `with ${data.nodes.slice(servers, data.drawn)
+      data.between.length === 0 ? "to nobody. "
+      : layout.shape === "apart" ? `with ${data.nodes.slice(servers, data.drawn)
         .join(" and ")} only. ` : `over ${SHAPES[layout.shape]}`
         + (layout.shape === "star" ? ` around ${layout.hubs.map(name).join(" and ")}. ` : ". "),
       hasValues && "A node learned a value when the first message that carried it arrived, or when "
-        + "a read shows it. The times here count from the client's request; the figures below "
-        + "count from the first node that had the value. ",
-      types.length > 0 && ["Values came in ",
-        types.flatMap((type, i) => [i ? ", " : "", h("code", {}, type)]), "."]);
+        + "a read shows it. Times count from when the first node had the value. ",
+      types.length > 0 && ["Values travelled in ",
+        types.flatMap((type, i) => [i ? ", " : "", h("code", {}, type)]), " messages."]);
 
     function sentence({ value, start, learned, flights, origin }) {
       if (!hasValues) return `${count(flights.length, "message")} between nodes.`;
@@ -106,11 +115,12 @@ hearsay.panel({
       const needsRoom = layout.regions.length > 0
         || servers > 40 && ["mesh", "chords", "levels"].includes(layout.shape);
       const tallest = needsRoom ? 640 : Math.min(480, 90 * rows + 70);
-      const height = Math.round(Math.min(tallest, Math.max(300, width * 0.8)));
+      const height = Number(getComputedStyle(stage).getPropertyValue("--height")) // see the style
+        || Math.round(Math.min(tallest, Math.max(300, width * 0.8)));
       const wide = Math.max(1, ...places.map((p) => p.x));
-      let across = (width - 112) / wide, down = height - 84;
+      let across = (width - 112) / wide, down = height - 72;
       if (isRound) across = down = Math.min(across, down); // circles stay round
-      const spotOf = (p) => ({ x: (width - across * wide) / 2 + p.x * across, y: 40 + p.y * down });
+      const spotOf = (p) => ({ x: (width - across * wide) / 2 + p.x * across, y: 34 + p.y * down });
       const spots = places.map(spotOf);
       // A part of the way from one node to another: where it ends, and the path back from there.
       function route(from, to, part) {
@@ -133,7 +143,7 @@ hearsay.panel({
         }
         const out = radius + 6;
         return { x: dx / far * out, y: dy / far * (out + 4) + 4,
-          "text-anchor": dx > 0.1 ? "start" : dx < -0.1 ? "end" : "middle" };
+          "text-anchor": dx > 0.03 ? "start" : dx < -0.03 ? "end" : "middle" };
       }
 
       const busiest = layout.edges.reduce((most, e) => Math.max(most, e.weight), 1);
@@ -141,7 +151,7 @@ hearsay.panel({
       const lines = layout.edges.map(({ a, b, weight }) => {
         const share = Math.sqrt(weight / busiest);
         return s("path", { d: route(a, b, 1).path,
-          "stroke-width": ((0.6 + 2.4 * share) * faint).toFixed(2),
+          "stroke-width": ((0.6 + (hasValues ? 0.9 : 2.4) * share) * faint).toFixed(2),
           "stroke-opacity": ((0.25 + 0.75 * share) * faint).toFixed(2) });
       });
       const ways = KINDS.map((kind) => s("path", { class: `way ${kind}` }));
@@ -211,16 +221,18 @@ hearsay.panel({
             state && "silent", isApart(i) && "apart", i >= servers && "service");
           if (nearest <= 44 || !areInside) return; // no room
           mark.lastChild.textContent = state ?? (knows(i) && i !== story.origin
-            ? `+${took(at - story.start)}` : at === Infinity && t >= story.end ? "never" : "");
+            ? took(at - story.start) : at === Infinity && t >= story.end ? "never" : "");
         });
         const taught = (a, b) => knows(b) && story.learned[b].from === a;
+        const leadsToLast = (a, b) => taught(a, b) && story.route.includes(b);
         lines.forEach((line, i) => {
           const { a, b, weight } = layout.edges[i];
           classify(line, "link", !weight && "unused", isCut(a, b) && "cut",
-            (taught(a, b) || taught(b, a)) && "taught");
+            (taught(a, b) || taught(b, a)) && "taught",
+            (leadsToLast(a, b) || leadsToLast(b, a)) && "to-last");
         });
         const flights = renderFlights(), known = story.learned.filter((l) => l.at <= t).length;
-        clock.textContent = hasValues ? `+ ${took(t - story.start)}` : seconds(t);
+        clock.textContent = hasValues ? took(Math.min(t, story.latest) - story.start) : seconds(t);
         counted.textContent = hasValues ? `${known} of ${servers} nodes know it`
           : `${count(flights, "message")} under way`;
         now.replaceChildren(...faults.map((f) => h("div", {}, `${f.fault}: ${f.text}`)));
@@ -246,9 +258,9 @@ hearsay.panel({
       }
       if (hasValues) counts.forEach((n, i) => { counts[i] = n + (counts[i - 1] || 0); });
       const ticks = shared.linear([0, span], [0, 1]).ticks(Math.max(2, width / 110));
-      const f = frame({ width, height: 108, margin: [22, 8, 24, 8],
+      const f = frame({ width, height: 84, margin: [20, 8, 22, 8],
         x: { domain: [start, end], values: ticks.map((us) => start + us),
-          format: (us) => (hasValues ? "+ " : "") + shared.onAxis(us - start) },
+          format: (us) => shared.onAxis(us - start) },
         y: { domain: [0, hasValues ? servers : Math.max(1, ...counts)], values: [] },
         label: hasValues ? "Nodes that know the value, over time" : "Messages sent, over time" });
       const path = steps(f, counts, slice), d = path.getAttribute("d");
@@ -312,8 +324,13 @@ hearsay.panel({
       onchange: () => choose(values.find((v) => v.value === Number(number.value)) || chosen) });
     const digits = values.reduce((max, v) => Math.max(max, String(v.value).length), 3);
     number.style.width = `calc(${digits}ch + 44px)`; // with the padding and the arrows
-    const quick = hasValues ? [[values[0].missing ? "Worst" : "Slowest", values[0]],
-      ["Typical", values[(values.length - 1) >> 1]], ["Quickest", values.at(-1)]] : [];
+    // The same two values as in "Where the time goes", if the run has that table.
+    const example = (key, otherwise) =>
+      values.find((v) => v.value === data.picture?.journeys?.[key].value) ?? otherwise;
+    const slowest = example("slowest", values[0]);
+    const usual = example("typical", values[(values.length - 1) >> 1]);
+    const quick = hasValues ? [["Typical", usual], [slowest.missing ? "Worst" : "Slowest", slowest],
+      ["Quickest", values.at(-1)]] : [];
     const quickButtons = quick.map(([label, value]) => button(label, () => choose(value)));
 
     let chosen;
@@ -342,19 +359,28 @@ hearsay.panel({
       shared.showMessages(story.start - margin, story.end + margin, story.value);
     }
 
+    const key = (kind, text) => h("span", {}, h("i", { class: kind }), text);
+    const legend = h("p", { class: "graph-legend muted" },
+      hasValues && [key("origin", "first node"), key("to-last", "path to the last node"),
+        key("taught", "first delivery")],
+      key("other", hasValues ? "other link" : "link"),
+      values.some((v) => v.missing) && key("lacks", "lacks the value"),
+      data.faults.some((f) => f.cut.length > 0) && key("cut", "cut"));
+
     root.append(h("div", { class: "spread" },
       h("div", { class: "remote" },
+        h("h2", {}, hasValues ? "How a value spread" : "Messages between the nodes"),
+        hasValues && h("div", { class: "controls choose" }, h("span", { class: "muted" }, "Value"),
+          number, quickButtons)),
+      h("figure", { class: `film ${layout.isRound ? "round" : ""}` },
+        h("div", { class: "side" }, clock, counted, now), stage, legend,
         h("div", { class: "controls transport" }, playButton,
           button("◂", () => step(-1), { "aria-label": "Step back" }),
           button("▸", () => step(1), { "aria-label": "Step" }),
           speeds, h("span", { class: "muted keys mouse" }, "space plays, ← → step")),
-        hasValues && h("div", { class: "controls choose" }, h("span", { class: "muted" }, "Value"),
-          number, quickButtons)),
-      h("figure", { class: `film ${layout.isRound ? "round" : ""}` },
-        h("div", { class: "side" }, clock, counted, now), stage,
         h("div", { class: "learned" }, curve, slider)),
       summary, hasValues && h("div", { class: "controls to-diagram" },
-        button("In the diagram", toDiagram)),
+        button("Show its messages", toDiagram)),
       about, tableBox));
 
     // For the playground, which has the page in a frame. `show` plays a value from a moment on; if
@@ -365,7 +391,7 @@ hearsay.panel({
       if (!calm.matches) toggle();
     } };
 
-    choose(values[0]);
+    choose(slowest);
     // At first, and in print, the page shows the end of a value's way, or the middle of the run.
     seek(hasValues ? story.end : (story.start + story.end) / 2);
     responsive(stage, (width) => { render = scene(width); render(); });

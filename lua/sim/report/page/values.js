@@ -3,6 +3,9 @@
 // A node learned a value between its last read without the value and its first read with it. The
 // first message with that number to arrive in between taught it. If there is none, since nodes may
 // send ranges or compress, the page shows the time of the read.
+//
+// The typical value and the slowest one come from the simulator's own trace instead, so that their
+// times are those of the terminal, also if the journal was cut short.
 (() => {
   const ENVELOPE = ["type", "msg_id", "in_reply_to"];
 
@@ -63,14 +66,28 @@
     }
   }
 
+  // Replaces what the journal suggests about a value with a journey of sim.spread.delays.
+  function adopt(entry, { origin, start_us: start, times, senders }) {
+    entry.learned = times.map((us, node) => {
+      if (us === false) return { at: Infinity, by: null, from: null };
+      const at = start + us, from = node === origin - 1 ? null : senders[node] - 1;
+      const by = entry.carriers.find((m) => m.to === node && m.received === at
+        && (from === null || m.from === from));
+      return { at, by: by ?? { type: "" }, from };
+    });
+  }
+
   // Returns `values`, the slowest first, and the `types` of the messages that carried them between
   // servers. Values that some node never learned come first, and those that no node learned last.
-  // Each has `value`, `start`, `took`, `missing` (nodes), `carriers` (messages), and for each
-  // server `learned`: {at, by (the message; null if only a read shows it), from (the node; null for
-  // a client)}. `isTraced` says that messages explain at least half of what nodes told each other.
+  // Each has `value`, `start` (when the first node had it), `took`, `missing` (nodes), `carriers`
+  // (messages), and for each server `learned`:
+  // {at, by (the message; null if only a read shows it), from (the node; null for
+  // a client)}. `isTraced` is the simulator's finding. In runs of earlier releases it says that
+  // messages explain at least half of what nodes told each other.
   hearsay.spreads = (data) => data.spreads ??= spreads(data);
   function spreads(data) {
     const { servers } = data, values = valuesOf(data);
+    const journeys = Object.values(data.picture?.journeys ?? {});
     findCarriers(data, values);
     // Some types of messages only announce values. A type counts as one of these if a tenth of its
     // messages are followed by a read that lacks the value.
@@ -90,13 +107,17 @@
         if (known.from !== null) types.add(m.type);
       }
       entry.learned.forEach((known, node) => { known.at = Math.min(known.at, entry.shown[node]); });
+      const journey = journeys.find(({ value }) => value === entry.value);
+      if (journey) adopt(entry, journey);
       const times = entry.learned.map((known) => known.at).filter((at) => at < Infinity);
+      entry.start = entry.learned.find((known) => known.by && known.from === null)?.at ?? entry.start;
       entry.took = Math.max(0, ...times.map((at) => at - entry.start));
       entry.missing = servers - times.length;
     }
     const learned = [...values.values()].flatMap((entry) => entry.learned);
-    const isTraced = learned.filter((known) => known.from !== null).length
-      >= learned.filter((known) => !known.by && known.at < Infinity).length;
+    const isTraced = journeys.length > 0 || !data.spread?.untraced
+      && learned.filter((known) => known.from !== null).length
+        >= learned.filter((known) => !known.by && known.at < Infinity).length;
     return { isTraced, types: [...types].sort(), values: [...values.values()].sort((x, y) =>
       (x.missing === servers) - (y.missing === servers) || y.missing - x.missing
         || y.took - x.took) };

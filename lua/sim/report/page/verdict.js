@@ -1,30 +1,36 @@
 // verdict.js - the head of the page: what ran, the verdict, and the main figures beside the limits
 // of the challenge and published figures.
 hearsay.panel({
-  name: "verdict", title: "Verdict", bare: true, isFirst: () => true,
-  draw(root, data, { h, themeButton }) {
+  name: "verdict", title: "Verdict", bare: true, isOnFirstScreen: () => true,
+  draw(root, data, { h, themeButton, MARKS }) {
     const { run } = data;
-    const { mark, word, headline } = data.verdict;
-    const [kind, sign] = { VALID: ["good", "✔"], INVALID: ["bad", "✘"],
-      UNKNOWN: ["unknown", "?"], DEFECT: ["unknown", "!"], DOUBT: ["unknown", "!"] }[mark];
+    const { mark, word, headline, title, detail } = data.verdict;
+    const [kind, sign] = MARKS[mark];
+    const isWarning = word === "VALID" && mark !== "VALID"; // "! Valid" would read as "not valid"
     root.append(
       h("div", { class: "top muted" },
         h("p", {}, h("b", {}, run.workload), "  ", h("code", {}, run.script)),
         h("div", { class: "controls no-print" }, themeButton())),
-      ...data.limits.map((limit) => h("p", {}, h("b", {}, "Simulator limit: "), limit)),
       h("div", { class: `verdict ${kind}` },
         h("h1", {}, h("span", { "aria-hidden": "true" }, `${sign} `),
-          word[0] + word.slice(1).toLowerCase()),
-        h("p", {}, headline)),
-      ...(data.notes ?? []).map((note) => h("p", {}, h("b", {}, "Note: "), note)),
+          title ?? (isWarning ? "Warning" : word[0] + word.slice(1).toLowerCase())),
+        h("p", {}, detail ?? (isWarning ? `Valid ${headline}` : headline)),
+        data.spread && data.hasFailed && data.anomalies.length > 0
+          && h("a", { href: "#anomalies", class: "no-print" }, "What went wrong ↓")),
       h("ul", { class: "facts" }, run.facts.map((fact) => h("li", {}, fact)),
         run.seed !== undefined && h("li", {}, `seed ${run.seed}`), run.date && h("li", {}, run.date)));
+    if (!data.spread) root.append(...hearsay.cautions(data));
   },
 });
 
+// The limits of the simulator that a run has met, and other notes. A broadcast has them beside its
+// graph, so that they do not move the graph.
+hearsay.cautions = ({ limits, notes = [] }) => [
+  ...limits.map((text) => ["Simulator limit: ", text]), ...notes.map((text) => ["Note: ", text]),
+].map(([label, text]) => hearsay.h("p", { class: "caution" }, hearsay.h("b", {}, label), text));
+
 hearsay.panel({
   name: "figures", title: "Figures", bare: true, when: (data) => !data.figures.is_empty,
-  isFirst: (data) => data.run.challenge && !data.hasFailed,
   draw(root, data, { h, s, whole, ratio, milliseconds, linear, roundUp, responsive, tip }) {
     const { figures } = data, { limits: all = [], published = [] } = data.challenge || {};
     const limits = all.filter((l) => !data.run.challenge || l.name === data.run.challenge);
@@ -34,24 +40,24 @@ hearsay.panel({
       h("p", {}, h("b", {}, title), " ", h("span", { class: "muted" }, of)),
       h("p", { class: "value" }, value, h("small", {}, unit)));
     function trueFigures() {
-      const time = (title, ms) => figure(title, "to all nodes",
+      const time = (title, ms) => figure(title, "time to reach every node",
         ms === undefined ? "never" : milliseconds(ms), ms === undefined ? "" : " ms");
       const perValue = spread["messages-per-value"], { number, percent } = hearsay;
       const { 0.5: median, 1: max } = spread["all-ms"] ?? {};
       return h("div", { class: "measures plain true" },
         perValue !== undefined && figure("Messages", "per value", number(perValue), ""),
         median === undefined && spread["mean-ms"] !== undefined
-          ? figure("Mean", "to a node", milliseconds(spread["mean-ms"]), " ms")
-          : time("Median", median),
+          ? figure("Mean delivery time", "", milliseconds(spread["mean-ms"]), " ms")
+          : time("A typical value", median),
         spread["incomplete-count"] > 0
-          ? figure("Reached", "of the nodes", percent(spread["reached-fraction"]), "")
-          : time("Max", max));
+          ? figure("Nodes reached", "", percent(spread["reached-fraction"]), "")
+          : time("The slowest value", max));
     }
 
     const titles = {
       servers: ["Messages per operation", "between nodes", ratio, ""],
-      median: ["Median", figures.unit, milliseconds, " ms"],
-      most: ["Max", figures.unit, milliseconds, " ms"],
+      median: ["Median", data.latencyName, milliseconds, " ms"],
+      most: ["Maximum", data.latencyName, milliseconds, " ms"],
     };
     const names = Object.keys(titles).filter((name) => figures[name] !== undefined);
     const within = limits.filter((l) => names.every((name) => figures[name] < l[name]));

@@ -1,0 +1,106 @@
+--- The data of a page's first screen: the words of the verdict, the main figures, and the two
+--- breakdowns of a broadcast. The texts are those of the terminal. See page/overview.js.
+
+local breakdown = require "sim.show.breakdown"
+local challenges = require "sim.options.challenges"
+local escape = require "sim.base.escape"
+local finding = require "sim.verdict.finding"
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+local marks = require "sim.verdict.marks"
+local timing = require "sim.show.verdict.timing"
+local verdicts = require "sim.show.verdict"
+
+local overview = {}
+
+local LINES = 2 -- that fit beside the verdict
+local TYPES, TYPES_BESIDE_SAVES = 8, 4 -- rows of message types that fit the first screen
+
+---@class sim.PageFigure
+---@field name string such as "median stable latency"
+---@field value string with its unit
+---@field limit string? with its unit
+---@field isOver boolean?
+
+---@class sim.PageSave one row of the table of saves
+---@field number integer? counts the saves since `watch` began
+---@field mark sim.Mark
+---@field outcome string a few words
+---@field topology string?
+---@field figures sim.PageFigure[] empty if there was no run, or nothing succeeded
+
+---@param run sim.Run
+---@return sim.Finding?
+local function missed_limits(run)
+  local found = finding.first({ run.decision.cause }, "over the limits")
+  return found and found.evidence.missed and run.decision.valid == true and found or nil
+end
+
+--- Words the verdict of a run whose only fault is a missed limit. Returns nothing for other runs.
+---@param run sim.Run
+---@return string? title
+---@return string? detail
+function overview.limit_verdict(run)
+  local found = missed_limits(run)
+  if not found then
+    return nil, nil
+  end
+  local sentences = lists.map(found.evidence.missed, function(row)
+    local subject = row.key == "servers" and "The nodes sent %s messages per operation"
+      or "The " .. row.name .. " is %s"
+    return subject:format(row.value .. row.unit)
+      .. (", and the limit is %s."):format(row.limit .. row.unit)
+  end)
+  return ("Correct, but %s for %s"):format(timing.shortfall(found), found.location),
+    table.concat(sentences, #sentences > LINES and " " or "\n")
+end
+
+--- The figures by which challenges judge a run.
+---@param run sim.Run
+---@param challenge string? the challenge whose limits apply to the run
+---@return sim.PageFigure[]
+function overview.figures(run, challenge)
+  local figures = run.details.figures
+  if figures.is_empty then
+    return json.array()
+  end
+  local _, rows = challenges.judge(challenges.tasks[challenge] or {}, figures)
+  return lists.map(rows, function(row)
+    return { name = row.name, value = row.value .. row.unit,
+      limit = row.limit and row.limit .. row.unit, isOver = row.is_met == false or nil }
+  end)
+end
+
+--- Sums up a run for the table of saves.
+---@param run sim.Run
+---@param challenge string? the challenge whose limits apply to the run
+---@return sim.PageSave
+function overview.save(run, challenge)
+  local verdict, found, spread = verdicts.of(run), missed_limits(run), run.results.spread or {}
+  local outcome = assert(marks.word(verdict.valid)):lower()
+  if found then
+    outcome = timing.shortfall(found)
+  elseif verdict.valid == true then
+    outcome = verdict.mark == "VALID" and "passes" or "warning"
+  end
+  local topology = spread.graph and spread.graph.name or spread["chosen-graph"]
+  return { mark = verdict.mark, outcome = outcome, figures = overview.figures(run, challenge),
+    topology = topology and escape.terminal(topology) }
+end
+
+--- Builds the data of the panel.
+---@param run sim.Run
+---@param challenge string? the challenge whose limits apply to the run
+---@param has_saves boolean whether the table of saves takes a part of the screen
+---@return table
+function overview.build(run, challenge, has_saves)
+  local spread, journeys = run.results.spread, run.picture and run.picture.journeys
+  return {
+    figures = overview.figures(run, challenge),
+    time = breakdown.time_table(spread),
+    messages = breakdown.message_table(spread, has_saves and TYPES_BESIDE_SAVES or TYPES),
+    hops = journeys and { journeys.typical.hops, journeys.slowest.hops },
+  }
+end
+
+return overview
