@@ -470,6 +470,13 @@ static int forget_interrupt(lua_State *L)
   return 0;
 }
 
+/* end_in_storm(sign, line): ends the run with a storm that the simulator's Lua code has noticed. */
+static int end_in_storm(lua_State *L)
+{
+  world_storm(world_check(L)->world, luaL_checkstring(L, 2), slice_of(luaL_checkstring(L, 3)));
+  return 0;
+}
+
 static void append_text(void *ctx, struct slice type)
 {
   lua_State *L = ctx;
@@ -507,6 +514,7 @@ const luaL_Reg world_evidence_methods[] = {{"activity", activity},
                                            {"limit_work", limit_work},
                                            {"counts", counts},
                                            {"ending", ending},
+                                           {"end_in_storm", end_in_storm},
                                            {"forget_interrupt", forget_interrupt},
                                            {"fingerprint", fingerprint},
                                            {"journal", journal},

@@ -2,6 +2,7 @@
 --- errors to that request wait. A slow reply is legal, so the verdict stays honest. But virtual
 --- time would need minutes for the millions of messages of such a run.
 
+local floods = require "sim.services.floods"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local value = require "sim.base.value"
@@ -106,20 +107,24 @@ local function latest_errors(world)
   return errors, #errors >= ERROR_SHARE * #lines and request or nil
 end
 
---- Does the same for requests from node to node, by a sample of the messages.
+--- Does the same for requests from node to node, by a sample of the messages. It also looks for
+--- floods, see sim.services.floods.
 ---@param world table
 ---@param note sim.Note
 function retries.watch_peers(world, note)
   local before, before_us, is_slow = world:counts(), world:now_us(), {}
+  local look_for_flood = floods.watch(world)
   local function look()
     local now = world:counts()
     local sent = now.servers.sent - before.servers.sent
     local asked = now.clients.sent - before.clients.sent
     local is_quick = world:now_us() - before_us < 2 * WITHIN_US
     local errors, request
-    if sent >= SAMPLED and is_quick and asked * PER_REQUEST < sent then
+    local is_busy = sent >= SAMPLED and is_quick and asked * PER_REQUEST < sent
+    if is_busy then
       errors, request = latest_errors(world)
     end
+    look_for_flood(is_busy and sent or 0, (world:now_us() - before_us) / 1e6)
     for _, err in ipairs(request and errors or {}) do
       local link = ("%s %s"):format(err.src, err.dest)
       -- A node may have written any src, and the world refuses one that it does not know.

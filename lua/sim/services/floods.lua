@@ -1,0 +1,71 @@
+--- Ends the run of a program that resends a message without a pause, while no answer comes. Such a
+--- loop takes little virtual time, so its run would need minutes or hours.
+---
+--- A loop that waits for each answer is not a flood, however quick it is: see sim.services.retries.
+
+local format = require "sim.base.format"
+local value = require "sim.base.value"
+
+local floods = {}
+
+local MIN_COPIES = 3 -- of one message among the samples
+local MIN_RATE = 2000 -- copies a second; a loop with a pause of a millisecond sends half as many
+local MAX_MESSAGES = 50000 -- in a row of such looks. A short flood leaves the verdict alone
+
+---@class sim.Resent
+---@field src string
+---@field dest string
+---@field type any
+---@field line string one of its copies
+---@field copies integer among the samples
+
+-- The message with the most copies among those whose receiver has sent nothing back.
+---@param lines string[] see world:samples
+---@return sim.Resent?
+local function most_resent(lines)
+  local all, by_text, is_used = {}, {}, {}
+  for _, line in ipairs(lines) do
+    local message = value.decode(line) -- a long line is cut
+    if type(message) == "table" and type(message.body) == "table" then
+      local src, dest = tostring(message.src), tostring(message.dest)
+      message.id, message.body.msg_id, is_used[src .. " " .. dest] = nil, nil, true
+      local text = value.text(message)
+      if not by_text[text] then
+        by_text[text] = { src = src, dest = dest, type = message.body.type, line = line,
+          copies = 0 }
+        table.insert(all, by_text[text])
+      end
+      by_text[text].copies = by_text[text].copies + 1
+    end
+  end
+  local most = nil
+  for _, resent in ipairs(all) do
+    local is_unanswered = not is_used[resent.dest .. " " .. resent.src]
+      and not resent.dest:find("^%l+%-%l+$") -- a service, whose answers are not sampled
+    if is_unanswered and resent.copies > (most and most.copies or MIN_COPIES - 1) then
+      most = resent
+    end
+  end
+  return most
+end
+
+--- Returns a function for the caller's regular looks at the network. It takes the number of
+--- messages that nodes have sent since the last call, and in how many seconds. That number must be
+--- at least what the samples cover, or else 0.
+---@param world table
+---@return fun(sent: integer, seconds: number)
+function floods.watch(world)
+  local flooded = 0
+  return function(sent, seconds)
+    local lines = sent > 0 and world:samples() or {}
+    local resent = most_resent(lines)
+    local is_flood = resent and sent * resent.copies / #lines >= MIN_RATE * seconds
+    flooded = is_flood and flooded + sent or 0
+    if resent and flooded >= MAX_MESSAGES then
+      world:end_in_storm(format.clean(("%s resends %s to %s without a pause, and gets no answer")
+        :format(resent.src, format.short(resent.type), resent.dest)), resent.line)
+    end
+  end
+end
+
+return floods
