@@ -108,6 +108,10 @@ local IF = {
     return #state.trials.run.history > MAX_PRINTED and not state.trials.best.load
       and not state.trials.best.opts.given.load
   end,
+  too_long_to_write = function(state)
+    return #state.trials.run.history > MAX_WRITTEN and not state.trials.best.load
+      and not state.trials.best.opts.given.load and not state.limits.given.rate
+  end,
   too_long_to_print = function(state)
     return state.drawn and #state.trials.best.load > MAX_PRINTED and not state.drawn.opts.given.load
   end,
@@ -246,6 +250,7 @@ local CHEAP = all {
   when(IF.leader, { step(reduce.fix_load) }), -- with a node's name it would add no operations
   step(reduce.fix_faults),
   when(IF.servers, { step(focus.on_witness), step(focus.on_fault), renew_budget }),
+  when(IF.too_long_to_write, { step(reduce.rate) }),
   when(IF.long_drawn_load, { step(reduce.load_end) }),
   write_load,
   when(IF.read_back, { step(reduce.reads) }),

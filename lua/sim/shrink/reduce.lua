@@ -14,6 +14,7 @@ local reduce = {}
 local EARLY_US = 500000 -- soon after the start, yet late enough for a cluster to have settled
 local MANY_SEEDS, RARE_SEEDS = 40, 1000
 local FEW_NODES = 5 -- of so many, reduce.nodes tries to remove each
+local THIN_LOAD = 500 -- operations, with which a trial is cheap
 local LONG_FAULT = 20 -- seconds
 
 local function without(list, at, count)
@@ -95,6 +96,18 @@ function reduce.windows(trials, share)
     end
     trials:try(scenario.with_options(trials.best, { ["fault-windows"] = kept }))
   end)
+end
+
+--- Thins out a drawn load, as long as the run still fails. Ending the load early does not help if
+--- the bug needs time to show.
+---@param trials sim.Trials
+function reduce.rate(trials)
+  local is_kept = true
+  while is_kept and #scenario.load_of(trials.run) > THIN_LOAD do
+    local opts = trials.best.opts
+    is_kept = trials:try_seeds(scenario.with_options(trials.best, { rate = opts.rate / 10,
+      operations = opts.operations and math.ceil(opts.operations / 10) }), 2)
+  end
 end
 
 --- Ends the load as early as it can.
