@@ -2,6 +2,7 @@
 
 local desk = dofile("tests/findings/verdicts/desk.lua")
 local json = require "hearsay.json"
+local lists = require "sim.base.lists"
 
 -- It gets the name of its variant as an argument.
 local STORE = [=[local node, json, variant = require "hearsay", require "hearsay.json", ...
@@ -97,6 +98,7 @@ describe("a search of a kafka node #full", function()
 
   it("judges every seed of a correct node with small pages", function()
     local found = explore("from + 4")
-    assert.same({ 50, 1 }, { found["valid-count"], found.styles["long log"] })
+    local style = lists.find(found.styles, function(of) return of.name == "long log" end)
+    assert.same({ 50, 1 }, { found["valid-count"], style.seeds })
   end)
 end)

@@ -95,6 +95,10 @@ local function print_tried(totals, verdict, look)
     print_wrapped(line, look)
   end
   for _, of in ipairs(totals.tried.unknown) do
+    if of["invalid-in-test"] then
+      print_wrapped("The next command says INVALID, as Maelstrom would, but that run does not "
+        .. "prove a bug in the nodes.", look)
+    end
     if of.command then
       io.stdout:write(("To repeat seed %d:\n  %s\n"):format(of.seed, format.clean(of.command)))
     end

@@ -31,6 +31,7 @@ local verdicts = require "sim.show.verdict"
 ---@field may_not_repeat boolean? it is invalid, and ran in real time or had no second run
 ---@field provenance sim.Provenance? if it is invalid
 ---@field command string?
+---@field is_invalid_in_test true? that command fails, whatever the search makes of the run
 ---@field fingerprint string?
 ---@field nodes integer?
 ---@field operations integer
@@ -145,6 +146,7 @@ local function outcome_of(run, summary)
     outcome[key] = field
   end
   outcome.command, outcome.doubt = run.command, headline.reservation(run, decision)
+  outcome.is_invalid_in_test = run.decision.valid == false or nil
   local added = search and finding.first({ decision.cause }, "slow reply") and added_to(run, search)
   if outcome.doubt and added then
     outcome.doubt = ("%s. That is with %s, which the search chose"):format(outcome.doubt, added)

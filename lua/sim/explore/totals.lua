@@ -211,7 +211,7 @@ function totals.add(self, seed, outcome, origin)
   end
   local verdict = outcome.verdict
   local limits = verdicts.limits(verdict)
-  tried.add_run(self.tried, verdict, seed, outcome.command)
+  tried.add_run(self.tried, verdict, seed, outcome.command, outcome.is_invalid_in_test)
   local failed = verdict.valid == false
     and { seed = seed, verdict = verdicts.line(verdict), [verdicts.KEY] = verdict,
       style = origin.style, command = outcome.command, suspects = outcome.suspects,

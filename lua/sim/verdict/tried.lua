@@ -20,6 +20,7 @@ local schema = require "sim.base.schema"
 ---@field seed integer the first
 ---@field headline string of that one
 ---@field command string? that repeats it
+---@field invalid-in-test true? that command says INVALID, since `test` keeps Maelstrom's verdict
 
 ---@class sim.Tried
 ---@field faults sim.Effects[]
@@ -42,7 +43,7 @@ tried.schema = schema.object({
     { effects = integer })),
   ["left-out"] = OMISSIONS, ["checks-off"] = OMISSIONS,
   unknown = schema.list(schema.object({ kind = text, seeds = integer, seed = integer,
-    headline = text }, { command = text })),
+    headline = text }, { command = text, ["invalid-in-test"] = schema.exactly(true) })),
 }, nil, schema.any)
 
 --- The record of no runs.
@@ -80,10 +81,11 @@ local function add_unknowns(sum, more)
     local same = lists.filter(sum, function(other) return other.kind == of.kind end)[1]
     if not same then
       same = { kind = of.kind, seeds = 0, seed = of.seed, headline = of.headline,
-        command = of.command }
+        command = of.command, ["invalid-in-test"] = of["invalid-in-test"] }
       table.insert(sum, same)
     elseif of.seed < same.seed then
       same.seed, same.headline, same.command = of.seed, of.headline, of.command
+      same["invalid-in-test"] = of["invalid-in-test"]
     end
     same.seeds = same.seeds + of.seeds
   end
@@ -106,14 +108,16 @@ end
 ---@param verdict sim.Verdict
 ---@param seed integer
 ---@param command string? that repeats the run, if its options were drawn
-function tried.add_run(self, verdict, seed, command)
+---@param is_invalid_in_test true? see sim.Unknowns
+function tried.add_run(self, verdict, seed, command, is_invalid_in_test)
   effects.add(self.faults, verdict.faults)
   add_omissions(self["checks-off"], lists.map(verdict["checks-off"], function(off)
     return { name = off.name, why = off.why, seeds = 1 }
   end))
   if verdict.valid == "unknown" then
     add_unknowns(self.unknown, { { kind = verdict.kind, seeds = 1, seed = seed,
-      headline = verdict.limit or verdict.headline, command = command } })
+      headline = verdict.limit or verdict.headline, command = command,
+      ["invalid-in-test"] = is_invalid_in_test } })
   end
 end
 
