@@ -33,13 +33,15 @@ end
 
 --- How to print on standard output.
 -- @tparam table opts `color`, see terminal.has_color; `json`, for which there are no colours
--- @treturn table `color`; `ascii`, whether the locale has no UTF-8; `width` in columns, or nil
+-- @treturn table `color`; `ascii`, whether the locale has no UTF-8; `width` in columns, or nil;
+--   `is_terminal`, also for a terminal that has no width
 function terminal.style(opts)
   local locale = set("LC_ALL") or set("LC_CTYPE") or set("LANG") or ""
   return {
     color = not opts.json and terminal.has_color(1, opts.color),
     ascii = not locale:upper():find("UTF%-?8"),
     width = terminal.columns(1),
+    is_terminal = screen.is_terminal(1),
   }
 end
 

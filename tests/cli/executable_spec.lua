@@ -85,12 +85,12 @@ describe("hearsay, alone in a folder,", function()
   it("says how to get a file to edit, when it watches one of its own scripts", function()
     local function watch(script)
       return sh:run(([[: >out; HOME=$PWD/home ./hearsay watch %s --time-limit 1 >out &
-        until grep -q 'C ends$' out || ! kill -0 $!; do sleep 0.05; done
+        until grep -q 'Press Ctrl-C to stop' out || ! kill -0 $!; do sleep 0.05; done
         kill -INT $!; wait; cat out]]):format(script), { cwd = sh.folder }).out
     end
-    assert.matches("built in.*%./hearsay new .*watching 0 files", watch("challenges/echo_1.lua"))
+    assert.matches("built in.*%./hearsay new .*Watching 0 files", watch("challenges/echo_1.lua"))
     assert.equal(0, hearsay("new 1 --solution copy.lua").status)
-    assert.not_matches("built in", assert(watch("copy.lua"):match(".*watching 1 file")))
+    assert.not_matches("built in", assert(watch("copy.lua"):match(".*Watching 1 file")))
   end)
 
   it("names neither ./sim nor ./node in any help", function()

@@ -1,6 +1,7 @@
 -- #full
 -- A defect that Maelstrom overlooks has the same mark in every command.
 
+local changes = require "sim.show.changes"
 local arguments = require "sim.cli.arguments"
 local desk = dofile("tests/findings/verdicts/desk.lua")
 local json = require "hearsay.json"
@@ -44,7 +45,7 @@ describe("a node whose final read lacks values", function()
   it("is marked by watch", function()
     local opts = arguments.read(require("sim.base.kinds").command_words(RUN), "watch")
     assert.matches(" ! WARNING .*" .. LACKS,
-      (watch.render(nil, watch.run(opts)):gsub("%s+", " ")))
+      (changes.render(nil, watch.run(opts)):gsub("%s+", " ")))
   end)
 
   it("is marked by compare, and is never the best within limits", function()

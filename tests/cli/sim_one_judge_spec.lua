@@ -48,7 +48,7 @@ describe("one judge:", function()
   local function watch_once(options)
     sh:write("watched", "")
     sim("watch " .. options .. [[ >watched & pid=$!
-      while kill -0 $pid && ! grep -q '; ^C ends$' watched; do sleep 0.05; done
+      while kill -0 $pid && ! grep -q 'Press Ctrl-C to stop' watched; do sleep 0.05; done
       kill -INT $pid; wait $pid]])
     return sh:read("watched")
   end

@@ -37,6 +37,23 @@ describe("a policy of one's own", function()
     assert.matches("did you mean hub", sim("new policy hubb").err)
   end)
 
+  it("has each default in one place, so an edit of the policy takes effect", function()
+    local function fingerprint(words)
+      return assert(json.decode(test(words .. " --json").out).fingerprint)
+    end
+    sim("new policy edited.lua")
+    local slower = fingerprint("edited_node.lua window=1")
+    assert.not_equal(slower, fingerprint("edited_node.lua"))
+    sh:write("edited.lua", (sh:read("edited.lua"):gsub("default = 0%.2", "default = 1")))
+    assert.equal(slower, fingerprint("edited_node.lua"))
+  end)
+
+  it("lists all options after a typo, also those that the policy never gets", function()
+    sh:write("typo.lua", (sh:read("my_policy_node.lua"):gsub("topology = ", "toplogy = ")))
+    assert.matches("unknown option toplogy; known are durable, fanout, policy, retry, topology, "
+      .. "window\n", test("typo.lua").err)
+  end)
+
   it("is a module, a file or a table, in the simulator and from another folder", function()
     for _, word in ipairs({ '"my_policy"', '"my_policy.lua"', 'require "my_policy"' }) do
       local results = json.decode(test(naming(word) .. " topology=tree4 --json").out)

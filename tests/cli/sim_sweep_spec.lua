@@ -91,7 +91,7 @@ describe("./sim compare", function()
     local text = compare("challenges/broadcast_3e.lua window=1,4 --challenge 3e --time-limit 5 "
       .. "--json --page " .. quote(page))
     assert.same({ ["1"] = "best", ["4"] = "over: median max" }, marks(text))
-    assert.matches('"25 nodes","100 operations/s for 5 s","latency 100 ms constant"',
+    assert.matches('"25 nodes","100 operations/s for 5 s","100 ms latency"',
       shell.read(page), 1, true)
     assert.matches('"limits":"best"', shell.read(page), 1, true)
   end)

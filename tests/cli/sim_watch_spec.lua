@@ -23,7 +23,7 @@ missing() {
 }
 await() {
   tries=0
-  until [ "$(grep -c '; ^C ends$' out)" -ge "$1" ]; do
+  until [ "$(grep -c 'Press Ctrl-C to stop' out)" -ge "$1" ]; do
     tries=$((tries + 1))
     [ $tries -lt 6000 ] || missing "$1"
     sleep 0.05
@@ -56,7 +56,7 @@ describe("./sim watch", function()
     assert.same({ "status 0\n", "" }, { ran.out, ran.err })
     assert(is_program or sh:read("err") == "", sh:read("err")) -- a build says what it does
     local runs = {}
-    for text in (sh:read("out") or ""):gmatch("(.-; ^C ends\n)\n") do
+    for text in (sh:read("out") or ""):gmatch("(.-Press Ctrl%-C to stop[^\n]*\n)\n") do
       runs[#runs + 1] = text
     end
     return runs
@@ -174,7 +174,7 @@ describe("./sim watch", function()
       sed 's/error("boom")/print("here")/' ours.lua >new && mv new ours.lua
       await 3
     ]], "ours.lua --time-limit 2 --log-stderr")
-    assert.matches("script error on n%d: ours.lua:4: boom\n.* Script errors: %d+, first", runs[2])
+    assert.matches("INVALID %(was VALID%)  ours.lua:4: boom.*\n +4 | error.* on all 5 nodes", runs[2])
     assert.matches("\n *[%d.]+ n1 here\n", runs[3])
   end)
 

@@ -84,6 +84,21 @@ local function compare(block, output)
   return wrong, table.concat(fixed, "\n") .. "\n"
 end
 
+--- Whether commands can get a pseudo-terminal, from the program script of util-linux.
+page.has_terminal = os.execute("script -qec 'test -t 1' /dev/null </dev/null >/dev/null 2>&1")
+
+--- Returns commands that run others in a terminal of 80 columns, as the reader does.
+function page.in_terminal(commands)
+  return ("TERM=dumb script -qec %s /dev/null | tr -d '\\r'")
+    :format(shell.quote("stty cols 80\n" .. commands))
+end
+
+-- `test` and `challenge` show a reader something else than a pipe.
+local function needs_terminal(commands)
+  return (commands:find("hearsay test ") or commands:find("hearsay challenge "))
+    and not commands:find("_spec%.lua")
+end
+
 local function run(commands, prefix)
   return shell.output(("%s{ %s\n} 2>&1 </dev/null"):format(prefix, commands)) .. "\n"
 end
@@ -120,6 +135,9 @@ function page.run(path, translate, update)
       shell.write(folder .. "/" .. block.name, block.text)
     elseif block.language == "sh" then
       commands = translate and translate(block.text) or block.text
+      if not translate and needs_terminal(commands) then
+        commands = page.has_terminal and page.in_terminal(commands) or nil
+      end
     elseif block.language == "" and commands then
       local output = run(commands, prefix)
       local wrong, fixed = compare(block, output)

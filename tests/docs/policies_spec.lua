@@ -1,6 +1,7 @@
 -- #slow
 -- The page on policies shows an edit under watch, which simulator_spec.lua cannot run.
 
+local changes = require "sim.show.changes"
 local isolation = dofile("tests/cli/isolation.lua")
 local kinds = require "sim.base.kinds"
 local parser = require "sim.options.parser"
@@ -27,7 +28,7 @@ describe("the page on policies", function()
       local words = kinds.command_words((args:gsub("^%S+", path)))
       return watch.run(assert(parser.parse(words, parser.RUN)))
     end
-    local printed = watch.render(run(script), run(edited))
+    local printed = changes.render(run(script), run(edited), { is_terminal = true })
     local at = 1
     for line in shown:gmatch("[^\n]+") do
       if line ~= "..." then

@@ -6,16 +6,11 @@ local isolation = dofile("tests/cli/isolation.lua")
 local page = dofile("tests/docs/page.lua")
 local shell = dofile("tests/cli/shell.lua")
 
-local function in_terminal(commands)
-  return ("TERM=dumb script -qec %s /dev/null | tr -d '\\r'")
-    :format(shell.quote("stty cols 80\n" .. commands))
-end
-
 describe("the README", function()
   if isolation.obstacle() then
     return pending(isolation.obstacle())
   end
-  if not os.execute("script -qec 'test -t 1' /dev/null </dev/null >/dev/null 2>&1") then
+  if not page.has_terminal then
     return pending("needs the program script of util-linux, for a terminal")
   end
   local sh = shell.open(teardown)
@@ -25,7 +20,7 @@ describe("the README", function()
     assert.is_true(page.run("README.md", function(commands)
       local name = commands:match("^%./sim (%l+)") or "other"
       printed[name] = sh:write(name, "")
-      return in_terminal(commands) .. " | tee " .. shell.quote(printed[name])
+      return page.in_terminal(commands) .. " | tee " .. shell.quote(printed[name])
     end) > 0)
     for _, path in pairs(printed) do
       for line in io.lines(path) do

@@ -41,7 +41,7 @@ it("the manual has each module that a file from `new` requires", function()
   local helpers = {}
   for name, text in pairs(written()) do
     for module in text:gmatch("require[ (]*[\"']([%w_.]+)") do
-      if not has_page(module) then
+      if not has_page(module) and module ~= "my" then -- the node requires its policy
         local section = HELPERS:match("\n## " .. module .. "\n(.-)\n## ")
         assert(section, ("%s requires %s, which has no page"):format(name, module))
         helpers[module] = true

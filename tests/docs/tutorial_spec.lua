@@ -10,6 +10,9 @@ describe("the tutorial", function()
     return pending(isolation.obstacle())
   end
   it("shows what its commands print", function()
+    if not page.has_terminal then
+      return pending("needs the program script of util-linux, for a terminal")
+    end
     assert.equal(16, page.run("challenges/TUTORIAL.md"))
   end)
 end)

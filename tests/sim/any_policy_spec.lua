@@ -1,6 +1,7 @@
 -- #slow
 -- Any gossip policy runs on any graph, and a graph counts by its shape.
 
+local changes = require "sim.show.changes"
 local policies = require "hearsay.gossip.policies"
 local shell = dofile("tests/cli/shell.lua")
 local sorted = require "hearsay.sorted"
@@ -98,8 +99,12 @@ describe("a built-in policy", function()
       local _, why = pcall(testing.start,
         ('require("hearsay.gossip").start({ policy = %q, windwo = 1 })'):format(name))
       local known = why:match("unknown option windwo; known are (.*)"):gsub(",", "")
+      for _, common in ipairs({ "durable", "policy", "topology" }) do
+        assert.matches(common, known)
+        known = known:gsub(common .. " ?", "")
+      end
       assert.equal(policies.options[name]:match("^(.-)%s*/") or policies.options[name],
-        (known:gsub("policy ?", ""):gsub(" $", "")))
+        (known:gsub(" $", "")))
     end)
   end
 end)
@@ -112,8 +117,9 @@ describe("the policy in force", function()
       return (sh:run(("./sim test %s %s --no-report --store %s"):format(SCRIPT, word .. SHORT,
         sh:path("store"))).out:gsub("%s+", " "))
     end
-    assert.matches("policy batch in place of hub", screen("topology=tree4"))
-    assert.matches("policy flood, which does not use window.* VALID", screen("policy=flood"))
+    assert.matches("This graph has no hub, so the nodes use the batch policy",
+      screen("topology=tree4"))
+    assert.matches("The flood policy does not use window.* VALID", screen("policy=flood"))
     assert.is_nil(screen("topology=tree:5"):find("policy"))
   end)
 
@@ -132,7 +138,8 @@ describe("the policy in force", function()
         "--time-limit", "2" }) })
     end
     local star, line = run("star"), run("line")
-    assert.matches("policy batch in place of hub (was hub)", watch.render(star, line), 1, true)
-    assert.matches("policy hub (was batch)", watch.render(line, star), 1, true)
+    assert.matches("A line has no hub, so the nodes use the batch policy.",
+      changes.render(star, line), 1, true)
+    assert.matches("policy hub (was batch)", changes.render(line, star), 1, true)
   end)
 end)

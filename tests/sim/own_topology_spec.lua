@@ -1,6 +1,7 @@
 -- #slow
 -- The word `topology` in the scripts of 3d and 3e, and what commands say if --topology is not used.
 
+local changes = require "sim.show.changes"
 local bench = dofile("tests/sim/bench.lua")
 local shell = dofile("tests/cli/shell.lua")
 local watch = require "sim.commands.watch"
@@ -87,7 +88,7 @@ describe("the topology of a script", function()
         "--node-count", "9", "--time-limit", "3" }) })
     end
     assert.matches(" topology grid, 12 links (was star, 8 links)\n",
-      watch.render(save('"star"'), save('"grid"')), 1, true)
+      changes.render(save('"star"'), save('"grid"')), 1, true)
   end)
 
   it("is not held to the limits of --challenge under faults", function()
@@ -103,7 +104,7 @@ describe("the topology of a script", function()
       ran.out)
     local opts = require("sim.options.parser").parse({ SCRIPT, "--challenge", "3e", "--time-limit",
       "2" }, require("sim.commands").find("watch"))
-    assert.matches("\n within the limits of 3e\n", watch.render(nil, watch.run(opts)))
+    assert.matches("\n within the limits of 3e\n", changes.render(nil, watch.run(opts)))
   end)
 end)
 
@@ -120,7 +121,7 @@ describe("an explicit --topology", function()
       SMALL))
     assert.matches(UNUSED, ran.out)
     assert.matches(" star, not line .* star, not total ", ran.out)
-    assert.matches("The cheapest[^\n]*3e.lua\n$", ran.out)
+    assert.matches("No winner: the 2 cheapest rows", ran.out)
   end)
 
   it("gets none if they follow it, or a part of it", function()

@@ -7,6 +7,22 @@ local node = require "hearsay"
 local policies = require "hearsay.gossip.policies"
 local spelling = require "hearsay.internal.spelling"
 
+-- A policy that rejects an unknown option lists only its own options. This adds the options that
+-- gossip.start has taken out before.
+---@param text string
+---@return string
+local function with_own_options(text)
+  local start, listed = text:match("^(.*unknown option .*; known are )(.*)$")
+  if not start then
+    return text
+  end
+  local is_known = { durable = true, policy = true, topology = true }
+  for name in listed:gmatch("[^, ]+") do
+    is_known[name] = true
+  end
+  return start .. table.concat(require("hearsay.sorted").keys(is_known), ", ")
+end
+
 ---@param options table
 ---@return table spread
 return function(options)
@@ -44,7 +60,7 @@ return function(options)
   local has_started, spread = pcall(start, own)
   if not has_started then -- an error about an option names the script's line
     local text = tostring(spread):match("gossip%.start: .*")
-    error(text or spread, text and 2 or 0)
+    error(text and with_own_options(text) or spread, text and 2 or 0)
   elseif type(spread) ~= "table" or type(spread.add) ~= "function" or not spread.values then
     error("gossip.start: the policy's start must return a table with values and a method add", 2)
   end

@@ -262,9 +262,23 @@ local function why_unknown(rows, goal)
   end
 end
 
-local function conclusion(best, opts, label)
+-- Says that the cheapest rows have the same figures. `names` are the short names for a terminal.
+local function tie(rows, names)
+  local tied = lists.filter(rows, function(row) return row.is_tied end)
+  local has_graphs = lists.find(tied, function(row) return row.topology ~= tied[1].topology end)
+  return ("No winner: the %d cheapest rows within the limits have the same figures: %s"):format(
+    #tied, format.list(tied, 5, function(row)
+      return names and names[row] or format.clean(row.script
+        .. (has_graphs and " --topology " .. kinds.quote(row.topology) or ""))
+    end))
+end
+
+local function conclusion(best, opts, rows, width)
+  local names = width and labels.names(rows)
   if not best then
     return "\nNo row stays within the limits.\n"
+  elseif best.is_tied then
+    return "\n" .. table.concat(format.wrap(tie(rows, names), width or math.huge), "\n") .. "\n"
   end
   local function name_of(row)
     local has_mattered = opts.several.topology[2] and not best.unused_topology
@@ -275,8 +289,8 @@ local function conclusion(best, opts, label)
     .. "%s: the interval of the difference includes 0. More --seeds may tell them apart.\n"):format(
     format.list(best.overlaps, 3, name_of, ", or "))
   return ("\nThe cheapest within the limits, on %s: %s\n%s"):format(
-    opts.merge and "all seeds" or format.count(opts.seeds, "seed"), label or name_of(best),
-    doubt or "")
+    opts.merge and "all seeds" or format.count(opts.seeds, "seed"),
+    names and names[best] or name_of(best), doubt or "")
 end
 
 function compare.main(opts)
@@ -302,7 +316,7 @@ function compare.main(opts)
     local is_brief = style.width and not opts.wide
       and not lists.find(named_figures(goal), function(figure) return figure.is_true end)
     io.stdout:write(tables.text(rows, style, goal, is_brief),
-      has_limits and conclusion(best, opts, style.width and labels.names(rows)[best]) or "")
+      has_limits and conclusion(best, opts, rows, style.width) or "")
   end
   clone.print_note()
   if opts.page then

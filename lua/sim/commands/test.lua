@@ -19,6 +19,7 @@ local machine = require "hearsay.machine"
 local maelstrom_start = require "sim.options.maelstrom_start"
 local marks = require "sim.verdict.marks"
 local next_step = require "sim.show.next_step"
+local one_screen = require "sim.show.one_screen"
 local profile = require "sim.show.profile"
 local program = require "cli.program"
 local progress = require "sim.base.progress"
@@ -31,7 +32,6 @@ local terminal = require "cli.terminal"
 local verdicts = require "sim.show.verdict"
 
 local INVALID = 1
-local WIDTH = 80
 local PROFILE_ROWS = 10
 local SLOW = 5000 -- nodes; with more, a simulated second may take a minute
 
@@ -47,6 +47,7 @@ local test = {
       .. "processes, in real time.",
     "It takes Maelstrom's options. Without -w the program decides the workload; " .. program.sim
       .. " help switching lists the other differences.",
+    "In a terminal, the result fits on one screen. A pipe or a file gets all tables.",
     "Each run saves its files in store/WORKLOAD/TIME; " .. program.sim
       .. " help format describes them.",
   },
@@ -68,6 +69,7 @@ local test = {
     challenges.option,
     { name = "test-count", takes = "N", parse = kinds.integer(1, 1000000), default = 1,
       help = "Number of runs, with seeds from --seed up" },
+    { name = "verbose", help = "Print all tables, and where the time and the messages went" },
     { name = "json", help = "Print the results as JSON and nothing else" },
     { name = "store", takes = "DIR",
       default = "store", help = "Folder for results, history and logs" },
@@ -130,26 +132,21 @@ local function for_maelstrom(run, opts)
   return { obstacle = obstacle, command = maelstrom_start.command(opts.run, run.workload) }
 end
 
--- The profile, the stack of a program that has crashed, and what a pass leaves open.
-local function extra_lines(run, opts)
-  local lines = {}
-  if run.profile then
-    lines = { "", profile.tables(run.profile, PROFILE_ROWS),
-      run.store and " The run's folder has profile.txt and profile.folded." }
+-- A terminal gets one screen, unless the user asks for all. Scripts read the other form.
+local function render(run, opts)
+  local style = terminal.style(opts)
+  ---@type sim.ScreenExtras
+  local more = { challenge = opts.challenge, for_maelstrom = for_maelstrom(run, opts),
+    is_verbose = opts.verbose,
+    stack = run.opts.engine.is_process and require("sim.dump.crash").lines(run) or nil,
+    additions = opts.challenge and run.decision.valid == true
+      and challenge_runs.additions(opts.challenge, run.opts) or nil,
+    profile = run.profile and "\n" .. profile.tables(run.profile, PROFILE_ROWS)
+      .. (run.store and "\n The run's folder has profile.txt and profile.folded." or "") }
+  if opts.verbose or not style.is_terminal then
+    return screen.render(run, style, more)
   end
-  if run.opts.engine.is_process then
-    for _, line in ipairs(require("sim.dump.crash").lines(run)) do
-      table.insert(lines, " " .. line)
-    end
-  end
-  if opts.challenge and run.decision.valid == true then
-    local width = math.min(WIDTH, terminal.style(opts).width or WIDTH)
-    local additions = challenge_runs.additions(opts.challenge, run.opts)
-    for _, line in ipairs(format.wrap(additions, width - 2)) do
-      table.insert(lines, " " .. line)
-    end
-  end
-  return lines
+  return (more.profile and more.profile .. "\n\n" or "") .. one_screen.render(run, style, more)
 end
 
 -- Runs, prints and stores one test. Returns it, why it could not be stored, and whether ^C came.
@@ -173,9 +170,7 @@ local function run_once(opts, seed)
   local _, unsaved = failure.catch(store.save, run, opts.store, opts.edn)
   run.has_report = run.has_report and not unsaved
   log(run, opts)
-  io.stdout:write(opts.json and results.encode(keys.with_record(run)) .. "\n"
-    or screen.render(run, terminal.style(opts), { for_maelstrom = for_maelstrom(run, opts),
-      challenge = opts.challenge, lines = extra_lines(run, opts) }))
+  io.stdout:write(opts.json and results.encode(keys.with_record(run)) .. "\n" or render(run, opts))
   if opts.json then
     clone.print_note()
   end

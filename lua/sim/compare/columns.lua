@@ -58,7 +58,7 @@ end
 ---@return string
 local function painted(lines, rows, style)
   for r, line in ipairs(lines) do
-    local is_strong = r == 1 or rows[r - 1].limits == "best"
+    local is_strong = r == 1 or rows[r - 1].limits == "best" or rows[r - 1].is_tied
     lines[r] = terminal.paint(style, is_strong and "bold", (line:gsub(" +$", "")))
   end
   return table.concat(lines, "\n") .. "\n"

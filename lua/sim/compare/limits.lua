@@ -101,6 +101,9 @@ function limits.sort(rows, goal)
     costs[row] = worst and (goal.cost.is_gain and -worst or worst) or math.huge
   end
   table.sort(rows, function(a, b)
+    if costs[a] == costs[b] and (a.unused_topology == nil) ~= (b.unused_topology == nil) then
+      return a.unused_topology == nil -- the row whose graph was used comes first
+    end
     return costs[a] < costs[b]
       or costs[a] == costs[b] and a.script .. a.topology < b.script .. b.topology
   end)
@@ -204,9 +207,28 @@ local function overlaps(row, best, goal)
   return more.mean * (goal.cost.is_gain and -1 or 1) <= more.ci95
 end
 
+--- Whether two rows have the same figures, as they do if an option or a parameter had no effect.
+---@param a sim.compare.Row
+---@param b sim.compare.Row
+---@param goal sim.compare.Goal
+---@return boolean
+function limits.are_same(a, b, goal)
+  for _, side in ipairs({ "plain", goal.needs_faults and "faulty" or nil }) do
+    for _, figure in ipairs(figures.kept) do
+      if a[side].worst[figure.name] ~= b[side].worst[figure.name] then
+        return false
+      end
+    end
+  end
+  local cost, other = limits.cost(a, goal) or {}, limits.cost(b, goal) or {}
+  return cost.mean == other.mean
+    and limits.worst(a, goal.cost, goal) == limits.worst(b, goal.cost, goal)
+end
+
 --- Sets `limits` in each row: "best", "within", "over: median max", "under: reached", "not valid"
 --- or "has a defect". The best row gets `overlaps` if it is not clearly cheaper than others within
---- the limits: their `script` and `topology`. The row that --mix adds is never the best.
+--- the limits: their `script` and `topology`. If other rows have the same figures as the best row,
+--- all of them get `is_tied`. The row that --mix adds is never the best.
 ---@param rows sim.compare.Row[] the cheapest first
 ---@param goal sim.compare.Goal
 ---@return table? best
@@ -219,6 +241,9 @@ function limits.mark(rows, goal)
         best, row.limits = row, "best"
       elseif overlaps(row, best, goal) then
         lists.add(best, "overlaps", { script = row.script, topology = row.topology })
+      end
+      if row ~= best and limits.are_same(row, best, goal) then
+        row.is_tied, best.is_tied = true, true
       end
     end
   end

@@ -4,6 +4,7 @@ local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
 local figures = require "sim.compare.figures"
 local format = require "sim.base.format"
+local header = require "sim.show.header"
 local json = require "hearsay.json"
 local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
@@ -11,7 +12,6 @@ local means = require "sim.compare.means"
 local nemesis = require "sim.nemesis"
 local pages = require "sim.report.page"
 local rows_of = require "sim.compare.rows"
-local screen = require "sim.show.screen"
 local sources = require "sim.nemesis.sources"
 local statistics = require "sim.compare.statistics"
 local workloads = require "sim.workloads"
@@ -79,7 +79,8 @@ local function point_of(row, name, goal)
   local plain, faulty = row.plain, row.faulty
   local own = plain.stats.figures
   ---@type table<string, any>
-  local point = { kind = "ours", name = name, limits = row.limits, overlaps = row.overlaps,
+  local point = { kind = "ours", name = name, overlaps = row.overlaps,
+    limits = row.is_tied and "within" or row.limits,
     missed = row.limits and limits.missed(row, goal),
     verdict = rows_of.verdict(plain), why = statistics.why_invalid(plain.stats) or plain.defect,
     faults = { servers = faulty.worst.messages, verdict = rows_of.verdict(faulty),
@@ -100,7 +101,7 @@ local function conditions_of(result)
   local plain = description.vary(result.faulty, sources.none({ mix = false }))
   local is_swept = { ["node-count"] = " nodes?$", rate = "operations/s", latency = "latency",
     loss = " loss$" }
-  local facts = lists.append(lists.append({}, plain.args), screen.facts(plain, result.workload))
+  local facts = lists.append(lists.append({}, plain.args), header.facts(plain, result.workload))
   for _, source in ipairs(sources.describe(result.faulty)) do
     table.insert(facts, "faults " .. source)
   end
@@ -155,7 +156,7 @@ local function study_of(opts, result)
     end),
     rows = lists.map(rows_of.by_name(result.rows), function(row)
       return { name = name_of(row, opts, result.workload), series = series_of(row, opts),
-        setting = row.setting or {}, isBest = row.limits == "best",
+        setting = row.setting or {}, isBest = row.limits == "best" and not row.is_tied,
         sides = { row.plain.stats, row.faulty.stats } }
     end),
   }
@@ -176,6 +177,12 @@ local function winner_of(opts, result)
   end)[1]
   if not best then
     return { why = has_limits and "No row stays within the limits." or "No row is valid." }
+  end
+  local same = lists.filter(result.rows, function(row)
+    return has_limits and row.is_tied or not has_limits and limits.are_same(row, best, goal)
+  end)
+  if same[2] then
+    return { why = ("No winner: the %d cheapest rows have the same figures."):format(#same) }
   end
   local why = ("The best %s: %s %s."):format(has_limits and "within the limits" or "valid row",
     figures.text(assert(limits.cost(best, goal)), goal.cost.unit), goal.cost.about)

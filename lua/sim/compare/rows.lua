@@ -37,6 +37,7 @@ local verdicts = require "sim.show.verdict"
 ---@field unmixed string? the script of the row that is the same without --mix
 ---@field limits string? see sim.compare.limits
 ---@field overlaps {script: string, topology: string}[]? the same
+---@field is_tied true? the same
 ---@field format integer? the row also has the label of sim.store.parts
 
 local rows = {}
@@ -205,7 +206,7 @@ function rows.merge(line)
       local more = output.decode(same[i].data)
       row.plain, row.faulty = add_sides(row.plain, more.plain), add_sides(row.faulty, more.faulty)
     end
-    row.limits, row.overlaps = nil, nil -- the figures are judged anew
+    row.limits, row.overlaps, row.is_tied = nil, nil, nil -- the figures are judged anew
     parts.join(row, same)
     first = first or row.format and row
     if row.format and json.encode(row["seed-ranges"]) ~= json.encode(first["seed-ranges"]) then

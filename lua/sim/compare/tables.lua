@@ -45,13 +45,16 @@ local FIGURES = {
 local BRIEF = { FIGURES[1], FIGURES[2], FIGURES[3], FIGURES[4],
   { heading = "under faults", text = FIGURES[7].text } }
 
+local LIMITS = { heading = "limits",
+  text = function(row) return row.is_tied and "tie" or format.clean(row.limits) end }
+
 --- The columns of the first table, after the names.
 ---@param rows sim.compare.Row[]
 ---@param is_brief boolean? of the runs under faults only the verdict
 ---@return sim.compare.Column[]
 function tables.figure_columns(rows, is_brief)
   return lists.append(lists.append({}, is_brief and BRIEF or FIGURES),
-    { rows[1].limits and columns.of_text("limits", "limits") })
+    { rows[1].limits and LIMITS })
 end
 
 --- The column with the policy in force; nil unless the graph of some row has changed it.
@@ -152,12 +155,13 @@ local function changed_policies(rows, style)
   local names, by_change = labels.columns(rows), {}
   for _, row in ipairs(rows) do
     if row.policy and row.policy.asked then
-      lists.add(by_change, shown.policy(row.policy),
+      lists.add(by_change, ("Without a hub, the nodes use the %s policy"):format(
+        format.clean(row.policy.name)),
         table.concat(lists.map(names, function(name) return name.text(row) end), " "))
     end
   end
   return table.concat(lists.map(sorted.keys(by_change), function(change)
-    local line = ("Policy %s: %s"):format(change, format.list(by_change[change], REASONS, tostring))
+    local line = ("%s: %s"):format(change, format.list(by_change[change], REASONS, tostring))
     return table.concat(format.wrap(line, (style.width or 100) - 2), "\n  ") .. "\n"
   end))
 end

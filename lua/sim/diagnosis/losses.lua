@@ -83,7 +83,7 @@ local function has_erased(fault, node)
   return faults.traits(fault.fault).erases_memory and contains(fault.silenced or {}, node)
 end
 
--- When a node first lost its memory between two times.
+-- Returns when a node first lost its memory between two times.
 local function killed_between(run, node, from_us, to_us)
   for _, fault in ipairs(run.faults) do
     if has_erased(fault, node) and fault.from_us >= from_us and fault.from_us <= to_us then
@@ -91,6 +91,8 @@ local function killed_between(run, node, from_us, to_us)
     end
   end
 end
+
+causes.killed_between = killed_between
 
 local function tell_queue(message)
   return ("%s's link was full, with a queue of %s"):format(message.src, seconds(message.queued_us))
@@ -168,62 +170,97 @@ local function with_way(got, messages)
   return table.move(messages, first, #messages, #way + 1, way)
 end
 
+---@class sim.LossWay what the journal shows of a value that a node lacks
+---@field origin string the node that got the value from a client
+---@field got table<string, sim.Carrier|true> the first message with it that each node got
+---@field arrival sim.Carrier? the first of these messages that reached the node
+---@field tries sim.Carrier[] the messages to the node that did not arrive, before any arrival. If
+--- nobody sent the value to the node, they are those to the nearest node upstream
+---@field is_unsent boolean? it is certain that no message to the node contains the value
+---@field has_carriers boolean? some message between nodes contains it
+
+-- Whether the journal has all messages of a run, with their fields. If it was full, somebody may
+-- have tried again later.
+local function has_whole_journal(run)
+  return run.journal and not segments.are_in(run.journal)
+    and not lists.find(run.warnings or {}, function(warning) return warning.kind == "journal" end)
+end
+
+---@return sim.LossWay
+local function find_way(run, lost)
+  local way, node = { origin = lost.known.node, got = {}, tries = {} }, lost["last-absent"].node
+  for _, op in ipairs(lost.known.f == "read" and run.history or {}) do
+    way.origin = op.f ~= "read" and op.value == lost.element and op.node or way.origin
+  end
+  if not has_whole_journal(run) or math.type(lost.element) ~= "integer" then
+    return way
+  end
+  local carriers, got = journal_of(run):find(lost.element, way.origin)
+  local arrival = got[node]
+  if not carriers or arrival == true or can_follow(run) == false then
+    return way
+  end
+  way.got, way.arrival, way.has_carriers = got, arrival, carriers[1] ~= nil
+  for _, id in ipairs(arrival and { node } or upstream_of(run, node, got)) do
+    way.tries = lists.filter(carriers, function(message)
+      return message.dest == id and not message.received_us
+        and (not arrival or message.sent_us < arrival.sent_us)
+    end)
+    if way.tries[1] then
+      return way
+    end
+  end
+  way.is_unsent = not arrival and #run.opts.nodes > 1
+    and (way.has_carriers or can_follow(run) or not has_spoken(run, way.origin))
+  return way
+end
+
+---@type table<table, sim.LossWay> by lost value
+local ways = setmetatable({}, { __mode = "k" })
+
+--- Follows a lost value through the journal, towards the node that lacks it.
+---@param run sim.Run
+---@param lost table one of worst-lost of sim.checkers.set_full
+---@return sim.LossWay
+function causes.way(run, lost)
+  ways[lost] = ways[lost] or find_way(run, lost)
+  return ways[lost]
+end
+
 -- Why a value came late: the last message with it was lost, and the next one took long.
-local function tell_gap(run, carriers, arrival)
-  local tries = lists.filter(carriers, function(message)
-    return message.dest == arrival.dest and message.sent_us < arrival.sent_us
-      and not message.received_us
-  end)
-  local last = tries[#tries]
+local function tell_gap(run, last, arrival)
   return last and (": %s had sent it at %s, %s, and then nobody did for %.1f s"):format(last.src,
     seconds(last.sent_us), fate_of(run, last), (arrival.sent_us - last.sent_us) / 1e6) or ""
 end
 
-local function tell_way(run, lost, node, origin)
-  local carriers, got = journal_of(run):find(lost.element, origin)
-  local arrival = got[node]
-  if not carriers or arrival == true or can_follow(run) == false then
-    return nil
-  elseif arrival then
-    local killed_us = killed_between(run, node, arrival.received_us,
-      lost["last-absent"].time // 1000)
-    local is_late = arrival.received_us * 1000 > lost["last-absent"].time
+local function tell_way(run, way, read)
+  local node, arrival, tries = read.node, way.arrival, way.tries
+  if arrival then
+    local killed_us = killed_between(run, node, arrival.received_us, read.time // 1000)
+    local is_late = arrival.received_us * 1000 > read.time
     local late = ", too late" .. (arrival.queued_us > 0 and ": " .. tell_queue(arrival)
-      or tell_gap(run, carriers, arrival))
+      or tell_gap(run, tries[#tries], arrival))
     local after = killed_us and ", and was killed at " .. seconds(killed_us) or is_late and late
     return ("%s got %s from %s at %s%s"):format(node, after and "it" or "that number", arrival.src,
       seconds(arrival.received_us), after or ", in " .. format.clean(arrival.quote)),
-      with_way(got, { arrival })
+      with_way(way.got, { arrival })
+  elseif tries[1] then
+    local lead = tries[1].dest == node and "" or ("nobody sent it to %s; "):format(node)
+    return lead .. tell_tries(run, tries, read.time // 1000), with_way(way.got, tries)
+  elseif way.is_unsent then
+    return ("no message %s contains it"):format(way.has_carriers and "to " .. node
+      or "between nodes")
   end
-  for _, id in ipairs(upstream_of(run, node, got)) do
-    local tries = lists.filter(carriers, function(message) return message.dest == id end)
-    if tries[1] then
-      local lead = id == node and "" or ("nobody sent it to %s; "):format(node)
-      return lead .. tell_tries(run, tries, lost["last-absent"].time // 1000), with_way(got, tries)
-    end
-  end
-  local where = carriers[1] and "to " .. node or "between nodes"
-  local is_sure = carriers[1] or can_follow(run) or not has_spoken(run, origin)
-  return is_sure and #run.opts.nodes > 1 and ("no message %s contains it"):format(where) or nil,
-    nil, true
+  return nil
 end
 
 ---@type table<table, table> by lost value, the results of `explain`
 local explained = setmetatable({}, { __mode = "k" })
 
 local function explain(run, lost)
-  local origin, read = lost.known.node, lost["last-absent"]
-  for _, op in ipairs(lost.known.f == "read" and run.history or {}) do
-    origin = op.f ~= "read" and op.value == lost.element and op.node or origin
-  end
-  local text, messages, is_unsent
-  local is_cut_short = lists.filter(run.warnings or {}, function(warning)
-    return warning.kind == "journal" -- then somebody may have tried again
-  end)[1]
-  local has_fields = run.journal and not is_cut_short and not segments.are_in(run.journal)
-  if has_fields and math.type(lost.element) == "integer" then
-    text, messages, is_unsent = tell_way(run, lost, read.node, origin)
-  end
+  local way, read = causes.way(run, lost), lost["last-absent"]
+  local origin, is_unsent = way.origin, way.is_unsent
+  local text, messages = tell_way(run, way, read)
   local stopped = (not text or is_unsent) and silence.of(run, origin)
   if stopped then
     return { text = ("%s stopped answering at %s"):format(origin, seconds(stopped.last_us)) }

@@ -1,19 +1,29 @@
 -- Puts grades into words, and into JSON.
 
 local challenges = require "sim.options.challenges"
+local explanation = require "sim.show.explanation"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local loss_timeline = require "sim.show.loss_timeline"
 local races = require "sim.program.races"
 local terminal = require "cli.terminal"
 local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
 
 local WIDTH, INDENT = 80, 5 -- columns
-local LABEL, CELL = 28, 11
+local MARGINS = 2 -- columns that a breakdown leaves free
 local REASON = 400 -- columns of an early reason
 local HEAD, TAIL = 10, 2 -- lines of a long problem
 local REMARKS = { DOUBT = " (passed, with warnings)", UNKNOWN = " (cannot judge)" } -- by mark
+
+local PLAIN_TABLE = { label = 28, cells = { 11, 11, 11, 11 },
+  headings = { { "yours", "limit", "ours", "published" } },
+  credit = "published: %s\nWe measured that solution ourselves, under Maelstrom." }
+local TERMINAL_TABLE = { label = 22, cells = { 13, 11, 12, 14 },
+  headings = { { "", "", "Hearsay's", "best public" },
+    { "this run", "limit", "solution", "solution" } },
+  credit = "We measured %s under Maelstrom." }
 
 local show = {}
 
@@ -50,7 +60,7 @@ local function summary(result, signs)
   if not result.opts.engine.is_virtual then
     parts[1] = parts[1] .. " in real time"
   elseif result.is_reduced then
-    parts[1] = "failed at a tenth of the load"
+    parts[1] = "failed even at a tenth of the challenge's rate"
   end
   if total(attempts, "operations") > 0 then
     local share = total(attempts, "ok") / total(attempts, "operations")
@@ -60,33 +70,67 @@ local function summary(result, signs)
   return table.concat(parts, signs.dot)
 end
 
--- The figures beside the limits, in as many columns as there is room for.
-local function figures(result, signs, width)
+-- The figures beside the limits, in as many columns as there is room for. Output that is not a
+-- terminal keeps the labels that scripts read.
+local function limits_table(result, style, width)
+  local _, rows, best = challenges.judge(result.task, result.shown.figures)
+  local _, our_rows = challenges.judge(result.task, result.ours)
+  local form, lines = style.is_terminal and TERMINAL_TABLE or PLAIN_TABLE, {}
+  local function add(label, cells)
+    local line = format.pad(label, form.label)
+    for i, cell in ipairs(cells) do
+      if INDENT + format.columns(line) + form.cells[i] > width then
+        break
+      end
+      line = line .. format.pad_left(cell, form.cells[i])
+    end
+    table.insert(lines, (line:gsub(" +$", "")))
+  end
+  local seed = #result.attempts > 1 and ("seed %d"):format(result.shown.seed) or ""
+  for i, headings in ipairs(form.headings) do
+    add(i == #form.headings and seed or "", headings)
+  end
+  for i, row in ipairs(rows) do
+    local unit = style.is_terminal and row.unit or ""
+    add(style.is_terminal and row.name or row.label, {
+      (row.is_met and "" or terminal.signs(style).INVALID .. " ") .. row.value .. unit,
+      row.limit .. unit, our_rows[i].value .. unit, row.published .. unit })
+  end
+  for sentence in form.credit:format(challenges.links[best]):gmatch("[^\n]+") do
+    lists.append(lines, format.wrap(sentence, width - INDENT))
+  end
+  return lines
+end
+
+local function figures(result, style, width)
   if not result.ours or result.cannot_judge or result.shown.figures.is_empty
     or result.shown.is_cut_short then
     return {}
+  elseif result.task.limits then
+    return limits_table(result, style, width)
   end
-  local _, rows, best = challenges.judge(result.task, result.shown.figures)
-  local _, our_rows = challenges.judge(result.task, result.ours)
-  local lines = {}
-  local function add(label, ...)
-    local line = format.pad(label, LABEL)
-    for i, cell in ipairs({ ... }) do
-      line = line .. (INDENT + LABEL + i * CELL <= width and format.pad_left(cell, CELL) or "")
-    end
-    lines[#lines + 1] = line
+  return { result.ours.servers > 0
+    and ("%s messages between nodes per operation; our solution sends %s"):format(
+      format.ratio(result.shown.figures.servers), format.ratio(result.ours.servers)) or nil }
+end
+
+-- The evidence against a run that has not passed. A terminal gets the known cause or the timeline
+-- in place of the notes that they cover.
+local function evidence(attempt, style, width)
+  local explained, lines = attempt.explanation, {}
+  local is_replaced = style.is_terminal and (explained.cause or explained.timeline)
+  for _, table_lines in ipairs(explanation.breakdowns(explained, attempt.figures.spread,
+    { width = width + MARGINS, color = style.color })) do
+    lists.append(lines, table_lines)
   end
-  if best then
-    add(#result.attempts > 1 and ("seed %d"):format(result.shown.seed) or "", "yours", "limit",
-      "ours", "published")
-    for i, row in ipairs(rows) do
-      add(row.label, (row.is_met and "" or signs.INVALID .. " ") .. row.value, row.limit,
-        our_rows[i].value, row.published)
-    end
-    lines[#lines + 1] = "published: " .. challenges.links[best]
-  elseif result.ours.servers > 0 then
-    lines[1] = ("%s messages between nodes per operation; our solution sends %s"):format(
-      rows[1].value, our_rows[1].value)
+  if explained.timeline then
+    lists.append(lines, loss_timeline.lines(explained.timeline, style, width))
+  end
+  for _, block in ipairs(is_replaced and explained.blocks or {}) do
+    lists.append(lines, block.severity ~= "figure" and explanation.block(block, style, width) or {})
+  end
+  for _, note in ipairs(is_replaced and {} or attempt.notes) do
+    lists.append(lines, format.wrap(note, width))
   end
   return lines
 end
@@ -118,14 +162,22 @@ local function details(result, style, is_alone)
     say(("The time ended before %s; --for SECONDS gives it more."):format(
       format.count(result.skipped, "more seed")))
   end
-  local table_lines = figures(result, signs, width)
-  if not result.is_passed and not (shown.verdict.kind == "over the limits" and table_lines[1]) then
-    say((#result.attempts > 1 and ("seed %d: "):format(shown.seed) or "")
-      .. (shown.verdict.valid == true and shown.doubt or verdicts.line(shown.verdict)))
+  local table_lines = figures(result, style, width)
+  if not result.is_passed then
+    local misses_limit = shown.verdict.valid == true and table_lines[1] and shown.brief_shortfall
+    say((#result.attempts > 1 and ("seed %d: "):format(shown.seed) or "") .. (misses_limit
+      or shown.verdict.valid == true and shown.shortfall or verdicts.line(shown.verdict)))
+    if style.is_terminal then
+      lists.append(lines, explanation.cause(shown.explanation, width - INDENT, 0))
+    end
   end
   lists.append(lines, table_lines)
-  for _, note in ipairs(result.is_passed and {} or shown.notes) do
-    say(note)
+  if not result.is_passed then
+    lists.append(lines, evidence(shown, style, width - INDENT))
+  end
+  if not result.is_passed and shown.verdict.valid == true
+    and shown.verdict.kind ~= "over the limits" then
+    say("Warning: " .. shown.doubt)
   end
   if not (result.is_passed or result.opts.engine.is_script) and shown.step ~= "report" then
     say("Run it again:") -- to shrink a program can take minutes

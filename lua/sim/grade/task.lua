@@ -4,6 +4,7 @@ local challenges = require "sim.options.challenges"
 local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
 local doubts = require "sim.grade.doubts"
+local explanation = require "sim.show.explanation"
 local finding = require "sim.verdict.finding"
 local follow_up = require "sim.run.follow_up"
 local format = require "sim.base.format"
@@ -21,6 +22,7 @@ local printer = require "sim.options.printer"
 local results = require "sim.run.results"
 local timing = require "sim.record.timing"
 local verdicts = require "sim.show.verdict"
+local words = require "sim.show.verdict.timing"
 local workloads = require "sim.workloads"
 
 -- A run is given up if it exceeds both: messages in all, and on each link for each operation.
@@ -44,6 +46,9 @@ local OVERLOADED = "It failed in real time, but this machine was overloaded. Try
 ---@field verdict sim.Verdict under the policy of a challenge
 ---@field passes sim.Validity it is valid, and within the limits of its challenge
 ---@field doubt string? why its mark is "!"
+---@field shortfall string? the limits that it misses, with their figures
+---@field brief_shortfall string? the same without the figures
+---@field explanation sim.Explanation? if it does not pass
 ---@field evidence string? the first case of what is wrong
 ---@field missing table<string, sim.Attempt>? the run as each challenge sees it whose limits it
 --- misses. Two challenges may share a run
@@ -225,6 +230,14 @@ local function attempt_of(run, has_fallen_back)
     end
   end
   collect_notes(run, decision, attempt)
+  local missed = finding.first(findings, "over the limits")
+  if missed then
+    attempt.shortfall, attempt.brief_shortfall = words.limits(missed), words.brief_limits(missed)
+    attempt.step = decision.valid == true and "report" or attempt.step -- the limit fails it
+  end
+  if attempt.passes ~= true then
+    attempt.explanation = given_up and { source = {}, blocks = {} } or explanation.of(run, decision)
+  end
   local wide = decision.valid ~= true and lists.find(run.findings, function(found)
     return found.evidence.excuses == "run" or found.evidence.excuses == "all"
   end)

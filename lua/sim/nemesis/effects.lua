@@ -79,7 +79,9 @@ end
 ---@return string
 function effects.describe(of)
   local name, effect = format.clean(of.fault), faults.traits(of.fault).effect
-  if of.effects and effect then
+  if of.effects and effect and effect.noun == "node" then -- it may strike one node many times
+    return ("%s: nodes were %s %s"):format(name, effect.verb, format.count(of.effects, "time"))
+  elseif of.effects and effect then
     return ("%s %s %s"):format(name, effect.verb, format.count(of.effects, effect.noun))
   end
   return ("%s began %s"):format(name, format.count(of.windows, "time"))

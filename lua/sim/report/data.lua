@@ -9,6 +9,7 @@ local fault_kinds = require "sim.nemesis.faults"
 local finding = require "sim.verdict.finding"
 local gauges = require "sim.base.gauges"
 local graph = require "sim.graph"
+local header = require "sim.show.header"
 local json = require "hearsay.json"
 local keys = require "sim.store.keys"
 local layout = require "sim.options.layout"
@@ -19,7 +20,6 @@ local overview = require "sim.report.overview"
 local reads = require "sim.base.reads"
 local roles = require "sim.server.roles"
 local run_results = require "sim.run.results"
-local screen = require "sim.show.screen"
 local shape = require "sim.spread.shape"
 local shown_measures = require "sim.show.measures"
 local sorted = require "hearsay.sorted"
@@ -231,8 +231,9 @@ end
 -- @treturn table for json.encode
 function data.build(run, has_saves)
   local opts, results = run.opts, run.results
-  local facts = screen.facts(opts, run.workload, results.spread)
+  local facts = header.facts(opts, run.workload, results.spread)
   facts[#facts + 1] = not sources.names(opts)[1] and "no faults" or nil
+  facts[#facts + 1] = header.policy(run)
   local built = data.of_history(run)
   built.run = {
     workload = run.workload, script = run.script, seed = results.seed, facts = facts,

@@ -16,18 +16,26 @@ local closing = {}
 
 local ROWS, COLUMNS = 23, 80
 
+--- The rows of a terminal that some lines take.
+---@param lines string[] they may have colours, and wrap
+---@param width integer?
+---@return integer
+function closing.rows(lines, width)
+  local rows = 0
+  for _, text in ipairs(lines) do
+    for line in (text:gsub("\27%[[%d;]*m", "") .. "\n"):gmatch("(.-)\n") do
+      rows = rows + math.max(1, math.ceil(format.columns(line) / (width or COLUMNS)))
+    end
+  end
+  return rows
+end
+
 --- The rows that are left on the last screen after some lines; negative if they do not fit.
 ---@param lines string[] they may have colours, and wrap
 ---@param width integer?
 ---@return integer
 function closing.room(lines, width)
-  local room = ROWS
-  for _, text in ipairs(lines) do
-    for line in (text:gsub("\27%[[%d;]*m", "") .. "\n"):gmatch("(.-)\n") do
-      room = room - math.max(1, math.ceil(format.columns(line) / (width or COLUMNS)))
-    end
-  end
-  return room
+  return ROWS - closing.rows(lines, width)
 end
 
 ---@param parts sim.Closing

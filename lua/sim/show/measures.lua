@@ -34,30 +34,31 @@ function shown.last(name, measure)
   end) .. (is_behind and " not acknowledged to this leader" or "")
 end
 
---- Adds a table of the measures to a page of the screen, and then the last values of the gauges.
----@param page table see sim.show.screen
+--- Adds a table of the measures to a page of the screen, without the gauges.
+---@param page sim.Page
 ---@param measures table<string, sim.Measure>?
-function shown.add(page, measures)
-  if not measures then
-    return
-  end
-  local rows, states = { { "Metrics", table.unpack(KEYS) } }, {}
-  for _, name in ipairs(sorted.keys(measures)) do
-    local row, measure = { name }, measures[name]
+function shown.add_table(page, measures)
+  local rows = { { "Metrics", table.unpack(KEYS) } }
+  for _, name in ipairs(gauges.without(sorted.keys(measures or {}))) do
+    local row, measure = { name }, assert(measures)[name]
     local is_event = measure.min == 1 and measure.max == 1
-    if gauges.has(name) then
-      table.insert(states, name)
-    else
-      for i, key in ipairs(is_event and { "count" } or KEYS) do
-        row[i + 1] = format.number(measure[key])
-      end
-      table.insert(rows, row)
+    for i, key in ipairs(is_event and { "count" } or KEYS) do
+      row[i + 1] = format.number(measure[key])
     end
+    table.insert(rows, row)
   end
   if rows[2] then
     page:cells(rows)
   end
-  if states[1] then
+end
+
+--- Adds that table, and then the last values of the gauges.
+---@param page sim.Page
+---@param measures table<string, sim.Measure>?
+function shown.add(page, measures)
+  shown.add_table(page, measures)
+  local states = lists.filter(sorted.keys(measures or {}), gauges.has)
+  if measures and states[1] then
     page:row("Metrics", "last sample (nodes take one each second)")
     for _, name in ipairs(states) do
       page:row(name, shown.last(name, measures[name]))

@@ -1,140 +1,42 @@
---- Prints a run: messages, latencies, faults and files, and then the verdict and the next command.
+--- Prints all of a run: messages, latencies, faults and files, and then the verdict and the next
+-- command. Pipes, files and --verbose get this form. Scripts read it, so its labels do not change.
 -- @module sim.show.screen
 
 local closing = require "sim.show.closing"
 local convergence = require "sim.checkers.convergence"
 local effects = require "sim.nemesis.effects"
+local explanation = require "sim.show.explanation"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local groups = require "sim.show.groups"
+local header = require "sim.show.header"
 local headline = require "sim.show.verdict.headline"
 local kinds = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
+local loss_timeline = require "sim.show.loss_timeline"
 local measures = require "sim.show.measures"
 local next_step = require "sim.show.next_step"
+local pages = require "sim.show.page"
 local program = require "cli.program"
 local sorted = require "hearsay.sorted"
-local roles = require "sim.server.roles"
-local sources = require "sim.nemesis.sources"
 local spread = require "sim.show.spread"
 local stats = require "sim.base.stats"
-local terminal = require "cli.terminal"
 local verdicts = require "sim.show.verdict"
-local workloads = require "sim.workloads"
 
 local screen = {}
 
-local WIDTH, NARROWEST = 80, 40
-local INDENT = 19 -- where everything beside the labels begins
-local CELL = 10
+---@class sim.ScreenExtras what the command adds to the screen of a run
+---@field challenge string? the name that --challenge gave
+---@field for_maelstrom {obstacle: string, command: string}? see sim.options.maelstrom_start
+---@field stack string[]? the lines of the stack of a program that has crashed
+---@field additions string? says what `challenge` would add to this run
+---@field profile string? the tables of --profile
+---@field is_verbose boolean? adds both breakdowns, also if the run misses no limit
+
+local INDENT = pages.INDENT
 local BAR_ROWS = 3
 local FAULTS = 6 -- windows that are listed
 local COLORS = { limit = "yellow", warning = "yellow", remark = "yellow" } -- by severity
-
--- The page under construction: `lines`, `width`, `signs`, and `color`, whether it has colours.
-local Page = { paint = terminal.paint }
-Page.__index = Page
-
-function Page:line(text)
-  self.lines[#self.lines + 1] = text and " " .. text or ""
-end
-
--- Adds a label, and beside it a text that may take several lines.
-function Page:row(label, text, color, label_color)
-  if format.columns(label) >= INDENT then
-    self:line(self:paint(label_color or "dim", label))
-    label = ""
-  end
-  for i, part in ipairs(format.wrap(text, self.width - INDENT - 2)) do
-    local left = self:paint(label_color or "dim", format.pad(i == 1 and label or "", INDENT))
-    self:line(left .. self:paint(color == "yellow" and "UNKNOWN" or color, part))
-  end
-end
-
--- Returns the lines that a function adds, and leaves the page as it was.
-function Page:lines_of(add)
-  local part = setmetatable({ lines = {} }, { __index = self })
-  add(part)
-  return part.lines
-end
-
-function Page:command(heading, command)
-  self:line(self:paint("dim", heading))
-  for _, part in ipairs(format.shell_lines(command, self.width - 3)) do
-    self:line("  " .. part)
-  end
-end
-
--- Adds a table. Each row has a label and as many right-aligned cells as fit. The first row is the
--- heading, and row `strong` is bold. A long label has a line of its own.
-function Page:cells(rows, strong)
-  for i, cells in ipairs(rows) do
-    local parts, last = {}, math.min(#cells, 1 + (self.width - 1 - INDENT) // CELL)
-    for at = 2, last do
-      local cell = #cells[at] < CELL and cells[at] or cells[at]:gsub(",", "") -- from 10,000,000
-      parts[at - 1] = " " .. format.pad_left(cell, CELL - 1)
-    end
-    local text = self:paint(i == 1 and "dim" or i == strong and "bold", table.concat(parts))
-    local label, color = cells[1], i == 1 and "bold" or "dim"
-    if format.columns(label) > INDENT then
-      self:line(self:paint(color, format.cut(label, self.width - 2)))
-      label = ""
-    end
-    self:line(self:paint(color, format.pad(label, INDENT)) .. text)
-  end
-  self:line()
-end
-
---- The conditions of a run, in a few words each.
--- @tparam table opts see sim.options.table
--- @tparam string workload
--- @tparam[opt] table figures the `spread` of its results, which name the graph that it used
--- @treturn {string,...} the last ones are the faults, if there are any
-function screen.facts(opts, workload, figures)
-  local facts = {
-    format.count(opts.node_count, "node"),
-    opts.load and ("%s in %s s"):format(format.count(#opts.load, "operation"), opts.time_limit)
-      or opts.rate == 0 and "no load"
-      or string.format("%s operations/s for %s s", format.milliseconds(opts.rate), opts.time_limit),
-    spread.network(opts, figures) or opts.latency == 0 and "no latency"
-      or string.format("latency %s ms %s", format.milliseconds(opts.latency), opts.latency_dist),
-  }
-  if workloads.get(workload).has_topology then
-    local used = figures and (figures.graph and figures.graph.name or figures["chosen-graph"])
-    table.insert(facts, 2, used or opts.topology)
-  end
-  local policy = figures and figures.policy
-  if policy and (policy.asked or policy.unused) then
-    table.insert(facts, "policy " .. spread.policy(policy))
-  end
-  facts[#facts + 1] = opts.payload and "values of " .. spread.bytes(opts.payload)
-  lists.append(facts, roles.describe(opts.roles))
-  for _, part in ipairs(opts.mix or {}) do
-    table.insert(facts, format.clean(part.who .. " with " .. table.concat(part.words, " ")))
-  end
-  if opts.loss then
-    table.insert(facts, ("%g%% loss"):format(opts.loss * 100))
-  end
-  if opts.quiet_time then
-    table.insert(facts, ("quiet for %g s"):format(opts.quiet_time))
-  end
-  return lists.append(facts, sources.describe(opts))
-end
-
-local function header(page, results, run)
-  local seed = ("seed %d"):format(results.seed)
-  local script = format.cut(run.script, page.width - 4 - #run.workload)
-  local gap = page.width - 4 - format.columns(run.workload .. script .. seed)
-  page:line(page:paint("bold", run.workload) .. "  " .. script
-    .. (gap > 1 and (" "):rep(gap) .. page:paint("dim", seed) or ""))
-  local facts = screen.facts(run.opts, run.workload, results.spread)
-  facts[#facts + 1] = gap <= 1 and seed or nil
-  for _, part in ipairs(format.wrap(table.concat(facts, page.signs.dot), page.width - 2)) do
-    page:line(page:paint("dim", part))
-  end
-  page:line(page:paint("dim", page.signs.rule:rep(page.width - 2)))
-  page:line()
-end
 
 local function verdict(page, run, more)
   local record = verdicts.of(run)
@@ -161,7 +63,7 @@ local function verdict(page, run, more)
     end
     part:command(step.heading, step.command)
   end)
-  page:line(page:paint("dim", page.signs.rule:rep(page.width - 2)))
+  page:rule()
   lists.append(page.lines, closing.lines({ mark = mark, evidence = evidence,
     step = step_lines or {}, width = page.width }))
 end
@@ -225,6 +127,21 @@ local function distribution(page, list)
   end
   page:line(page:paint("dim", format.pad("milliseconds", INDENT) .. scale))
   page:line()
+end
+
+-- Adds the breakdowns and the timeline of a lost value.
+local function explain(page, run, is_verbose)
+  local explained = explanation.of(run)
+  local parts = explanation.breakdowns(
+    is_verbose and { is_too_slow = true, sends_too_much = true } or explained, run.results.spread,
+    page, is_verbose and math.maxinteger or nil)
+  if explained.timeline then
+    table.insert(parts, loss_timeline.lines(explained.timeline, page, page.width - 2))
+  end
+  for _, lines in ipairs(parts) do
+    page:add(lines)
+    page:line()
+  end
 end
 
 local function fault_windows(page, faults, duration_us)
@@ -312,16 +229,14 @@ end
 --   `has_report`, whether its page is there
 -- @tparam[opt] table style `color`: with ANSI colours; `ascii`: without Unicode signs; `width`:
 --   columns there are, of which 40 to 80 are used (default: 80)
--- @tparam[opt] table more `for_maelstrom`: `obstacle` and `command`, see
---   sim.options.maelstrom_start; `challenge`: that of the command; `lines`: before the verdict
+-- @tparam[opt] table more see sim.ScreenExtras
 -- @treturn string; ends with a line feed
 function screen.render(run, style, more)
-  style, more = style or {}, more or {}
-  local results = run.results
-  local page = setmetatable({ lines = {}, color = style.color, signs = terminal.signs(style),
-    width = math.max(NARROWEST, math.min(WIDTH, style.width or WIDTH)) }, Page)
+  more = more or {}
+  local results, page = run.results, pages.new(style or {})
   page:line()
-  header(page, results, run)
+  header.add(page, run)
+  page:line()
   if run.history[1] or not (finding.fatal(run.findings) or run.interrupted) then -- it has begun
     measures.add(page, results.measures)
     spread.add(page, results.spread)
@@ -330,8 +245,11 @@ function screen.render(run, style, more)
   end
   latencies(page, results)
   distribution(page, run.details.workload.stable_latencies or {})
+  explain(page, run, more.is_verbose)
   footer(page, results, run, more.for_maelstrom)
-  lists.append(page.lines, more.lines or {})
+  lists.append(page.lines, { more.profile })
+  page:add(more.stack or {})
+  page:paragraph(more.additions or "")
   verdict(page, run, more)
   return table.concat(page.lines, "\n") .. "\n"
 end

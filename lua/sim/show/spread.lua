@@ -32,14 +32,6 @@ function shown.network(opts, spread)
   return spread and spread["has-link-latencies"] and "latencies by link" or nil
 end
 
---- Names the gossip policy in force, as in "batch in place of hub".
----@param policy sim.graph.Policy
----@return string
-function shown.policy(policy)
-  return format.clean(policy.name .. (policy.asked and " in place of " .. policy.asked or "")
-    .. (policy.unused and ", which does not use " .. format.join(policy.unused, " or ") or ""))
-end
-
 ---@param label string
 ---@param quantiles? table<string, number>
 ---@return string[]

@@ -11,8 +11,12 @@ local NODE = [[
 local gossip = require "hearsay.gossip"
 local node = require "hearsay"
 
-local spread = gossip.start(node.parameters({
-%s}, ...))
+local defaults = {
+  policy = %q,
+  topology = %q,
+}
+%s
+local spread = gossip.start(node.parameters(defaults, ...))
 
 node.on("topology", function()
   return { type = "topology_ok" }
@@ -26,6 +30,16 @@ end)
 node.on("read", function()
   return { type = "read_ok", messages = spread.values }
 end)
+]]
+
+local POLICY_OPTIONS = [[
+
+-- The policy's options are parameters too. Their defaults are in its file.
+for name, option in pairs(require(%q).OPTIONS) do
+  if option.default ~= nil then
+    defaults[name] = option.default
+  end
+end
 ]]
 
 local TOPOLOGIES = { hub = "star", direct = "total" } -- the others take the given one
@@ -49,6 +63,10 @@ local function whole_source(name)
         return text:find(declaration, 1, true) and "" or nil -- a module that it has already
       end):gsub("\n\n\n+", "\n\n")
   end
+  if text:find("\nlocal OPTIONS = ", 1, true) then
+    text = ("%s%s.OPTIONS = OPTIONS -- the node offers them as parameters\n\n"):format(text,
+      last_line:match("^return ([%w_]+)"))
+  end
   return text .. last_line
 end
 
@@ -64,18 +82,16 @@ function policy_starters.policy(name)
     :gsub("\nold_names%.[^\n]*\n", ""))
 end
 
---- The node. Each option of the policy that has a default is a parameter.
+--- The node. Each option of the policy that has a default is a parameter. The node reads those
+--- defaults from the policy, so that an edit of the policy takes effect.
 ---@param name string? of a built-in policy
 ---@param file string the name of the policy's file, which is beside the node
 ---@return string
 function policy_starters.node(name, file)
-  local lines = { ("  policy = %q,\n"):format("./" .. file),
-    ("  topology = %q,\n"):format(TOPOLOGIES[name] or "given") }
-  local source = policy_starters.policy(name)
-  for option, default in source:gmatch('\n  ([%w_]+) = { "%l+", default = ([%w.]+)') do
-    table.insert(lines, ("  %s = %s,\n"):format(option, default))
-  end
-  return NODE:format(table.concat(lines))
+  local module = file:match("^([^.]+)%.lua$") -- `require` would take another dot for a folder
+  local has_options = module and policy_starters.policy(name):find("OPTIONS = OPTIONS", 1, true)
+  return NODE:format("./" .. file, TOPOLOGIES[name] or "given",
+    has_options and POLICY_OPTIONS:format(module) or "")
 end
 
 --- The challenge to try a policy on first.

@@ -229,7 +229,7 @@ end
 
 -- Ends the command after its first run.
 local ONCE = [[ >watched 2>&1 & pid=$!
-until grep -q 'C ends' watched || ! kill -0 $pid; do sleep 0.02; done 2>/dev/null
+until grep -q 'Press Ctrl-C to stop' watched || ! kill -0 $pid; do sleep 0.02; done 2>/dev/null
 kill -INT $pid 2>/dev/null; wait $pid; status=$?
 cat watched; cat watched >&2; exit $status]]
 

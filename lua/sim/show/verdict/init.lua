@@ -191,10 +191,11 @@ end
 --- The rows for a screen, in blocks that each begin with a label. Of the cases of one kind that our
 --- checkers have found, only the first is there. Remarks on the conditions of the run come last.
 ---@param run sim.Run
+---@param decision sim.Decision? default: the run's own
 ---@return sim.Row[][]
-function verdicts.blocks(run)
+function verdicts.blocks(run, decision)
   local blocks, is_further = {}, false
-  for _, row in ipairs(verdicts.of(run).rows) do
+  for _, row in ipairs(verdicts.of(run, decision).rows) do
     if row.label ~= "" or not blocks[1] then
       table.insert(blocks, {})
       is_further = false

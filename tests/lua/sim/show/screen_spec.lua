@@ -84,7 +84,7 @@ describe("the screen", function()
     assert.equal([[
 
  broadcast  ./node challenges/broadcast_3e.lua                           seed 7
- 25 nodes · grid · 100 operations/s for 20 s · latency 100 ms constant
+ 25 nodes in a grid · 100 operations/s for 20 s · 100 ms latency
  ──────────────────────────────────────────────────────────────────────────────
 
  Messages               per op      sent  received

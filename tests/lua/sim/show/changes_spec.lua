@@ -1,6 +1,6 @@
 -- How ./sim watch shows a run beside the run before.
 
-local watch = require "sim.commands.watch"
+local changes = require "sim.show.changes"
 
 local FIGURES = { -- name, kind, before, now, the line
   { "messages/op", "ratio", 1.5, 0.75, "1.50 0.75 ▼ 50 %" },
@@ -18,15 +18,16 @@ local function run(column, verdict, evidence)
   local figures = {}
   for _, figure in ipairs(FIGURES) do
     figures[#figures + 1] = figure[column]
-      and { name = figure[1], kind = figure[2], value = figure[column] } or nil
+      and { label = figure[1], kind = figure[2], value = figure[column] } or nil
   end
-  return { fingerprint = tostring(column), figures = figures, evidence = { { evidence } },
+  return { fingerprint = tostring(column), figures = figures,
+    explanation = { source = {}, blocks = { evidence and { label = "", texts = { evidence } } } },
     verdict = verdict or { mark = "VALID", valid = true, headline = "every echo came back" } }
 end
 
 describe("./sim watch", function()
   it("shows how much each figure has changed", function()
-    local text = watch.render(run(3), run(4)):gsub(" +", " ")
+    local text = changes.render(run(3), run(4)):gsub(" +", " ")
     assert.matches("^ before now\n.*\n ✔ VALID every echo came back\n$", text)
     for _, figure in ipairs(FIGURES) do
       assert.matches("\n " .. figure[1] .. " " .. figure[5] .. "\n", text, 1, true)
@@ -37,13 +38,13 @@ describe("./sim watch", function()
     local bad = run(4, { mark = "INVALID", valid = false, headline = "3 echoes wrong" },
       "Script errors: n1: x.lua:3: boom")
     assert.matches(" ✘ INVALID %(was VALID%)  3 echoes wrong\n Script errors: n1: x.lua:3: boom\n",
-      watch.render(run(3), bad))
-    assert.matches("\n X INVALID  3 echoes wrong\n", watch.render(bad, bad, { ascii = true }))
+      changes.render(run(3), bad))
+    assert.matches("\n X INVALID  3 echoes wrong\n", changes.render(bad, bad, { ascii = true }))
   end)
 
   it("breaks long errors between words, at the width of the terminal", function()
     local long = ("use a colon "):rep(20)
-    local text = watch.render(nil, run(4, { mark = "INVALID", valid = false, headline = long },
+    local text = changes.render(nil, run(4, { mark = "INVALID", valid = false, headline = long },
       long), { width = 80 })
     for line in text:gmatch("[^\n]+") do
       assert(utf8.len(line) <= 80, line)
@@ -53,11 +54,30 @@ describe("./sim watch", function()
 
   it("shows no figures when it is the same run", function()
     assert.equal(" the same run, to the last message\n ✔ VALID  every echo came back\n",
-      watch.render(run(3), run(3)))
+      changes.render(run(3), run(3)))
+  end)
+
+  it("shows a metric that has changed, although the messages are the same", function()
+    local function measuring(size)
+      local measured = run(3)
+      table.insert(measured.figures, { label = "size, mean", kind = "own", value = size })
+      return measured
+    end
+    assert.matches("\n size, mean +3\n", changes.render(run(3), measuring(3)))
+    assert.matches("\n size, mean +3 +5 ", changes.render(measuring(3), measuring(5)))
+    assert.matches("the same run", changes.render(measuring(5), measuring(5)))
+  end)
+
+  it("keeps the earlier figures after a run that has none", function()
+    local broken = run(5, { mark = "INVALID", valid = false, headline = "x.lua:1: boom" })
+    broken.figures = {}
+    local kept = changes.baseline(run(3), broken)
+    assert.matches("messages/op +1.50 +0.75 .*VALID %(was INVALID%)", changes.render(kept, run(4)))
+    assert.matches("messages/op +1.50 +1.50\n", changes.render(kept, run(3)))
   end)
 
   it("shows better figures in green and worse ones in red", function()
-    local text = watch.render(run(3), run(4), { color = true })
+    local text = changes.render(run(3), run(4), { color = true })
     assert.matches("\27[32m▼ 50 %\27[0m\n messages", text:gsub("more of them", "messages"), 1, true)
     assert.equal(5, select(2, text:gsub("\27%[31m", "")))
   end)

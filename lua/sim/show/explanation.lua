@@ -1,0 +1,139 @@
+--- Explains the verdict of a run in the same way for `test`, `watch` and `challenge`: the known
+--- cause, the timeline of a lost value, the other evidence, and a breakdown for each missed limit.
+--- An explanation is plain data, so it outlasts its run and can cross threads.
+
+local breakdown = require "sim.show.breakdown"
+local causes = require "sim.show.verdict.causes"
+local finding = require "sim.verdict.finding"
+local format = require "sim.base.format"
+local headline = require "sim.show.verdict.headline"
+local incidents = require "sim.record.incidents"
+local lists = require "sim.base.lists"
+local loss_timeline = require "sim.show.loss_timeline"
+local pages = require "sim.show.page"
+local terminal = require "cli.terminal"
+local verdicts = require "sim.show.verdict"
+
+---@class sim.EvidenceBlock the rows of a verdict that share a label
+---@field label string
+---@field texts string[] one for each row
+---@field severity sim.Severity of the first row
+---@field kind string? of the first row
+
+---@class sim.Explanation
+---@field headline string that of the verdict, without the figures of missed limits
+---@field source string[] the line of the script's error, and advice about it
+---@field cause string? a sentence about the known cause
+---@field timeline sim.LossTimeline?
+---@field blocks sim.EvidenceBlock[] the evidence that these do not cover
+---@field is_too_slow boolean? the run missed a latency limit, and has no known cause
+---@field sends_too_much boolean? the same for the limit on messages
+
+local explanation = {}
+
+local HANG = "  " -- before the further lines of a block
+local COLORS = { limit = "UNKNOWN", warning = "UNKNOWN", error = "INVALID" } -- of a label
+
+-- Whether a row is about a value that a read lacks, see sim.checkers.set_full.
+---@param row sim.Row
+---@return boolean
+local function is_lost_value(row)
+  return row.about == "history" and type(row.case) == "table"
+    and type(row.case["last-absent"]) == "table" and type(row.case.known) == "table"
+end
+
+-- Whether a block only repeats a known cause, or shows its symptoms.
+---@param row sim.Row the first of the block
+---@param known sim.KnownCause
+---@return boolean
+local function follows_from(row, known)
+  return row.about == "history" or row.kind == "pending" or row.kind == "waited"
+    or row.kind == incidents.label(known.incident)
+    or row.kind == "no success" and row.brief ~= nil
+    or row.kind == "node warnings" and known.incident.kind == "disconnected graph"
+end
+
+---@param rows sim.Row[]
+---@param store string?
+---@return sim.EvidenceBlock
+local function block_of(rows, store)
+  return { label = rows[1].label, severity = rows[1].severity, kind = rows[1].kind,
+    texts = lists.map(rows, function(row) return verdicts.text(row, store) end) }
+end
+
+---@param run sim.Run
+---@param decision sim.Decision? under the policy of a command; default: the run's own
+---@return sim.Explanation
+function explanation.of(run, decision)
+  decision = decision or run.decision
+  local known = causes.find(run, decision)
+  local built = { headline = headline.of(run, decision, true), blocks = {},
+    source = known and known.incident.excerpt or {}, cause = known and known.sentence }
+  if known and known.incident.kind == "script error" and run.store then
+    built.cause = ("%s The traceback is in %s/node-logs/%s.log"):format(built.cause, run.store,
+      known.incident.node)
+  end
+  for _, rows in ipairs(verdicts.blocks(run, decision)) do
+    if not known and not built.timeline and is_lost_value(rows[1]) then
+      built.timeline = loss_timeline.of(run, rows[1].case)
+    elseif not (known and follows_from(rows[1], known)) then
+      table.insert(built.blocks, block_of(rows, run.store))
+    end
+  end
+  local limits = not known and finding.first(decision.findings, "over the limits")
+  if limits then
+    local missed = limits.evidence.missed -- a run that was cut short for its messages has none
+    built.is_too_slow = missed and missed[#missed].key ~= "servers"
+    built.sends_too_much = not missed or missed[1].key == "servers"
+  end
+  return built
+end
+
+--- Returns the breakdowns of the limits that a run has missed, each as a list of lines.
+---@param wanted {is_too_slow: boolean?, sends_too_much: boolean?} such as an explanation
+---@param spread table? that of the run's results
+---@param style sim.BreakdownStyle
+---@param max_rows integer? of the breakdown of messages
+---@return string[][]
+function explanation.breakdowns(wanted, spread, style, max_rows)
+  local messages = wanted.sends_too_much and breakdown.messages(spread, style, max_rows) or {}
+  local repeats_note = messages[1] and spread and spread.untraced
+  local time = wanted.is_too_slow and not repeats_note and breakdown.time(spread, style) or {}
+  return lists.filter({ time, messages }, function(lines) return lines[1] end)
+end
+
+--- Returns the lines that follow the headline if it names a known cause.
+---@param explained sim.Explanation
+---@param width integer the columns that a line may take
+---@param indent integer the column at which the headline begins
+---@return string[]
+function explanation.cause(explained, width, indent)
+  local lines = lists.map(explained.source, function(line)
+    return format.cut("   " .. line:gsub("^%S+:(%d+ | )", "%1"), width)
+  end)
+  for _, line in ipairs(pages.wrap(explained.cause or "", width - indent)) do
+    table.insert(lines, (" "):rep(indent) .. line)
+  end
+  return lines
+end
+
+--- Returns the lines of a block: its label, and then each of its rows.
+---@param block sim.EvidenceBlock
+---@param style {color: boolean?}
+---@param width integer the columns that a line may take
+---@return string[]
+function explanation.block(block, style, width)
+  local lines, label = {}, block.label ~= "" and block.label .. ":" or ""
+  for i, text in ipairs(block.texts) do
+    for _, line in ipairs(pages.wrap(i == 1 and label .. " " .. text or text, width - #HANG)) do
+      table.insert(lines, lines[1] and HANG .. line or line)
+    end
+  end
+  if label ~= "" and lines[1]:sub(1, #label) == label then
+    lines[1] = terminal.paint(style, COLORS[block.severity] or "dim", label)
+      .. lines[1]:sub(#label + 1)
+  end
+  return lines
+end
+
+return explanation

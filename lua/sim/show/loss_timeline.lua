@@ -1,0 +1,209 @@
+--- Tells how a value was lost as a few events in the order of their times. Each event is a recorded
+--- fact: an operation of the history, a message of the journal, a drop, or a fault.
+
+local dropping_fault = require "sim.diagnosis.dropping_fault"
+local faults = require "sim.nemesis.faults"
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+local losses = require "sim.diagnosis.losses"
+local pages = require "sim.show.page"
+local silence = require "sim.diagnosis.silence"
+local terminal = require "cli.terminal"
+
+---@class sim.LossEvent
+---@field time_us integer since the load began
+---@field text string
+
+---@class sim.LossTimeline
+---@field title string
+---@field events sim.LossEvent[]
+
+---@alias sim.AddLossEvent fun(time_us: integer, text: string, ...: any)
+
+local loss_timeline = {}
+
+local TIME = 10 -- columns
+
+---@type table<sim.DropReason, string>
+local DROPPED_BY = { partition = "the partition", ["network-loss"] = "the network",
+  ["loss-fault"] = "the network", targeted = "a fault" }
+
+---@param n integer
+---@return string
+local function ordinal(n)
+  local suffix = n % 100 // 10 ~= 1 and ({ "st", "nd", "rd" })[n % 10] or "th"
+  return format.whole(n) .. suffix
+end
+
+-- Says what became of the messages that one node sent. None of them arrived.
+---@param tries sim.Carrier[]
+---@return string
+local function fate_of(tries)
+  local last = tries[#tries]
+  local reason = last.drop and last.drop.reason
+  local alike = #lists.filter(tries, function(message)
+    return message.drop and message.drop.reason == reason
+  end)
+  local which = #tries == 1 and "it" or alike < #tries and "this message"
+    or #tries == 2 and "both" or "all " .. format.whole(#tries)
+  if DROPPED_BY[reason] then
+    return ("%s drops %s"):format(DROPPED_BY[reason], which)
+  elseif reason == "receiver-down" then
+    return ("%s is down and misses %s"):format(last.dest, which)
+  elseif last.queued_us > 0 then
+    return ("it queues for %s on a full link"):format(format.seconds(last.queued_us * 1000))
+  end
+  return #tries == 1 and "it does not arrive" or "none arrives"
+end
+
+-- Adds the start and the end of the partition that dropped a message.
+---@param run sim.Run
+---@param message sim.Carrier
+---@param add sim.AddLossEvent
+local function add_partition(run, message, add)
+  local window = dropping_fault(run, message)
+  if window and message.drop.reason == "partition" then
+    add(window.from_us, "a partition separates %s from %s", message.src, message.dest)
+    add(faults.end_us(window), "the partition heals")
+  end
+end
+
+-- Adds the attempts of the node that was the last to send the value to a node that lacks it.
+---@param run sim.Run
+---@param way sim.LossWay
+---@param all sim.Carrier[] none of these arrived
+---@param add sim.AddLossEvent
+local function add_tries(run, way, all, add)
+  local last = all[#all]
+  local tries = lists.filter(all, function(message) return message.src == last.src end)
+  local received = way.got[last.src]
+  if type(received) == "table" then
+    add(received.received_us, "%s gets it from %s", last.src, received.src)
+  end
+  add_partition(run, last, add)
+  if tries[2] then
+    add(tries[1].sent_us, "%s sends it to %s", last.src, last.dest)
+    add(last.sent_us, "%s sends it for the %s %stime; %s", last.src, ordinal(#tries),
+      way.arrival and "" or "and last ", fate_of(tries))
+  else
+    add(last.sent_us, "%s sends it to %s%s; %s", last.src, last.dest,
+      way.arrival and "" or ", only once", fate_of(tries))
+  end
+  local other = lists.filter(all, function(message) return message.src ~= last.src end)
+  if other[1] then
+    add(other[#other].sent_us, "%s also sends it to %s; %s", other[#other].src, last.dest,
+      fate_of({ other[#other] }))
+  end
+end
+
+-- Adds the first kill of a node since some time, and the time when it stopped answering.
+---@param run sim.Run
+---@param node string
+---@param from_us integer
+---@param add sim.AddLossEvent
+local function add_stops(run, node, from_us, add)
+  local killed_us = losses.killed_between(run, node, from_us, math.huge)
+  local stopped = silence.of(run, node)
+  if killed_us then
+    add(killed_us, "%s is killed, and loses its memory", node)
+  end
+  if stopped then
+    add(stopped.last_us, "%s answers for the last time", node)
+  end
+end
+
+-- Adds what the messages and the faults show. Returns the end of the title.
+---@param run sim.Run
+---@param lost table
+---@param add sim.AddLossEvent
+---@return string?
+local function add_way(run, lost, add)
+  local read, known_us = lost["last-absent"], lost.known.time // 1000
+  local way = losses.way(run, lost)
+  local arrival, tries = way.arrival, way.tries
+  local holders = { [way.origin] = known_us } -- nodes whose end matters, with the time since when
+  if tries[1] then
+    add_tries(run, way, tries, add)
+    holders[tries[#tries].src] = tries[#tries].sent_us
+  end
+  if arrival then
+    add(arrival.received_us, "%s gets a message with it from %s", read.node, arrival.src)
+    holders = { [read.node] = arrival.received_us }
+  elseif not tries[1] or tries[#tries].drop and tries[#tries].drop.reason == "receiver-down" then
+    holders[read.node] = known_us
+  end
+  for _, node in ipairs(run.opts.nodes) do
+    if holders[node] then
+      add_stops(run, node, holders[node], add)
+    end
+  end
+  if arrival then
+    return arrival.received_us * 1000 > read.time and "reached " .. read.node .. " too late" or nil
+  elseif way.is_unsent or tries[1] and tries[1].dest ~= read.node then
+    return "was never sent to " .. read.node
+  end
+  return tries[1] and "never reached " .. read.node
+end
+
+-- Joins the acknowledgement with the first message, if one node did both at the same time.
+---@param events sim.LossEvent[]
+---@param known sim.LossEvent
+---@param node string
+local function join_first_send(events, known, node)
+  for at, event in ipairs(events) do
+    local rest = event.text:match("^" .. node:gsub("%p", "%%%0") .. " (sends it to .*)$")
+    if rest and event.time_us // 1000 == known.time_us // 1000 then
+      known.text = known.text .. ", and " .. rest
+      table.remove(events, at)
+      return
+    end
+  end
+end
+
+--- Returns the timeline of a lost value. It is plain data, so it can cross threads.
+---@param run sim.Run
+---@param lost table an entry of `worst-lost`, see sim.checkers.set_full
+---@return sim.LossTimeline
+function loss_timeline.of(run, lost)
+  local known, seen, read = lost.known, lost["last-present"], lost["last-absent"]
+  local events, order = {}, {}
+  ---@type sim.AddLossEvent
+  local function add(time_us, text, ...)
+    table.insert(events, { time_us = time_us, text = format.clean(text:format(...)) })
+    order[events[#events]] = #events
+  end
+  add(known.time // 1000, known.f == "read" and "a read at %s shows the value"
+    or "%s acknowledges the value", known.node)
+  if seen and seen.node == read.node and seen.index > known.index then
+    add(seen.time // 1000, "a read at %s still shows it", seen.node)
+  end
+  local ending = add_way(run, lost, add)
+  local op = lists.find(run.history, function(of) return of.invoke_index == read.index end)
+  add(read.time // 1000, "%s read at %s does not have it", op and op.final and "the final" or "a",
+    read.node)
+  join_first_send(events, events[1], known.node)
+  events = lists.filter(events, function(event) return event.time_us < math.huge end)
+  table.sort(events, function(a, b)
+    return a.time_us < b.time_us or a.time_us == b.time_us and order[a] < order[b]
+  end)
+  return { events = events, title = format.clean(("For example, value %s %s:"):format(
+    format.short(lost.element), ending or "is missing at " .. read.node)) }
+end
+
+--- Returns the lines of a timeline.
+---@param timeline sim.LossTimeline
+---@param style {color: boolean?}
+---@param width integer the columns that a line may take
+---@return string[]
+function loss_timeline.lines(timeline, style, width)
+  local lines = pages.wrap(timeline.title, width)
+  for _, event in ipairs(timeline.events) do
+    for i, line in ipairs(pages.wrap(event.text, width - TIME - 2)) do
+      local time = format.pad_left(i == 1 and format.seconds(event.time_us * 1000) or "", TIME)
+      table.insert(lines, terminal.paint(style, "dim", time) .. "  " .. line)
+    end
+  end
+  return lines
+end
+
+return loss_timeline

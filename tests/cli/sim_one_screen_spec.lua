@@ -1,0 +1,240 @@
+-- #slow
+-- What `test`, `watch`, `challenge` and `compare` show in a pseudo-terminal of 80 columns.
+
+local json = require "hearsay.json"
+local shell = dofile("tests/cli/shell.lua")
+local workloads = require "sim.workloads"
+
+local COSTLY, BROKEN = "tests/sim/costly/", "tests/sim/broken/"
+local SHORT = " --time-limit 3"
+
+-- For each workload, a program that passes and a program that fails.
+local PROGRAMS = {
+  echo = { "challenges/echo_1.lua", "wrong_echo.lua" },
+  ["unique-ids"] = { "challenges/unique_ids_2.lua", BROKEN .. "unique_ids_floats.lua --rate 300" },
+  broadcast = { "challenges/broadcast_3c.lua",
+    BROKEN .. "broadcast_fire_and_forget.lua --faults partition:n1@0-3" },
+  ["g-set"] = { "challenges/g_set.lua", BROKEN .. "g_set_forgets.lua --rate 100" },
+  ["g-counter"] = { "challenges/g_counter_4.lua",
+    BROKEN .. "counter_fire_and_forget.lua --faults partition:n1@0-3" },
+  ["pn-counter"] = { "challenges/pn_counter.lua",
+    BROKEN .. "counter_fire_and_forget.lua --faults partition:n1@0-3" },
+  kafka = { "challenges/kafka_5b.lua", BROKEN .. "kafka_apart.lua --rate 50" },
+  ["lin-kv"] = { "challenges/lin_kv.lua --rate 30", BROKEN .. "lin_kv_apart.lua --rate 50" },
+  ["txn-rw-register"] = { "challenges/txn_6c.lua --consistency-models read-committed",
+    BROKEN .. "txn_alone.lua --rate 100" },
+  ["txn-list-append"] = { "challenges/txn_list_append.lua", BROKEN .. "txn_alone.lua --rate 100" },
+  membership = { "challenges/membership/swim.lua",
+    BROKEN .. "membership_heartbeats.lua timeout=0.1" },
+}
+
+local GRAPH = [[
+local gossip = require "hearsay.gossip"
+local node = require "hearsay"
+local spread = gossip.start({ policy = "hub", window = 0.3, topology = %s })
+node.on("topology", function() return { type = "topology_ok" } end)
+node.on("broadcast", function(m) spread:add(m.body.message) return { type = "broadcast_ok" } end)
+node.on("read", function() return { type = "read_ok", messages = spread.values } end)
+]]
+local RING = [[function(ids)
+  local g = {}
+  for i = %d, #ids do g[ids[i]%s] = { ids[i %% #ids + 1], ids[(i - 2) %% #ids + 1] } end
+  return g
+end]]
+
+-- It sends too many messages for 3e, and shows one value twice.
+local WARNED = [[
+local node = require "hearsay"
+local values = require("hearsay.json").array({})
+node.on("topology", function() return { type = "topology_ok" } end)
+node.on("copy", function(msg)
+  table.insert(values, msg.body.value)
+  node.send(msg.src, { type = "thanks" })
+end)
+node.on("thanks", function() end)
+node.on("broadcast", function(msg)
+  for _ = 1, msg.body.message == 5 and 2 or 1 do table.insert(values, msg.body.message) end
+  for _, id in ipairs(node.peers) do node.send(id, { type = "copy", value = msg.body.message }) end
+  return { type = "broadcast_ok" }
+end)
+node.on("read", function() return { type = "read_ok", messages = values } end)
+]]
+
+describe("in a terminal", function()
+  if not os.execute("script -qec 'test -t 1' /dev/null </dev/null >/dev/null 2>&1") then
+    return pending("needs the program script of util-linux, for a terminal")
+  end
+  local sh = shell.open(teardown)
+  for _, name in ipairs({ "sim", "node", "challenges", "tests" }) do
+    os.execute(("ln -s %s/%s %s"):format(sh.root, name, sh.folder))
+  end
+  sh:write("wrong_echo.lua", [[require("hearsay").on("echo", function()
+    return { type = "echo_ok", echo = ("wrong "):rep(100) } end)]])
+
+  local function in_terminal(commands)
+    local ran = sh:run(("TERM=dumb LC_ALL=C.UTF-8 script -qec %s /dev/null 2>&1"):format(
+      shell.quote("stty cols 80 rows 24\n" .. commands)), { cwd = sh.folder })
+    return ran.out:gsub("\r", ""), ran.status
+  end
+
+  local function flat(text)
+    return (text:gsub("%s+", " "))
+  end
+
+  -- Runs a test, and checks that its screen leaves a row for the prompt.
+  local function test(arguments)
+    local screen, status = in_terminal("./sim test --no-report 2>/dev/null " .. arguments)
+    local rows = shell.lines(screen)
+    assert(#rows < 24, screen)
+    for _, row in ipairs(rows) do
+      assert(utf8.len(row) <= 80, screen)
+    end
+    return flat(screen), status
+  end
+
+  for _, name in ipairs(workloads.names) do
+    it("a passing and a failing run of " .. name .. " fit 80 by 24", function()
+      local passing, failing = table.unpack((assert(PROGRAMS[name])))
+      local screen, status = test(("%s -w %s%s"):format(passing, name, SHORT))
+      assert.equal(0, status, screen)
+      assert.matches("^ " .. name:gsub("%-", "%%-") .. " .* ✔ VALID .*%./sim ", screen)
+      screen, status = test(("%s -w %s%s"):format(failing, name, SHORT))
+      assert.equal(1, status, screen)
+      assert.matches(" ✘ INVALID .*%./sim ", screen)
+    end)
+  end
+
+  it("a run with many faults and findings fits, and names what it leaves out", function()
+    local screen = test(BROKEN .. "kafka_apart.lua --rate 50 --latency 10 --time-limit 4 "
+      .. "--nemesis partition,kill,pause,loss,duplicate,skew,slow-disk --nemesis-interval 1")
+    assert.matches("messages lost.* Add %-%-verbose to see: %l.*%./sim ", screen)
+  end)
+
+  it("a missed latency limit shows where the time goes", function()
+    local screen = test("challenges/broadcast_3e.lua topology=ring --challenge 3e" .. SHORT)
+    assert.matches("25 nodes in a ring .* A ring has no hub, so the nodes use the batch policy%. .*"
+      .. "median stable latency [%d,]+ ms 1,000 ms too slow .*a typical value [%d,]+ ms 12 1,200 ms"
+      .. ".* ! WARNING VALID in Maelstrom, but too slow for challenge 3e %u", screen)
+    assert.not_matches("Messages between nodes", screen)
+  end)
+
+  for _, case in ipairs({
+    { "deep_graph.lua", "3d", "too slow .* a typical value %d+ ms 6 600 ms %d+ ms" },
+    { "slow_timer.lua", "3e", "too slow .* a typical value [%d,]+ ms 2 200 ms 1,%d+ ms" },
+    { "early_retry.lua", "3d", "too many .* push [%d,]+ 50%% 50%% 0%% .* Resent: " },
+    { "attempt.lua", "3d", "too many .* 50%% 50%% 0%% .* Resent: " },
+    { "echoes.lua", "3d", "too many .* 50%% 0%% 50%% .* Sent back: " },
+    { "ack_each.lua", "3e", "too many .* ack [%d,]+ 0%% .* batch .* No message of type ack" },
+    { "endless_resend.lua", "3e", "too many .* Messages between nodes .* Resent: " },
+    { "pull.lua window=0.1", "3e", "too many .* pull [%d,]+ messages without values" },
+    { "codec.lua codec=string", "3d", "too slow .* Values could not be traced" },
+  }) do
+    it("the screen of " .. case[1] .. " has the breakdown of its missed limit", function()
+      assert.matches(case[3], (test(("%s%s --challenge %s%s"):format(COSTLY, case[1], case[2],
+        SHORT))))
+    end)
+  end
+
+  it("a run within its limits has no breakdown, unless --verbose asks for all", function()
+    local command = "challenges/broadcast_3e.lua --challenge 3e" .. SHORT
+    assert.not_matches("hops", (test(command)))
+    assert.matches("between servers .*stable everywhere .*Time to reach every node .*"
+      .. "Messages between nodes .*Fingerprint",
+      flat(in_terminal("./sim test --verbose " .. command)))
+    local piped = flat(in_terminal("./sim test " .. command .. " | cat"))
+    assert.matches("between servers .*stable everywhere .*Fingerprint", piped)
+    assert.not_matches("Time to reach every node", piped)
+  end)
+
+  it("stable latency stands beside the delivery time, which can be longer", function()
+    assert.matches("median stable latency 0 ms .* time to reach every node 50 ms",
+      (test(BROKEN .. "broadcast_fire_and_forget.lua --latency 50 --rate 50" .. SHORT)))
+  end)
+
+  it("a disconnected graph leads the headline, also in the stored run", function()
+    sh:write("apart.lua", GRAPH:format('{ n0 = { "n1" }, n1 = { "n0" }, n2 = {} }'))
+    assert.matches("✘ INVALID The graph is not connected, and %d+ values were lost It has 2 "
+      .. "separate parts%. For example, n0 cannot reach n2%.", (test("apart.lua" .. SHORT)))
+    assert.matches("^INVALID: The graph is not connected", (in_terminal("./sim check")))
+  end)
+
+  it("an error in the topology function leads, with its line", function()
+    sh:write("graph.lua", GRAPH:format(RING:format(0, "")))
+    assert.matches("✘ INVALID graph.lua:5: table index is nil 5 | for i = 0, .* The topology "
+      .. "function failed on all 5 nodes%.", (test("graph.lua" .. SHORT)))
+  end)
+
+  it("an error in a timer comes before the values that it loses", function()
+    sh:write("timer.lua", GRAPH:format('"star"'):gsub("spread:add%(m.body.message%)",
+      "spread.values:add(m.body.message); node.after(0, function() spread.ad() end)")
+      :gsub('policy = "hub", window = 0.3', 'policy = "flood"'))
+    assert.matches("✘ INVALID timer.lua:5: attempt to call .*, and %d+ values were lost 5 | ",
+      (test("timer.lua" .. SHORT)))
+  end)
+
+  it("a lost value is a timeline", function()
+    assert.matches("For example, value %d+ never reached n%d: 0.000 s a partition separates n%d "
+      .. "from n%d [%d.]+ s n%d acknowledges the value, and sends it to n%d, only once; the "
+      .. "partition drops it 3.000 s the partition heals 13.000 s the final read at n%d does "
+      .. "not have it", (test(PROGRAMS.broadcast[2] .. SHORT)))
+  end)
+
+  it("challenge gives the missed limit as its reason, and not a warning #full", function()
+    sh:write("warned.lua", WARNED)
+    local screen = flat(in_terminal("./sim challenge 3e warned.lua --seeds 1"))
+    assert.matches("✘ 3e .* too many messages for challenge 3e .*this run limit .*We measured "
+      .. "https://.* Messages between nodes .* thanks .* Warning: 1 value is twice", screen)
+    local graded = json.decode(sh:run("./sim challenge 3e warned.lua --seeds 1 --json",
+      { cwd = sh.folder }).out).challenges[1]
+    assert.matches("^too many messages for challenge 3e: messages per operation [%d.]+ "
+      .. "%(limit 20%)", graded["verdict-record"].headline)
+  end)
+
+  it("challenge tells a lost value as test does", function()
+    assert.matches("For example, value %d+ never reached n%d: .* the partition heals",
+      flat(in_terminal("./sim challenge 3c --seeds 1 " .. BROKEN
+        .. "broadcast_fire_and_forget.lua")))
+  end)
+
+  it("watch explains as test does, and keeps its figures while the script is broken", function()
+    sh:write("good.lua", GRAPH:format(RING:format(1, "")))
+    sh:write("bad.lua", GRAPH:format(RING:format(0, "")))
+    sh:write("star.lua", GRAPH:format('"star"'))
+    sh:write("watch.sh", [[
+      cp star.lua mine.lua; : >out
+      await() {
+        until [ "$(grep -c 'Press Ctrl-C' out)" -ge $1 ] || ! kill -0 $pid; do sleep 0.05; done
+      }
+      TERM=dumb script -qfec 'stty cols 80; echo $$ >pid; exec ./sim watch mine.lua \
+        --challenge 3e --time-limit 3' /dev/null >out </dev/null &
+      pid=$!
+      await 1; cp bad.lua new; mv new mine.lua
+      await 2; cp good.lua new; mv new mine.lua
+      await 3; kill "$(cat pid)"; wait]])
+    sh:run("sh watch.sh", { cwd = sh.folder })
+    local screens = {}
+    for screen in sh:read("out"):gmatch("(.-)Press Ctrl%-C") do
+      table.insert(screens, flat(screen))
+    end
+    assert.matches("INVALID %(was VALID%) mine.lua:5: table index is nil 5 | for i = 0", screens[2])
+    assert.matches("median stable latency 1,000 ms %d+ ms [%d,]+ ms .* too slow .*a typical value"
+      .. ".*WARNING %(was INVALID%)", screens[3])
+  end)
+
+  it("compare names no winner among rows that ran the same graph", function()
+    local command = "./sim compare challenges/broadcast_3e.lua --topology ring,tree4,star "
+      .. "--limits messages=20 --seeds 1 --node-count 6 --time-limit 2"
+    local screen = flat(in_terminal(command))
+    assert.matches("write topology=ring in place of the option.* No winner: the 3 cheapest", screen)
+    assert.not_matches("best", screen)
+    local rows = json.decode(sh:run(command .. " --json", { cwd = sh.folder }).out)
+    assert.same({ "star", true, true, true },
+      { rows[1].topology, rows[1].is_tied, rows[2].is_tied, rows[3].is_tied })
+  end)
+
+  it("a script without the parameter topology gets no advice to set it", function()
+    sh:write("fixed.lua", GRAPH:format('"star"'))
+    local screen = test("fixed.lua --topology ring" .. SHORT)
+    assert.matches("The script chooses its own topology; set that to given", screen)
+  end)
+end)
