@@ -91,12 +91,24 @@ local function run(guard, parsed, name, ...)
   if status then
     return status
   end
-  local opts = arguments.read({ ... }, name, function(line)
-    parsed.opts = line
-    if (line.junit or line.markdown) and not line.help then
-      require("sim.ci").write_unfinished(line, name)
-    end
-  end)
+  local args = { ... }
+  local function read()
+    return arguments.read(args, name, function(line)
+      parsed.opts = line
+      if (line.junit or line.markdown) and not line.help then
+        require("sim.ci").write_unfinished(line, name)
+      end
+    end)
+  end
+  local opts
+  if command.follows_saves then
+    opts = require("sim.cli.repair").await(read)
+  else
+    opts = read()
+  end
+  if not opts then -- Ctrl-C, with which such a command always ends
+    return 0
+  end
   for _, note in ipairs(opts.notes) do
     io.stderr:write("hearsay: ", note, "\n")
   end

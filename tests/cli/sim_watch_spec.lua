@@ -62,6 +62,35 @@ describe("./sim watch", function()
     return runs
   end
 
+  it("waits for a save after an error in a workload or graph, also at its start", function()
+    sh:write("load.lua", "local w = require 'sim.workloads.ecko'\nreturn w")
+    sh:write("links.txt", "n0 n1 fast\n")
+    local runs = watch([[
+      echo 'local w = require "sim.workloads.echo"; return { operations = w.operations,
+        check = w.check, generator = w.generator, words = { good = function() return x.y end }
+        }' >new
+      cp new load.lua
+      await 2
+      echo n0 n1 >links.txt
+      await 3
+      sed 's/generator = w.generator/generator = function() error("mine") end/' new >load.lua
+      await 4
+      sed 's/x[.]y/"fine"/' new >load.lua
+      await 5
+    ]], "ours.lua -w load.lua --topology links.txt --time-limit 1")
+    assert.matches("load.lua:1: module 'sim.workloads.ecko' not found\n +> load.lua:1 | ", runs[1])
+    assert.matches("links.txt: line 1: the latency fast", runs[2])
+    assert.matches("load.lua:2: attempt to index", runs[3])
+    assert.matches("load.lua:2: mine", runs[4])
+    assert.matches("VALID  fine", runs[5])
+  end)
+
+  it("ends at once if no save can repair its command line", function()
+    for _, options in ipairs({ "-w missing.lua", "--topology missing.txt", "--rate x" }) do
+      assert.equal(254, sh:run("./sim watch challenges/echo_1.lua " .. options).status)
+    end
+  end)
+
   it("runs again when the script is saved, in place or by another file in its place", function()
     local runs = watch([[
       sed 's/msg.body.echo/1/' ours.lua >new

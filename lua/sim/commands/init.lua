@@ -13,6 +13,7 @@
 --   - takes_words: whether any words follow the operand, which are then `args`
 --   - takes_run: whether it takes the options of a run, see sim.options.table
 --   - takes_recorded: whether a stored run or a finding may stand for those. It is `opts.recorded`
+--   - follows_saves: whether it waits for a save if a file that its options name has a mistake
 --   - in_virtual_time: whether it runs native programs in virtual time, and refuses real time
 --   - prefers_virtual_time: the same, but it takes real time where the supervisor cannot run
 --   - memory(opts): for a command without a run, the bytes that it needs at least, and what for

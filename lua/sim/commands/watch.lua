@@ -46,6 +46,7 @@ local watch = {
     { "under faults", "watch mine.lua --nemesis partition,loss --time-limit 20" },
   },
   takes_run = true,
+  follows_saves = true,
   presets = challenges.presets_of,
   options = {
     challenges.option,
@@ -132,7 +133,12 @@ function watch.run(opts, show)
   if inputs.changed()[1] or not machine.wait(0) and (not run or run.interrupted) then
     return nil
   end
-  local outcome = run and outcome_of(run, opts) or { problem = message }
+  local outcome
+  if run then
+    outcome, message = failure.catch(outcome_of, run, opts) -- it calls a user's `words`
+  end
+  run = outcome and run
+  outcome = outcome or { problem = message }
   outcome.files, outcome.note = saves.files(), saves.note(run)
   outcome.seconds = run and not run.opts.engine.is_process and os.clock() - start or nil
   if show then

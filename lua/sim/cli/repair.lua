@@ -1,0 +1,33 @@
+--- Lets `watch` start on a workload, fault, graph or network that has a mistake. Those files are
+--- read with the command line, and so before the first run.
+
+local extension = require "sim.base.extension"
+local failure = require "sim.base.failure"
+local format = require "sim.base.format"
+local inputs = require "hearsay.inputs"
+local saves = require "sim.run.saves"
+local sources = require "sim.base.sources"
+local terminal = require "cli.terminal"
+
+local repair = {}
+
+--- Reads the command line. While one of the user's files is rejected, this prints the mistake and
+--- waits for a save. Any other failure is raised, since no save could repair it.
+---@param read fun(): sim.CommandLine
+---@return sim.CommandLine? opts nil after Ctrl-C
+function repair.await(read)
+  repeat
+    inputs.begin()
+    extension.forget()
+    local opts, why, status = failure.catch(read)
+    if opts or not sources.has_rejected() then
+      return failure.need(opts, why, status)
+    end
+    io.stdout:write((" %s %s\n Watching %s. Press Ctrl-C to stop.\n\n"):format(
+      terminal.signs(terminal.style({})).INVALID, why, format.count(#saves.files(), "file")))
+    io.stdout:flush()
+  until not saves.await()
+  return nil
+end
+
+return repair
