@@ -7,6 +7,7 @@ local dump = require "sim.dump"
 local drops = require "sim.record.drops"
 local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
+local follow_up = require "sim.run.follow_up"
 local format = require "sim.base.format"
 local groups = require "sim.show.groups"
 local json = require "hearsay.json"
@@ -23,6 +24,7 @@ local summary = require "sim.dump.summary"
 local terminal = require "cli.terminal"
 local trace = require "cli.trace"
 local value = require "sim.base.value"
+local verdicts = require "sim.show.verdict"
 
 local COLUMNS = 120 -- of a line, if standard output is not a terminal
 local MINIMUM = 40
@@ -245,6 +247,9 @@ local function write_dump(run, folder, until_us)
     moment = until_us and "as --until asks" or "when it fails"
   end
   made:write(nil, "steps.txt", table.concat(steps_of(run, {}, made.time_us), "\n") .. "\n")
+  if not until_us and run.decision.mark ~= "VALID" then
+    print_lines(format.wrap(verdicts.line(verdicts.of(follow_up.of(run))), COLUMNS))
+  end
   print_lines(summary.lines(made, run.opts, moment))
   failure.need(not made.errors[1], format.clean(format.list(made.errors, 3, tostring, "; ")))
   return false
