@@ -181,6 +181,16 @@ local function why_given_up(run, decision, has_fallen_back)
     and not has_crashed and OVERLOADED or nil
 end
 
+-- Whether only the reads of --converge prove a defect.
+---@param found sim.Finding?
+---@return boolean
+local function is_proven_after_run(found)
+  local defect = found and found.evidence.defect
+  return lists.find(defect and defect.evidence or {}, function(row)
+    return row.case and row.case["after-run"]
+  end) ~= nil
+end
+
 -- The run that leads with the same finding. Under `test`, nodes that differ would come first.
 -- A node may also fail while the nodes are compared.
 ---@param run sim.Run
@@ -189,7 +199,7 @@ end
 local function repeat_of(run, decision)
   local symptom = finding.symptom(decision.cause)
   local compares = finding.fatal(run.findings)
-    or finding.first({ symptom }, "diverged", "different commits")
+    or finding.first({ symptom }, "diverged", "different commits") or is_proven_after_run(symptom)
     or decision.valid == true and symptom and symptom.evidence.incident
       and not finding.first(run.findings, "diverged")
   local changes = { converge = compares and run.opts.converge or false }
