@@ -114,3 +114,79 @@ describe("a run that Maelstrom stored", function()
     assert.matches("no run in store/latest; ./sim test", sim("report").err, 1, true)
   end)
 end)
+
+describe("a command of Maelstrom's without an option that it needs", function()
+  local CARD = '--bin "./node challenges/broadcast_3e.lua"'
+  local RUN = "store/lin-kv/20260101T120000.000Z/"
+  local CRASH = "Caused by: java.lang.AssertionError: Assert failed: With 5 worker threads, this "
+    .. "jepsen.concurrent/concurrent-generator cannot run a key with 10 threads concurrently. "
+    .. "Consider raising your test's :concurrency to at least 10.\n"
+
+  local function test(arguments)
+    local ran = sh:run(("./sim test --time-limit 9 --no-report --store %s %s")
+      :format(sh:path("tests"), arguments))
+    assert.equal(0, ran.status)
+    return (ran.out:gsub("[%s\\]+", " "))
+  end
+
+  local function store(arguments, log)
+    sh:run(("rm -rf store && mkdir -p %snode-logs && ln -s ../%s store/latest"):format(RUN, RUN),
+      { cwd = sh.folder })
+    sh:write(RUN .. "jepsen.log", ("Command line:\nlein run test %s\n%s"):format(arguments, log))
+  end
+
+  local function assert_both_say(...)
+    for _, command in ipairs({ "report", "check" }) do
+      local ran = sim(command)
+      assert.not_equal(0, ran.status)
+      for _, text in ipairs({ ... }) do
+        assert.matches(text, ran.err, 1, true)
+      end
+    end
+  end
+
+  it("runs in the simulator, which prints the command with -w", function()
+    local out = test(CARD)
+    assert.matches("Maelstrom needs -w broadcast", out, 1, true)
+    assert.matches("maelstrom test -w broadcast " .. CARD .. " --time-limit 9 ", out, 1, true)
+    assert.not_matches("Maelstrom needs", test("-w broadcast " .. CARD))
+    assert.not_matches("Maelstrom needs", test("challenges/broadcast_3e.lua"))
+  end)
+
+  it("gets the clients that lin-kv needs", function()
+    assert.matches("maelstrom test %-w lin%-kv %S+ %S+ %-%-node%-count 1 %-%-concurrency 2n",
+      test("--bin challenges/lin_kv.lua --node-count 1"))
+    assert.not_matches("Maelstrom needs",
+      test("--bin challenges/lin_kv.lua --node-count 1 --concurrency 4n"))
+  end)
+
+  it("gets the number of nodes in the script's graph file", function()
+    local edges = sh:write("three.txt", "n0 n1\nn1 n2\n")
+    local script = "challenges/broadcast_3e.lua topology=" .. edges
+    assert.matches("Maelstrom needs --node-count 3", test(script), 1, true)
+    assert.not_matches("Maelstrom needs", test(script .. " --node-count 3"))
+  end)
+
+  it("is named by report and check if Maelstrom stored nothing", function()
+    sh:run("rm -rf store", { cwd = sh.folder })
+    assert_both_say("It needs -w, as in -w broadcast")
+  end)
+
+  it("is named by report and check if Maelstrom crashed before its first request", function()
+    store(CARD, CRASH)
+    assert_both_say("lin-kv, its default, and the node has no handler for its cas and write",
+      "jepsen.log: With 5 worker threads", "\n  maelstrom test -w broadcast " .. CARD .. "\n")
+    store("--bin ./mine", CRASH)
+    assert_both_say("needs --concurrency 2n", "-w broadcast")
+  end)
+
+  it("is named by report and check from the node's log", function()
+    local refusal = 'no handler for message type "write"; this script handles: add, read'
+    store("-w lin-kv --bin gone.lua --concurrency 10", "")
+    sh:write(RUN .. "node-logs/n1.log", "    2.043 n1 line 6, from c14: " .. refusal .. "\n")
+    sh:write(RUN .. "history.edn", "{:type :invoke, :process 0, :f :cas, :value [0 [1 2]]}\n"
+      .. "{:type :fail, :process 0, :f :cas, :value [0 [1 2]]}\n")
+    assert_both_say("node-logs/n1.log: " .. refusal, "use -w g-set, g-counter or pn-counter",
+      "maelstrom test -w g-counter --bin gone.lua --concurrency 10\n")
+  end)
+end)

@@ -5,7 +5,9 @@ local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local json = require "hearsay.json"
 local keys = require "sim.store.keys"
+local lists = require "sim.base.lists"
 local lone_history = require "sim.store.lone_history"
+local maelstrom_mistake = require "sim.store.maelstrom_mistake"
 local maelstrom_run = require "sim.store.maelstrom_run"
 local marks = require "sim.verdict.marks"
 local models = require "sim.checkers.txn.models"
@@ -88,9 +90,15 @@ end
 
 function check.main(opts)
   local folder = opts.operand or "store/latest"
-  local logged = maelstrom_run.is_in(folder) and maelstrom_run.logged_problems(folder) or {}
+  failure.need(opts.operand or system.exists(folder), maelstrom_mistake.no_run(folder))
+  local is_maelstroms = maelstrom_run.is_in(folder)
+  local mistake = is_maelstroms and maelstrom_mistake.find(folder) or nil
+  local logged = lists.append({ mistake },
+    is_maelstroms and maelstrom_run.logged_problems(folder) or {})
   local run, why, status = failure.catch(open, opts)
-  if not run then -- a node that crashes at its start leaves no history
+  if not run and mistake then
+    return nil, maelstrom_mistake.message(mistake), status
+  elseif not run then -- a node that crashes at its start leaves no history
     return nil, logged[1] and not lone_history.find(folder)
       and ("%s has no history: %s"):format(folder, logged[1].text) or why, status
   end

@@ -8,6 +8,7 @@ local jepsen_history = require "sim.store.jepsen_history"
 local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
+local maelstrom_mistake = require "sim.store.maelstrom_mistake"
 local maelstrom_run = require "sim.store.maelstrom_run"
 local marks = require "sim.verdict.marks"
 local program = require "cli.program"
@@ -46,8 +47,7 @@ local report = {
 -- The folder of the run. A store, or a workload's folder in it, stands for its latest run.
 local function find_folder(operand)
   local folder = operand or "store/latest"
-  failure.need(system.exists(folder), ("there is no run in %s; %s test SCRIPT makes one"):format(
-    folder, program.sim))
+  failure.need(system.exists(folder), maelstrom_mistake.no_run(folder))
   return system.is_folder(folder .. "/latest") and folder .. "/latest" or folder
 end
 

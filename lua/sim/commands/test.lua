@@ -122,14 +122,10 @@ local function run_with_progress(opts, is_profiled)
   end))
 end
 
--- Advice for a command line of Maelstrom's, if Maelstrom could not start its script.
+-- Advice if Maelstrom could not run a script with the same options.
 local function for_maelstrom(run, opts)
-  local obstacle = opts.has_bin_option and run.opts.engine.is_script
-    and run.cluster.opts.starts_as_maelstrom and maelstrom_start.obstacle(opts.run)
-  if not obstacle then
-    return nil
-  end
-  return { obstacle = obstacle, command = maelstrom_start.command(opts.run, run.workload) }
+  return run.opts.engine.is_script and run.cluster.opts.starts_as_maelstrom
+    and maelstrom_start.advice(opts, run.workload) or nil
 end
 
 -- A terminal gets one screen, unless the user asks for all. Scripts read the other form.

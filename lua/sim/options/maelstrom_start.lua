@@ -1,7 +1,10 @@
---- Tells whether Maelstrom could start the Lua script of a command line, and which command can.
---- Maelstrom executes --bin as one path. The simulator is more lenient, and would hide the mistake.
+--- Tells whether Maelstrom could run the Lua script of a command line, and which command can.
+--- Maelstrom executes --bin as one path, and learns neither the workload nor the nodes from the
+--- script. The simulator is more lenient, and would hide these mistakes.
 
 local escape = require "sim.base.escape"
+local format = require "sim.base.format"
+local graph = require "sim.graph"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local program = require "cli.program"
@@ -11,7 +14,12 @@ local system = require "sim.base.system"
 local OPTIONS = { "workload", "node-count", "nodes", "concurrency", "time-limit", "rate", "latency",
   "latency-dist", "topology", "nemesis", "nemesis-interval", "availability", "consistency-models",
   "key-count", "max-txn-length", "max-writes-per-key" }
+local DEFAULT_NODES = "n1,n2,n3,n4,n5"
 local NODE_ABOVE = "${0%/*}/../node" -- in the #! line of our solutions
+
+---@class sim.MaelstromAdvice
+---@field note string why Maelstrom could not run this test with the options that the user gave
+---@field command string? one that works there, if the user has typed a command of Maelstrom's
 
 local maelstrom_start = {}
 
@@ -30,15 +38,21 @@ local function why_no_program(path)
   return nil
 end
 
---- Why Maelstrom could not start the script. Returns nil if it could, or lacks one of the options.
----@param opts sim.Description of a Lua script
----@return string?
-function maelstrom_start.obstacle(opts)
+---@param opts sim.Description
+---@return boolean
+local function has_maelstroms_options(opts)
   for name in pairs(opts.given) do
     if name ~= "bin" and name ~= "seed" and not lists.contains(OPTIONS, name) then
-      return nil
+      return false
     end
   end
+  return not graph.is_file(opts.topology)
+end
+
+-- Why Maelstrom could not start the script. Returns nil if it could.
+---@param opts sim.Description of a Lua script
+---@return string?
+local function obstacle_of(opts)
   local path, script = table.concat(opts.bin or {}, " "), opts.program.words[1]
   if not system.is_file(script) then -- it is built into the executable
     return nil
@@ -54,19 +68,13 @@ function maelstrom_start.obstacle(opts)
   return nil
 end
 
---- The command with which Maelstrom runs the same test.
+-- The --bin and the arguments with which Maelstrom starts the script through the host.
 ---@param opts sim.Description of a Lua script
----@param workload string
----@return string
-function maelstrom_start.command(opts, workload)
+---@return string bin
+---@return string[] args
+local function through_host(opts)
   local host, script = assert(program.words("node")), opts.program.words[1]
-  local words = { "maelstrom", "test", "-w", workload, "--bin", host[1] }
-  for _, name in ipairs(OPTIONS) do
-    if name ~= "workload" and opts.given[name] then
-      lists.append(words, { "--" .. name, opts.given[name] })
-    end
-  end
-  lists.append(words, { "--", host[2] })
+  local words = { host[2] }
   local typed = lists.append(lists.append({}, opts.bin or {}), opts.args)
   local has_begun, has_script = false, false -- the host's options or the script follow its name
   for _, word in ipairs(typed) do
@@ -79,7 +87,65 @@ function maelstrom_start.command(opts, workload)
       table.insert(words, word)
     end
   end
-  return escape.command(words)
+  return host[1], words
+end
+
+---@param opts sim.Description of a Lua script
+---@param texts table<string, string> of Maelstrom's options, by name
+---@param needs_host boolean whether Maelstrom cannot start --bin as the user gave it
+---@return string
+local function command_of(opts, texts, needs_host)
+  local bin, args = table.concat(opts.bin or {}, " "), opts.args
+  if needs_host then
+    bin, args = through_host(opts)
+  end
+  local words = { "maelstrom", "test", "-w", texts.workload, "--bin", bin }
+  for _, name in ipairs(OPTIONS) do
+    if name ~= "workload" and texts[name] then
+      lists.append(words, { "--" .. name, texts[name] })
+    end
+  end
+  return escape.command(lists.append(words, args[1] and { "--", table.unpack(args) } or {}))
+end
+
+-- Says which option gives Maelstrom the nodes of the script's own graph, if the user gave none.
+---@param line sim.CommandLine
+---@return string?
+local function need_for_graph(line)
+  local asked, given = assert(line.asked), line.run.given
+  local name = given["node-count"] and "node-count" or given.nodes and "nodes"
+  if not name or asked["node-count"] or asked.nodes
+    or table.concat(line.run.nodes, ",") == DEFAULT_NODES then
+    return nil
+  end
+  return ("--%s %s for the nodes of the script's graph"):format(name, given[name])
+end
+
+--- Returns nil if Maelstrom could run the test as it was typed, or lacks one of its options.
+---@param line sim.CommandLine of a Lua script
+---@param workload string the one that ran
+---@return sim.MaelstromAdvice?
+function maelstrom_start.advice(line, workload)
+  local opts, needs = line.run, { need_for_graph(line) }
+  if not has_maelstroms_options(opts) then
+    return nil
+  elseif not line.has_bin_option then
+    return needs[1] and { note = ("Maelstrom needs %s."):format(needs[1]) }
+  end
+  local texts = setmetatable({ workload = workload }, { __index = opts.given })
+  if workload ~= "lin-kv" and not opts.given.workload then
+    table.insert(needs, 1, ("-w %s, since it assumes lin-kv"):format(workload))
+  elseif workload == "lin-kv" and opts.concurrency % (2 * #opts.nodes) ~= 0 then
+    table.insert(needs, 1, "--concurrency 2n, or a multiple of that, for lin-kv")
+    texts.concurrency = "2n"
+  end
+  local obstacle = obstacle_of(opts)
+  local sentences = { obstacle and ("Maelstrom could not start this node: %s."):format(obstacle) }
+  if needs[1] then
+    table.insert(sentences, ("Maelstrom needs %s."):format(format.join(needs, ", and ")))
+  end
+  return sentences[1] and { note = table.concat(sentences, " "),
+    command = command_of(opts, texts, obstacle ~= nil) }
 end
 
 return maelstrom_start

@@ -6,6 +6,7 @@ local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local lone_history = require "sim.store.lone_history"
+local maelstrom_mistake = require "sim.store.maelstrom_mistake"
 local maelstrom_run = require "sim.store.maelstrom_run"
 local results = require "sim.run.results"
 local system = require "sim.base.system"
@@ -45,10 +46,13 @@ end
 ---@return table data as from sim.report.data
 return function(folder)
   local path, stored = folder .. "/history.edn", maelstrom_run.read(folder)
-  local problems = maelstrom_run.logged_problems(folder)
-  failure.need(system.exists(path), folder .. ": Maelstrom has stored no history for this run; "
-    .. (problems[1] and problems[1].text or "see its jepsen.log and node-logs"))
-  local run = lone_history.open(path, {})
+  local mistake = maelstrom_mistake.find(folder)
+  local problems = lists.append({ mistake }, maelstrom_run.logged_problems(folder))
+  local cause = mistake and maelstrom_mistake.message(mistake)
+  failure.need(system.exists(path), cause or folder .. ": Maelstrom has stored no history for this "
+    .. "run; " .. (problems[1] and problems[1].text or "see its jepsen.log and node-logs"))
+  local run, why, status = failure.catch(lone_history.open, path, {})
+  run = failure.need(run, cause or why, status)
   run.store, run.counts = folder, stored.counts or run.counts
   run.results, run.details = results.build(run)
   local built = data.of_history(run)

@@ -142,9 +142,10 @@ local function evidence_parts(page, run, explained, more)
   add(WARNING, "the stack", function(part) part:add(more.stack or {}) end)
   if more.for_maelstrom then
     add(WARNING, "a note on Maelstrom", function(part)
-      add_note(part, "Note",
-        { "Maelstrom could not start this node: " .. more.for_maelstrom.obstacle })
-      part:command("Run it under Maelstrom:", more.for_maelstrom.command)
+      add_note(part, "Note", { more.for_maelstrom.note })
+      if more.for_maelstrom.command then
+        part:command("Run it under Maelstrom:", more.for_maelstrom.command)
+      end
     end)
   end
   for _, note in ipairs(lists.append({ run.opts.program.caveat }, run.favours or {})) do

@@ -27,7 +27,7 @@ local screen = {}
 
 ---@class sim.ScreenExtras what the command adds to the screen of a run
 ---@field challenge string? the name that --challenge gave
----@field for_maelstrom {obstacle: string, command: string}? see sim.options.maelstrom_start
+---@field for_maelstrom sim.MaelstromAdvice? if Maelstrom could not run the test as it was typed
 ---@field stack string[]? the lines of the stack of a program that has crashed
 ---@field additions string? says what `challenge` would add to this run
 ---@field profile string? the tables of --profile
@@ -218,7 +218,9 @@ local function footer(page, results, run, for_maelstrom)
       or program.sim .. " report " .. run.store)
   end
   if for_maelstrom then
-    page:row("Note", "Maelstrom could not start this node: " .. for_maelstrom.obstacle)
+    page:row("Note", for_maelstrom.note)
+  end
+  if for_maelstrom and for_maelstrom.command then
     page:command("Run it under Maelstrom", for_maelstrom.command)
   end
   page:command("Run it again", run.command)

@@ -1,0 +1,134 @@
+--- Explains a run of Maelstrom that failed because of its command line: the workload does not fit
+--- the node, or lin-kv has too few clients. Without -w, Maelstrom runs lin-kv.
+
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+local maelstrom_run = require "sim.store.maelstrom_run"
+local probe = require "sim.program.probe"
+local program = require "cli.program"
+local sorted = require "hearsay.sorted"
+local system = require "sim.base.system"
+local tree = require "sim.program.tree"
+local workloads = require "sim.workloads"
+local worlds = require "hearsay.world"
+
+local DEFAULT = "lin-kv"
+local REFUSAL = 'no handler for message type "[^"\n]*"; this script handles: [^\n]*'
+local TOO_FEW_CLIENTS = "Assert failed: ([^\n]-concurrent%-generator[^\n]-%.)%f[%s\0]"
+
+local maelstrom_mistake = {}
+
+--- Says that there is no run. Without -w, Maelstrom 0.2.3 crashes before it stores anything.
+---@param folder string
+---@return string
+function maelstrom_mistake.no_run(folder)
+  local text = ("there is no run in %s; %s test SCRIPT makes one"):format(folder, program.sim)
+  return folder ~= "store/latest" and text or text .. ".\nIf Maelstrom ended with a Java trace, it "
+    .. "may have stored nothing. It needs -w, as in -w broadcast.\nGive the same options to "
+    .. program.sim .. " test, which prints a command that works."
+end
+
+---@param arguments string those of `maelstrom test`
+---@return string? workload nil if they name none
+---@return string rest the other arguments
+local function split_workload(arguments)
+  local options, tail = (" " .. arguments):match("^(.-)( %-%- .*)$")
+  options = options or " " .. arguments
+  for _, flag in ipairs({ " %-%-workload[ =]+", " %-w *" }) do
+    local before, name, after = options:match("^(.-)" .. flag .. "([%w-]+)(.*)$")
+    if name then
+      return name, before .. after .. (tail or "")
+    end
+  end
+  return nil, " " .. arguments
+end
+
+-- The first line in which a script has refused a request, and the types that this script handles.
+---@param folder string
+---@return string? quote
+---@return string[]? types
+local function logged_refusal(folder)
+  for _, path in ipairs(tree.glob(folder, { "node-logs/*.log" })) do
+    local line = (system.read(path) or ""):match(REFUSAL)
+    if line then
+      return ("node-logs/%s: %s"):format(tree.name(path), line),
+        lists.matches(line:match("handles: (.*)"), " ?([^,]+)")
+    end
+  end
+  return nil, nil
+end
+
+-- If Maelstrom sent no request, only the script itself can tell which types it handles.
+---@param command string? --bin and the arguments of the node
+---@return string[]?
+local function types_of_script(command)
+  local words = lists.matches(command or "", "%S+")
+  for at, word in ipairs(words) do
+    if word:find("%.lua$") then
+      local path = worlds.find_script(word)
+      local script = path and probe({ path, table.unpack(words, at + 1) })
+      return script and script.types
+    end
+  end
+  return nil
+end
+
+---@param workload string
+---@param types string[]
+---@return string[] # the requests of the workload that are not among these types
+local function unhandled(workload, types)
+  local operations = workloads.get(workload).operations
+  return lists.filter(sorted.keys(operations), function(f)
+    return operations[f].reply and not lists.contains(types, f)
+  end)
+end
+
+-- Returns nil unless the node's handlers belong to another workload.
+---@param ran string
+---@param types string[]
+---@return string[]? workloads
+local function fitting_instead(ran, types)
+  local name, _, fit = workloads.infer(types)
+  fit = lists.filter(name and { name } or fit, workloads.is_maelstroms)
+  return fit[1] and not lists.contains(fit, ran) and unhandled(ran, types)[1] and fit or nil
+end
+
+--- Returns nil if the logs show no such mistake.
+---@param folder string of a run of Maelstrom
+---@return sim.LoggedProblem?
+function maelstrom_mistake.find(folder)
+  local stored = maelstrom_run.read(folder)
+  local named, rest = split_workload(stored.arguments or "")
+  local ran = named or DEFAULT
+  local refusal, types = logged_refusal(folder)
+  local crash = (system.read(folder .. "/jepsen.log") or ""):match(TOO_FEW_CLIENTS)
+  if not (stored.arguments and (refusal or crash) and workloads.is_maelstroms(ran)) then
+    return nil
+  end
+  types = types or types_of_script(stored.script)
+  local fit, lines = types and fitting_instead(ran, types), { refusal or "jepsen.log: " .. crash }
+  local text = ("Maelstrom ran the workload %s%s"):format(ran, named and "" or ", its default")
+  if types and fit then
+    text = ("%s, and the node has no handler for its %s; use -w %s"):format(text,
+      format.join(unhandled(ran, types), " and "), format.join(fit, " or "))
+    for _, name in ipairs(fit) do
+      table.insert(lines, ("maelstrom test -w %s%s"):format(name, rest))
+    end
+  elseif crash then
+    text = text .. ", which needs --concurrency 2n or a multiple of that"
+      .. ((named or types) and "" or ". For another workload add -w, as in -w broadcast")
+  else
+    return nil
+  end
+  return { label = "Maelstrom's command", text = format.clean(text),
+    excerpt = lists.map(lines, format.clean) }
+end
+
+--- The message of a command that finds nothing to judge in such a run.
+---@param problem sim.LoggedProblem
+---@return string
+function maelstrom_mistake.message(problem)
+  return table.concat({ problem.text, table.unpack(problem.excerpt) }, "\n  ")
+end
+
+return maelstrom_mistake
