@@ -12,7 +12,8 @@ describe("./sim compare", function()
   local sh = shell.open(teardown)
 
   local function compare(arguments)
-    local ran = sh:run("./sim compare" .. OPTIONS .. arguments)
+    local ran = sh:run("./sim compare" .. (arguments:find("%-%-merge") and " " or OPTIONS)
+      .. arguments)
     assert.equal("", ran.err)
     return ran.out, ran.status
   end

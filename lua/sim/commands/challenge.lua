@@ -58,7 +58,7 @@ local challenge = {
   options = {
     { name = "bin", takes = "PROGRAM", parse = kinds.command_words,
       help = "The program, or a command in quotes" },
-    { name = "challenge", takes = "NAME", values = names, parse = kinds.any_text, shown = "NAME",
+    { name = "challenge", takes = "NAME", values = names, parse = kinds.any_text,
       help = "Another way to give NAME, as in the other commands" },
     { name = "seed", takes = "N", parse = kinds.integer(0, 1 << 53), default = 1,
       help = "The first seed" },

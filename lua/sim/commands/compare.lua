@@ -313,7 +313,7 @@ function compare.main(opts)
     io.stdout:write(csv.text(rows, { is_wide = opts.wide }))
   else
     local style = terminal.style(opts)
-    local is_brief = style.width and not opts.wide
+    local is_brief = not opts.wide and style.width
       and not lists.find(named_figures(goal), function(figure) return figure.is_true end)
     io.stdout:write(tables.text(rows, style, goal, is_brief),
       has_limits and conclusion(best, opts, rows, style.width) or "")
