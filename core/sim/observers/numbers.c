@@ -129,12 +129,28 @@ static inline int find_field(struct json_reader *r, struct slice name, enum json
   return 0;
 }
 
+/* Returns the line from its body on, if the body is the first object in it and has no space before
+ * it, as is usual. Otherwise the result is empty. This saves reading the addresses. */
+static struct slice usual_body(struct slice line)
+{
+  const struct slice key = SLICE("\"body\":");
+  const char *body = line.length > 1 ? memchr(line.data + 1, '{', line.length - 1) : NULL;
+  if (body == NULL || (size_t)(body - line.data) <= key.length)
+    return (struct slice){0};
+  const char *name = body - key.length;
+  if ((name[-1] != ',' && name[-1] != '{') || memcmp(name, key.data, key.length) != 0)
+    return (struct slice){0};
+  return (struct slice){body, line.length - (size_t)(body - line.data)};
+}
+
 /* Begins to read a line, and stops at its body. Returns whether it has a body. */
 static int find_body(struct json_reader *r, struct slice line, struct bytes *scratch)
 {
-  json_reader_init(r, line, JSON_WIDE_DEPTH + 1, scratch);
+  const struct slice body = usual_body(line);
+  const int is_found = body.length > 0;
+  json_reader_init(r, is_found ? body : line, JSON_WIDE_DEPTH + !is_found, scratch);
   r->takes_wide = 1;
-  return json_peek(r) == JSON_OBJECT && find_field(r, SLICE("body"), JSON_OBJECT);
+  return is_found || (json_peek(r) == JSON_OBJECT && find_field(r, SLICE("body"), JSON_OBJECT));
 }
 
 int numbers_scan(struct numbers *n, struct slice line)

@@ -27,6 +27,20 @@ TEST(the_items_of_a_list_are_one_field_and_ids_are_no_numbers)
   numbers_free(&n);
 }
 
+TEST(the_type_is_that_of_the_body_however_the_line_is_written)
+{
+  static const char *const lines[] = {
+    "{\"body\":{\"in\":{\"type\":\"no\"},\"type\":\"t\"},\"src\":\"a\"}",
+    "{\"src\": \"a\", \"body\": {\"type\": \"\\u0074\"}}",
+    "{\"src\":\"{\",\"x\":{\"body\":{\"type\":\"no\"}},\"body\":{\"type\":\"t\"}}",
+    "{\"x\\\"body\":{\"type\":\"no\"},\"body\":{\"type\":\"t\"}}"};
+  struct bytes scratch = {0};
+  for (size_t i = 0; i < sizeof lines / sizeof *lines; i++)
+    assert_true(slice_equal(numbers_type_name(slice_of(lines[i]), &scratch), SLICE("t")));
+  assert_int_equal(numbers_type_name(SLICE("{\"body\":{\"type\":5}}"), &scratch).length, 0);
+  bytes_free(&scratch);
+}
+
 TEST(a_value_is_followed_from_node_to_node)
 {
   struct carriers c;
