@@ -6,15 +6,6 @@
 
 #include <lauxlib.h>
 
-struct timer {
-  struct waiter waiter; /* must be first */
-  struct node *node;
-  int64_t period_us; /* 0: runs once */
-  double jitter;
-  int has_failed; /* its function could not be called, and the log says so */
-  int is_cancelled;
-};
-
 enum { RETRY_US = 10000 };
 
 static int64_t next_period(struct timer *t)
@@ -96,16 +87,6 @@ void timer_cancel(lua_State *L)
   t->is_cancelled = 1;
   heap_remove(&t->node->waiting, &t->waiter.item);
   release(L, t);
-}
-
-enum timer_state timer_state(lua_State *L, int index)
-{
-  const struct timer *t = luaL_testudata(L, index, TIMER_TYPE);
-  if (t == NULL)
-    return TIMER_NONE;
-  if (t->waiter.item.sequence != 0)
-    return TIMER_PENDING;
-  return t->is_cancelled ? TIMER_CANCELLED : TIMER_FIRED;
 }
 
 void timer_each(struct node *n, void (*fn)(void *ctx, struct timer_view timer), void *ctx)

@@ -2,10 +2,7 @@
 #ifndef HEARSAY_NODE_TIMER_H
 #define HEARSAY_NODE_TIMER_H
 
-#include "node/node_data.h"
-
-/* A timer is a userdata; while it is pending the registry keeps it alive. */
-#define TIMER_TYPE "hearsay.timer"
+#include "node/timer_data.h"
 
 /* Pushes a timer that runs the function at `index` after `delay_us`, and then every `period_us`
  * unless that is 0. Each period is drawn from period * (1 +- jitter). A node that fell behind skips
@@ -15,12 +12,6 @@ void timer_push(struct node *n, lua_State *L, int index, int64_t delay_us, int64
 
 /* Cancels the timer at index 1 if it is pending. Raises if the value is not a timer. */
 void timer_cancel(lua_State *L);
-
-enum timer_state { TIMER_NONE, TIMER_PENDING, TIMER_FIRED, TIMER_CANCELLED };
-
-/* Returns the state of the timer at `index`, or TIMER_NONE if the value is not a timer. Its function
- * is its user value. Makes no Lua object. */
-enum timer_state timer_state(lua_State *L, int index);
 
 struct timer_view {
   int64_t due_us;

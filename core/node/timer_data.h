@@ -1,0 +1,35 @@
+/* timer_data.h - the fields of a timer, for timer.c and for the code that describes a node. */
+#ifndef HEARSAY_NODE_TIMER_DATA_H
+#define HEARSAY_NODE_TIMER_DATA_H
+
+#include "node/node_data.h"
+
+#include <lauxlib.h>
+
+/* A timer is a userdata whose user value is its function. While it is pending, the registry
+ * keeps it alive. */
+#define TIMER_TYPE "hearsay.timer"
+
+struct timer {
+  struct waiter waiter; /* must be first */
+  struct node *node;
+  int64_t period_us; /* 0: runs once */
+  double jitter;
+  int has_failed; /* its function could not be called, and the log says so */
+  int is_cancelled;
+};
+
+enum timer_state { TIMER_NONE, TIMER_PENDING, TIMER_FIRED, TIMER_CANCELLED };
+
+/* Returns TIMER_NONE if the value at `index` is not a timer. Makes no Lua object. */
+static inline enum timer_state timer_state(lua_State *L, int index)
+{
+  const struct timer *t = luaL_testudata(L, index, TIMER_TYPE);
+  if (t == NULL)
+    return TIMER_NONE;
+  if (t->waiter.item.sequence != 0)
+    return TIMER_PENDING;
+  return t->is_cancelled ? TIMER_CANCELLED : TIMER_FIRED;
+}
+
+#endif
