@@ -101,6 +101,11 @@ end
 -- What became of a message that did not arrive, according to the record of drops.
 local function fate_of(run, message)
   local reason, fault = message.drop and message.drop.reason, dropping_fault(run, message)
+  if not run.drops then -- an older run shows only whether the link was cut when it was sent
+    fault = dropping_fault(run, { src = message.src, dest = message.dest,
+      drop = { reason = "partition", time_us = message.sent_us } })
+    reason = fault and "partition"
+  end
   local period = fault and " " .. span(fault) or ""
   if reason == "partition" then
     local name = fault and fault.fault or "partition"

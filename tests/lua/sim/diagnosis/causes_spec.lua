@@ -73,7 +73,11 @@ describe("a value is lost because", function()
   end)
 
   it("a message did not arrive, in a run without a record of drops", function()
-    assert.equal(ONCE:format("in vain"), cause(fault("partition", { cut = { n1 = { "n0" } } })))
+    local faults = fault("partition", { cut = { n1 = { "n0" } } })
+    assert.equal(ONCE:format(CUT), cause(faults))
+    faults[1].from_us = 5100000 -- the message may have met it, or not
+    assert.equal(ONCE:format("in vain"), cause(faults))
+    assert.equal(ONCE:format("in vain"), cause(fault("peer-loss", {})))
   end)
 
   it("a message was dropped, although no fault struck its link", function()
