@@ -54,7 +54,7 @@ end
 --- Finds such writes, by the reads of the history and by what --converge has read after it.
 ---@param run sim.Run
 ---@param is_list boolean
----@return sim.Overlooked? found its case has no `op` if --converge made the read
+---@return sim.Overlooked? found for a read of --converge, its case has `after-run`, and no `op`
 function lasting.lost(run, is_list)
   local by_node, is_lost, found = writes_of(run.history), {}, nil
   local function event(op, time_us)
@@ -73,7 +73,8 @@ function lasting.lost(run, is_list)
       elseif not is_lost[write] and misses(write) then
         is_lost[write] = true
         found = found or { count = 0, first = { key = key, value = write.value, read = shown,
-          writer = event(write.op, write.op.complete_us), op = op and event(op, op.invoke_us) } }
+          writer = event(write.op, write.op.complete_us), op = op and event(op, op.invoke_us),
+          ["after-run"] = not op or nil } }
         found.count = found.count + 1
       end
       writes.checked = at
