@@ -135,7 +135,7 @@ describe("./sim challenge in a folder", function()
     sim("bad", "new 2")
     local ran = sim("bad", "challenge 2")
     assert.equal(1, ran.status)
-    assert.matches("failed at a tenth of the load.*%-%-rate 100 ", ran.out)
+    assert.matches("failed even at a tenth of the challenge's rate.*%-%-rate 100 ", ran.out)
     local found = json.decode(sim("bad", "challenge 2 --json").out).challenges[1]
     assert.same({ true, 1 }, { found["reduced-load"], found["seed-count"] })
   end)

@@ -179,6 +179,20 @@ describe("in a terminal", function()
       .. "not have it", (test(PROGRAMS.broadcast[2] .. SHORT)))
   end)
 
+  it("the timeline counts the retries that a partition dropped", function()
+    sh:write("retry.lua", WARNED:gsub('node.send%(id, (%b{})%) end', [[node.spawn(function()
+      for _ = 1, 3 do if node.rpc(id, %1, 0.2) then return end end end) end]])
+      :gsub('node.send%(msg.src, (%b{})%)', "return %1"):gsub("== 5", "== -1"))
+    assert.matches("s n%d sends it for the 3rd and last time; the partition drops all 3 ",
+      (test("retry.lua --node-count 2 --faults partition:n1@0-3" .. SHORT)))
+  end)
+
+  it("the timeline shows a kill of the node that had the value", function()
+    assert.matches("is missing at n1: .* n1 acknowledges the value 2.000 s n1 is killed, "
+      .. "and loses its memory .* read at n1 does not have it", (test(BROKEN
+      .. "broadcast_fire_and_forget.lua --node-count 2 --faults kill:n1@2-2.1 --rate 20" .. SHORT)))
+  end)
+
   it("challenge gives the missed limit as its reason, and not a warning #full", function()
     sh:write("warned.lua", WARNED)
     local screen = flat(in_terminal("./sim challenge 3e warned.lua --seeds 1"))

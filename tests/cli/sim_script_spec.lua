@@ -81,7 +81,7 @@ local CASES = {
     { "time stands still: a million events at one instant" } },
   { "too little availability", ECHO:format('if node.random(2) == 1 then error("no") end'),
     "--time-limit 10 --availability total", 1,
-    { "INVALID availability 0.%d+ is below the required 1" } },
+    { "INVALID %S*script.lua:2: .*; availability 0.%d+ is below the required 1" } },
   { "as much availability as was asked", ECHO:format('if node.random(9) == 1 then error("no") end'),
     "--time-limit 10 --availability 0.4", 0, { " VALID " } },
 }

@@ -80,7 +80,9 @@ end
 function effects.describe(of)
   local name, effect = format.clean(of.fault), faults.traits(of.fault).effect
   if of.effects and effect and effect.noun == "node" then -- it may strike one node many times
-    return ("%s: nodes were %s %s"):format(name, effect.verb, format.count(of.effects, "time"))
+    return ("nodes were %s %s%s"):format(effect.verb,
+      of.effects == 1 and "once" or format.count(of.effects, "time"),
+      effect.verb:sub(1, #name) == name and "" or " by " .. name)
   elseif of.effects and effect then
     return ("%s %s %s"):format(name, effect.verb, format.count(of.effects, effect.noun))
   end

@@ -8,6 +8,7 @@ local closing = require "sim.show.closing"
 local convergence = require "sim.checkers.convergence"
 local effects = require "sim.nemesis.effects"
 local explanation = require "sim.show.explanation"
+local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local groups = require "sim.show.groups"
 local header = require "sim.show.header"
@@ -82,14 +83,22 @@ local function add_faults_and_errors(page, run)
   end))
 end
 
+---@param run sim.Run
+---@return boolean
+local function misses_limit(run)
+  return finding.first(run.findings, "over the limits") ~= nil
+end
+
 -- The parts above the verdict.
 ---@param page sim.Page
 ---@param run sim.Run
 ---@param explained sim.Explanation
 ---@return sim.ScreenPart[]
 local function figure_parts(page, run, explained)
-  local results = run.results
-  local parts = { part_of(page, KEY_FIGURES, function(part) key_figures.add(part, run) end) }
+  local results, is_over = run.results, misses_limit(run)
+  local do_figures_matter = run.decision.mark == "VALID" or is_over and run.decision.valid == true
+  local parts = { part_of(page, do_figures_matter and KEY_FIGURES or DETAIL,
+    function(part) key_figures.add(part, run) end, is_over and "missed limits" or nil) }
   for _, lines in ipairs(explanation.breakdowns(explained, results.spread, page,
     explained.is_too_slow and MESSAGE_ROWS or nil)) do
     table.insert(parts, spaced(part_of(page, BREAKDOWN, function(part) part:add(lines) end,
@@ -173,10 +182,8 @@ local function add_verdict(page, run, explained)
     page:line((i == 1 and mark or indent) .. page:paint("bold", line))
   end
   page:add(explanation.cause(explained, page.width - 2, WORD))
-  local has_table = run.challenge and not run.details.figures.is_empty
-    and lists.find(run.findings, function(found) return found.code == "over the limits" end)
-  for _, line in ipairs(pages.wrap(not has_table and headline.standing(run) or "",
-    page.width - 2 - WORD)) do
+  local standing = not misses_limit(run) and headline.standing(run) -- else the table shows it
+  for _, line in ipairs(pages.wrap(standing or "", page.width - 2 - WORD)) do
     page:line(indent .. line)
   end
   page:add(clone.lines(page.width))
