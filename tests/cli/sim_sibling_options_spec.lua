@@ -53,6 +53,16 @@ describe("an option without effect gets a warning, and the command works:", func
     end)
   end
 
+  it("but not in the commands that explore prints", function()
+    local found = json.decode(sim("explore challenges/broadcast_3a.lua --seeds 5 --collect "
+      .. "--no-shrink --json").out).failures
+    assert.is_true(#found > 3)
+    for _, failed in ipairs(found) do
+      local ran = run(failed.command .. " --no-report")
+      assert.same({ 1, "" }, { ran.status, ran.err })
+    end
+  end)
+
   it("but not if a challenge has set it", function()
     assert.equal("", sim("test --challenge 6a -w echo " .. ECHO .. " --rate 5").err)
   end)

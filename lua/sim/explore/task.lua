@@ -12,11 +12,13 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local plans = require "sim.explore.plan"
 local policy = require "sim.verdict.policy"
+local printer = require "sim.options.printer"
 local provenance = require "sim.run.provenance"
 local repetition = require "sim.run.repetition"
 local reruns = require "sim.run.reruns"
 local scales = require "sim.survey.scales"
 local timeline = require "sim.record.timeline"
+local unused = require "sim.options.unused"
 local verdicts = require "sim.show.verdict"
 
 ---@class sim.Outcome
@@ -136,6 +138,15 @@ local function same_without_faults(run, decision)
     or nil
 end
 
+-- A search draws --topology and --key-count for every workload. Its commands leave out those that
+-- the workload does not read, since `test` would warn about them.
+---@param run sim.Run
+---@return string
+local function command_of(run)
+  return search and printer.command(unused.without_unread(run.opts, run.workload, search.fixed))
+    or run.command
+end
+
 ---@param run sim.Run
 ---@param summary table
 ---@return sim.Outcome
@@ -145,7 +156,7 @@ local function outcome_of(run, summary)
   for key, field in pairs(summary) do
     outcome[key] = field
   end
-  outcome.command, outcome.doubt = run.command, headline.reservation(run, decision)
+  outcome.command, outcome.doubt = command_of(run), headline.reservation(run, decision)
   outcome.is_invalid_in_test = run.decision.valid == false or nil
   local added = search and finding.first({ decision.cause }, "slow reply") and added_to(run, search)
   if outcome.doubt and added then
@@ -199,7 +210,8 @@ local function review(run, summary)
     has_reviewed[kind] = true
     local calm = same_without_faults(run, first)
     if calm then
-      outcome.doubt, outcome.command = headline.reservation(calm, decision_of(calm)), calm.command
+      outcome.doubt = headline.reservation(calm, decision_of(calm))
+      outcome.command = command_of(calm)
     end
   end
   return outcome

@@ -48,6 +48,21 @@ function unused.in_workload(name, workload)
   return nil
 end
 
+--- Returns a run without the options that its workload does not read.
+---@param run sim.Description
+---@param workload string
+---@param kept table<string, true> by name, the options that stay in any case
+---@return sim.Description
+function unused.without_unread(run, workload, kept)
+  local changes = {}
+  for name in pairs(READERS) do
+    if not kept[name] and unused.in_workload(name, workload) then
+      changes[name] = false
+    end
+  end
+  return description.vary(run, changes)
+end
+
 ---@type sim.UnusedRule
 local function node_ids(run)
   if run.live then
