@@ -470,7 +470,9 @@ static int forget_interrupt(lua_State *L)
   return 0;
 }
 
-/* end_in_storm(sign, line): ends the run with a storm that the simulator's Lua code has noticed. */
+/*** Ends the run with a message storm that the simulator's Lua code has noticed.
+ * @tparam string sign what shows the storm, such as "n0 resends a message without a pause"
+ * @tparam string line one of its messages */
 static int end_in_storm(lua_State *L)
 {
   world_storm(world_check(L)->world, luaL_checkstring(L, 2), slice_of(luaL_checkstring(L, 3)));

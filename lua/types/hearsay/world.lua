@@ -291,6 +291,11 @@ function a_world:ending() end
 ---Lets a run go on that an interrupt has ended.
 function a_world:forget_interrupt() end
 
+---Ends the run with a message storm that the simulator's Lua code has noticed.
+---@param sign string what shows the storm, such as "n0 resends a message without a pause"
+---@param line string one of its messages
+function a_world:end_in_storm(sign, line) end
+
 ---The message types that a node handles, in byte order.
 ---@param id string
 ---@return string[]
