@@ -138,7 +138,7 @@ try("test", words_of(LOSES .. " --no-report --store stored"))
 local name = arg[1]
 if name == "explore" or name == "compare" then
   local output = {}
-  try(name, words_of(FORMS[name][1] .. " --json"), false, output)
+  try(name, words_of(LOSES .. " --seeds 1 --json"), false, output)
   system.write(name .. ".json", table.concat(output))
 end
 

@@ -15,7 +15,7 @@ local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local marks = require "sim.verdict.marks"
-local open_report = require "sim.cli.open_report"
+local open_option = require "sim.report.open_option"
 local program = require "cli.program"
 local results = require "sim.run.results"
 local rounds = require "sim.grade.rounds"
@@ -75,7 +75,7 @@ local challenge = {
     { name = "no-sandbox", help = "Run a Lua script as a process, so that it can load C modules" },
     { name = "native", help = "Build source code for this machine, and run it in virtual time" },
     { name = "wasm", help = "Build source code for WebAssembly" },
-    ci.junit, ci.markdown, open_report.option,
+    ci.junit, ci.markdown, open_option.option,
     { name = "json", help = "Print the results as JSON and nothing else" },
   },
   status = "0 passed, 1 not passed, 2 interrupted or cannot judge, 254 bad options, "
@@ -191,7 +191,7 @@ function challenge.main(opts)
   rounds.run(sheets, { seed = opts.seed, seeds = opts.seeds, duration = opts.duration,
     threads = opts.threads, json = opts.json, on_stall = on_stall }, shown)
   status = status or conclude(opts, shown, missing)
-  open_report.after(opts)
+  open_option.after(opts)
   return status
 end
 

@@ -18,7 +18,7 @@ local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local marks = require "sim.verdict.marks"
-local open_report = require "sim.cli.open_report"
+local open_option = require "sim.report.open_option"
 local parts = require "sim.store.parts"
 local plans = require "sim.explore.plan"
 local progress = require "sim.base.progress"
@@ -91,7 +91,7 @@ local explore = {
       help = "Print the first failure as it was found" },
     shrunk.option,
     { name = "json", is_neutral = true, help = "Print the results as JSON and nothing else" },
-    ci.junit, ci.markdown, open_report.option,
+    ci.junit, ci.markdown, open_option.option,
     { name = "merge", is_neutral = true, help = "Combine the --json files of several machines" },
   },
   status = "0 no run failed, 1 one did, 2 interrupted, no run could be judged, the checker "
@@ -306,7 +306,7 @@ function explore.main(opts)
     screen.totals(totals, verdict, opts, caveat)
   end
   ci.write(opts, ci_search.suite(totals, opts.run.given.bin --[[@as string?]], verdict, caveat))
-  open_report.after(opts)
+  open_option.after(opts)
   return marks.status(verdict.valid)
 end
 

@@ -11,7 +11,7 @@ local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
 local nemesis = require "sim.nemesis"
 local next_step = require "sim.show.next_step"
-local open_report = require "sim.cli.open_report"
+local open_option = require "sim.report.open_option"
 local printer = require "sim.options.printer"
 local progress = require "sim.base.progress"
 local results = require "sim.run.results"
@@ -41,7 +41,7 @@ local shrink = {
   options = {
     { name = "challenge", takes = "NAME", shown = "none", values = challenges.option.values,
       help = "Take the options of a challenge, such as 3c" },
-    shrunk.option, open_report.option,
+    shrunk.option, open_option.option,
   },
   takes_run = true, takes_recorded = true, in_virtual_time = true,
   status = "0 it does not fail, 1 it fails, 2 interrupted or cannot judge, "
@@ -79,12 +79,12 @@ function shrink.main(opts)
       last_run.remember({ by = "shrink", command = printer.command(opts.run),
         challenge = opts.challenge }, opts.run)
     end
-    open_report.after(opts)
+    open_option.after(opts)
     return status
   end
   io.stdout:write(shrunk.render(found, terminal.style(opts), opts.all_messages))
   last_run.remember({ by = "shrink", command = found.command }, opts.run)
-  open_report.after(opts)
+  open_option.after(opts)
   return FAILS
 end
 

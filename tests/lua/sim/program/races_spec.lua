@@ -33,7 +33,7 @@ describe("a data race", function()
       "/opt/hostedtoolcache/go/1.22.0/x64/src/", "/sdk/src/", "" }) do
       local race = races.first(report(call("reflect.Value.Int", root .. "reflect/value.go:1461")
         .. call("encoding/json.Marshal", root .. "encoding/json/encode.go:162")
-        .. call("mine/store.Save", "/home/me/go/src/mine/store/store.go:19")))
+        .. call("mine/store.Save", "/gopath/src/mine/store/store.go:19")))
       assert.equal("store.go:19", race[1].place)
     end
   end)

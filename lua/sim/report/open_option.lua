@@ -4,7 +4,7 @@
 local last_run = require "sim.store.last_run"
 local machine = require "hearsay.machine"
 
-local open_report = {
+local open_option = {
   option = { name = "open", is_neutral = true,
     help = "Afterwards, show the report of the run in the browser" },
 }
@@ -12,16 +12,16 @@ local open_report = {
 --- Opens the page of the run that the command has shown, if the user asked for it. It writes only
 --- to stderr, since stdout may be JSON.
 ---@param opts sim.CommandLine
-function open_report.after(opts)
+function open_option.after(opts)
   if not (opts.open and machine.wait(0)) then
     return
   end
   io.stdout:flush()
   if last_run.is_fresh then
-    io.stderr:write(require("sim.commands.report").write({ open = true }), "\n")
+    io.stderr:write(require("sim.report.of_store").write({ open = true }), "\n")
   else
     io.stderr:write("hearsay: warning: --open has no effect: there is no run to show\n")
   end
 end
 
-return open_report
+return open_option
