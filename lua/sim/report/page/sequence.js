@@ -53,7 +53,7 @@ function sequenceFigure(events, title, data, shared) {
   function drawArrow(arrow, row, x, kind) {
     const hasArrived = arrow.received !== undefined, isLost = arrow.drop !== undefined;
     const part = hasArrived ? 1 : UNDELIVERED;
-    const fate = isLost ? hearsay.lossText(arrow.drop) : "had not arrived by the end";
+    const fate = isLost ? shared.lossText(arrow.drop) : "had not arrived by the end";
     const x1 = x(arrow.src), x2 = x1 + (x(arrow.dest) - x1) * part, y1 = y(row);
     const y2 = hasArrived ? Math.max(y(rowAt(arrow.received ?? 0)), y1) : y1 + ROW / 2;
     const angle = Math.atan2(y2 - y1, x2 - x1) * 180 / Math.PI;
