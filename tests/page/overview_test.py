@@ -70,11 +70,18 @@ class OverviewTest(DiagramCase):
         self.assertEqual([["gossip"]], [row[:-1] for row in self.rows("#where-messages")])
         self.assertEqual(0, self.count(".path, .choose, .link.to-last"))
 
+    def test_a_run_that_never_began_keeps_its_graph_and_says_so(self):
+        self.open("unstarted", WIDTH, HEIGHT)
+        self.assertEqual(5, self.count(".stage .node"))
+        self.assertIn("No node got a value", self.text("#overview"))
+        self.assertNotRegex(self.text(".learned"), r"\de-\d|0000000")
+
 
 class OldRunTest(PageCase):
     def test_a_run_without_breakdowns_keeps_its_graph_and_figures(self):
         b = self.open(runs.of_last_release(), WIDTH, HEIGHT)
         self.assertEqual([1, 0], [self.count("#main-figures"), self.count("#where-time, #where-messages")])
+        self.assertIn("stored without a breakdown", self.text("#overview"))
         self.assertEqual(5, self.count(".stage .node.knows"))
         self.assertNotIn("could not be drawn", self.text("main"))
         self.assertEqual([], b.complaints())

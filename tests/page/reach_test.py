@@ -8,7 +8,7 @@ from page_case import DiagramCase
 class ReachTest(DiagramCase):
     def test_a_run_has_its_true_times_and_the_load_of_its_nodes(self):
         b = self.open("calm")
-        self.assertRegex(self.text(".measures"), r"^Messages per value[\s\d.]+A typical value time to")
+        self.assertRegex(self.text(".measures"), r"^Messages per value[\s\d.]+A typical value to reach")
         self.assertRegex(self.text("#reach .measures"), r"\d ms\s+mean delivery time")
         self.assertEqual(3, self.count("#reach .curve"))
         self.assertRegex(self.text("#load figcaption"), r"^n0 is the busiest node, with \d+ kB")

@@ -21,6 +21,7 @@ COMMANDS = {
     "ring": ["challenges/broadcast_3e.lua", "topology=ring", "--challenge", "3e", "--seed", "1"],
     "disconnected": ["tests/page/disconnected.lua", "--challenge", "3e", "--time-limit", "3"],
     "encoded": ["tests/sim/costly/codec.lua", "codec=ranges", "--challenge", "3d", "--time-limit", "3"],
+    "unstarted": ["tests/page/fails_init.lua", "-w", "broadcast"],
     "long": ["challenges/broadcast_3b.lua", "--time-limit", "1",
              "--load", '[[0.1,0,"broadcast",123456789012]]'],
     "lossy": ["--bin", "challenges/broadcast_3b.lua", "--rate", "20", "--time-limit", "20",

@@ -121,6 +121,14 @@
       rows.map((row) => breakdownRow(row, columns.length))), hasNotes && drawNotes(notes));
   }
 
+  /** Says why a broadcast has no breakdowns, if it has none. @param {any} spread */
+  function drawAbsence(spread) {
+    const why = !spread["message-types"]
+      ? "This run was stored without a breakdown. Run it again to see where its time goes."
+      : spread["value-count"] === 0 && "No node got a value, so there is no time to break down.";
+    return why && h("p", { class: "muted" }, why);
+  }
+
   shared.panel({
     name: "overview", bare: true,
     title: (/** @type {any} */ data) => data.saves ? "Your saves" : "Time and messages",
@@ -133,7 +141,7 @@
         ...data.spread ? shared.cautions(data) : [],
         data.saves ? drawSaves(data.saves)
           : listOf(figures).length > 0 && drawFigures(figures, data.run.challenge),
-        time && drawTime(time, data),
+        time ? drawTime(time, data) : data.spread && drawAbsence(data.spread),
         messages && drawMessages(messages, !data.spread.untraced), // the time has said why
       ].filter(Boolean));
     },

@@ -18,6 +18,7 @@ hearsay.panel({
     const typical = hasValues ? values[values.length >> 1].took : 0;
     const calm = matchMedia("(prefers-reduced-motion: reduce)");
     const REST = 0.04; // part of a story after its last event, so that one can see the end
+    const STILL = 1000; // microseconds of a story in which everything happens at once
     const SECONDS = 7; // length of a playback at the default speed
     const SPEEDS = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 50];
     const FLASH = 100000; // microseconds on the screen of a message that took no time
@@ -39,7 +40,7 @@ hearsay.panel({
       const flights = carriers.filter((m) => m.isBetweenNodes && m.sent >= start && m.sent <= stop);
       const latest = missing ? Math.min(data.end_us, flights.reduce((most, f) =>
         Math.max(most, f.until), start + Math.max(span, typical))) : stop;
-      const end = latest + Math.max(1, (latest - start) * REST);
+      const end = latest + Math.max(latest > start ? 1 : STILL, (latest - start) * REST);
       const times = [start, end, ...learned.map((l) => l.at),
         ...flights.flatMap((f) => [f.sent, f.until])];
       return { value, learned, start, latest, end, flights, route: routeOf(value, learned),

@@ -40,7 +40,7 @@ hearsay.panel({
       h("p", {}, h("b", {}, title), " ", h("span", { class: "muted" }, of)),
       h("p", { class: "value" }, value, h("small", {}, unit)));
     function trueFigures() {
-      const time = (title, ms) => figure(title, "time to reach every node",
+      const time = (title, ms) => figure(title, "to reach every node",
         ms === undefined ? "never" : milliseconds(ms), ms === undefined ? "" : " ms");
       const perValue = spread["messages-per-value"], { number, percent } = hearsay;
       const { 0.5: median, 1: max } = spread["all-ms"] ?? {};
