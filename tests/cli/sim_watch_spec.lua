@@ -285,7 +285,7 @@ describe("./sim watch", function()
     assert.is_nil(sh:read("store/latest/run.json"))
     local ran = sh:run(quote(sh.root) .. "/sim report", { cwd = sh.folder })
     assert.not_matches("warning", ran.err)
-    assert.matches("<title>INVALID", sh:read("store/latest/report.html"))
+    assert.matches("<title>INVALID", sh:read("store/repeated/latest/report.html"))
   end)
 
   it("looks at workloads that are files, too", function()

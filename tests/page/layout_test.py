@@ -35,7 +35,7 @@ class LayoutTest(DiagramCase):
     def test_the_page_names_the_graph_and_leads_with_the_judged_figures(self):
         self.open("chosen")
         self.assertIn("The script chose the topology random:4.", self.text(".about"))
-        self.assertIn("over the limits", self.text(".verdict"))
+        self.assertIn("too slow for 3d", self.text(".verdict"))
         self.assertEqual(["verdict", "figures", "spread"], self.all("main > section", "e.id")[:3])
         self.assertIn("Messages per operation", self.text(".measure"))
 

@@ -116,7 +116,7 @@ local function collect_warnings(run)
     local own = log:find(OWN_WARNING, 1, true) and log:match(OWN_WARNING .. "([^\r\n]+)")
     if own then
       warnings.add(list, "node warnings", id, nil, own)
-      local warning = warnings.find(list, "node warnings")
+      local warning = assert(warnings.find(list, "node warnings"))
       warning["same-count"] = (warning["same-count"] or 0)
         + (format.clean(own) == warning.text and 1 or 0)
     end

@@ -91,7 +91,7 @@ end
 
 -- Breaks the line of facts between two facts, unless that takes too many rows.
 ---@param facts string[]
----@param page sim.Page
+---@param page sim.ScreenPage
 ---@param max_rows integer?
 ---@return string[]
 local function fact_lines(facts, page, max_rows)
@@ -108,7 +108,7 @@ local function fact_lines(facts, page, max_rows)
 end
 
 --- Adds the header to a page, and the rule below it.
----@param page sim.Page
+---@param page sim.ScreenPage
 ---@param run sim.Run
 ---@param max_rows integer? for the conditions; the rest is cut
 function header.add(page, run, max_rows)

@@ -19,7 +19,7 @@ function key_figures.remark(row)
   return nil
 end
 
----@param page sim.Page
+---@param page sim.ScreenPage
 ---@param name string
 ---@param value string
 ---@param limit string?
@@ -31,7 +31,7 @@ local function line_of(page, name, value, limit)
     .. (limit and format.pad_left(limit, cell) or "")
 end
 
----@param page sim.Page
+---@param page sim.ScreenPage
 ---@param row table see challenges.judge
 local function add_row(page, row)
   local line = line_of(page, "  " .. row.name, row.value .. row.unit,
@@ -54,7 +54,7 @@ local function delivery_row(run)
 end
 
 --- Adds the table to a page. Adds nothing if no operation succeeded.
----@param page sim.Page
+---@param page sim.ScreenPage
 ---@param run sim.Run
 function key_figures.add(page, run)
   local figures, counts = run.details.figures, run.results.stats

@@ -187,7 +187,7 @@ function loss_timeline.of(run, lost)
     return a.time_us < b.time_us or a.time_us == b.time_us and order[a] < order[b]
   end)
   return { events = events, title = format.clean(("For example, value %s %s:"):format(
-    format.short(lost.element), ending or "is missing at " .. read.node)) }
+    format.short(lost.element), ending or ("is missing at " .. read.node))) }
 end
 
 --- Returns the lines of a timeline.

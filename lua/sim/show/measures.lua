@@ -35,7 +35,7 @@ function shown.last(name, measure)
 end
 
 --- Adds a table of the measures to a page of the screen, without the gauges.
----@param page sim.Page
+---@param page sim.ScreenPage
 ---@param measures table<string, sim.Measure>?
 function shown.add_table(page, measures)
   local rows = { { "Metrics", table.unpack(KEYS) } }
@@ -53,7 +53,7 @@ function shown.add_table(page, measures)
 end
 
 --- Adds that table, and then the last values of the gauges.
----@param page sim.Page
+---@param page sim.ScreenPage
 ---@param measures table<string, sim.Measure>?
 function shown.add(page, measures)
   shown.add_table(page, measures)

@@ -40,9 +40,9 @@ local EMPTY_ROWS = 3
 -- The ranks of the parts.
 local CAUSE, KEY_FIGURES, BREAKDOWN, WARNING, REMARK, DETAIL, EXTRA = 1, 2, 3, 4, 5, 6, 7
 
----@param page sim.Page
+---@param page sim.ScreenPage
 ---@param rank integer
----@param add fun(part: sim.Page)
+---@param add fun(part: sim.ScreenPage)
 ---@param name string?
 ---@return sim.ScreenPart
 local function part_of(page, rank, add, name)
@@ -60,7 +60,7 @@ local function spaced(part)
   return part
 end
 
----@param page sim.Page
+---@param page sim.ScreenPage
 ---@param label string
 ---@param texts string[]
 local function add_note(page, label, texts)
@@ -71,7 +71,7 @@ local function add_note(page, label, texts)
 end
 
 -- Says what the faults did, and with which errors operations failed.
----@param page sim.Page
+---@param page sim.ScreenPage
 ---@param run sim.Run
 local function add_faults_and_errors(page, run)
   local by_error = run.results.stats["by-error"]
@@ -90,7 +90,7 @@ local function misses_limit(run)
 end
 
 -- The parts above the verdict.
----@param page sim.Page
+---@param page sim.ScreenPage
 ---@param run sim.Run
 ---@param explained sim.Explanation
 ---@return sim.ScreenPart[]
@@ -124,7 +124,7 @@ local function rank_of(block, is_first)
 end
 
 -- The parts between the verdict and the next command.
----@param page sim.Page
+---@param page sim.ScreenPage
 ---@param run sim.Run
 ---@param explained sim.Explanation
 ---@param more sim.ScreenExtras
@@ -171,7 +171,7 @@ local function evidence_parts(page, run, explained, more)
   return parts
 end
 
----@param page sim.Page
+---@param page sim.ScreenPage
 ---@param run sim.Run
 ---@param explained sim.Explanation
 local function add_verdict(page, run, explained)
@@ -189,7 +189,7 @@ local function add_verdict(page, run, explained)
   page:add(clone.lines(page.width))
 end
 
----@param page sim.Page
+---@param page sim.ScreenPage
 ---@param step sim.NextStep?
 local function add_step(page, step)
   if step and format.columns(step.heading .. step.command) + 3 <= page.width - 2 then

@@ -4,12 +4,12 @@ local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local terminal = require "cli.terminal"
 
----@class sim.Page
+---@class sim.ScreenPage: sim.BreakdownStyle
 ---@field lines string[]
 ---@field width integer columns, from 40 to 80
 ---@field signs table see cli.terminal
 ---@field color boolean? whether it has colours
----@field paint fun(self: sim.Page, color: string?, text: string): string
+---@field paint fun(self: sim.ScreenPage, color: string?, text: string): string
 local Page = { paint = terminal.paint }
 Page.__index = Page
 
@@ -22,7 +22,7 @@ local INDENT, CELL = pages.INDENT, 10
 
 --- Returns an empty page.
 ---@param style {color: boolean?, ascii: boolean?, width: integer?} see cli.terminal
----@return sim.Page
+---@return sim.ScreenPage
 function pages.new(style)
   return setmetatable({ lines = {}, color = style.color, signs = terminal.signs(style),
     width = math.max(NARROWEST, math.min(WIDTH, style.width or WIDTH)) }, Page)
@@ -95,7 +95,7 @@ function Page:row(label, text, color, label_color)
 end
 
 --- Returns the lines that a function adds, and leaves the page as it was.
----@param add fun(part: sim.Page)
+---@param add fun(part: sim.ScreenPage)
 ---@return string[]
 function Page:lines_of(add)
   local part = setmetatable({ lines = {} }, { __index = self })
