@@ -203,7 +203,8 @@ describe("./sim watch", function()
       sed 's/error("boom")/print("here")/' ours.lua >new && mv new ours.lua
       await 3
     ]], "ours.lua --time-limit 2 --log-stderr")
-    assert.matches("INVALID %(was VALID%)  ours.lua:4: boom.*\n +4 | error.* on all 5 nodes", runs[2])
+    assert.matches("INVALID %(was VALID%)  ours.lua:4: boom.*\n +4 | error.* on all 5 nodes",
+      runs[2])
     assert.matches("\n *[%d.]+ n1 here\n", runs[3])
   end)
 
