@@ -91,7 +91,7 @@ local function through_host(opts)
 end
 
 ---@param opts sim.Description of a Lua script
----@param texts table<string, string> of Maelstrom's options, by name
+---@param texts table<string, string|true> of Maelstrom's options, by name
 ---@param needs_host boolean whether Maelstrom cannot start --bin as the user gave it
 ---@return string
 local function command_of(opts, texts, needs_host)

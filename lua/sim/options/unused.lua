@@ -97,7 +97,7 @@ end
 ---@type table<string, sim.UnusedRule>
 local RULES = {
   nodes = node_ids, node = node_ids, ["nodes-file"] = node_ids,
-  ["node-count"] = function(run) return run.live and node_ids(run, {}) end,
+  ["node-count"] = function(run, command) return run.live and node_ids(run, command) end,
   native = build_target, wasm = build_target,
   contention = random_load,
   ["fast-start"] = function(run)

@@ -33,7 +33,7 @@ end
 ---@return string rest the other arguments
 local function split_workload(arguments)
   local options, tail = (" " .. arguments):match("^(.-)( %-%- .*)$")
-  options = options or " " .. arguments
+  options = options or (" " .. arguments)
   for _, flag in ipairs({ " %-%-workload[ =]+", " %-w *" }) do
     local before, name, after = options:match("^(.-)" .. flag .. "([%w-]+)(.*)$")
     if name then
@@ -106,7 +106,8 @@ function maelstrom_mistake.find(folder)
     return nil
   end
   types = types or types_of_script(stored.script)
-  local fit, lines = types and fitting_instead(ran, types), { refusal or "jepsen.log: " .. crash }
+  local fit = types and fitting_instead(ran, types)
+  local lines = { refusal or ("jepsen.log: " .. crash) }
   local text = ("Maelstrom ran the workload %s%s"):format(ran, named and "" or ", its default")
   if types and fit then
     text = ("%s, and the node has no handler for its %s; use -w %s"):format(text,
