@@ -43,7 +43,7 @@ describe("the screen", function()
   it("has nothing on a correct script, also if it reads an optional field", function()
     local screen = test(with("values:add(msg.body.value)",
       "values:add(msg.body.values or msg.body.value)"))
-    assert.matches("✔ VALID [^:]*: none lost, none twice See what happened", screen)
+    assert.matches("✔ VALID [^:]*: none lost, none twice Open the report", screen)
   end)
 
   it("counts the messages without a handler, and names the nearest type", function()

@@ -81,7 +81,7 @@ function next_step.of(kind, opts, where)
     return { heading = look_inside.HEADING,
       command = assert(look_inside.command(opts, where.store)) }
   end
-  return kind and { heading = "See what happened", command = where.store
+  return kind and { heading = "Open the report", command = where.store
     and ("%s report --open %s"):format(program.sim, escape.path(where.store))
     or command("test --open") }
 end

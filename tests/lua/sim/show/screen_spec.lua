@@ -112,7 +112,7 @@ describe("the screen", function()
  ──────────────────────────────────────────────────────────────────────────────
  ✔ VALID            35 values reached every reader: none lost, none twice
 
- See what happened
+ Open the report
    ./sim report --open store/broadcast/1
 ]], render(good_run()))
   end)
