@@ -1,3 +1,4 @@
+-- #slow
 -- A real node whose input comes much faster than it can work keeps few requests in memory,
 -- whatever its handlers wait for, and answers them all.
 
@@ -32,8 +33,8 @@ end)
 ]]
 
 local WAITS = {
-  { "a group commit #slow", "group:add(1) work()" },
-  { "a lock #slow", "lock:run(function() if done == 0 then node.sleep(0) end work() end)" },
+  { "a group commit", "group:add(1) work()" },
+  { "a lock", "lock:run(function() if done == 0 then node.sleep(0) end work() end)" },
   { "a group commit whose flush waits #full", "slow_group:add(1) work()" },
   { "a group commit in a spawned task #full", "node.spawn(function() group:add(1) work() end)" },
   { "a sleep #full", "node.sleep(0) work()" },
@@ -74,7 +75,7 @@ describe("an overloaded node", function()
     end)
   end
 
-  it("still takes input while its own tasks keep a lock busy for ever #slow", function()
+  it("still takes input while its own tasks keep a lock busy for ever", function()
     local ran = flood([[
       local node = require "hearsay"
       local lock = require("hearsay.tasks").lock()

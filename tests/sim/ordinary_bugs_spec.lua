@@ -1,3 +1,4 @@
+-- #slow
 -- Bugs that Maelstrom's load or checker misses, beside correct nodes that look similar.
 
 local desk = dofile("tests/findings/verdicts/desk.lua")
@@ -49,7 +50,7 @@ node.on("list_committed_offsets", function(msg)
   return { type = "list_committed_offsets_ok", offsets = offsets }
 end)]]
 
-describe("a transaction that does not see its own write #slow", function()
+describe("a transaction that does not see its own write", function()
   local at = desk.open(teardown)
   at.sh:write("store.lua", STORE)
 
