@@ -177,7 +177,7 @@ describe("after an edit,", function()
 
   it("the spec of a broken solution shows the headline and the line", function()
     local path = sh:write("broken.lua", (SOLUTION:gsub("body.message%)", "body.mesage)")))
-    assert.matches("^INVALID: no broadcast succeeded.*broken.lua:%d+ | spread:add",
+    assert.matches("^INVALID: .*broken.lua:%d+%); no broadcast succeeded.*:%d+ | spread:add",
       select(2, pcall(bench.valid, path, "--time-limit 2")))
   end)
 

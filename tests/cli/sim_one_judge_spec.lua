@@ -62,8 +62,8 @@ describe("one judge:", function()
     assert.matches(verdict.headline, watch_once(options), 1, true)
     local listed = list_runs(sh:path("store"))[1]
     assert.same({ verdict.mark, verdict.headline }, { listed.verdict, listed.text })
-    sim("report")
-    assert.matches(('"kind":"%s"'):format(kind), sh:read("store/latest/report.html"), 1, true)
+    local page = sim("report").out:match("store/%S+/report.html")
+    assert.matches(('"kind":"%s"'):format(kind), sh:read(page), 1, true)
     assert.matches("results.json has the same", sim("check").out)
   end
 

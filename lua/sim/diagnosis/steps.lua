@@ -50,7 +50,7 @@ local lists = require "sim.base.lists"
 ---@field list sim.ScriptStep[] in their true order
 ---@field sender table<integer, sim.ScriptStep> by the id of a message
 ---@field request_of table<sim.Operation, sim.Message>
----@field code table<string, table<integer, true>> by file, lines that are known to have instructions
+---@field code table<string, table<integer, true>> by file, the lines known to have instructions
 ---@field coarse_us integer? from then on, lines were not recorded
 ---@field blind_us integer? from then on, variables were not watched
 ---@field full_us integer? from then on, nothing was recorded

@@ -94,13 +94,16 @@ plant("r19 ignores the previous term", RAFT,
     "prev <= log:last()" })
 
 plant("r20 the leader counts unsynced entries", DURABLE,
-  { REPLICATION, "server:sync()", "node.spawn(function() server:sync() end)" })
+  { REPLICATION, "if server.status:try_sync() and self:is_current() then",
+    "node.spawn(function() server:sync() end) if self:is_current() then" })
 
 plant("r21 a follower raises at each append", RAFT,
-  { FOLLOWER, "server:sync()", "nod.spawn(function() server:sync() end)" })
+  { FOLLOWER, "if not server.status:try_sync() then",
+    "nod.spawn(function() server:sync() end) if false then" })
 
 plant("r22 a follower answers before its sync", DURABLE,
-  { FOLLOWER, "server:sync()", 'require("hearsay").spawn(function() server:sync() end)' })
+  { FOLLOWER, "if not server.status:try_sync() then",
+    'require("hearsay").spawn(function() server:sync() end) if false then' })
 
 plant("r23 a deposed leader appends", RAFT,
   { PEER, "if not replication:is_current() then return end",
