@@ -44,6 +44,15 @@ describe("a script that Maelstrom could not start", function()
     end)
   end
 
+  it("gets a command that works for a script inside the executable", function()
+    local executable = sh.root .. "/" .. dofile("tests/cli/built.lua").executable
+    local out = sh:run(executable .. " test -w echo --time-limit 1 --no-report --store echoes "
+      .. "--bin './node challenges/echo_1.lua'", { cwd = sh.folder }).out
+    local command = out:match("\n +(maelstrom test .*)\n Run it again")
+    local ran = sh:run("sh " .. sh:write("start.sh", MOCK .. command), { cwd = sh.folder })
+    assert.matches("init_ok", ran.out .. ran.err)
+  end)
+
   it("gets no note if the command works, or is not for Maelstrom", function()
     for _, arguments in ipairs({ "own.lua", "--bin own.lua --strict",
       "--bin own.lua --nemesis pause", ("--bin %s/challenges/echo_1.lua"):format(sh.root),
@@ -178,6 +187,12 @@ describe("a command of Maelstrom's without an option that it needs", function()
       "jepsen.log: With 5 worker threads", "\n  maelstrom test -w broadcast " .. CARD .. "\n")
     store("--bin ./mine", CRASH)
     assert_both_say("needs --concurrency 2n", "-w broadcast")
+  end)
+
+  it("is named by report and check if Maelstrom could not start --bin", function()
+    store('-w echo --bin "./node mine.lua"', 'java.io.IOException: Cannot run program "/a/node '
+      .. 'mine.lua" (in directory "/tmp"): error=2, No such file or directory\n')
+    assert_both_say('could not start "/a/node mine.lua": No such file', "put arguments after --")
   end)
 
   it("is named by report and check from the node's log", function()

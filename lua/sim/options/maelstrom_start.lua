@@ -68,6 +68,14 @@ local function obstacle_of(opts)
   return nil
 end
 
+-- A name under which the host finds a script from any working folder.
+---@param script string
+---@return string
+local function name_anywhere(script)
+  return script:match("^<hearsay>/(.*)") or script:find("^/") and script
+    or ("%s/%s"):format(system.run("pwd"), (script:gsub("^%./", "")))
+end
+
 -- The --bin and the arguments with which Maelstrom starts the script through the host.
 ---@param opts sim.Description of a Lua script
 ---@return string bin
@@ -80,8 +88,7 @@ local function through_host(opts)
   for _, word in ipairs(typed) do
     if not has_script and word:find("%.lua$") then
       has_begun, has_script = true, true
-      table.insert(words, script:find("^/") and script
-        or ("%s/%s"):format(system.run("pwd"), (script:gsub("^%./", ""))))
+      table.insert(words, name_anywhere(script))
     elseif has_begun or word:find("^%-%-") then
       has_begun = true
       table.insert(words, word)

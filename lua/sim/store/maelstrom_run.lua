@@ -106,7 +106,8 @@ local function unstamped(line)
   return (line:gsub("^%s*%d+%.%d%d%d %S+ ", ""))
 end
 
---- The nodes that jepsen.log reports as crashed, and then the errors in the other nodes' logs.
+--- The program or the nodes that jepsen.log reports as failed, and then the errors in the other
+--- nodes' logs.
 ---@param folder string
 ---@return sim.LoggedProblem[]
 function maelstrom_run.logged_problems(folder)
@@ -116,6 +117,11 @@ function maelstrom_run.logged_problems(folder)
       excerpt = lists.map(crashes.excerpt(log) or {}, format.clean) })
   end
   local jepsen_log = system.read(folder .. "/jepsen.log") or ""
+  local bin, why = jepsen_log:match('Cannot run program "([^\n]-)"[^\n]-error=%d+, ([^\n]*)')
+  if bin then
+    add("Maelstrom's command", ('Maelstrom could not start "%s": %s%s'):format(bin, why,
+      bin:find(" ") and ". It takes --bin as one path, so put arguments after --" or ""), "")
+  end
   for id, status in jepsen_log:gmatch("Node ([^%s/]+) crashed with exit status (%d+)") do
     if not has_crashed[id] then
       local log = system.read(("%s/node-logs/%s.log"):format(folder, id)) or ""
