@@ -160,6 +160,7 @@ describe("a name", function()
 
   reads({
     { 'source,target\n"Washington, DC",New York\n', "Washington, DC-New York", "" },
+    { "from,to\nnorth,north east\nnorth east,east\n", "north-north east north east-east", "" },
     { "1 2\n1-1 1\n1-2 1\n", "1-2 1-1-1 1-2-1", "" },
     { "0-0 0-1\n0-1 1-1\n", "0-0-0-1 0-1-1-1", "" },
     { "n0: ['n1', \"n2\"] and n3\n", "n0-n1 n0-n2 n0-n3", "" },

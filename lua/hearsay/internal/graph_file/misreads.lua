@@ -28,12 +28,16 @@ end
 --- Raises a failure that names the first line with such a name.
 ---@param edges sim.graph.Edge[]
 function misreads.refuse(edges)
-  local is_named, is_checked = {}, {}
+  local is_source, is_target, is_checked = {}, {}, {}
   for _, edge in ipairs(edges) do
-    is_named[edge.from], is_named[edge.to] = true, true
+    is_source[edge.from], is_target[edge.to] = true, true
+  end
+  for name in pairs(is_source) do
+    -- Words that stand together at both ends of links are one name, as "north east" is.
+    is_checked[name] = is_target[name] and name:find("^%w+ [%w ]+$") ~= nil
   end
   local function is_node(word)
-    return is_named[word] or word:find("^n%d+$") ~= nil
+    return is_source[word] or is_target[word] or word:find("^n%d+$") ~= nil
   end
   for _, edge in ipairs(edges) do
     for _, name in ipairs({ edge.from, edge.to }) do
