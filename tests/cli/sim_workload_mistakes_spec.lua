@@ -9,16 +9,17 @@ describe("a workload's mistake", function()
     require("hearsay").on("put", function() return { type = "put_ok", had = true } end)]])
 
   -- Runs a correct workload `w` after a change. Returns the status, and the output as one line.
-  local function run(change, command)
+  local function run(change, command, prefix)
     local workload = sh:write("load.lua", [[
       local schema = require "sim.base.schema"
-      local put = { value = schema.integer, reply = { had = schema.boolean } }
+      local put = { value = schema.integer, reply = { had = schema.boolean },
+        request = function(n) return { value = n } end }
       local w = { operations = { put = put },
         generator = function() return function() return "put", 1 end end,
         check = function() return { ["valid?"] = true } end }
       ]] .. change .. "\nreturn w")
-    local ran = sh:run(("%s/sim %s %s -w %s --time-limit 1 --node-count 1"):format(sh.root,
-      command or "test --no-report", script, workload), { cwd = sh.folder })
+    local ran = sh:run(("%s%s/sim %s %s -w %s --time-limit 1 --node-count 1"):format(prefix or "",
+      sh.root, command or "test --no-report", script, workload), { cwd = sh.folder })
     return ran.status, ((ran.out .. ran.err):gsub("%s+", " "))
   end
 
@@ -124,12 +125,21 @@ describe("a workload's mistake", function()
 
   it("is only a warning if the run works all the same", function()
     for change, warning in pairs({ ["put.value = schema.int"] = "there is no schema.int",
+      ["put.request = nil"] = "operations.put does not send its value, since it has no request",
+      ["put.request = tostring"] = "does not send its value, since its request does not return",
       ["w.finall = print"] = "finall has no effect; did you mean final",
       ["put.is_raed = true"] = "operations.put.is_raed has no effect" }) do
       local status, text = run(change, "test --no-report --strict")
       assert.equal(0, status)
       assert.matches("✔ VALID.*" .. warning, text)
     end
+  end)
+
+  it("is a warning if an operation is drawn without its value", function()
+    -- Such a history cannot be read back, which the simulator checks only under test.
+    local _, text = run('w.generator = function() return function() return "put" end end', nil,
+      "env -u HEARSAY_CHECK_STORE ")
+    assert.matches("operations.put has a schema for its value, but was drawn without a", text)
   end)
 
   it("is not seen in a correct workload with fields of its own", function()

@@ -291,14 +291,14 @@ function runner.run(opts, how)
   end
   run = new_driver(opts, name, rules, layout, cluster, log)
   run.without_spread, run.budget = how.without_spread, how.budget
-  for _, mistake in ipairs(mistakes.of(rules)) do
-    warnings.add(run.warnings, "workload mistakes", name, nil, mistake)
-  end
   if cluster.servers or opts.recovery and opts.engine.is_virtual then
     run.control = new_control(run, folder)
   end
   run.probes = cluster.servers and opts.recovery and rules.checks_probes and {} or nil
   drive(run)
+  for _, mistake in ipairs(lists.append(mistakes.of(rules), mistakes.take_unsent(rules))) do
+    warnings.add(run.warnings, "workload mistakes", name, nil, mistake)
+  end
   local lack = missing_parts.find(run)
   if lack then
     local _ <close> = world

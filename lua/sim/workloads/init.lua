@@ -196,6 +196,7 @@ function workloads.perform(workload, op, request, done, process)
   local body = { type = op.f }
   local fields = operation.request and mistakes.call(workload, op.f, "request", op.value)
     or op.value
+  mistakes.check_request(workload, op, fields)
   for name, field in pairs(type(fields) == "table" and fields or {}) do
     body[name] = field
   end

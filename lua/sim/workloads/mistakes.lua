@@ -20,6 +20,7 @@ local VERDICTS = { [true] = true, [false] = true, unknown = true }
 ---@field path string
 ---@field of_schemas string[] they may make a correct reply look malformed
 ---@field others string[]
+---@field unsent table<string, string> by operation, why its value was not sent in this run
 
 ---@type table<table, sim.WorkloadMistakes?> by workload
 local found_in = setmetatable({}, { __mode = "k" })
@@ -143,7 +144,7 @@ end
 ---@param path string
 function mistakes.inspect(workload, path)
   local found = { path = path, of_schemas = lists.map(schema.take_unknown_names(), unknown_schema),
-    others = misspelt(workload, fields.workload, "") }
+    others = misspelt(workload, fields.workload, ""), unsent = {} }
   for _, field in ipairs({ "setup", "timeout" }) do
     if workload[field] and not is_callable(workload[field]) then
       error(("%s is a %s, not a function"):format(field, type(workload[field])), 0)
@@ -174,6 +175,39 @@ end
 function mistakes.of(workload)
   local found = found_in[workload]
   return found and lists.append(lists.append({}, found.of_schemas), found.others) or {}
+end
+
+--- Notes a request that lacks the value of its operation. The node would get the blame for that.
+---@param workload table
+---@param op table with `f` and `value`
+---@param fields_of_request any
+function mistakes.check_request(workload, op, fields_of_request)
+  local found = found_in[workload]
+  if not found or found.unsent[op.f] then
+    return
+  end
+  local operation, why = workload.operations[op.f], nil
+  if op.value == nil and operation.value and not why_no_schema(operation.value)
+    and schema.object({ value = operation.value })({}) then
+    why = "has a schema for its value, but was drawn without a value"
+  elseif op.value ~= nil and type(fields_of_request) ~= "table" then
+    why = ("does not send its value, since %s a table such as { value = n }"):format(
+      operation.request and "its request does not return" or "it has no request that returns")
+  end
+  found.unsent[op.f] = why and ("operations.%s %s"):format(op.f, why)
+end
+
+--- The warnings of `check_request` since the last call.
+---@param workload table
+---@return string[]
+function mistakes.take_unsent(workload)
+  local found = found_in[workload]
+  if not found then
+    return {}
+  end
+  local unsent = found.unsent
+  found.unsent = {}
+  return lists.map(sorted.keys(unsent), function(name) return unsent[name] end)
 end
 
 --- Ends the command with an error of the workload.
