@@ -49,6 +49,8 @@ describe("an error", function()
     { "--nemesis", FAULT, 'return print, "on"', "begin must return a description, and then" },
     { "--nemesis", FAULT, 'return partition.open_window(cluster, { n0 = "n1" }, "apart")',
       "the links to cut must be a table" },
+    { "--nemesis", FAULT, 'return partition.open_window({ n0 = { "n1" } }, "apart")',
+      "a partition takes the cluster first" },
     { "--topology", "\n\n\n%s", 'require "hearsay.topolgy"', "module 'hearsay.topolgy' not" },
     { "--network", "\n\n\n%s", "return { regions = { 'a' }, nodes = function() a.b = 1 end }",
       "attempt to index" },
@@ -74,7 +76,7 @@ describe("an error", function()
     for _, command in ipairs({ "explore --seeds 2", "compare --seeds 1 --latency 0,1",
       "shrink" }) do
       local status, text = run(command, "--nemesis mine.lua")
-      assert.not_equal(0, status)
+      assert.equal(254, status, command)
       assert_quoted(text, "attempt to index")
     end
   end)
@@ -92,6 +94,14 @@ describe("a fault whose begin returns", function()
       .. "--time-limit 5 --nemesis mine.lua --nemesis-interval 1", { cwd = sh.folder })
     assert.equal(0, ran.status, ran.out)
     assert.matches("✔ VALID.*mine.lua: begin returned no description", ran.out)
+  end)
+
+  it("links whose receivers are not nodes gets a warning", function()
+    sh:write("mine.lua",
+      FAULT:format('return partition.open_window(cluster, { a = { "n1" } }, "")'))
+    local status, text = run("test --no-report", "--nemesis mine.lua")
+    assert.equal(0, status)
+    assert.matches("there is no node a.", (text:gsub("%s+", " ")), 1, true)
   end)
 
   it("only a description gets a warning", function()

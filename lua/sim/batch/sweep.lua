@@ -51,13 +51,13 @@ end
 ---@param tick? fun(done: integer) called at least five times a second, with the runs that are done
 function sweep.run(job, range, take, tick)
   local waiting, next_number, last_number, done = {}, range.first, range.first - 1, 0
-  local problem, failed_at, is_over
+  local problem, status, failed_at, is_over
 
   -- Hands over the outcomes that are next. With `has_gaps`, it gives up the runs that still go on.
   local function hand_over(has_gaps)
     while not is_over and (waiting[next_number] or has_gaps and next_number < last_number) do
       local outcome = waiting[next_number] or { is_slow = true }
-      problem = outcome.problem
+      problem, status = outcome.problem, outcome.status
       if not problem then
         take(next_number, outcome)
       end
@@ -117,7 +117,7 @@ function sweep.run(job, range, take, tick)
       or range.min_seconds and failed_at and machine.now() >= failed_at + GRACE
   end)
   hand_over(true)
-  failure.need(not problem, problem)
+  failure.need(not problem, problem, status)
 end
 
 return sweep

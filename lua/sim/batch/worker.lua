@@ -39,13 +39,13 @@ end
 
 -- Runs a test, and closes its world, since the next run may need its programs.
 local function run_once(task, describe, number, data)
-  local run, message = failure.catch(function()
+  local run, message, status = failure.catch(function()
     return failure.need(runner.run(describe(number),
       { on_start = task.on_start, without_spread = task.without_spread }))
   end)
   local _ <close> = run and run.world
   if not run then
-    return machine.wait(0) and { problem = message }
+    return machine.wait(0) and { problem = message, status = status }
       or { interrupted = true } -- while its nodes started
   end
   local ended_late = not machine.wait(0) or nil -- ^C may have struck its nodes or its checker
@@ -57,7 +57,7 @@ end
 
 --- @tparam string argument the job as JSON, see sim.batch.sweep
 -- @treturn function from a number to JSON: the outcome, with `command` and `interrupted`; or
---   `problem`, why it could not run
+--   `problem`, why it could not run, with the exit `status`
 return function(argument)
   local job, runs, seconds = json.decode(argument), 0, 0
   local task = require(job.task)

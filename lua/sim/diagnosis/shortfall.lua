@@ -33,7 +33,7 @@ local function why_idle(run, of)
     and not run.world:files(opts.nodes[1])[1] then
     return "the nodes have no disk"
   end
-  return fault.effect and fault.effect.idle or "it had no effect"
+  return fault.effect and fault.effect.idle or "its own count of effects is 0"
 end
 
 -- One warning names all idle faults.

@@ -2,6 +2,8 @@
 --- user's line. sim.nemesis.record describes those results.
 
 local failure = require "sim.base.failure"
+local lists = require "sim.base.lists"
+local sorted = require "hearsay.sorted"
 local user_code = require "sim.base.user_code"
 
 local own = {}
@@ -44,8 +46,9 @@ end
 ---@param text any
 ---@param finish any
 ---@param cut table?
+---@param ids string[] of the nodes
 ---@return string?
-local function why_doubtful(text, finish, cut)
+local function why_doubtful(text, finish, cut, ids)
   if finish and not is_text(text) then
     return "begin returned no description; return one before the function that ends the fault"
   elseif is_text(text) and not finish then
@@ -53,6 +56,9 @@ local function why_doubtful(text, finish, cut)
       .. "return the function that ends it too"
   elseif cut and cut[1] then
     return "a list of groups cuts no link; give a table from each receiver to a list of senders"
+  elseif cut and next(cut) and not lists.find(ids, function(id) return cut[id] end) then
+    return ("no receiver in the links to cut is a node: there is no node %s. If that is a "
+      .. "variable, put it in brackets, as in { [a] = { b } }"):format(sorted.keys(cut)[1])
   end
   return nil
 end
@@ -65,15 +71,15 @@ function own.checked(fault)
   if type(begin) ~= "function" then
     return fault
   end
-  function fault.begin(...)
-    local text, finish, silenced, cut, more = begin(...)
+  function fault.begin(cluster, ...)
+    local text, finish, silenced, cut, more = begin(cluster, ...)
     if type(text) == "function" and finish == nil then
       text, finish = nil, text
     end
     local why = why_unusable(text, finish, cut, more)
     failure.need(not why, why and user_code.at(begin, why), failure.BAD_OPTIONS)
     return is_text(text) and text or "the fault is on", user_code.keep_on_stack(finish), silenced,
-      cut, more, why_doubtful(text, finish, cut)
+      cut, more, why_doubtful(text, finish, cut, cluster.nodes)
   end
   return fault
 end

@@ -156,6 +156,9 @@ end
 
 -- Returns the function that heals the partition, and one that then counts the messages it has lost.
 local function cut_links(cluster, grudge)
+  if type(cluster) ~= "table" or not cluster.nodes then
+    error("a partition takes the cluster first, and then the links to cut", 0)
+  end
   local lost = 0
   if #cluster.nodes > partition.MANY and cluster.world.wall then -- real machines have no walls
     local numbers = lists.map(partition.walls(grudge, cluster.nodes), function(wall)
