@@ -575,6 +575,9 @@ end
 -- @treturn number seconds until it held
 -- @raise when it does not hold within the bound
 function Nodes:eventually(bound, holds)
+  if holds == nil then
+    error("nodes:eventually takes the seconds to wait, and then a function", 2)
+  end
   local start = self:now()
   local returned = try_condition(holds)
   while not returned[1] do

@@ -43,6 +43,7 @@ describe("an option without effect gets a warning, and the command works:", func
       .. "not broadcast",
     ["test " .. ECHO .. " --nodes a --node-count 1"] = "--nodes has no effect: --node-count names "
       .. "the nodes",
+    ["test " .. ECHO .. " --nodes 3"] = "--nodes 3 names one node; for 3 nodes use --node-count 3",
     ["challenge --json --seed 2"] = "--json and --seed have no effect: without a name, challenge "
       .. "only lists the challenges",
     ["topology ring --dot --json"] = "--json has no effect: --dot prints only the graph",

@@ -3,6 +3,7 @@
 local command_line = require "hearsay.command_line"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
+local format = require "sim.base.format"
 local graph = require "sim.graph"
 local kinds = require "sim.base.kinds"
 local limits = require "sim.options.limits"
@@ -86,7 +87,7 @@ local function refuse_option(flag, command, commands)
     return flags_of(commands.find(owner))[flag]
   end)
   if owners[1] then
-    refuse("%s is an option of %s; %s does not take it", flag, table.concat(owners, " and "),
+    refuse("%s is an option of %s; %s does not take it", flag, format.join(owners, " and "),
       command.name)
   end
   local meant = command_line.nearest(flag, sorted.keys(flags_of(command)))

@@ -142,6 +142,17 @@ function unused.warning(flags, why)
     flags[2] and "have" or "has", why))
 end
 
+-- In a spec, `nodes = 5` is a count, so users expect the same of --nodes.
+---@param opts sim.CommandLine
+---@return string?
+local function count_as_name(opts)
+  local run = opts.run
+  local count = run and lists.contains(opts.typed, "nodes") and not run.given["node-count"]
+    and tostring(run.given.nodes):match("^%d+$")
+  return count and ("warning: --nodes %s names one node; for %s nodes use --node-count %s")
+    :format(count, count, count) or nil
+end
+
 --- The warnings about a command line, once its program has been found.
 ---@param opts sim.CommandLine
 ---@param command sim.Command
@@ -154,9 +165,9 @@ function unused.of(opts, command)
       lists.add(flags_of, why, "--" .. name)
     end
   end
-  return lists.map(sorted.keys(flags_of), function(why)
+  return lists.append(lists.map(sorted.keys(flags_of), function(why)
     return unused.warning(flags_of[why], why)
-  end)
+  end), { count_as_name(opts) })
 end
 
 return unused

@@ -168,6 +168,11 @@ it("eventually does not blame the topology if its function returns nothing", fun
   assert.not_matches("topology", why)
 end)
 
+it("eventually names its arguments if it gets only a function", function()
+  local nodes = testing.start("challenges/echo_1.lua", { nodes = 1 })
+  assert.error_matches(function() nodes:eventually(print) end, "the seconds to wait, and then a")
+end)
+
 it("eventually notes that a failed assertion in its function ends the wait", function()
   local sh = dofile("tests/cli/shell.lua").open(finally)
   local spec = sh:write("early_spec.lua", [[it("fails", function()
