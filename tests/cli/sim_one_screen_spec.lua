@@ -193,6 +193,30 @@ describe("in a terminal", function()
       .. "broadcast_fire_and_forget.lua --node-count 2 --faults kill:n1@2-2.1 --rate 20" .. SHORT)))
   end)
 
+  describe("a star whose hub does not forward", function()
+    local HUB = WARNED:gsub("== 5", "== -1")
+      :gsub("ipairs%(node.peers%)", 'ipairs(node.id == "n0" and node.peers or { "n0" })')
+
+    it("has a timeline that names the hub, and no empty breakdown", function()
+      sh:write("hub.lua", HUB)
+      local screen = test("hub.lua --challenge 3e --node-count 5" .. SHORT)
+      assert.matches("s n0 gets it from n%d, but never sends it to n%d ", screen)
+      assert.matches("maximum stable latency [%d,]+ ms 2,000 ms too slow", screen)
+      assert.not_matches("a typical value", screen)
+    end)
+
+    it("does not meet the latency limits with its reply time, if no read succeeds", function()
+      sh:write("unread.lua", (HUB:gsub("messages = values", "messages = {}")))
+      local options = " unread.lua --node-count 5 --time-limit 1"
+      for _, screen in ipairs({ (test("--challenge 3e" .. options)),
+        flat(in_terminal("./sim challenge 3e unread.lua --seeds 1")) }) do
+        assert.matches("no read succeeded", screen)
+        assert.not_matches("1,000 ms", screen)
+        assert.not_matches("within the limits", screen)
+      end
+    end)
+  end)
+
   it("challenge gives the missed limit as its reason, and not a warning #full", function()
     sh:write("warned.lua", WARNED)
     local screen = flat(in_terminal("./sim challenge 3e warned.lua --seeds 1"))

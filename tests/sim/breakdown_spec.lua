@@ -90,6 +90,12 @@ describe("the messages of", function()
     end)
   end
 
+  it("echoes.lua are too many, in words that fit the table of saves", function()
+    local run = bench.run("tests/sim/costly/echoes.lua", SHORT)
+    run = require("sim.run.results").for_challenge(run, "3e")
+    assert.equal("too many", require("sim.report.overview").save(run, "3e").outcome)
+  end)
+
   it("echoes.lua are half sent back", function()
     local spread = spread_of("echoes.lua")
     assert.same({ new = 0.5, resent = 0, back = 0.5 }, shares(type_of(spread, "broadcast")))
@@ -101,6 +107,32 @@ describe("the messages of", function()
     assert.equal("ack", spread["message-types"][1].type)
     assert.is_true(type_of(spread, "ack").sent > 2 * type_of(spread, "batch").sent)
     assert.matches("No message of type ack brought a new value", text(breakdown.messages, spread))
+  end)
+
+  it("a node whose replies list the values that they confirm are not resent", function()
+    local spread = bench.valid([[
+local values = require("hearsay.seen").new()
+local function learn(value, from)
+  if not values:add(value) then return end
+  for _, peer in ipairs(node.peers) do
+    if peer ~= from then
+      node.after(peer == "n1" and 0.25 or 0, function()
+        node.rpc(peer, { type = "push", values = { value } })
+      end)
+    end
+  end
+end
+node.on("topology", function() return { type = "topology_ok" } end)
+node.on("broadcast", function(msg) learn(msg.body.message) return { type = "broadcast_ok" } end)
+node.on("push", function(msg)
+  learn(msg.body.values[1], msg.src)
+  return { type = "push_ok", confirmed = msg.body.values }
+end)
+node.on("read", function() return { type = "read_ok", messages = values } end)
+]], SHORT .. " --node-count 4").results.spread
+    assert.equal(0, type_of(spread, "push").resent)
+    assert.is_true(type_of(spread, "push").duplicate > 0)
+    assert.matches("push_ok +[%d,]+ +replies without new values", text(breakdown.messages, spread))
   end)
 
   it("endless_resend.lua are mostly resent, although their numbers look like values", function()

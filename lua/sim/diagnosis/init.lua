@@ -134,7 +134,7 @@ local function collect_warnings(run)
   local full_us = world:counts().journal_full_us
   if full_us then
     warnings.add(list, "journal", "messages.jsonl", full_us - start_us,
-      "it is full; later messages are left out, on the page too")
+      "it is full, so the report cannot show later messages. The totals still count them")
   end
 end
 

@@ -175,6 +175,35 @@ local function with_way(got, messages)
   return table.move(messages, first, #messages, #way + 1, way)
 end
 
+---@class sim.DeadEnd
+---@field arrival sim.Carrier the message that brought the value to a node
+---@field skipped string a node that lacks the value, and to which that node never sent it
+
+-- Finds where a value stopped that nobody tried to send towards a node. That is the nearest node
+-- upstream that got the value, or else the node that got it last. Returns nil for the origin.
+---@param run sim.Run
+---@param node string
+---@param got table<string, sim.Carrier|true>
+---@return sim.DeadEnd?
+local function dead_end_of(run, node, got)
+  for _, id in ipairs(upstream_of(run, node, got)) do
+    local arrivals = lists.map(journal_of(run).senders[id] or {}, function(src) return got[src] end)
+    if contains(arrivals, true) then
+      return nil
+    elseif arrivals[1] then
+      return { arrival = arrivals[1], skipped = id }
+    end
+  end
+  local last
+  for _, id in ipairs(run.opts.nodes) do
+    local arrival = got[id]
+    if type(arrival) == "table" and not (last and last.received_us > arrival.received_us) then
+      last = arrival
+    end
+  end
+  return last and { arrival = last, skipped = node }
+end
+
 ---@class sim.LossWay what the journal shows of a value that a node lacks
 ---@field origin string the node that got the value from a client
 ---@field got table<string, sim.Carrier|true> the first message with it that each node got
@@ -182,6 +211,7 @@ end
 ---@field tries sim.Carrier[] the messages to the node that did not arrive, before any arrival. If
 --- nobody sent the value to the node, they are those to the nearest node upstream
 ---@field is_unsent boolean? it is certain that no message to the node contains the value
+---@field dead_end sim.DeadEnd? where an unsent value stopped, if it left its origin
 ---@field has_carriers boolean? some message between nodes contains it
 
 -- Whether the journal has all messages of a run, with their fields. If it was full, somebody may
@@ -217,6 +247,7 @@ local function find_way(run, lost)
   end
   way.is_unsent = not arrival and #run.opts.nodes > 1
     and (way.has_carriers or can_follow(run) or not has_spoken(run, way.origin))
+  way.dead_end = way.is_unsent and dead_end_of(run, node, got) or nil
   return way
 end
 

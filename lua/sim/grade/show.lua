@@ -90,7 +90,7 @@ local function limits_table(result, style, width)
   for i, headings in ipairs(form.headings) do
     add(i == #form.headings and seed or "", headings)
   end
-  for i, row in ipairs(rows) do
+  for i, row in ipairs(lists.filter(rows, function(of) return of.limit end)) do
     local unit = style.is_terminal and row.unit or ""
     add(style.is_terminal and row.name or row.label, {
       (row.is_met and "" or terminal.signs(style).INVALID .. " ") .. row.value .. unit,

@@ -226,6 +226,13 @@ function challenges.latency_name(figures)
   return LATENCIES[figures.unit] or figures.unit
 end
 
+--- Whether the latency limits apply to a run's figures. If no read showed a value, the run has no
+--- stable latency, and its figures have the reply time instead.
+-- @tparam table figures see sim.run.results
+function challenges.has_latency(figures)
+  return figures.unit ~= "answer"
+end
+
 --- Says whether a run passes its challenge.
 -- @tparam table task of challenges.tasks
 -- @tparam table figures see sim.run.results
@@ -240,7 +247,7 @@ function challenges.judge(task, figures)
     local figure = figures[key]
     rows[i] = { key = key, label = label:format(figures.unit), value = text(figure), unit = unit,
       name = name:format(challenges.latency_name(figures)) }
-    if best then
+    if best and (key == "servers" or challenges.has_latency(figures)) then
       rows[i].limit, rows[i].published = format.whole(task.limits[key]), text(best[key])
       rows[i].is_met = figure < task.limits[key]
       is_passed = is_passed and rows[i].is_met
@@ -298,7 +305,7 @@ function challenges.missed(name, figures, opts)
     return {}
   end
   return lists.filter((select(2, challenges.judge(task, figures))), function(row)
-    return not row.is_met
+    return row.is_met == false
   end)
 end
 

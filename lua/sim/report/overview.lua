@@ -71,6 +71,10 @@ function overview.figures(run, challenge)
   end)
 end
 
+-- The last column of the table of saves has room for about a dozen letters.
+local SHORT_OUTCOMES = { ["too many messages"] = "too many",
+  ["too slow and too many messages"] = "over limits" }
+
 --- Sums up a run for the table of saves.
 ---@param run sim.Run
 ---@param challenge string? the challenge whose limits apply to the run
@@ -80,6 +84,7 @@ function overview.save(run, challenge)
   local outcome = assert(marks.word(verdict.valid)):lower()
   if found then
     outcome = timing.shortfall(found)
+    outcome = SHORT_OUTCOMES[outcome] or outcome
   elseif verdict.valid == true then
     outcome = verdict.mark == "VALID" and "passes" or "warning"
   end

@@ -67,7 +67,7 @@ local TIME_PARTS = {
     meaning = "After drops: the value was stuck in a node after messages were dropped." },
 }
 local EXAMPLES = { { "typical", "a typical value" }, { "slowest", "the slowest value" } }
-local STABLE_NOTE = "Stable latency can be lower: Maelstrom sees a delay only when a read misses."
+local STABLE_NOTE = "Stable latency can be below these totals, since reads only sample them."
 
 -- Rounds the total and its parts so that the printed parts add up to the printed total. The largest
 -- part takes the rounding error.
@@ -143,7 +143,7 @@ end
 -- Where the messages go ---------------------------------------------------------------------------
 
 local SENT = { key = "sent", heading = "sent", short = "sent" }
-local NEW = { key = "new", heading = "with a new value", short = "new value" }
+local NEW = { key = "new", heading = "new value", short = "new value" }
 local WASTES = {
   { key = "resent", heading = "resent", short = "resent",
     meaning = "Resent: the sender had already sent these values to that node." },

@@ -26,7 +26,7 @@ local verdicts = require "sim.show.verdict"
 ---@field cause string? a sentence about the known cause
 ---@field timeline sim.LossTimeline?
 ---@field blocks sim.EvidenceBlock[] the evidence that these do not cover
----@field is_too_slow boolean? the run missed a latency limit, and has no known cause
+---@field is_too_slow boolean? a breakdown can explain a missed latency limit
 ---@field sends_too_much boolean? the same for the limit on messages
 
 local explanation = {}
@@ -51,6 +51,14 @@ local function follows_from(row, known)
     or row.kind == incidents.label(known.incident)
     or row.kind == "no success" and row.brief ~= nil
     or row.kind == "node warnings" and known.incident.kind == "disconnected graph"
+end
+
+-- Whether even a typical value missed some nodes. Then there is no time to break down.
+---@param run sim.Run
+---@return boolean
+local function is_mostly_lost(run)
+  local delays = (run.results.spread or {})["time-breakdown"]
+  return delays ~= nil and delays.typical["missed-nodes"] > 0
 end
 
 ---@param rows sim.Row[]
@@ -83,7 +91,7 @@ function explanation.of(run, decision)
   local limits = not known and finding.first(decision.findings, "over the limits")
   if limits then
     local missed = limits.evidence.missed -- a run that was cut short for its messages has none
-    built.is_too_slow = missed and missed[#missed].key ~= "servers"
+    built.is_too_slow = missed and missed[#missed].key ~= "servers" and not is_mostly_lost(run)
     built.sends_too_much = not missed or missed[1].key == "servers"
   end
   return built

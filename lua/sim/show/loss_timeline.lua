@@ -125,6 +125,11 @@ local function add_way(run, lost, add)
   if tries[1] then
     add_tries(run, way, tries, add)
     holders[tries[#tries].src] = tries[#tries].sent_us
+  elseif way.dead_end then
+    local last = way.dead_end.arrival
+    add(last.received_us, "%s gets it from %s, but never sends it to %s", last.dest, last.src,
+      way.dead_end.skipped)
+    holders[last.dest] = last.received_us
   end
   if arrival then
     add(arrival.received_us, "%s gets a message with it from %s", read.node, arrival.src)

@@ -239,7 +239,7 @@ function spread.measure(run, chosen)
   end
   local picture = { loads = traffic.loads }
   local ways, untraced = arrivals.find(run, traffic, outages)
-  figures["message-types"] = message_types.count(run.world, ways and ways[1].mask)
+  figures["message-types"] = message_types.count(run.world, ways)
   if untraced == "values-not-found" and message_types.only_with_services(figures["message-types"])
   then
     untraced = "through-services"

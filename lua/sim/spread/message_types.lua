@@ -18,12 +18,36 @@ local function is_busier(a, b)
   return a.route < b.route
 end
 
+-- Counts the messages by type. An acknowledgement may list the values that it confirms, which is
+-- no delivery of them. So a field that never brought a node a new value is ignored in a reply, and
+-- does not make the messages of other types count as resent.
+---@param world hearsay.world.world
+---@param ways sim.spread.Way[]?
+---@return table[]? # see world:message_types
+local function classify(world, ways)
+  local rows = world:message_types(ways and ways[1].mask)
+  if not (rows and ways) then
+    return rows
+  end
+  local teachers = 0
+  for _, way in ipairs(ways) do
+    teachers = teachers | way.teachers
+  end
+  for at, row in ipairs(world:message_types(teachers) or {}) do
+    local is_acknowledgement = row.new == 0 and row.replies == row.delivered
+    if is_acknowledgement or row.without_values == rows[at].without_values then
+      rows[at] = row
+    end
+  end
+  return rows
+end
+
 --- Returns `message-types` for results.json, with the most frequent type first.
 ---@param world hearsay.world.world
----@param mask integer? the fields that hold values; nil if the values were not traced
+---@param ways sim.spread.Way[]? nil if the values were not traced
 ---@return table[]? # nil if the core ran out of memory
-function message_types.count(world, mask)
-  local counted = world:message_types(mask)
+function message_types.count(world, ways)
+  local counted = classify(world, ways)
   if not counted then
     return nil
   end

@@ -265,6 +265,8 @@ function headline.standing(run)
   end
   if not challenges.is_plain(run.opts) then
     return ("%s's limits do not apply to a run with faults"):format(run.challenge)
+  elseif not challenges.has_latency(run.details.figures) then
+    return nil
   end
   return ("within the limits of %s%s"):format(run.challenge,
     own_topology.warning(run) and ", but without using --topology " .. run.opts.topology or "")
