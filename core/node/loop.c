@@ -7,7 +7,8 @@
  *
  * Finally, it pauses its input while MANY_TASKS are unfinished and the callers of a lock or a group
  * commit wait for the processor (see handover.h). Every PAUSE_US it takes the lines up to the first
- * that starts another waiting task, so that replies and heartbeats still arrive. */
+ * that starts another waiting task, so that heartbeats still arrive. It does not pause while a
+ * request is open, since the reply would time out behind the unread lines. */
 #include "node/loop.h"
 
 #include "node/task.h"
@@ -27,7 +28,7 @@ static int64_t pause_until(const struct node *n, int64_t now_us, int64_t until_u
 
 static int is_overloaded(const struct node *n)
 {
-  return n->is_behind && n->busy_count >= MANY_TASKS;
+  return n->is_behind && n->busy_count >= MANY_TASKS && n->rpcs.count == 0;
 }
 
 static void refuse_clients_if(struct node *n, int refuses)

@@ -88,6 +88,33 @@ describe("an overloaded node", function()
     assert.equal(5000, select(2, ran.out:gsub("put_ok", "")), ran.err)
   end)
 
+  it("reads on while it waits for a reply, which may be behind the unread requests", function()
+    local ran = flood([[
+      local node = require "hearsay"
+      local lock, ended = require("hearsay.tasks").lock(), node.condition()
+      local received, is_open = 0, true
+      local function work() for _ = 1, 20000 do end end
+      local function finish()
+        is_open = false
+        ended:notify()
+      end
+      node.on_init(function()
+        node.spawn(lock.run, lock, node.sleep, 0)
+        for _ = 1, 2000 do node.spawn(function() while is_open do lock:run(work) end end) end
+        node.rpc("n1", { type = "ping" }, 8)
+        node.log("timed out after %d requests", received)
+        finish()
+      end)
+      node.on("put", function()
+        received = received + 1
+        if received == 10000 then finish() end
+        while is_open do ended:wait() end
+        return { type = "put_ok" }
+      end)]], 10000)
+    assert.equal(10000, select(2, ran.out:gsub("put_ok", "")), ran.err)
+    assert.is_nil(ran.err:match("timed out after %d%d?%d?%d? requests"), ran.err)
+  end)
+
   it("logs how many requests it drops at the end of its input #full", function()
     local ran = flood([[local node = require "hearsay"
       node.on("put", function() node.sleep(99) end)]], 3)
