@@ -197,7 +197,7 @@ end
 
 --- Writes a line to standard error, with the time and the node's id. Like `print`, it shows a
 -- table's contents with sorted keys, up to about 1,000 bytes, unless the table has `__tostring`.
--- A table inside it with your own `__tostring` stays closed. For the address, use `tostring`.
+-- A table inside it with your own `__tostring` shows that text. For the address, use `tostring`.
 -- @tparam string format see string.format; plain text if there are no other arguments
 -- @param ... values for the format; any further ones follow, as with print
 function node.log(format, ...)
