@@ -108,8 +108,9 @@ describe("a starter in Lua whose TODOs are done as they are worded", function()
         return real.rpc(real.ids[1], msg.body)
       end)
     end }]] }
-  local COPY = { "node.on", [[local store = {}
+  local COPY = { "node.on", [[local store, highest = {}, 0
     local function put(body)
+      highest = math.max(highest, tonumber(body.stamp:match("%%d+")))
       for key, value in pairs(body.writes) do
         if not store[key] or store[key].stamp <= body.stamp then
           store[key] = { stamp = body.stamp, value = value }
@@ -119,7 +120,7 @@ describe("a starter in Lua whose TODOs are done as they are worded", function()
     end
     node.on("copy", function(msg) return put(msg.body) end) %0]],
     "  for _, operation", [[local body = { type = "copy", writes = {},
-      stamp = ("%%020.6f %%s"):format(node.now(), node.id) } %0]],
+      stamp = ("%%020d %%s"):format(highest + 1, node.id) } %0]],
     "node.log[^\n]*", [[local key = tostring(operation[2])
       if operation[1] == "w" then body.writes[key] = operation[3] put(body)
       else operation[3] = store[key] and store[key].value or json.null end]],

@@ -58,8 +58,8 @@ local STAR = "the suggested grid has too many hops. Use a star: the first node h
 local FORWARD = "the nodes must agree. The simplest way: only the first node keeps data. The "
   .. "other passes each request on to it, and returns its reply."
 local COPY = "the other node needs the writes too. Send those of a transaction in one message, and "
-  .. "repeat it until it is answered. Stamp them with the time and the node's id, and keep for "
-  .. "each key the write with the highest stamp."
+  .. "repeat it until it is answered. Stamp them with a number above all that the node has seen, "
+  .. "and with its id. Keep for each key the write with the highest stamp."
 local NEXT_STEPS = {
   ["3d"] = STAR, ["3e"] = STAR,
   ["5b"] = FORWARD, ["5c"] = FORWARD, ["txn-list-append"] = FORWARD,
