@@ -193,6 +193,13 @@ describe("in a terminal", function()
       .. "broadcast_fire_and_forget.lua --node-count 2 --faults kill:n1@2-2.1 --rate 20" .. SHORT)))
   end)
 
+  it("the timeline shows the outage in which the value was missed, and no later kill", function()
+    local screen = test(BROKEN .. "broadcast_fire_and_forget.lua --node-count 2 --rate 20 "
+      .. "--faults kill:n1@0-1,kill:n1@2-2.1" .. SHORT)
+    assert.matches("0.000 s n1 is killed .* n1 is down and misses it 1.000 s n1 restarts ", screen)
+    assert.not_matches("loses its memory", screen)
+  end)
+
   describe("a star whose hub does not forward", function()
     local HUB = WARNED:gsub("== 5", "== -1")
       :gsub("ipairs%(node.peers%)", 'ipairs(node.id == "n0" and node.peers or { "n0" })')

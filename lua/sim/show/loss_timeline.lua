@@ -56,15 +56,18 @@ local function fate_of(tries)
   return #tries == 1 and "it does not arrive" or "none arrives"
 end
 
--- Adds the start and the end of the partition that dropped a message.
+-- Adds the start and the end of the partition or the outage in which a message was dropped.
 ---@param run sim.Run
 ---@param message sim.Carrier
 ---@param add sim.AddLossEvent
-local function add_partition(run, message, add)
+local function add_fault(run, message, add)
   local window = dropping_fault(run, message)
   if window and message.drop.reason == "partition" then
     add(window.from_us, "a partition separates %s from %s", message.src, message.dest)
     add(faults.end_us(window), "the partition heals")
+  elseif window and message.drop.reason == "receiver-down" and not window.absences then
+    add(window.from_us, "%s is killed", message.dest)
+    add(faults.end_us(window), "%s restarts", message.dest)
   end
 end
 
@@ -80,7 +83,7 @@ local function add_tries(run, way, all, add)
   if type(received) == "table" then
     add(received.received_us, "%s gets it from %s", last.src, received.src)
   end
-  add_partition(run, last, add)
+  add_fault(run, last, add)
   if tries[2] then
     add(tries[1].sent_us, "%s sends it to %s", last.src, last.dest)
     add(last.sent_us, "%s sends it for the %s %stime; %s", last.src, ordinal(#tries),
@@ -134,7 +137,7 @@ local function add_way(run, lost, add)
   if arrival then
     add(arrival.received_us, "%s gets a message with it from %s", read.node, arrival.src)
     holders = { [read.node] = arrival.received_us }
-  elseif not tries[1] or tries[#tries].drop and tries[#tries].drop.reason == "receiver-down" then
+  elseif not tries[1] then
     holders[read.node] = known_us
   end
   for _, node in ipairs(run.opts.nodes) do
