@@ -156,7 +156,7 @@ local function details(result, style, is_alone)
     say("Simulator limit: " .. notice)
   end
   if not result.cannot_judge then
-    table.insert(lines, summary(result, signs))
+    say(summary(result, signs))
   end
   if result.is_passed and result.skipped then
     say(("The time ended before %s; --for SECONDS gives it more."):format(

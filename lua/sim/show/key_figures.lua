@@ -27,7 +27,8 @@ end
 local function line_of(page, name, value, limit)
   local cell = page.width < 70 and NARROW_CELL or CELL
   local room = math.min(NAME, page.width - 2 - 2 * cell)
-  return format.pad(format.cut(name, room), room) .. format.pad_left(value, cell)
+  local label = format.cut(name, room) -- a wide value takes the spaces after it
+  return label .. " " .. format.pad_left(value, room + cell - format.columns(label) - 1)
     .. (limit and format.pad_left(limit, cell) or "")
 end
 
