@@ -136,6 +136,8 @@ describe("a table of neighbours", function()
     { "node,neighbours\nn0,n1,n2\nn1,n2;n3\n", "n0-n1 n0-n2 n1-n2 n1-n3", NOTE },
     { 'My graph,\nneighbors,node\n"n1,n2",n0\n', "n0-n1 n0-n2", NOTE },
     { "source,target,connections\nn0,n1,7\n", "n0-n1", "" },
+    { "node,neighbors,latency\n0,1,5\n1,2,10\n", "0-1:5 1-2:10", "latency" },
+    { "id,node,neighbors\n1,a,b\n2,b,c\n", "a-b b-c", NOTE },
     { "id,neighbor 1,neighbor 2\n0,1,2\n1,2,\n", "0-1 0-2 1-2", NOTE },
     { "node,links\nn0,\"['n1', 'n2']\"\nn1,[]\n", "n0-n1 n0-n2", NOTE },
     { 'name,connected to\nNew York,"Los Angeles, Rome"\nRome,New York\n',
@@ -146,7 +148,7 @@ end)
 describe("a name", function()
   for text, message in pairs({
     ['source,target\nn0,"n1,n2"\n'] = 'line 2: "n1,n2" seems to be several nodes',
-    ["a b, c\na c\nb c\n"] = 'line 1: "a b" seems to be several nodes',
+    ["n0 n1, n2\nn0 n2\n"] = 'line 1: "n0 n1" seems to be several nodes',
     ["n0-n1 n1-n2\n"] = 'line 1: "n0-n1" seems to be several nodes',
     ["n0: n1(10)\n"] = "seems to be a node with a latency",
     ["(n0, n1)\n"] = "half a pair of brackets",
@@ -167,6 +169,15 @@ describe("a name", function()
     { "| from | to |\n|---|---|\n| n0 | n1 |\n", "n0-n1", "" },
     { "node1,node2,latency\nnode1,node3,5\n", "node1-node3:5", "" },
   })
+
+  it("whose words are other nodes gets a warning", function()
+    assert.equal('line 2: "db backup" is read as one node',
+      parse("source,target\ndb,db backup\ndb,web\nweb,backup\n").warning)
+  end)
+
+  it("that numbers a link is no node", function()
+    assert.is_nil((parse("id,peer 1,peer 2\n1,a,b\n2,b,c\n3,c,a\n")))
+  end)
 
   it("such as node1 is not taken for a heading", function()
     local text = "node1 node2\nnode2 node3\n"

@@ -25,9 +25,12 @@ local function why_no_name(name, is_node)
   return nil
 end
 
---- Raises a failure that names the first line with such a name.
+--- Raises a failure that names the first line with such a name. A name of plain words, such as
+--- "db backup" beside the nodes db and backup, may be meant, so it only gets a warning.
 ---@param edges sim.graph.Edge[]
-function misreads.refuse(edges)
+---@return string? warning
+function misreads.check(edges)
+  local warning
   local is_source, is_target, is_checked = {}, {}, {}
   for _, edge in ipairs(edges) do
     is_source[edge.from], is_target[edge.to] = true, true
@@ -42,12 +45,15 @@ function misreads.refuse(edges)
   for _, edge in ipairs(edges) do
     for _, name in ipairs({ edge.from, edge.to }) do
       local why = not is_checked[name] and name:find("[^%w_]") and why_no_name(name, is_node)
-      if why then
+      if why and name:find("^%w+ [%w ]+$") and not name:find("%f[%w]n%d+%f[%W]") then
+        warning = warning or ('line %d: "%s" is read as one node'):format(edge.line, name)
+      elseif why then
         failure.raise(('line %d: "%s" %s'):format(edge.line, rows_of.shown(name), why))
       end
       is_checked[name] = true
     end
   end
+  return warning
 end
 
 return misreads

@@ -5,6 +5,7 @@
 
 local edge_list = require "hearsay.internal.graph_file.edge_list"
 local failure = require "hearsay.internal.failure"
+local latencies = require "hearsay.internal.graph_file.latencies"
 local lists = require "hearsay.internal.lists"
 
 local neighbour_table = {}
@@ -31,7 +32,7 @@ local function find_header(rows)
     for place, cell in ipairs(rows[row].cells) do
       local heading = cell:lower():gsub("%W", "")
       if lists.contains(NODE_HEADINGS, heading) then
-        node = node or place
+        node = (not node or heading == "node") and place or node
       elseif lists.contains(LIST_HEADINGS, heading) then
         has_list = true
         table.insert(neighbours, place)
@@ -40,6 +41,7 @@ local function find_header(rows)
       end
     end
     local is_edge_list = edge_list.names_both_ends(rows[row].cells) and not neighbours[2]
+      or lists.filter(rows[row].cells, latencies.meaning)[1] ~= nil -- each row has one latency
     if node and not is_edge_list and (has_list or neighbours[2]) then
       return { row = row, width = #rows[row].cells, node = node, neighbours = neighbours }
     end
@@ -91,6 +93,10 @@ function neighbour_table.read(rows)
     for k = 2, #names do
       table.insert(edges, { from = names[1], to = names[k], line = line })
     end
+  end
+  if header.neighbours[2] and not lists.filter(edges, function(e) return has_row[e.to] end)[1]
+    and rows[header.row].cells[header.node]:lower() == "id" then
+    return nil -- its first column numbers the links
   end
   return { nodes = nodes, edges = edges,
     notes = { "read as a table of nodes and their neighbours" } }
