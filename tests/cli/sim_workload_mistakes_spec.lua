@@ -97,7 +97,8 @@ describe("a workload's mistake", function()
       assert.equal(0, status)
       assert.matches("! WARNING .*" .. shown, text)
     end
-    for _, fields in ipairs({ "errors = {}", "errors = 0", "valid = true" }) do
+    for _, fields in ipairs({ "errors = {}", "errors = 0", "errors = { timeouts = 0 }",
+      "valid = true" }) do
       assert.matches("✔ VALID", select(2, run(
         ('w.check = function() return { ["valid?"] = true, %s } end'):format(fields))))
     end

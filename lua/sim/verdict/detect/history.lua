@@ -29,10 +29,12 @@ local function contradicting_field(result)
   end
   return lists.find({ "errors", "error" }, function(name)
     local field = result[name]
-    if type(field) == "table" then
-      return next(field) ~= nil
+    for _, entry in pairs(type(field) == "table" and field or { field }) do
+      if entry and entry ~= 0 and entry ~= "" and entry ~= json.null then -- it may be a count
+        return true
+      end
     end
-    return field and field ~= 0 and field ~= "" and field ~= json.null
+    return false
   end)
 end
 
