@@ -575,7 +575,7 @@ end
 -- @treturn number seconds until it held
 -- @raise when it does not hold within the bound
 function Nodes:eventually(bound, holds)
-  if holds == nil then
+  if type(holds) ~= "function" and type(holds) ~= "table" then
     error("nodes:eventually takes the seconds to wait, and then a function", 2)
   end
   local start = self:now()

@@ -171,6 +171,7 @@ end)
 it("eventually names its arguments if it gets only a function", function()
   local nodes = testing.start("challenges/echo_1.lua", { nodes = 1 })
   assert.error_matches(function() nodes:eventually(print) end, "the seconds to wait, and then a")
+  assert.error_matches(function() nodes:eventually(print, 1) end, "the seconds to wait, and then a")
 end)
 
 it("eventually notes that a failed assertion in its function ends the wait", function()
