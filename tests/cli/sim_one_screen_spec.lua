@@ -200,6 +200,22 @@ describe("in a terminal", function()
     assert.not_matches("loses its memory", screen)
   end)
 
+  it("the timeline of a dropped value stays beside an unrelated error, which is not cut", function()
+    sh:write("both.lua", WARNED:gsub("== 5", "== -1") .. "\nnode.after(1, function() "
+      .. 'local a_rather_long_name, another_rather_long_name = 1, 2 error("the end") end)')
+    local screen = test("both.lua --node-count 2 --faults partition:n1@0-3" .. SHORT)
+    assert.matches('error%("the end"%) end%).* the partition drops it', screen)
+  end)
+
+  it("the timeline shows each partition that dropped a retry", function()
+    sh:write("retry.lua", WARNED:gsub('node.send%(id, (%b{})%) end', [[node.spawn(function()
+      for _ = 1, 3 do if node.rpc(id, %1, 2) then return end end end) end]])
+      :gsub('node.send%(msg.src, (%b{})%)', "return %1"):gsub("== 5", "== -1"))
+    assert.matches("0.000 s a partition separates .* 1.900 s a partition separates ",
+      (test("retry.lua --node-count 2 --time-limit 8 "
+        .. "--faults partition:n1@0-1.8,partition:n1@1.9-8")))
+  end)
+
   describe("a star whose hub does not forward", function()
     local HUB = WARNED:gsub("== 5", "== -1")
       :gsub("ipairs%(node.peers%)", 'ipairs(node.id == "n0" and node.peers or { "n0" })')

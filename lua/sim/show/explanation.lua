@@ -32,6 +32,7 @@ local verdicts = require "sim.show.verdict"
 local explanation = {}
 
 local HANG = "  " -- before the further lines of a block
+local SOURCE_ROWS = 3 -- of one quoted line
 local COLORS = { limit = "UNKNOWN", warning = "UNKNOWN", error = "INVALID" } -- of a label
 
 -- Whether a row is about a value that a read lacks, see sim.checkers.set_full.
@@ -82,8 +83,10 @@ function explanation.of(run, decision)
       known.incident.node)
   end
   for _, rows in ipairs(verdicts.blocks(run, decision)) do
-    if not known and not built.timeline and is_lost_value(rows[1]) then
-      built.timeline = loss_timeline.of(run, rows[1].case)
+    local timeline = not built.timeline and is_lost_value(rows[1])
+      and loss_timeline.of(run, rows[1].case)
+    if timeline and (not known or timeline.has_drop) then -- a drop is a cause of its own
+      built.timeline = timeline
     elseif not (known and follows_from(rows[1], known)) then
       table.insert(built.blocks, block_of(rows, run.store))
     end
@@ -116,9 +119,14 @@ end
 ---@param indent integer the column at which the headline begins
 ---@return string[]
 function explanation.cause(explained, width, indent)
-  local lines = lists.map(explained.source, function(line)
-    return format.cut("   " .. line:gsub("^%S+:(%d+ | )", "%1"), width)
-  end)
+  local lines = {}
+  for _, quoted in ipairs(explained.source) do
+    local line = quoted:gsub("^%S+:(%d+ | )", "%1")
+    local fits = format.columns(line) <= width - 3 -- wrapping would lose its indentation
+    for _, part in ipairs(fits and { line } or pages.wrap(line, width - 3, SOURCE_ROWS)) do
+      table.insert(lines, "   " .. part)
+    end
+  end
   for _, line in ipairs(pages.wrap(explained.cause or "", width - indent)) do
     table.insert(lines, (" "):rep(indent) .. line)
   end

@@ -17,6 +17,7 @@ local terminal = require "cli.terminal"
 ---@class sim.LossTimeline
 ---@field title string
 ---@field events sim.LossEvent[]
+---@field has_drop boolean whether the network dropped the last message with the value
 
 ---@alias sim.AddLossEvent fun(time_us: integer, text: string, ...: any)
 
@@ -84,6 +85,9 @@ local function add_tries(run, way, all, add)
     add(received.received_us, "%s gets it from %s", last.src, received.src)
   end
   add_fault(run, last, add)
+  if dropping_fault(run, tries[1]) ~= dropping_fault(run, last) then
+    add_fault(run, tries[1], add)
+  end
   if tries[2] then
     add(tries[1].sent_us, "%s sends it to %s", last.src, last.dest)
     add(last.sent_us, "%s sends it for the %s %stime; %s", last.src, ordinal(#tries),
@@ -118,11 +122,11 @@ end
 -- Adds what the messages and the faults show. Returns the end of the title.
 ---@param run sim.Run
 ---@param lost table
+---@param way sim.LossWay
 ---@param add sim.AddLossEvent
 ---@return string?
-local function add_way(run, lost, add)
+local function add_way(run, lost, way, add)
   local read, known_us = lost["last-absent"], lost.known.time // 1000
-  local way = losses.way(run, lost)
   local arrival, tries = way.arrival, way.tries
   local holders = { [way.origin] = known_us } -- nodes whose end matters, with the time since when
   if tries[1] then
@@ -185,7 +189,13 @@ function loss_timeline.of(run, lost)
   if seen and seen.node == read.node and seen.index > known.index then
     add(seen.time // 1000, "a read at %s still shows it", seen.node)
   end
-  local ending = add_way(run, lost, add)
+  local way = losses.way(run, lost)
+  local ending
+  if (run.results.spread or {}).untraced and (way.arrival or way.tries[1] or way.dead_end) then
+    add_stops(run, read.node, known.time // 1000, add) -- some other number only equals the value
+  else
+    ending = add_way(run, lost, way, add)
+  end
   local op = lists.find(run.history, function(of) return of.invoke_index == read.index end)
   add(read.time // 1000, "%s read at %s does not have it", op and op.final and "the final" or "a",
     read.node)
@@ -194,8 +204,9 @@ function loss_timeline.of(run, lost)
   table.sort(events, function(a, b)
     return a.time_us < b.time_us or a.time_us == b.time_us and order[a] < order[b]
   end)
-  return { events = events, title = format.clean(("For example, value %s %s:"):format(
-    format.short(lost.element), ending or ("is missing at " .. read.node))) }
+  return { events = events, has_drop = way.tries[1] ~= nil and way.tries[#way.tries].drop ~= nil,
+    title = format.clean(("For example, value %s %s:"):format(format.short(lost.element),
+      ending or ("is missing at " .. read.node))) }
 end
 
 --- Returns the lines of a timeline.
