@@ -51,6 +51,8 @@ describe("an error", function()
       "the links to cut must be a table" },
     { "--nemesis", FAULT, 'return partition.open_window({ n0 = { "n1" } }, "apart")',
       "a partition takes the cluster first" },
+    { "--nemesis", FAULT, 'return partition.open_window(cluster, { n0 = { n1 = true } }, "apart")',
+      "the links to cut must be a table" },
     { "--topology", "\n\n\n%s", 'require "hearsay.topolgy"', "module 'hearsay.topolgy' not" },
     { "--network", "\n\n\n%s", "return { regions = { 'a' }, nodes = function() a.b = 1 end }",
       "attempt to index" },

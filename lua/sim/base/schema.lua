@@ -8,10 +8,12 @@
 -- one.
 -- @module sim.base.schema
 
+local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
+local user_code = require "sim.base.user_code"
 local value = require "sim.base.value"
 
 local schema = {}
@@ -24,6 +26,17 @@ local makes = setmetatable({}, { __mode = "k" })
 local function made(words, check, fields)
   makes[check] = { words = words, fields = fields }
   return check
+end
+
+-- Returns the argument of a builder if it is a schema. In place of anything else it returns a
+-- schema that fails at its first use, and names the line that called the builder.
+local function usable(given)
+  if type(given) == "function" or type(given) == "table" and getmetatable(given) then
+    return given
+  end
+  local mistake = ("expected a schema such as schema.integer, got %s"):format(type(given))
+  mistake = user_code.explain(debug.traceback(mistake)) or mistake
+  return function() failure.raise(mistake, failure.BAD_OPTIONS) end
 end
 
 --- Says in a few words what a schema accepts, for the manual.
@@ -111,6 +124,7 @@ end
 -- @tparam function item
 -- @treturn function
 function schema.list(item)
+  item = usable(item)
   return made(function() return "list of " .. schema.describe(item) end, function(v, path)
     if v == json.null then
       return nil, json.array({})
@@ -146,6 +160,12 @@ end
 -- @treturn function
 function schema.object(fields, optional, others)
   local names = sorted.keys(fields)
+  for _, name in ipairs(names) do
+    if type(fields[name]) == "string" then -- as in the declarations of node.on
+      fields[name] = usable(fields[name])
+    end
+  end
+  others = others and usable(others)
   local function describe()
     return others and not names[1] and "map from key to " .. schema.describe(others) or "object"
   end

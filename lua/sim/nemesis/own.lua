@@ -32,7 +32,7 @@ local function why_unusable(text, finish, cut, more)
       .. "returned %s and %s"):format(type(text), type(finish))
   end
   for _, senders in pairs(type(cut) == "table" and cut or { cut or nil }) do
-    if type(senders) ~= "table" then
+    if type(senders) ~= "table" or type(next(senders)) == "string" then
       return "the links to cut must be a table from each receiver to a list of senders"
     end
   end

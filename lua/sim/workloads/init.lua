@@ -225,6 +225,9 @@ end
 -- @tparam random random
 -- @treturn function
 function workloads.deck(items, random)
+  if not random then
+    error("deck takes the items, and then the generator's random stream", 2)
+  end
   local rest = {}
   return function()
     rest = rest[1] and rest or random:shuffle({ table.unpack(items) })

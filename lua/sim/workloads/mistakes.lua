@@ -159,6 +159,9 @@ function mistakes.inspect(workload, path)
     check_fields(workload.replies[name], "replies." .. name)
   end
   local operations = type(workload.operations) == "table" and workload.operations or {}
+  if operations[1] ~= nil and type(operations[1]) ~= "table" then
+    error("operations is a list; expected a table for each name, as in { read = {} }", 0)
+  end
   for _, name in ipairs(names_in(operations)) do
     inspect_operation(name, operations[name], found)
   end
