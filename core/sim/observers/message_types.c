@@ -103,9 +103,11 @@ static struct message_pattern *pattern_of(struct message_types *t, struct messag
   const struct copy_history *histories = (const void *)c->histories.data;
   const size_t count = c->histories.length / sizeof *histories;
   uint64_t key = (uint64_t)(uintptr_t)type ^ (uint64_t)c->fields_added << 48;
-  for (const struct copy_history *h = histories; h < histories + count; h++) /* in any order */
+  for (size_t i = 0; i < count; i++) { /* in any order */
+    const struct copy_history *h = &histories[i];
     key += hash_u64(hash_u64((uint64_t)h->field << 32 | h->held) ^
                     ((uint64_t)h->delivered << 32 | h->received));
+  }
   struct message_pattern *p = map_get(&t->by_pattern, key);
   if (p != NULL)
     return p;
