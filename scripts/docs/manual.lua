@@ -1,14 +1,14 @@
 --- The parts of the manual that are made from the simulator's own records. In a page, such a part
 --- stands between `<!-- make docs: NAME -->` and `<!-- end -->`. An argument may follow the name.
 
-local checks = require "sim.run.settle.checks"
+local checks = require "sim.run.recovery.checks"
 local faults = require "sim.nemesis.faults"
 local linux = require "docs.linux"
 local lists = require "sim.base.lists"
 local messages = require "docs.messages"
 local options = require "docs.options"
 local pages = require "sim.cli.manual"
-local styles = require "docs.styles"
+local styles = require "docs.strategies"
 local verdicts = require "docs.verdicts"
 
 local DRAWN = { ["by the adversary"] = "only in runs that aim at single messages (`--adversary`)" }

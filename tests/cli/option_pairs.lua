@@ -15,7 +15,7 @@ local main = require "sim.main"
 local option_table = require "sim.options.table"
 local printer = require "sim.options.printer"
 local runner = require "sim.run.runner"
-local survey = require "sim.survey"
+local calibration = require "sim.calibration"
 local system = require "sim.base.system"
 
 local ECHO = "challenges/echo_1.lua --time-limit 1"
@@ -83,7 +83,7 @@ local function spy(module, runs_of)
   end
 end
 spy(runner, function(run) return { run } end)
-spy(survey, function(run) return { run } end)
+spy(calibration, function(run) return { run } end)
 spy(batch, function(runs) return runs end)
 
 local wait = machine.wait

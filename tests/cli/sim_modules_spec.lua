@@ -14,7 +14,7 @@ describe("a test of a script", function()
     assert.equal(0, ran.status, ran.err)
     assert.matches(" sim.checkers.echo ", ran.err, 1, true)
     for _, name in ipairs({ "run.servers", "server.file", "program.languages",
-      "program.find.search", "shrink", "survey",
+      "program.find.search", "shrink", "calibration",
       "checkers.txn", "checkers.linearizable", "checkers.kafka", "checkers.set_full", "explore",
       "cli.help" }) do
       assert.not_matches(" sim." .. name .. " ", ran.err, 1, true)

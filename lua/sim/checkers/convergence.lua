@@ -1,5 +1,5 @@
 --- The checker of --converge: reports where the data of the nodes differ after a run, see
--- sim.run.settle.converge.
+-- sim.run.recovery.converge.
 -- @module sim.checkers.convergence
 
 local examples = require "sim.base.examples"

@@ -1,14 +1,14 @@
 --- `./sim explore`: searches many seeds for a run that fails, shrinks it and tells its story. The
--- parts are in lua/sim/explore, lua/sim/survey and lua/sim/shrink.
+-- parts are in lua/sim/explore, lua/sim/calibration and lua/sim/shrink.
 -- @module sim.commands.explore
 
 local after_search = require "sim.grade.after_search"
 local challenges = require "sim.options.challenges"
-local clock = require "sim.survey.clock"
+local clock = require "sim.calibration.clock"
 local ci = require "sim.ci"
 local ci_search = require "sim.ci.search"
 local clone = require "sim.program.clone"
-local dealer = require "sim.explore.dealer"
+local schedule = require "sim.explore.schedule"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local faults = require "sim.nemesis.faults"
@@ -28,10 +28,10 @@ local screen = require "sim.explore.screen"
 local shrinker = require "sim.shrink"
 local shrunk = require "sim.show.shrunk"
 local smallest = require "sim.explore.smallest"
-local survey = require "sim.survey"
+local calibration = require "sim.calibration"
 local sweep = require "sim.batch.sweep"
 local totals_of = require "sim.explore.totals"
-local traits_of = require "sim.survey.traits"
+local traits_of = require "sim.calibration.traits"
 local verdicts = require "sim.show.verdict"
 
 local SEEDS, ENDLESS = 1000, 10000000 -- by default, and with only --for
@@ -188,7 +188,7 @@ local function add_challenge(totals, opts, range, plan, shown)
 end
 
 local function origin_of(plan, seed)
-  local deal = dealer.deal(plan, seed)
+  local deal = schedule.deal(plan, seed)
   return { style = deal.style.name, item = deal.style.item and deal.style.item(plan, deal.turn) }
 end
 
@@ -197,7 +197,7 @@ local function run(opts)
   local range, plan = range_of(opts), plans.new(opts.run, opts, task and challenges.describe(task))
   local shown <close> = progress.eager("seeds", range.count ~= ENDLESS and range.count or nil,
     range.deadline)
-  plan.traits = survey.run(plans.surveyed(plan, opts.run),
+  plan.traits = calibration.run(plans.surveyed(plan, opts.run),
     range.first_grace and (machine.now() + range.deadline) / 2 or range.deadline,
     function() shown:step(0) end)
   local unsupported = plan.traits.unsupported

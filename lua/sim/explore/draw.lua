@@ -1,8 +1,8 @@
 --- Draws the run of a seed: its style's options, and those that all seeds have. The run depends on
 --- nothing but the seed and the plan.
 
-local clock = require "sim.survey.clock"
-local dealer = require "sim.explore.dealer"
+local clock = require "sim.calibration.clock"
+local schedule = require "sim.explore.schedule"
 local description = require "sim.options.description"
 local lists = require "sim.base.lists"
 local plans = require "sim.explore.plan"
@@ -85,7 +85,7 @@ end
 ---@param plan sim.Plan
 ---@return sim.Description
 return function(opts, seed, plan)
-  local deal, traits = dealer.deal(plan, seed), plan.traits
+  local deal, traits = schedule.deal(plan, seed), plan.traits
   local style = deal.style
   seed = deal.seed or seed
   local args, has_disk = draw_arguments(seed, traits, style.is_scheduled == true)

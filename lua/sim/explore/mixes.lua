@@ -1,7 +1,7 @@
 --- What the styles share whose faults come at random times: their nodes, network and load, and the
 --- choice of a few faults.
 
-local clock = require "sim.survey.clock"
+local clock = require "sim.calibration.clock"
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 local loads = require "sim.explore.loads"

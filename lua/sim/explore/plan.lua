@@ -179,7 +179,7 @@ local function plan_faults(opts, wishes)
   return lists.map(names, function(name) return plan_fault(name, opts, wishes) end)
 end
 
---- Makes the plan of a search. The caller adds `traits`, see sim.survey. Raises a
+--- Makes the plan of a search. The caller adds `traits`, see sim.calibration. Raises a
 --- failure if a run cannot have a fault that is asked for.
 ---@param opts sim.Description what the user gave
 ---@param wanted {also: string[], without: string[], asked: table?, challenge: string?} faults;

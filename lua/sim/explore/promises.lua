@@ -2,7 +2,7 @@
 --- seed runs.
 
 local checklist = require "sim.explore.checklist"
-local dealer = require "sim.explore.dealer"
+local schedule = require "sim.explore.schedule"
 local lists = require "sim.base.lists"
 local plans = require "sim.explore.plan"
 local sources = require "sim.nemesis.sources"
@@ -45,7 +45,7 @@ end
 ---@return sim.Promises
 return function(plan, opts)
   local left_out, styles, cells = plans.left_out(plan), {}, {}
-  for i, seat in ipairs(dealer.seats(plan)) do
+  for i, seat in ipairs(schedule.seats(plan)) do
     styles[i] = { name = seat.style.name, seeds = 0, ["why-off"] = seat.why_off or seat.conflict }
     if seat.conflict and not seat.why_off then
       table.insert(left_out, { name = seat.style.noun or seat.style.name, why = seat.conflict })

@@ -1,7 +1,7 @@
 --- The task of a search, see sim.batch.worker: it draws the run of a seed, and sums it up.
 
 local cells = require "sim.verdict.cells"
-local dealer = require "sim.explore.dealer"
+local schedule = require "sim.explore.schedule"
 local decide = require "sim.verdict.decide"
 local draw = require "sim.explore.draw"
 local finding = require "sim.verdict.finding"
@@ -16,7 +16,7 @@ local printer = require "sim.options.printer"
 local provenance = require "sim.run.provenance"
 local repetition = require "sim.run.repetition"
 local reruns = require "sim.run.reruns"
-local scales = require "sim.survey.scales"
+local scales = require "sim.calibration.scales"
 local timeline = require "sim.record.timeline"
 local unused = require "sim.options.unused"
 local verdicts = require "sim.show.verdict"
@@ -53,7 +53,7 @@ local has_reviewed = {} ---@type table<string, boolean> by kind
 ---@param plan sim.Plan
 ---@return sim.Description
 local function vary(opts, seed, plan)
-  search, style = plan, dealer.deal(plan, seed).style
+  search, style = plan, schedule.deal(plan, seed).style
   return draw(opts, seed, plan)
 end
 

@@ -13,7 +13,7 @@ local warnings = require "sim.base.warnings"
 ---| "broken fact"
 ---| "different graphs" # see sim.diagnosis.fidelity
 ---| "disconnected graph" # see sim.diagnosis.disconnected; no finding follows from it
----| "different commits" # see sim.run.settle.final_lists
+---| "different commits" # see sim.run.recovery.final_lists
 ---| "data race" # see sim.program.races
 ---| "graph fails"
 ---| "other program"
@@ -24,7 +24,7 @@ local warnings = require "sim.base.warnings"
 ---| "malformed reply"
 ---| "second reply"
 ---| "unknown request" # of a type that a service does not know
----| "degraded" # nodes do worse than without the faults, or decay; see sim.run.settle
+---| "degraded" # nodes do worse than without the faults, or decay; see sim.run.recovery
 ---| "limit" # of the simulator or the machine, see sim.diagnosis.our_limits
 
 ---@class (exact) sim.Incident

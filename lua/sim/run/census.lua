@@ -2,7 +2,7 @@
 --- measures. These requests are no operations, so the history does not have them.
 
 local format = require "sim.base.format"
-local laboratory = require "sim.run.laboratory"
+local topology_setup = require "sim.run.topology_setup"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local requests = require "sim.run.requests"
@@ -118,7 +118,7 @@ local function settle(run, state)
   if state() == "settled" then
     return
   end
-  laboratory.calm(run)
+  topology_setup.calm(run)
   local limit_us = run:time_us() + (run.opts.recovery or GRACE) * 1e6
   while state() == "unproven" or state() == "wrong" and run:time_us() < limit_us do
     run:wait(run.rules.census.every)

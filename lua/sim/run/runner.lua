@@ -12,15 +12,15 @@ local data_folder = require "sim.run.data_folder"
 local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
 local diagnosis = require "sim.diagnosis"
-local drawn_load = require "sim.run.load.drawn"
+local generated_load = require "sim.run.load.generated"
 local driver = require "sim.run.driver"
 local exit_warnings = require "sim.run.exit_warnings"
 local failure = require "sim.base.failure"
-local favours = require "sim.run.favours"
+local leniencies = require "sim.run.leniencies"
 local finding = require "sim.verdict.finding"
 local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
-local laboratory = require "sim.run.laboratory"
+local topology_setup = require "sim.run.topology_setup"
 local leader = require "sim.nemesis.leader"
 local lists = require "sim.base.lists"
 local load = require "sim.options.load"
@@ -36,10 +36,10 @@ local provenance = require "sim.run.provenance"
 local records = require "sim.record"
 local results = require "sim.run.results"
 local run_load = require "sim.run.load"
-local settle = require "sim.run.settle"
+local recovery = require "sim.run.recovery"
 local sorted = require "hearsay.sorted"
 local stale = require "sim.services.stale"
-local timers = require "sim.run.settle.timers"
+local timers = require "sim.run.recovery.timers"
 local warnings = require "sim.base.warnings"
 local workloads = require "sim.workloads"
 
@@ -93,7 +93,7 @@ local function make_history(run)
     warnings.add(run.warnings, "fault mistakes", path, nil, nemesis.mistakes[path])
   end
   failure.need(not message, message)
-  settle.run(run, "history")
+  recovery.run(run, "history")
   if opts.quiet_time and not run.rules.final then
     run:be_quiet(opts.quiet_time)
   end
@@ -106,19 +106,19 @@ end
 -- Takes a run through all its phases, or up to the failure that ends it.
 local function drive(run)
   local world = run.world
-  laboratory.start(run)
+  topology_setup.start(run)
   local message = why_failed(make_history, run)
   run.counts, run.duration_us = run:count_messages(), run.duration_us or run:time_us()
-  laboratory.finish(run) -- like the counts, its figures leave out the operations that follow
+  topology_setup.finish(run) -- like the counts, its figures leave out the operations that follow
   local control <close> = run.control
   if not message then
-    message = why_failed(settle.run, run, "probes")
+    message = why_failed(recovery.run, run, "probes")
   end
   run.interrupted = message and select(2, world:ending()) or control and control.is_interrupted
   diagnosis.conclude(run, message)
   run.cluster:take_notes(run.opts.nodes)
   exit_warnings.collect(run)
-  run.favours = favours(run)
+  run.favours = leniencies(run)
   run.journal, run.drops = world:journal(), world:drops()
   run.fingerprint = run.opts.engine.is_virtual and world:fingerprint() or nil
   run.programs = provenance.programs(run)
@@ -211,9 +211,9 @@ local function new_control(run, folder)
       return calm
     end,
     drive = function(calm)
-      laboratory.start(calm)
+      topology_setup.start(calm)
       make_history(calm)
-      settle.run(calm, "probes")
+      recovery.run(calm, "probes")
     end,
   })
 end
@@ -274,7 +274,7 @@ function runner.run(opts, how)
     return nil, ("--converge: nodes of the workload %s have no data to compare")
       :format(name)
   end
-  local wrong_load = opts.load and load.why_not(opts, rules) or drawn_load.why_not(opts, name)
+  local wrong_load = opts.load and load.why_not(opts, rules) or generated_load.why_not(opts, name)
   if wrong_load then
     return nil, wrong_load
   end
@@ -309,7 +309,7 @@ function runner.run(opts, how)
     and kinds_without_success(record)
   if kinds then
     run.kinds_without_success = kinds
-    why_failed(settle.run, run, "judged")
+    why_failed(recovery.run, run, "judged")
     record = judge(run)
   end
   if run.has_whole_probes and record.decision.valid ~= false and not record.interrupted then

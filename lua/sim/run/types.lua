@@ -8,7 +8,7 @@
 --- first message. From that message on, `get_run` returns the run
 ---@field without_spread boolean? saves the work for the true figures and the measures
 ---@field without_second_chance boolean? the caller ignores kinds of operations that never
---- succeeded, see sim.run.settle.second_chance
+--- succeeded, see sim.run.recovery.second_chance
 ---@field budget sim.Budget?
 
 --- An operation of the history. lua/docs/extending.md explains the fields.
@@ -93,7 +93,7 @@
 ---@field problems sim.Problem[]
 ---@field warnings sim.Warning[]
 ---@field broken table see world:broken
----@field favours string[]? see sim.run.favours; a stored run has none
+---@field favours string[]? see sim.run.leniencies; a stored run has none
 ---@field reloads sim.Reload[]
 ---@field interrupted boolean? the verdict is then unknown, since the nodes might have recovered
 ---@field judged_probes sim.Operation[]? not in the history, though the checker has accepted them
@@ -106,7 +106,7 @@
 ---@field wait sim.Wait? see sim.run.follow_up
 ---@field slow_reply sim.SlowReply? the same
 ---@field challenge string? whose limits it is held to
----@field has_recovered true? no kind of operation has to succeed in the load, see sim.run.settle
+---@field has_recovered true? no kind of operation has to succeed in the load, see sim.run.recovery
 ---@field has_no_read_back true? no node answered the last reads of --read-back
 ---@field contents sim.Contents[]? with --converge
 ---@field stale_reads table[]? old answers of seq-kv that made a counter wrong
@@ -115,7 +115,7 @@
 ---@field start_us integer when the load began, by the clock of the journal
 ---@field duration_us integer
 ---@field spread table? the true figures of broadcast and sets, see sim.spread
----@field picture table? see sim.run.laboratory
+---@field picture table? see sim.run.topology_setup
 ---@field measures table<string, sim.Measure>? of the nodes and the census, see sim.run.measures
 ---@field measure_pictures table<string, table>? the same
 ---@field groups table[]? of a mixed cluster, see sim.run.groups

@@ -50,7 +50,7 @@ local RULES = {
   { when = { is_late = true, is_clean = true }, cause = "finished" }, -- as after `sleep 1000`
   { when = { is_restarted = false }, cause = "no restart", code = "exited" },
   { when = { is_set_up = false }, cause = "start" },
-  { when = { is_clean = true }, cause = "finished" }, -- sim.run.settle.steady looks for a loop
+  { when = { is_clean = true }, cause = "finished" }, -- sim.run.recovery.steady looks for a loop
   { when = { has_bad_disk = true }, cause = "disk" },
   { when = { is_calm = false }, cause = "fault", code = "restarted" },
   { when = {}, cause = "none", code = "exited" },

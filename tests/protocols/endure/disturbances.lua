@@ -6,7 +6,7 @@
 --                         something else
 --   prepare(plan, step)   notes a lasting change in the plan, so that the control has it too
 
-local earlier_life = require "sim.nemesis.earlier_life"
+local earlier_incarnation = require "sim.nemesis.earlier_incarnation"
 local sorted = require "hearsay.sorted"
 
 local disturbances = { names = {} }
@@ -193,7 +193,8 @@ add("old disk", { needs = "old_disk",
 -- Its disk is replaced a few times, and messages of each life reach the next.
 add("new disks", { needs = "late_messages",
   begin = function(cluster, step)
-    local lives = earlier_life.start(cluster.nodes.cluster, step.victim, cluster.random, function()
+    local members = cluster.nodes.cluster
+    local lives = earlier_incarnation.start(members, step.victim, cluster.random, function()
       cluster:kill(step.victim, true)
       cluster.nodes.cluster:restart(step.victim)
     end)

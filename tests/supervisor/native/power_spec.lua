@@ -18,7 +18,7 @@ end
 
 local function survey_has_disk(...)
   local opts = require("sim.options").describe({ "--node-count", "1", ... })
-  return require("sim.survey").run(opts, nil, function() end).has_disk
+  return require("sim.calibration").run(opts, nil, function() end).has_disk
 end
 
 -- `program` has a place for the argument of counter.c.

@@ -3,14 +3,14 @@
 
 local arguments = require "sim.cli.arguments"
 local cells = require "sim.verdict.cells"
-local dealer = require "sim.explore.dealer"
+local schedule = require "sim.explore.schedule"
 local decide = require "sim.verdict.decide"
 local draw = require "sim.explore.draw"
 local lab = dofile("tests/supervisor/native/lab.lua")
 local plans = require "sim.explore.plan"
 local policy = require "sim.verdict.policy"
 local runner = require "sim.run.runner"
-local survey = require "sim.survey"
+local calibration = require "sim.calibration"
 local verdicts = require "sim.show.verdict"
 
 local SERVICE = "tests/findings/planted/service/service.lua"
@@ -28,9 +28,9 @@ local function mark_of(case, mistake)
   local line = arguments.read({ SERVICE, "writes=" .. (case.writes or "plain"),
     "mistake=" .. mistake }, "explore")
   local plan = plans.new(line.run, line)
-  plan.traits = survey.run(plans.surveyed(plan, line.run), nil, function() end)
+  plan.traits = calibration.run(plans.surveyed(plan, line.run), nil, function() end)
   for seed = 1, 50 do
-    local deal = dealer.deal(plan, seed)
+    local deal = schedule.deal(plan, seed)
     local item = deal.style.item and deal.style.item(plan, deal.turn)
     if item and item.column .. " of " .. item.role == case.cell
       and (item.variation or ""):find(case.value) then

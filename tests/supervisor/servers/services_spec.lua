@@ -3,7 +3,7 @@
 -- `make survive-habits` searches the correct ones.
 
 local arguments = require "sim.cli.arguments"
-local dealer = require "sim.explore.dealer"
+local schedule = require "sim.explore.schedule"
 local draw = require "sim.explore.draw"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -11,7 +11,7 @@ local plans = require "sim.explore.plan"
 local printer = require "sim.options.printer"
 local runner = require "sim.run.runner"
 local shell = dofile("tests/cli/shell.lua")
-local survey = require "sim.survey"
+local calibration = require "sim.calibration"
 
 local FOLDER = "tests/supervisor/servers/services"
 
@@ -108,9 +108,9 @@ describe("a search of a service", function()
   local function search(words, style)
     local line, runs = arguments.read(words, "explore"), {}
     local plan = plans.new(line.run, line)
-    plan.traits = survey.run(plans.surveyed(plan, line.run), nil, function() end)
+    plan.traits = calibration.run(plans.surveyed(plan, line.run), nil, function() end)
     for seed = 1, 50 do
-      if dealer.deal(plan, seed).style.name == style then
+      if schedule.deal(plan, seed).style.name == style then
         table.insert(runs, draw(line.run, seed, plan))
       end
     end

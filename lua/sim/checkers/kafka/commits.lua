@@ -15,7 +15,7 @@
 -- end. If the poll did not succeed, its commit may come at any later time.
 -- @module sim.checkers.kafka.commits
 
-local calm = require "sim.checkers.calm"
+local fault_free = require "sim.checkers.fault_free"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
@@ -190,7 +190,7 @@ function commits.lost(history, faults)
         first_of[key] = first_of[key] or offset > 0 and op
       end
     elseif op.outcome == "ok" and commits.is_list(op) and not op.final then
-      local due_us = calm.due_before(op, faults)
+      local due_us = fault_free.due_before(op, faults)
       for _, key in ipairs(op.value.keys) do
         local first = first_of[key]
         if first and first.complete_us <= due_us and (op.result[key] or 0) == 0

@@ -3,7 +3,7 @@
 --- Weak models allow stale reads, so a read that misses a recent write proves nothing. But every
 --- store must show a write in the end, or one that came later.
 
-local calm = require "sim.checkers.calm"
+local fault_free = require "sim.checkers.fault_free"
 local value = require "sim.base.value"
 
 ---@class sim.txn.Writes the acknowledged ones of one node to one key
@@ -81,7 +81,7 @@ function lasting.lost(run, is_list)
     end
   end
   for _, op in ipairs(run.history) do
-    local due_us = op.outcome == "ok" and calm.due_before(op, run.faults) or -1
+    local due_us = op.outcome == "ok" and fault_free.due_before(op, run.faults) or -1
     for _, micro in ipairs(due_us >= 0 and op.result or {}) do
       if micro[1] == "r" then
         check(op.node, micro[2], micro[3], due_us, op)

@@ -2,7 +2,7 @@
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
-local timeouts = require "sim.survey.timeouts"
+local timeouts = require "sim.calibration.timeouts"
 
 ---@class sim.Episode
 ---@field window sim.Scheduled

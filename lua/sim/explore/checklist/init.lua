@@ -12,7 +12,7 @@ local lists = require "sim.base.lists"
 local nested = require "sim.explore.checklist.nested"
 local plans = require "sim.explore.plan"
 local slow = require "sim.explore.checklist.slow"
-local timeouts = require "sim.survey.timeouts"
+local timeouts = require "sim.calibration.timeouts"
 local variations = require "sim.explore.checklist.variations"
 
 ---@class sim.Item

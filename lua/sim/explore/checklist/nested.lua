@@ -6,7 +6,7 @@ local episodes = require "sim.explore.checklist.episodes"
 local lists = require "sim.base.lists"
 local loads = require "sim.explore.loads"
 local plans = require "sim.explore.plan"
-local timeouts = require "sim.survey.timeouts"
+local timeouts = require "sim.calibration.timeouts"
 local variations = require "sim.explore.checklist.variations"
 
 --- Whom the inner fault strikes, as seen from the role of the outer one.

@@ -1,13 +1,14 @@
---- The runs around a program's time scales (sim.survey.scales): one without faults, and an outage
---- of each role that outlasts them all. Idle time is cheap, so the load rests between the timers.
+--- The runs around a program's time scales (sim.calibration.scales): one without faults, and an
+--- outage of each role that outlasts them all. Idle time is cheap, so the load rests between the
+--- timers.
 
 local cells = require "sim.verdict.cells"
 local episodes = require "sim.explore.checklist.episodes"
 local lists = require "sim.base.lists"
 local loads = require "sim.explore.loads"
-local node_timers = require "sim.run.settle.timers"
+local node_timers = require "sim.run.recovery.timers"
 local plans = require "sim.explore.plan"
-local scales = require "sim.survey.scales"
+local scales = require "sim.calibration.scales"
 local variations = require "sim.explore.checklist.variations"
 
 local slow = {

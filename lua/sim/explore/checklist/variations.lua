@@ -131,7 +131,7 @@ end
 ---@param list sim.Episode[]
 ---@param ends number when the last fault ends
 ---@return sim.Changes
-local function drawn_load(plan, variation, list, ends)
+local function generated_load(plan, variation, list, ends)
   local traits = plan.traits
   local is_high = variation.load == "dense load" or variation.load == "long load"
   local nodes = variation.load == "large cluster" and plan.large_count or traits.client_nodes
@@ -189,7 +189,7 @@ local function item_of(plan, role, variation)
   if variation.load == "sparse load" then
     changes = sparse.options(list, episodes.rested_at(variation, list), assert(plan.traits.sample))
   else
-    changes = drawn_load(plan, variation, list, (power or last).to)
+    changes = generated_load(plan, variation, list, (power or last).to)
   end
   if not changes then
     return nil

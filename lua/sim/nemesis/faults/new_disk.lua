@@ -2,7 +2,7 @@
 
 local damage = require "sim.nemesis.damage"
 local disks = require "sim.nemesis.disks"
-local earlier_life = require "sim.nemesis.earlier_life"
+local earlier_incarnation = require "sim.nemesis.earlier_incarnation"
 local lists = require "sim.base.lists"
 local stops = require "sim.nemesis.stops"
 local tolerances = require "sim.nemesis.tolerances"
@@ -42,7 +42,7 @@ return {
     local all, count = {}, 0
     for i, id in ipairs(ids) do
       disks.of(cluster, id).has_lost_data = true
-      all[i] = earlier_life.start(cluster, id, random, function() replace(cluster, id) end)
+      all[i] = earlier_incarnation.start(cluster, id, random, function() replace(cluster, id) end)
     end
     local text = ids[1] and "new disks at " .. table.concat(ids, ", ") or "no disk to replace"
     return text, function()

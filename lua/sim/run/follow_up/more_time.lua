@@ -4,7 +4,7 @@ local ending = require "sim.diagnosis.ending"
 local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"
 local reruns = require "sim.run.reruns"
-local timers = require "sim.run.settle.timers"
+local timers = require "sim.run.recovery.timers"
 
 ---@class sim.Lack what the nodes lack at the end of a run
 ---@field values boolean

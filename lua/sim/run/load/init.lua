@@ -1,7 +1,7 @@
 --- Runs the load until its time is over, and then until no operation is open.
 
-local drawn_load = require "sim.run.load.drawn"
-local given_load = require "sim.run.load.given"
+local generated_load = require "sim.run.load.generated"
+local explicit_load = require "sim.run.load.explicit"
 local read_back = require "sim.run.load.read_back"
 
 ---@param run sim.Driver
@@ -10,9 +10,9 @@ return function(run, nemesis)
   local world, opts = run.world, run.opts
   local is_over = opts.rate == 0 and not opts.load
   local observe
-  run.generate, observe = drawn_load.generator(run)
-  local issue = opts.load and given_load.start(run)
-    or drawn_load.start(run, function() return is_over end)
+  run.generate, observe = generated_load.generator(run)
+  local issue = opts.load and explicit_load.start(run)
+    or generated_load.start(run, function() return is_over end)
   run.observe = not opts.load and observe or nil
   if opts.read_back and not opts.load then
     run.observe, nemesis.on_heal = read_back.start(run, observe)

@@ -7,7 +7,7 @@ local options = require "sim.options"
 local plans = require "sim.explore.plan"
 local sweep = require "sim.batch.sweep"
 local task = require "sim.explore.task"
-local traits = require "sim.survey.traits"
+local traits = require "sim.calibration.traits"
 
 -- Runs a script with some seeds; returns how many runs were valid, invalid and unknown.
 local function count(script, nemesis, seeds, workload, rate)

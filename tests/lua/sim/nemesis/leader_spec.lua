@@ -3,12 +3,12 @@
 
 local lists = require "sim.base.lists"
 local options = require "sim.options"
-local dealer = require "sim.explore.dealer"
+local schedule = require "sim.explore.schedule"
 local draw = require "sim.explore.draw"
 local plans = require "sim.explore.plan"
 local runner = require "sim.run.runner"
 local scenario = require "sim.shrink.scenario"
-local traits = require "sim.survey.traits"
+local traits = require "sim.calibration.traits"
 
 local RAFT = "challenges/lin_kv.lua --node-count 3 --latency 5 --concurrency 4n --time-limit 9 "
 
@@ -91,7 +91,7 @@ describe("a fault at the leader", function()
     plan.traits = traits.blank(plans.surveyed(plan, opts))
     plan.traits.has_leader, plan.traits.clock.failover = true, 0.5
     local seed = 1
-    while dealer.deal(plan, seed).style.name ~= "stale leader" do
+    while schedule.deal(plan, seed).style.name ~= "stale leader" do
       seed = seed + 1
     end
     local drawn = draw(opts, seed, plan)

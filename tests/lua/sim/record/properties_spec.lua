@@ -2,7 +2,7 @@
 -- What holds for the verdict of any record. The records are drawn from seeds, and no node runs.
 
 local checklist = require "sim.explore.checklist"
-local dealer = require "sim.explore.dealer"
+local schedule = require "sim.explore.schedule"
 local description = require "sim.options.description"
 local exit_warnings = require "sim.run.exit_warnings"
 local faults = require "sim.nemesis.faults"
@@ -22,7 +22,7 @@ local records = require "sim.record"
 local results = require "sim.run.results"
 local store = require "sim.store"
 local totals = require "sim.explore.totals"
-local traits = require "sim.survey.traits"
+local traits = require "sim.calibration.traits"
 local variations = require "sim.explore.checklist.variations"
 local verdicts = require "sim.show.verdict"
 
@@ -219,7 +219,7 @@ describe("a search of runs that all pass", function()
         ["time-limit"] = pick(random, { 1, 2, 8, 30, 50, 50 }) }, has_disk)
       local sum, is_tried = totals.new({}, promises(plan, opts)), {}
       for number = first, first + pick(random, { 0, 2, 5, 29, 40, 40 }) do
-        local deal = dealer.deal(plan, number)
+        local deal = schedule.deal(plan, number)
         local item = deal.style.item and deal.style.item(plan, deal.turn)
         totals.add(sum, number, PASSED, { style = deal.style.name, item = item })
         if item then

@@ -1,4 +1,4 @@
-local shares = require "sim.run.settle.shares"
+local shares = require "sim.run.recovery.shares"
 
 local function share(good, count)
   return { good = good, count = count }

@@ -1,0 +1,60 @@
+--- Takes operations for a load whose requests a search places one by one.
+
+local generated_load = require "sim.run.load.generated"
+local extension = require "sim.base.extension"
+local lists = require "sim.base.lists"
+local load = require "sim.options.load"
+
+--- Operations as texts of --load. Their times only give their order.
+---@class sim.Sample
+---@field changes string
+---@field reads string
+---@field nodes string[] those that have clients
+
+local sample = {}
+
+local CHANGES, MAX_DRAWS = 80, 600
+
+---@param run sim.Run
+---@param f string
+---@return boolean
+local function is_read(run, f)
+  return f == "read" or run.rules.operations[f].is_read == true
+end
+
+--- How many operations of a run were no reads.
+---@param run sim.Run
+---@return integer
+function sample.count_changes(run)
+  return #lists.filter(run.history, function(op) return not is_read(run, op.f) end)
+end
+
+--- Draws operations as a calm run did. It leaves out the changes that mostly failed there, as a cas
+--- does. There are none for a user's workload, whose generator may depend on the replies.
+---@param run sim.Run
+---@return sim.Sample?
+function sample.of(run)
+  if extension.is_file(run.workload) or not run.history[1] then
+    return nil
+  end
+  local balance, changes, reads = {}, {}, {}
+  for _, op in ipairs(run.history) do
+    balance[op.f] = (balance[op.f] or 0) + (op.outcome == "ok" and 1 or -1)
+  end
+  local generate = generated_load.generator(run --[[@as sim.Driver]])
+  for i = 1, MAX_DRAWS do
+    local f, value = generate(run.workers[i % #run.workers + 1], 0)
+    local request = { time_us = i, worker = 0, f = f, value = value }
+    if #changes == CHANGES then
+      break
+    elseif f and is_read(run, f) then
+      table.insert(reads, request)
+    elseif f and (balance[f] or 0) > 0 then
+      table.insert(changes, request)
+    end
+  end
+  return { changes = load.format(changes), reads = load.format(reads),
+    nodes = run.opts.client_nodes }
+end
+
+return sample

@@ -1,0 +1,24 @@
+--- The style of one node alone. Many programs get only that case wrong, so it comes late.
+
+local swarm = require "sim.explore.strategies.swarm"
+
+---@type sim.Style
+return {
+  name = "one node alone",
+  noun = "run on one node alone",
+  help = "the faults of the style swarm, on a single node. If that fails, the search prints the "
+    .. "failure and goes on with larger clusters",
+  needs = "any number of nodes",
+  weight = { cheap = 2, moderate = 2, costly = 1 }, is_late = true,
+  conflicts = swarm.conflicts, suits_challenge = true,
+  faults = swarm.faults,
+  why_not = function(plan)
+    local counts = plan.node_counts
+    return not (counts[1] == 1 and counts[2]) and "the number of nodes is not free" or nil
+  end,
+  draw = function(hand)
+    local drawn = swarm.draw(hand)
+    drawn["node-count"] = 1
+    return drawn
+  end,
+}

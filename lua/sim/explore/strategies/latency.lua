@@ -1,0 +1,29 @@
+--- The style that adds latency to a challenge that has none. Without latency, a node's requests
+--- end before the next client asks, which hides races. sim.verdict.policy has the marks for it.
+
+local swarm = require "sim.explore.strategies.swarm"
+
+local LATENCIES = { 20, 5, 50 } -- milliseconds, by turn
+local BUSY_RATE, BUSY_SECONDS = 100, 3
+
+---@type sim.Style
+return {
+  name = "added latency",
+  help = "the style swarm with a latency of 5 to 50 ms. A wrong result gets `!`, and a slow one "
+    .. "passes",
+  needs = "a challenge without latency; not for servers",
+  weight = {}, borrows = { first = 1, step = 8 },
+  conflicts = swarm.conflicts, suits_challenge = true, overrides = "latency",
+  faults = swarm.faults,
+  why_not = function(plan)
+    return not plan.adds_latency and "only a challenge without latency needs it" or nil
+  end,
+  draw = function(hand)
+    local drawn = swarm.draw(hand)
+    drawn.latency = LATENCIES[hand.turn % #LATENCIES + 1]
+    if hand.turn % 2 == 0 then -- requests must overlap
+      drawn.rate, drawn["time-limit"] = math.min(BUSY_RATE, hand.plan.max_rate), BUSY_SECONDS
+    end
+    return drawn
+  end,
+}

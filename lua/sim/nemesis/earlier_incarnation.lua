@@ -1,0 +1,111 @@
+--- Restarts a node a few times, and lets each life meet messages of the one before: copies of some
+--- that the node got then and, at the other nodes, the last ones that it sent.
+
+local targets = require "sim.nemesis.targets"
+
+local LIVES = 3 -- at most
+local LAST_MOMENTS = 0.15 -- seconds before a kill, from which messages are held
+local MIN_LIFE, MAX_LIFE = 0.3, 1.2 -- seconds before those
+local HELD = 6 -- messages to each other node
+local MIN_DELAY, MAX_DELAY = 0.02, 1.5 -- seconds after the restart, until one of those arrives
+local REPEAT_DELAY = 0.001 -- the same for the copies; the node has its init by then
+-- Seconds after a start at which the next message from each other node is copied for the next life.
+-- A node that catches up gets its most unusual messages early.
+local COPY_TIMES = { 0.002, 0.004, 0.008, 0.016, 0.03, 0.05, 0.07, 0.1, 0.14, 0.2, 0.3 }
+
+---@class sim.Lives
+---@field cluster table has `world` and `nodes`
+---@field id string
+---@field random hearsay.random.random
+---@field restart fun()
+---@field count integer of the restarts so far
+---@field is_over boolean
+---@field late integer[] holds of what the node has sent
+---@field copies integer[] holds of what it has got in this life
+local Lives = {}
+Lives.__index = Lives
+
+local earlier_incarnation = {}
+
+---@package
+---@param seconds number
+---@param fn fun()
+function Lives:after(seconds, fn)
+  self.cluster.world:after(seconds, function()
+    if not self.is_over then
+      fn()
+    end
+  end)
+end
+
+---@package
+function Lives:copy_next()
+  for _, other in ipairs(targets.others(self.cluster.nodes, { self.id })) do
+    table.insert(self.copies, self.cluster.world:hold(other, self.id, "copy"))
+  end
+end
+
+---@package
+---@param holds integer[]
+function Lives:release(holds)
+  for _, hold in ipairs(holds) do
+    self.cluster.world:release(hold)
+  end
+end
+
+---@package
+---@param late integer[] the holds of the life that ends
+function Lives:begin_next(late)
+  local copies = self.copies
+  self.count, self.copies = self.count + 1, {}
+  self.restart()
+  self.cluster.world:after(REPEAT_DELAY, function() self:release(copies) end)
+  for _, hold in ipairs(late) do
+    self:after(MIN_DELAY * (MAX_DELAY / MIN_DELAY) ^ self.random:unit(),
+      function() self:release({ hold }) end)
+  end
+  if self.count < LIVES then
+    for _, seconds in ipairs(COPY_TIMES) do
+      self:after(seconds, function() self:copy_next() end)
+    end
+    self:after(MIN_LIFE + (MAX_LIFE - MIN_LIFE) * self.random:unit(), function() self:end_one() end)
+  end
+end
+
+---@package
+function Lives:end_one()
+  local late = {}
+  self:copy_next()
+  for _, other in ipairs(targets.others(self.cluster.nodes, { self.id })) do
+    for _ = 1, HELD do
+      table.insert(late, self.cluster.world:hold(self.id, other, "first"))
+      table.insert(self.late, late[#late])
+    end
+  end
+  self:after(LAST_MOMENTS, function() self:begin_next(late) end)
+end
+
+--- Restarts the node if that has not happened yet, and delivers all that is still held.
+function Lives:stop()
+  self.is_over = true
+  if self.count == 0 then
+    self:begin_next({})
+  end
+  self:release(self.late)
+  self:release(self.copies)
+end
+
+--- Begins with the last moments of the node's present life.
+---@param cluster table
+---@param id string
+---@param random hearsay.random.random
+---@param restart fun() kills the node, and starts it again
+---@return sim.Lives
+function earlier_incarnation.start(cluster, id, random, restart)
+  local self = setmetatable({ cluster = cluster, id = id, random = random, restart = restart,
+    count = 0, is_over = false, late = {}, copies = {} }, Lives)
+  self:end_one()
+  return self
+end
+
+return earlier_incarnation

@@ -1,0 +1,181 @@
+--- Runs the operations that the workload draws.
+---
+--- The gaps between the operations of all workers are uniformly random, from 0 to about 2/rate. If
+--- no worker is free, the operation waits. With --contention, some operations get a rival, which a
+--- client asks of another node, if there is one, at the same moment or a few messages later.
+
+local idle = require "sim.options.idle"
+local kinds = require "sim.base.kinds"
+local leader_load = require "sim.run.load.leader"
+local lists = require "sim.base.lists"
+local mistakes = require "sim.workloads.mistakes"
+local randoms = require "hearsay.random"
+local sorted = require "hearsay.sorted"
+local warnings = require "sim.base.warnings"
+local workloads = require "sim.workloads"
+
+local generated_load = {}
+
+local WAKING = 0.00015 -- seconds that Maelstrom needs to wake up for an operation
+local FASTEST = 1000 -- operations/s; Maelstrom reaches no more, so above it WAKING fades out
+local DRAWS = 100 -- in search of an operation that is not left out
+local CONTENTION_LATENCIES = 4 -- by which a competing operation comes later, at most
+
+--- Says why a workload cannot draw the load that the options ask for; nil if it can.
+---@param opts sim.Description
+---@param name string of the workload
+---@return string?
+function generated_load.why_not(opts, name)
+  local rules = workloads.get(name)
+  local styles = sorted.keys(rules.styles or {})
+  if opts.read_back and not rules.read_back then
+    return ("--read-back: the workload %s has no read for a single change"):format(name)
+  elseif opts.leave_out and not (rules.operations[opts.leave_out] or {}).is_optional then
+    return ("--leave-out %s: the workload %s has no such optional operation")
+      :format(kinds.quote(opts.leave_out), name)
+  elseif opts.load_style and not (rules.styles or {})[opts.load_style] then
+    return ("--load-style %s: %s"):format(kinds.quote(opts.load_style), styles[1]
+      and kinds.suggest(opts.load_style, styles) or ("the workload %s has none"):format(name))
+  end
+end
+
+--- The optional operation that always got the error not_supported, if there is one.
+---@param run sim.Run
+---@return string?
+function generated_load.unsupported(run)
+  local is_refused = {}
+  for _, op in ipairs(run.history) do
+    is_refused[op.f] = is_refused[op.f] ~= false and (op.error or {}).name == "not_supported"
+  end
+  return lists.find(sorted.keys(is_refused), function(f)
+    return is_refused[f] and run.rules.operations[f].is_optional
+  end)
+end
+
+--- Makes the generator of a run, see sim.workloads.
+---@param run sim.Driver
+---@return function generate
+---@return function? observe
+function generated_load.generator(run)
+  local style = run.opts.load_style
+  local generator = style and run.rules.styles[style] or run.rules.generator
+  local generate, observe = mistakes.call_generator(run.rules, style or "generator", generator,
+    run.workload_opts, randoms.stream(run.opts.seed, "operations"))
+  local left_out = run.opts.leave_out
+  if not left_out then
+    return generate, observe
+  end
+  warnings.add(run.warnings, "checks off", left_out, nil, "the load leaves this operation out")
+  return function(...)
+    for _ = 1, DRAWS do
+      local f, value = generate(...)
+      if f ~= left_out then
+        return f, value
+      end
+    end
+  end, observe
+end
+
+-- Returns a function that begins the next operation, except at a node that it spares, and returns
+-- the worker that does it. As in Jepsen, free workers take turns, and the nemesis takes a turn too,
+-- so each round has one turn more than there are workers. For some workloads the order is random.
+---@param run sim.Driver
+---@return fun(spared: string?): table?
+local function dealer(run)
+  local choice, next_turn = randoms.stream(run.opts.seed, "workers"), 0
+  return function(spared)
+    local workers, turn = run.workers, next_turn
+    if run.rules.at_random then
+      local free = {}
+      for i = turn, turn + #workers - 1 do
+        local worker = workers[i % #workers + 1]
+        if not worker.busy then
+          free[#free + 1] = worker
+        end
+      end
+      workers, turn = choice:shuffle(free), 0
+    end
+    for i = turn, turn + #workers - 1 do
+      local worker = workers[i % #workers + 1]
+      if not worker.busy and worker.node ~= spared then
+        local f, value = run.generate(worker, run:time_us())
+        if f then
+          next_turn = (next_turn + 1) % (#run.workers + 1)
+          run:invoke(worker, f, value)
+          return worker
+        end
+      end
+    end
+  end
+end
+
+---@param run sim.Driver
+---@param is_over fun(): boolean
+---@param is_resumed boolean
+---@return fun() issue
+local function start(run, is_over, is_resumed)
+  local world, opts, deal, is_due = run.world, run.opts, dealer(run), true
+  local pace = randoms.stream(opts.seed, "pace")
+  local contention = randoms.stream(opts.seed, "contention")
+  local mean_gap = 1 / opts.rate + WAKING * math.min(1, FASTEST / opts.rate) ^ 2
+
+  local function may_begin()
+    if is_resumed then
+      return not is_over()
+    end
+    return not is_over() and #run.history ~= opts.operations
+      and not (opts.idle and idle.is_resting(opts, run:time_us() / 1e6))
+  end
+  local avoided = is_resumed and function() end or leader_load.start(run, may_begin)
+
+  local function begin(spared)
+    return may_begin() and deal(spared or avoided())
+  end
+
+  local function add_competing(node)
+    local latencies = contention:unit() < 0.3 and 0 or contention:unit() * CONTENTION_LATENCIES
+    local is_alone = not opts.client_nodes[2]
+    local latency = (opts.nodes[2] and run.layout.max_latency or 0) + (opts.client_latency or 0)
+    world:after(latencies * latency / 1000, function() begin(not is_alone and node or nil) end)
+  end
+
+  local function issue()
+    if not is_due then
+      return
+    end
+    is_due = false -- an operation may end at once, and then this is called again
+    local worker = begin()
+    is_due = not worker
+    if worker then
+      world:after(pace:unit() * 2 * mean_gap, function()
+        is_due = true
+        issue()
+      end)
+      if opts.contention and contention:unit() < opts.contention then
+        add_competing(worker.node)
+      end
+    end
+  end
+  for _, time in ipairs(opts.idle or {}) do
+    world:after(time.to + WAKING, issue)
+  end
+  return issue
+end
+
+--- Paces the operations of a run.
+---@param run sim.Driver at the start of its load
+---@param is_over fun(): boolean
+---@return fun() issue begins the operation that is due, if a client is free
+function generated_load.start(run, is_over)
+  return start(run, is_over, false)
+end
+
+--- As `start`, for further operations after the faults, also beyond --operations.
+---@param run sim.Driver
+---@param is_over fun(): boolean
+---@return fun() issue
+function generated_load.resume(run, is_over)
+  return start(run, is_over, true)
+end
+
+return generated_load

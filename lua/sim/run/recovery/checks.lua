@@ -1,0 +1,152 @@
+--- The checks after the faults, in order: which runs get each, what it demands, and how long it may
+--- take. `make docs` copies their words into lua/sim/explore/README.md.
+
+local culprits = require "sim.run.recovery.culprits"
+local ending = require "sim.diagnosis.ending"
+local extension = require "sim.base.extension"
+local lists = require "sim.base.lists"
+local stats = require "sim.checkers.stats"
+local timeline = require "sim.record.timeline"
+
+---@alias sim.CheckPhase
+---| "history" # its operations go into the history
+---| "probes" # its operations and messages are not counted
+---| "judged" # it depends on the first verdict
+
+---@class sim.Check
+---@field name string
+---@field phase sim.CheckPhase
+---@field demand string
+---@field applies fun(run: sim.Driver): any
+---@field reviews string? the code of the problem that it follows; other checks follow none
+---@field seconds? fun(run: sim.Driver): number? default: 60, or --recovery if that is more
+---@field pause number? seconds between two attempts; nil if one attempt retries its own requests
+---@field steps sim.CheckSteps
+
+local OUTAGES, LONG_US = { "kill", "partition" }, 10000000
+
+---@param run sim.Driver
+---@return boolean
+local function was_struck(run)
+  return timeline.struck(run)[1] ~= nil
+end
+
+---@param run sim.Driver
+---@return boolean
+local function had_one_long_outage(run)
+  local windows = timeline.struck(run)
+  return #windows == 1 and lists.contains(OUTAGES, windows[1].fault)
+    and windows[1].to_us - windows[1].from_us >= LONG_US
+end
+
+-- Maelstrom reads once, and so do the runs that it could make.
+---@param run sim.Driver
+---@return boolean
+local function may_read_again(run)
+  local engine = run.opts.engine
+  local may_be_late = engine.server ~= nil
+    or engine.is_virtual and run.opts.recovery ~= nil and not run.is_maelstroms
+  return may_be_late and ending.has_majority(run)
+end
+
+---@param run sim.Driver
+---@return number? seconds
+local function recovery(run)
+  return run.opts.recovery
+end
+
+---@type sim.Check[]
+return {
+  { name = "failed disks", phase = "history",
+    demand = "a node that refuses work after an error of its disk survives a restart",
+    applies = function(run) return run.cluster.disks end,
+    steps = require "sim.run.recovery.failed_disks" },
+
+  { name = "more load", phase = "history",
+    demand = "each kind of operation of your own workload succeeds once",
+    applies = function(run)
+      local opts = run.opts
+      return opts.recovery and opts.rate > 0 and not opts.load and opts.engine.is_virtual
+        and extension.is_file(run.workload) and ending.has_majority(run)
+        and not stats.check(run.history)["valid?"]
+    end,
+    steps = require "sim.run.recovery.more_load" },
+
+  { name = "last changes", phase = "history",
+    demand = "with `--read-back`, every change can be read",
+    applies = function(run) return run.opts.read_back and not run.opts.load end,
+    seconds = function(run) return not (was_struck(run) and may_read_again(run)) and 0 or nil end,
+    pause = 1, steps = require "sim.run.recovery.last_changes" },
+
+  { name = "final operations", phase = "history",
+    demand = "the final reads lack no value. They repeat, unless Maelstrom could make the run",
+    applies = function(run) return run.rules.final end,
+    seconds = function(run) return not may_read_again(run) and 0 or nil end,
+    pause = 1, steps = require "sim.run.recovery.final_operations" },
+
+  { name = "converge", phase = "probes",
+    demand = "with `--converge`, all nodes have the same data",
+    applies = function(run) return run.opts.converge end,
+    seconds = function(run) return not run.opts.engine.is_virtual and 5 or nil end,
+    steps = require "sim.run.recovery.converge" },
+
+  { name = "serves", phase = "probes",
+    demand = "each node answers each kind of operation",
+    applies = recovery,
+    seconds = recovery, steps = require "sim.run.recovery.serves" },
+
+  { name = "shows changes", phase = "probes",
+    demand = "a new change becomes visible at the node that accepted it",
+    applies = function(run)
+      return run.serving and run.rules.new_work and (run.faults[1] or run.is_control)
+    end,
+    seconds = recovery, steps = require "sim.run.recovery.shows_changes" },
+
+  { name = "steady", phase = "probes",
+    demand = "no server keeps exiting",
+    applies = function(run) -- without a fault, an exit with an error is a finding already
+      return run.cluster.servers and (was_struck(run) or (culprits.recent_exit(run) or {}).is_clean)
+    end,
+    pause = culprits.STEADY, steps = require "sim.run.recovery.steady" },
+
+  { name = "as control", phase = "probes",
+    demand = "requests succeed as often and as fast as in the same run without faults",
+    applies = function(run)
+      return run.serving and run.control and was_struck(run)
+        and not lists.find(run.opts.nodes, function(id) return not run.world:is_running(id) end)
+    end,
+    seconds = recovery, pause = 2, steps = require "sim.run.recovery.as_control" },
+
+  { name = "decay", phase = "probes",
+    demand = "without faults, late requests succeed as often as early ones",
+    applies = function(run)
+      return run.serving and run.control and (run.control_share or timeline.is_calm(run))
+    end,
+    steps = require "sim.run.recovery.decay" },
+
+  { name = "keeps serving", phase = "probes",
+    demand = "after a long outage, each node still serves once its timers have fired",
+    applies = function(run)
+      return run.serving and run.opts.engine.is_virtual and not run.is_control
+        and (run.opts.outlast_timers or had_one_long_outage(run))
+    end,
+    seconds = recovery, steps = require "sim.run.recovery.keeps_serving" },
+
+  { name = "last reads", phase = "probes",
+    demand = "the servers' answers to probes pass the workload's checker",
+    applies = function(run) return run.probes and run.serving end,
+    pause = 4, steps = require "sim.run.recovery.last_reads" },
+
+  { name = "stuck", phase = "probes", reviews = "stuck",
+    demand = "a fault is blamed for a stuck node only if the run without faults has none",
+    applies = function(run) return run.control end,
+    steps = require "sim.run.recovery.stuck" },
+
+  { name = "second chance", phase = "judged",
+    demand = "a kind of operation that always failed in a short load succeeds somewhere",
+    applies = function(run) -- with --recovery they have had their chance
+      return not (run.opts.recovery and ending.has_majority(run))
+    end,
+    seconds = function(run) return not run.opts.engine.is_virtual and 10 or nil end,
+    steps = require "sim.run.recovery.second_chance" },
+}

@@ -1,0 +1,144 @@
+--- Judges the run without faults: the run itself, or its control. A service that has worked at
+--- first must not go on failing, or a run with faults would pass by being no worse.
+---
+--- The probes come one at a time and far apart, so a limit on the rate lets them through.
+
+local answers = require "sim.record.answers"
+local continued = require "sim.run.load.continued"
+local format = require "sim.base.format"
+local incidents = require "sim.record.incidents"
+local lists = require "sim.base.lists"
+local probing = require "sim.run.recovery.probing"
+local rounds = require "sim.run.recovery.rounds"
+local shares = require "sim.run.recovery.shares"
+
+local SAMPLE = 20 -- operations at the start of the load, at least, and at its end
+local PROBES, GAP = 60, 4 -- and the seconds between two
+local IN_A_ROW = 5 -- successes that clear a service, at least
+local CHANCE, CHANCE_OF_FALL, CHANCE_OF_RISE = 1e-4, 0.05, 1e-3
+local LIMIT = 1e6 -- seconds; each request has a time-out of its own
+
+---@alias sim.Attempted {f: string, node: string, error: table?, invoke_us: integer}
+
+---@param run sim.Driver
+---@param op sim.Attempted
+---@return boolean
+local function has_failed(run, op)
+  return answers.of(run, op.f, op.error) == "failed"
+    and not (run.opts.may_refuse and op.error.definite)
+end
+
+---@param run sim.Driver
+---@param ops sim.Attempted[]
+---@param first integer
+---@param last integer
+---@return sim.Share
+local function share_of(run, ops, first, last)
+  local part = table.move(ops, math.max(1, first), math.min(#ops, last), 1, {})
+  return { count = #part,
+    good = #lists.filter(part, function(op) return not has_failed(run, op) end) }
+end
+
+-- Whether the last probes have all succeeded, and are too many for that to be luck.
+---@param run sim.Driver
+---@param probes sim.Attempted[]
+---@param late sim.Share of the requests before them
+---@return boolean
+local function has_risen(run, probes, late)
+  local count = 0
+  while count < #probes and not has_failed(run, probes[#probes - count]) do
+    count = count + 1
+  end
+  local before = shares.sum({ late, share_of(run, probes, 1, #probes - count) })
+  return count >= IN_A_ROW
+    and shares.chance(before, { good = count, count = count }) < CHANCE_OF_RISE
+end
+
+---@param run sim.Driver
+---@param late sim.Share of its latest requests
+---@return sim.Attempted[] probes none if the service is cleared, or cannot be probed
+local function probe_slowly(run, late)
+  local plan, draw, probes = rounds.plan(run), continued.drawer(run), {}
+  for turn = 0, plan.samples[1] and PROBES - 1 or -1 do
+    run:wait(GAP)
+    local node = plan.nodes[turn // #plan.samples % #plan.nodes + 1]
+    local sample = plan.samples[turn % #plan.samples + 1]
+    local steps = draw(sample, run:worker_at(node).index + 1)
+    if not steps then
+      return {}
+    end
+    local client, probe = run.cluster:client(), { f = sample.f, node = node }
+    probe.invoke_us = run:time_us()
+    run:await(LIMIT, function(done)
+      probing.perform(run, client, node, steps, function(err)
+        probe.error = err
+        done()
+      end)
+    end)
+    client:close()
+    table.insert(probes, probe)
+    if has_risen(run, probes, late) then
+      return {}
+    end
+  end
+  return probes
+end
+
+-- The requests before the first failure, or the first few if those are more.
+---@param run sim.Driver
+---@param ops sim.Attempted[]
+---@return sim.Share
+local function early_share(run, ops)
+  local count = 0
+  while count < #ops and not has_failed(run, ops[count + 1]) do
+    count = count + 1
+  end
+  return share_of(run, ops, 1, math.max(SAMPLE, count))
+end
+
+---@param calm sim.Driver a run without faults
+---@param last_round sim.Share? of the probes that it has had since its load
+---@return {node: string, text: string}?
+local function find_decay(calm, last_round)
+  if calm.problems[1] or not (calm.serving or {})[1] then
+    return nil
+  end
+  local ops = lists.filter(calm.history, function(op) return op.outcome and not op.planned end)
+  local early = early_share(calm, ops)
+  local late = last_round or share_of(calm, ops, #ops - SAMPLE + 1, #ops)
+  if shares.chance(late, early) >= CHANCE_OF_FALL then
+    return nil
+  end
+  local probes = probe_slowly(calm, late)
+  local slow = share_of(calm, probes, 1, #probes)
+  if not probes[1] or shares.chance(slow, early) >= CHANCE then
+    return nil
+  end
+  local first = assert(lists.find(lists.append(ops, probes), function(op)
+    return has_failed(calm, op)
+  end))
+  return { node = first.node, text = ("%d of its first %d requests succeed, and in the end %d of "
+    .. "%d, even %d s apart. The first failure is %s at %s: %s"):format(early.good, early.count,
+      slow.good, slow.count, GAP, first.f, format.seconds(first.invoke_us * 1000),
+      format.clean(tostring(first.error))) }
+end
+
+---@param run sim.Driver
+---@return boolean
+local function attempt(run)
+  local found
+  if run.control_share then
+    found = run.control:try(function(calm) return find_decay(calm, run.control_share) end)
+  else
+    found = find_decay(run, nil)
+  end
+  if found then
+    incidents.add(run, { kind = "degraded", name = "decay", node = found.node,
+      needs_no_fault = true, time = run:time_us() * 1000,
+      text = "without any fault, " .. found.text,
+      summary = ("%s decays without any fault: %s"):format(found.node, found.text) })
+  end
+  return not found
+end
+
+return { attempt = attempt }

@@ -1,0 +1,137 @@
+--- The final operations of a workload, such as a last read at each node. Maelstrom makes them once,
+--- and so do the runs that it could make. For real servers, and in other runs with --recovery, they
+--- are repeated while a value is missing, and after a fault also until each node has answered.
+
+local ending = require "sim.diagnosis.ending"
+local final_lists = require "sim.run.recovery.final_lists"
+local format = require "sim.base.format"
+local histories = require "sim.record.history"
+local lists = require "sim.base.lists"
+local mistakes = require "sim.workloads.mistakes"
+local randoms = require "hearsay.random"
+local requests = require "sim.run.requests"
+local timeline = require "sim.record.timeline"
+local timing = require "sim.record.timing"
+local warnings = require "sim.base.warnings"
+
+local FINAL_LIMIT = 10 -- seconds in which final operations may begin
+local MAX_AT_ONCE = 100000 -- final operations at one instant, in a run without latency
+
+---@param run sim.Driver
+---@param workers table[]
+---@param generator function? default: the workload's `final`
+local function perform(run, workers, generator)
+  local world = run.world
+  local generate
+  generate, run.observe = mistakes.call_generator(run.rules, "final", generator or run.rules.final,
+    run.workload_opts, run.history, randoms.stream(run.opts.seed, "final"))
+  local limit_us = world:now_us() + FINAL_LIMIT * 1e6
+  local finishes = {} -- by worker
+  local instant_us, at_once = -1, 0
+  run.when_free = function(worker)
+    local f, value, wait = generate(worker)
+    instant_us, at_once = world:now_us(), world:now_us() == instant_us and at_once + 1 or 1
+    if f and at_once > MAX_AT_ONCE + #run.workers then
+      mistakes.raise(run.rules, "final never returns nil, so the run does not end")
+    elseif wait and not tonumber(wait) then
+      mistakes.raise(run.rules, "the third result of final is not the seconds to wait")
+    end
+    local function act()
+      if f and world:now_us() < limit_us then
+        run:invoke(worker, f, value, true)
+      else
+        finishes[worker]()
+      end
+    end
+    if wait then
+      world:after(wait, act)
+    else
+      act()
+    end
+  end
+  run:await(FINAL_LIMIT + run:longest_operation(), function(done)
+    requests.all(workers, function(worker, finish)
+      finishes[worker] = finish
+      run.when_free(worker)
+    end, done)
+  end)
+end
+
+-- Whether the final operations from a place on have succeeded at each node that is up. With
+-- --may-refuse one node is enough.
+---@param run sim.Driver
+---@param first integer
+---@return boolean
+local function are_answered(run, first)
+  for at = first, run.opts.may_refuse and #run.history or 0 do
+    if run.history[at].outcome == "ok" then
+      return true
+    end
+  end
+  return not ending.unchecked(run)[1]
+end
+
+-- A load with --idle may end in a slow job, during which a node refuses requests. Without an
+-- answer, a read from the middle of the load would count as that node's last.
+---@param run sim.Driver
+---@param first integer the place in the history of the first final operation
+local function retry_unanswered(run, first)
+  local began_us = run:time_us()
+  local deadline_us, pause = began_us + run.opts.recovery * 1e6, 0
+  while not are_answered(run, first) and run:time_us() < deadline_us do
+    pause = pause + 1
+    run:wait(pause)
+    local nodes = lists.map(ending.unchecked(run), function(op) return op.node end)
+    perform(run, lists.filter(run.workers, function(worker)
+      return worker == run:worker_at(worker.node) and lists.contains(nodes, worker.node)
+    end))
+    run:note_wait(began_us)
+  end
+end
+
+---@param run sim.Driver
+---@param progress sim.Progress
+---@return boolean
+local function attempt(run, progress)
+  local opts, first = run.opts, #run.history + 1
+  if progress.is_behind then
+    run.round = (run.round or 1) + 1
+  end
+  if not opts.engine.is_virtual then
+    run.world:pipe_time(0) -- without load Maelstrom's pipes are about as quick as the real ones
+  end
+  local quiet = opts.quiet_time or timing.QUIET
+  if final_lists.applies(run) then
+    run:be_quiet(math.max(0, quiet - final_lists.SECONDS))
+    final_lists.check(run, math.min(quiet, final_lists.SECONDS))
+  else
+    run:be_quiet(quiet)
+  end
+  if opts.recovery and run.rules.before_final and not progress.has_read then
+    perform(run, lists.filter(run.workers, function(worker)
+      return worker == run:worker_at(worker.node)
+    end), run.rules.before_final)
+  end
+  progress.has_read = true
+  perform(run, run.workers)
+  if opts.idle and opts.recovery and not opts.engine.server and ending.has_majority(run) then
+    retry_unanswered(run, first)
+  end
+  progress.is_behind = progress.seconds > 0 and run.rules.is_behind
+    and run.rules.is_behind(histories.for_checker(run.history))
+  local needs_answers = timeline.struck(run)[1] or run.round
+  return not progress.is_behind and (not needs_answers or are_answered(run, first))
+end
+
+---@param run sim.Driver
+---@param progress sim.Progress
+---@param has_settled boolean
+local function finish(run, progress, has_settled)
+  if has_settled and run.round then
+    warnings.add(run.warnings, "late values", "the final reads", nil,
+      ("they had everything only %s after the load"):format(
+        format.seconds((run:time_us() - progress.began_us) * 1000)))
+  end
+end
+
+return { attempt = attempt, finish = finish }

@@ -1,0 +1,58 @@
+--- Makes the checks of sim.run.recovery.checks. One loop repeats each until the cluster has
+--- settled, or its deadline has come.
+---
+--- The time counts from the start of each check. Some checks first make the network fast, and a
+--- slow answer to one check must not fail the next.
+
+local checks = require "sim.run.recovery.checks"
+
+--- The progress of one check in one run.
+---@class sim.Progress
+---@field seconds number that the check may take
+---@field began_us integer since the load began
+---@field first integer the place in the history of its first operation
+---@field [string] any what the check keeps from one attempt to the next
+
+---@class sim.CheckSteps
+---@field attempt fun(run: sim.Driver, progress: sim.Progress): boolean whether it has settled
+---@field finish? fun(run: sim.Driver, progress: sim.Progress, has_settled: boolean)
+
+local recovery = {}
+
+local PATIENCE = 60 -- seconds, unless --recovery grants more
+
+---@param run sim.Driver
+---@param check sim.Check
+local function make(run, check)
+  local seconds = check.seconds and check.seconds(run) or math.max(run.opts.recovery or 0, PATIENCE)
+  local progress = { seconds = seconds, began_us = run:time_us(), first = #run.history + 1 }
+  local deadline_us = progress.began_us + seconds * 1e6
+  local has_settled = check.steps.attempt(run, progress)
+  while not has_settled and check.pause and run:time_us() < deadline_us do
+    run:wait(check.pause)
+    has_settled = check.steps.attempt(run, progress)
+    run:note_wait(progress.began_us)
+  end
+  if check.steps.finish then
+    check.steps.finish(run, progress, has_settled)
+  end
+end
+
+--- Makes the checks of a phase, up to the first that finds a problem, and then those that review
+--- it. Raises a failure if the run ends meanwhile.
+---@param run sim.Driver with all faults healed
+---@param phase sim.CheckPhase
+function recovery.run(run, phase)
+  for _, check in ipairs(checks) do
+    local problem = run.problems[1]
+    local is_due = not problem
+    if check.reviews then
+      is_due = problem ~= nil and problem.code == check.reviews
+    end
+    if check.phase == phase and is_due and not run.has_finished and check.applies(run) then
+      make(run, check)
+    end
+  end
+end
+
+return recovery

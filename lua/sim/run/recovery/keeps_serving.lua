@@ -1,0 +1,69 @@
+--- After one long outage, or with --outlast-timers, a run goes on for a while, and the nodes must
+--- then serve once more. A thread that died in the outage is missed only when the lease ends that
+--- it should have renewed.
+
+local exits = require "sim.verdict.exits"
+local failure = require "sim.base.failure"
+local lists = require "sim.base.lists"
+local serves = require "sim.run.recovery.serves"
+local timers = require "sim.run.recovery.timers"
+local warnings = require "sim.base.warnings"
+
+local TIMERS = 3 -- of the longest that a node has set
+local USUAL_TIMER = 60 -- seconds
+
+-- The first part of the wait shows how busy the nodes are, and so how long a second part can be.
+---@param run sim.Driver
+---@return number seconds that it has waited
+local function wait_for_timers(run)
+  local seen = timers.of(run)
+  local seconds = math.max(assert(run.opts.recovery), TIMERS * timers.longest(seen, USUAL_TIMER))
+  local affordable = seconds + timers.wait(run, seconds)
+  if not run.opts.outlast_timers then
+    return seconds
+  end
+  lists.append(seen, timers.of(run))
+  local longest = timers.longest(seen, timers.MAX)
+  local timer = timers.longest(seen, math.min(timers.MAX, affordable / TIMERS))
+  if timer < longest then
+    warnings.add(run.warnings, "checks off", ("whether the nodes outlast their timer of %.0f s")
+      :format(longest), nil, "they are too busy for so long a run")
+  end
+  run:wait(math.max(0, TIMERS * timer - seconds))
+  return math.max(seconds, TIMERS * timer)
+end
+
+-- A program may stay up by a long sleep, and end after it. Then nothing more can be checked.
+---@param run sim.Driver
+---@return boolean
+local function has_finished(run)
+  run.cluster:take_notes(run.opts.nodes)
+  local all = exits.judge(run)
+  local last = all[#all]
+  if select(3, run.world:ending()).code ~= "exited" or not last or last.cause ~= "finished"
+    or lists.find(all, function(exit) return exit.is_fatal end) then
+    return false
+  end
+  warnings.add(run.warnings, "checks off", "whether the nodes outlast their timers", nil,
+    ("%s ends with status 0 after %.0f s"):format(last.event.node, run:time_us() / 1e6))
+  return true
+end
+
+---@param run sim.Driver
+---@param progress sim.Progress
+---@return boolean
+local function attempt(run, progress)
+  local seconds, why, status = failure.catch(wait_for_timers, run)
+  if why then
+    run.has_finished = failure.need(has_finished(run), why, status)
+    return true
+  elseif serves.attempt(run, progress) then
+    return true
+  end
+  local problem = run.problems[#run.problems]
+  problem.summary = ("%s; it had recovered, and failed again within %.0f s"):format(
+    problem.summary, seconds)
+  return false
+end
+
+return { attempt = attempt }

@@ -1,0 +1,42 @@
+--- Continues the load without faults, while some kind of operation has never succeeded. Faults may
+--- fill all of a short run, and then it could not be judged.
+---
+--- For a workload of ours, the probes of --recovery show that each kind works. In a user's
+--- workload one operation may need another, as a release needs its lock, and the checker may need
+--- successes in its history. So only the workload's own clients can go on.
+
+local generated_load = require "sim.run.load.generated"
+local stats = require "sim.checkers.stats"
+
+local STEP, MAX_SECONDS = 2, 30
+local MAX_OPERATIONS = 500 -- since a kind may never succeed, by design
+
+---@param run sim.Driver
+---@param progress sim.Progress
+---@return boolean
+local function attempt(run, progress)
+  local is_over = false
+  local function has_ended()
+    return is_over or #run.history - progress.first >= MAX_OPERATIONS
+  end
+  local issue = generated_load.resume(run, has_ended)
+  run.when_free = issue
+  issue()
+  repeat
+    run:wait(STEP)
+  until has_ended() or stats.check(run.history)["valid?"]
+    or run:time_us() - progress.began_us >= MAX_SECONDS * 1e6
+  is_over = true
+  run:await(run:longest_operation(), function(done)
+    local function end_if_idle()
+      if run.busy == 0 then
+        done()
+      end
+    end
+    run.when_free = end_if_idle
+    end_if_idle()
+  end)
+  return true
+end
+
+return { attempt = attempt }

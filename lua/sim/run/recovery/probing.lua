@@ -1,0 +1,179 @@
+--- Probes nodes after the history has ended. Each node gets a fresh operation of each kind, again
+--- and again, until it answers. The network and the disks are fast meanwhile: a node whose
+--- time-outs are too short for them is not stuck for good.
+
+local continued = require "sim.run.load.continued"
+local culprits = require "sim.run.recovery.culprits"
+local ending = require "sim.diagnosis.ending"
+local topology_setup = require "sim.run.topology_setup"
+local lists = require "sim.base.lists"
+local requests = require "sim.run.requests"
+local roles = require "sim.server.roles"
+local timeline = require "sim.record.timeline"
+
+local probing = {}
+
+local MIN_PIPE_TIME = 0.002 -- seconds
+
+--- The last operation of each kind, in the order of their first appearance.
+---@param history sim.Operation[]
+---@return sim.Operation[]
+function probing.samples(history)
+  local samples, place = {}, {}
+  for _, op in ipairs(history) do
+    if not op.planned then
+      place[op.f] = place[op.f] or #samples + 1
+      samples[place[op.f]] = op
+    end
+  end
+  return samples
+end
+
+---@class sim.Probe one kind of operation at one node
+---@field node string
+---@field f string
+---@field draw fun(): sim.Step[]? see sim.run.load.continued
+---@field has_always_worked boolean before the faults
+---@field is_answered boolean?
+---@field is_spent boolean? the workload has no more operations of this kind
+---@field err table? the last error
+
+--- Performs the steps of one probe, up to the first that fails.
+---@param run sim.Driver
+---@param client table see sim.run.client
+---@param node string
+---@param steps sim.Step[]
+---@param finish fun(err: table?)
+function probing.perform(run, client, node, steps, finish)
+  local function take(at)
+    local step = steps[at]
+    local op = { f = step.f, value = step.value, node = node }
+    requests.perform(run, client, op, step.process or {}, function(_, err)
+      if err or at == #steps then
+        return finish(err)
+      end
+      take(at + 1)
+    end)
+  end
+  take(1)
+end
+
+-- Sends operations until one is answered, and calls `on_attempt` after each.
+---@param run sim.Driver
+---@param probe sim.Probe
+---@param seconds number to the deadline
+---@param on_attempt fun()
+local function repeat_probe(run, probe, seconds, on_attempt)
+  local client = run.cluster:client()
+  local function question(finish)
+    local steps = probe.draw()
+    if not steps then
+      probe.is_spent = true
+      return on_attempt()
+    end
+    probing.perform(run, client, probe.node, steps, function(err)
+      probe.err = err
+      finish(probe.f, err)
+      on_attempt()
+    end)
+  end
+  requests.until_answered(run, requests.until_deadline(run, seconds), question, function()
+    probe.is_answered = true
+  end)
+end
+
+-- Whether all operations of a kind succeeded that ended before the first fault, and there were
+-- some.
+---@param run sim.Driver
+---@param f string
+---@return boolean
+local function has_always_worked(run, f)
+  local first = timeline.struck(run)[1]
+  local until_us, has_worked = first and first.from_us or math.huge, false
+  for _, op in ipairs(run.history) do
+    if op.f == f and op.complete_us and op.complete_us <= until_us then
+      if op.outcome ~= "ok" then
+        return false
+      end
+      has_worked = true
+    end
+  end
+  return has_worked
+end
+
+--- The nodes that have clients, and are up.
+---@param run sim.Driver
+---@return string[]
+function probing.nodes(run)
+  return lists.filter(ending.live_nodes(run), function(id) return run.world:is_running(id) end)
+end
+
+--- Probes these nodes. Raises a failure if the run ends meanwhile.
+---@param run sim.Driver
+---@param samples sim.Operation[] one of each kind to probe
+---@param seconds number at most
+---@param is_enough fun(probes: sim.Probe[]): boolean
+---@return sim.Probe[]
+function probing.run(run, samples, seconds, is_enough)
+  local probes, draw = {}, continued.drawer(run)
+  local nodes, places = probing.nodes(run), {}
+  for place, id in ipairs(run.opts.nodes) do
+    places[id] = place
+  end
+  for _, sample in ipairs(samples) do
+    local has_worked = has_always_worked(run, sample.f)
+    for _, id in ipairs(nodes) do
+      probes[#probes + 1] = { node = id, f = sample.f, has_always_worked = has_worked,
+        draw = function() return draw(sample, places[id]) end }
+    end
+  end
+  topology_setup.calm(run)
+  if run.opts.latency_dist == "exact" then -- it has no pipes, and now no latency either
+    run.world:pipe_time(MIN_PIPE_TIME)
+  end
+  run:await(seconds, function(done)
+    local function check()
+      if is_enough(probes) then
+        done()
+      end
+    end
+    for _, probe in ipairs(probes) do
+      repeat_probe(run, probe, seconds, check)
+    end
+    check()
+  end)
+  return probes
+end
+
+--- Whether some node has answered each kind.
+---@param samples {f: string}[]
+---@param probes sim.Probe[]
+---@return boolean
+function probing.are_all_served(samples, probes)
+  local is_served = {}
+  for _, probe in ipairs(probes) do
+    is_served[probe.f] = is_served[probe.f] or probe.is_answered
+  end
+  return not lists.filter(samples, function(sample) return not is_served[sample.f] end)[1]
+end
+
+--- Records that a node has failed its probes. If a server has visibly not recovered, the finding
+--- names that one first.
+---@param run sim.Driver
+---@param node string
+---@param summary string
+---@param text string
+---@param suspect sim.Culprit? it is named if no server exits or spins
+---@return sim.Problem
+function probing.add_stuck(run, node, summary, text, suspect)
+  local warning, culprit = run.world:warning(node), culprits.find(run) or suspect
+  summary = node .. " is stuck: " .. summary
+  text = "is stuck: " .. text .. (warning and "; " .. warning or "")
+  if culprit then
+    summary = ("%s %s; %s"):format(roles.label(run.opts.roles, culprit.node), culprit.text, summary)
+    text = ("%s; %s %s"):format(culprit.text, roles.name(run.opts.roles, node), text)
+  end
+  return run:add_stuck(culprit and culprit.node or node, summary, text)
+end
+
+return probing

@@ -1,0 +1,91 @@
+--- Sends rounds of probes. Two runs with the same plan get the same kinds of operations from the
+--- same clients at the same times, as far as their replies allow.
+
+local answers = require "sim.record.answers"
+local continued = require "sim.run.load.continued"
+local extension = require "sim.base.extension"
+local lists = require "sim.base.lists"
+local probing = require "sim.run.recovery.probing"
+local randoms = require "hearsay.random"
+local requests = require "sim.run.requests"
+local workloads = require "sim.workloads"
+
+---@class sim.RoundPlan
+---@field nodes string[]
+---@field samples sim.Operation[] one of each kind
+---@field is_together boolean the clients of a server send at the same moment, to reach a whole pool
+
+---@class sim.Reply
+---@field node string that of the plan
+---@field f string
+---@field error table?
+---@field is_success boolean
+---@field duration_us integer
+
+local rounds = {}
+
+local CLIENTS = 4 -- of each node
+local PROBES, MIN_EACH = 40, 5 -- in a round, and of each client
+local GAP_US = 400000 -- between two probes of a client
+local LIMIT = 1e6 -- seconds; each request has a time-out of its own
+
+--- Plans the rounds of a run. A change of a user's workload is left out: it may wait by design once
+--- it is repeated, like taking a lock. Operations that can conflict are sent one after the other.
+---@param run sim.Driver
+---@return sim.RoundPlan
+function rounds.plan(run)
+  local samples = lists.filter(probing.samples(run.history), function(op)
+    return run.rules.operations[op.f].is_read or not extension.is_file(run.workload)
+  end)
+  local declined = lists.find(run.history, function(op)
+    return op.error and answers.of(run, op.f, op.error) == "declined"
+  end)
+  return { nodes = assert(run.serving), samples = samples,
+    is_together = run.cluster.servers ~= nil and not declined }
+end
+
+--- Returns a function that sends the next round. That raises a failure if the run ends meanwhile.
+---@param run sim.Driver whose nodes have answered the first probes
+---@param plan sim.RoundPlan with a node and a sample, perhaps of another run
+---@return fun(): sim.Reply[]
+function rounds.sender(run, plan)
+  local draw, lanes = continued.drawer(run), {}
+  local deal = workloads.deck(plan.samples, randoms.stream(run.opts.seed, "probes"))
+  local count = CLIENTS * #plan.nodes
+  for at = 0, count - 1 do
+    local node = plan.nodes[at % #plan.nodes + 1]
+    lanes[at + 1] = { node = node, offset_us = plan.is_together and 0 or GAP_US * at // count,
+      target = lists.contains(run.serving, node) and node or run.serving[1] } -- another may lead
+  end
+  return function()
+    local replies, began_us = {}, run:time_us()
+    local function send_lane(lane, finish)
+      local client, samples = run.cluster:client(), {}
+      for turn = 1, math.max(MIN_EACH, PROBES // count) do
+        samples[turn] = deal()
+      end
+      local function send(turn)
+        local sample = samples[turn]
+        local steps = sample and draw(sample, run:worker_at(lane.target).index + 1)
+        if not steps then
+          client:close()
+          return finish()
+        end
+        local due_us = math.max(began_us + lane.offset_us + (turn - 1) * GAP_US, run:time_us())
+        run.world:after((due_us - run:time_us()) / 1e6, function()
+          probing.perform(run, client, lane.target, steps, function(err)
+            table.insert(replies, { node = lane.node, f = sample.f, error = err,
+              is_success = answers.of(run, sample.f, err) == "done",
+              duration_us = run:time_us() - due_us })
+            send(turn + 1)
+          end)
+        end)
+      end
+      send(1)
+    end
+    run:await(LIMIT, function(done) requests.all(lanes, send_lane, done) end)
+    return replies
+  end
+end
+
+return rounds

@@ -1,0 +1,24 @@
+--- Gives the kinds of operations that never succeeded a second chance. In a load of a few
+--- operations, a correct node may well fail all of a kind.
+
+local ending = require "sim.diagnosis.ending"
+local lists = require "sim.base.lists"
+local probing = require "sim.run.recovery.probing"
+
+-- Sets `has_recovered` if some node answers each kind, or none has to.
+---@param run sim.Driver
+---@param progress sim.Progress
+---@return boolean
+local function attempt(run, progress)
+  local samples = lists.filter(probing.samples(run.history), function(op)
+    return lists.contains(run.kinds_without_success, op.f)
+  end)
+  local function is_enough(probes)
+    return probing.are_all_served(samples, probes)
+  end
+  run.has_recovered = not ending.has_majority(run)
+    or is_enough(probing.run(run, samples, progress.seconds, is_enough)) or nil
+  return run.has_recovered == true
+end
+
+return { attempt = attempt }

@@ -1,0 +1,103 @@
+--- Every node that is up must answer each kind of operation again.
+
+local ending = require "sim.diagnosis.ending"
+local extension = require "sim.base.extension"
+local lists = require "sim.base.lists"
+local pending = require "sim.diagnosis.pending"
+local probing = require "sim.run.recovery.probing"
+local timeline = require "sim.record.timeline"
+local timers = require "sim.run.recovery.timers"
+local warnings = require "sim.base.warnings"
+
+--- The probes that a node has failed.
+---@class sim.Unserved
+---@field began_us integer since the load began
+---@field timers number[] of all nodes at that time, see sim.run.recovery.timers
+---@field probe sim.Probe
+
+-- An operation of a user's workload may wait or be refused by design, like taking a lock.
+---@param run sim.Driver
+---@param probe sim.Probe
+---@return boolean
+local function may_fail_by_design(run, probe)
+  local err = probe.err
+  return extension.is_file(run.workload) and (not probe.has_always_worked
+    or err ~= nil and err.definite and err.name ~= "temporarily_unavailable")
+end
+
+-- Whether a probe needs no answer of its own, since another one has an answer.
+---@param run sim.Driver
+---@param probe sim.Probe
+---@param probes sim.Probe[]
+---@return boolean?
+local function is_excused(run, probe, probes)
+  local has_refused = run.opts.may_refuse and probe.err and probe.err.definite
+  local is_lenient = may_fail_by_design(run, probe)
+  for _, other in ipairs((is_lenient or has_refused) and probes or {}) do
+    if other.is_answered and (is_lenient and other.node == probe.node
+      or has_refused and (is_lenient or other.f == probe.f)) then
+      return true
+    end
+  end
+  return probe.is_spent
+end
+
+---@param run sim.Driver
+---@param probes sim.Probe[]
+---@return sim.Probe?
+local function first_stuck(run, probes)
+  for _, probe in ipairs(probes) do
+    if not probe.is_answered and not is_excused(run, probe, probes) then
+      return probe
+    end
+  end
+end
+
+-- The nodes that have answered every probe.
+---@param run sim.Driver
+---@param probes sim.Probe[]
+---@return string[]
+local function nodes_serving(run, probes)
+  return lists.filter(probing.nodes(run), function(id)
+    return not lists.find(probes, function(probe)
+      return probe.node == id and not probe.is_answered
+    end)
+  end)
+end
+
+---@param run sim.Driver
+---@param progress sim.Progress
+---@return boolean
+local function attempt(run, progress)
+  if not ending.has_majority(run) then
+    warnings.add(run.warnings, "checks off", "--recovery", nil, ending.NO_MAJORITY)
+    return true
+  end
+  local samples, seconds = probing.samples(run.history), progress.seconds
+  local began_us, set_timers = run:time_us(), timers.of(run)
+  local probes = probing.run(run, samples, seconds, function(all)
+    return not first_stuck(run, all)
+  end)
+  run:note_wait(began_us)
+  local stuck = first_stuck(run, probes)
+  if stuck or run:time_us() - began_us > run.timeout * 1e6 then
+    run.pending = pending.read(run)
+  end
+  if stuck then
+    local problem = probing.add_stuck(run, stuck.node,
+      ("no %s succeeds there, %g s after the %s"):format(stuck.f, seconds,
+        timeline.is_calm(run) and "load" or "last fault"),
+      ("no %s has succeeded for %g s without faults; the last one got %s"):format(stuck.f, seconds,
+        stuck.err and (getmetatable(stuck.err) and tostring(stuck.err)
+          or "this error: " .. stuck.err.text) or "no reply"))
+    local is_served = probing.are_all_served({ stuck }, probes)
+    problem.is_refusal = is_served and stuck.err and stuck.err.definite or nil
+    run.unserved = { began_us = began_us, timers = set_timers, probe = stuck }
+    return false
+  end
+  run.has_recovered = probing.are_all_served(samples, probes) or nil
+  run.serving = nodes_serving(run, probes)
+  return true
+end
+
+return { attempt = attempt }

@@ -1,0 +1,92 @@
+--- A change that a node accepts after the faults must become visible there. A queue whose worker
+--- never reconnects still answers every request.
+
+local continued = require "sim.run.load.continued"
+local culprits = require "sim.run.recovery.culprits"
+local lists = require "sim.base.lists"
+local probing = require "sim.run.recovery.probing"
+local requests = require "sim.run.requests"
+
+--- The field `new_work` of a workload.
+---@class sim.NewWork
+---@field f string the operation that changes something
+---@field value any default: a fresh one from the generator
+---@field shows fun(value: any, before: any, after: any): boolean from the results of two reads
+
+local NOT_YET = { name = "not_visible" } -- makes sim.run.requests repeat a read
+
+-- Reads, makes a change, and reads until that shows. `on_read` learns each time whether it does.
+---@param run sim.Driver
+---@param id string
+---@param draw fun(): any the value of a change
+---@param on_read fun(is_shown: boolean)
+---@param done fun()
+local function try_node(run, id, draw, on_read, done)
+  local work, client = run.rules.new_work, run.cluster:client()
+  local end_us, before, value = run:time_us() + run.opts.recovery * 1e6, nil, nil
+  local function ask(f, argument, finish)
+    requests.perform(run, client, { f = f, value = argument, node = id }, {}, finish)
+  end
+  ---@type sim.Question[]
+  local steps = {
+    function(finish)
+      ask("read", nil, function(result, err)
+        before = result
+        finish("read", err)
+      end)
+    end,
+    function(finish)
+      value = draw()
+      if value == nil then -- the generator has no more
+        return done()
+      end
+      ask(work.f, value, function(_, err) finish(work.f, err) end)
+    end,
+    function(finish)
+      ask("read", nil, function(result, err)
+        local is_shown = not err and work.shows(value, before, result)
+        if not err then
+          on_read(is_shown)
+        end
+        finish("read", err or not is_shown and NOT_YET or nil)
+      end)
+    end,
+  }
+  local function take(at)
+    if steps[at] then
+      local retries = requests.until_deadline(run, (end_us - run:time_us()) / 1e6)
+      requests.until_answered(run, retries, steps[at], function() take(at + 1) end)
+    else
+      done()
+    end
+  end
+  take(1)
+end
+
+---@param run sim.Driver
+---@param progress sim.Progress
+---@return boolean
+local function attempt(run, progress)
+  local work, ids = run.rules.new_work, assert(run.serving)
+  local draw_steps, is_missing = continued.drawer(run), {}
+  local function draw()
+    local steps = work.value == nil
+      and draw_steps({ f = work.f, value = true }, 1)
+    return steps and steps[1].value or work.value
+  end
+  run:await(progress.seconds, function(done)
+    requests.all(ids, function(id, finish)
+      try_node(run, id, draw, function(is_shown) is_missing[id] = not is_shown end, finish)
+    end, done)
+  end)
+  run:note_wait(progress.began_us)
+  local deaf = lists.find(ids, function(id) return is_missing[id] end)
+  if deaf then
+    local text = ("it accepts a new %s after the last fault, and does not show it in %g s"):format(
+      work.f, progress.seconds)
+    probing.add_stuck(run, deaf, text, text, culprits.silent_worker(run, progress.began_us))
+  end
+  return not deaf
+end
+
+return { attempt = attempt }

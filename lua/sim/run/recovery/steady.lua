@@ -1,0 +1,25 @@
+--- Waits until no program of a server has exited for a while. One that keeps exiting is stuck.
+
+local culprits = require "sim.run.recovery.culprits"
+local exit_warnings = require "sim.run.exit_warnings"
+local roles = require "sim.server.roles"
+local timeline = require "sim.record.timeline"
+
+---@param run sim.Driver
+---@return boolean
+local function attempt(run)
+  return not culprits.recent_exit(run)
+end
+
+---@param run sim.Driver
+---@param progress sim.Progress
+local function finish(run, progress)
+  local exit = culprits.recent_exit(run)
+  if exit then
+    local text = ("never returns: %g s after the %s it still %s%s"):format(progress.seconds,
+      timeline.struck(run)[1] and "last fault" or "load", exit.how, exit_warnings.quote(exit))
+    run:add_stuck(exit.node, roles.label(run.opts.roles, exit.node) .. " " .. text, text)
+  end
+end
+
+return { attempt = attempt, finish = finish }

@@ -1,0 +1,73 @@
+--- Finds out whether nodes that are stuck need a fault for that. Those that need none may have used
+--- up a quota, so they get the time until their longest timer has fired.
+
+local incidents = require "sim.record.incidents"
+local serves = require "sim.run.recovery.serves"
+local timeline = require "sim.record.timeline"
+local timers = require "sim.run.recovery.timers"
+
+local GAUGING = 10 -- seconds that show how busy the nodes are
+
+---@param run sim.Driver
+---@return boolean
+local function serves_now(run)
+  return serves.attempt(run,
+    { seconds = assert(run.opts.recovery), began_us = run:time_us(), first = #run.history + 1 })
+end
+
+-- The control has been probed after its load. If the run failed later, it is probed then too.
+---@param run sim.Driver
+---@return boolean?
+local function is_control_stuck(run)
+  return run.control:try(function(calm)
+    local behind_us = run.unserved and run.unserved.began_us - calm:time_us() or 0
+    if behind_us > 0 and not calm.problems[1] then
+      calm:wait(behind_us / 1e6)
+      serves_now(calm)
+    end
+    return calm.problems[1] ~= nil
+  end)
+end
+
+-- If the nodes serve again after a timer that outlasts --recovery, they are only degraded.
+---@param run sim.Driver
+---@param unserved sim.Unserved
+local function wait_for_timer(run, unserved)
+  local seconds, err = assert(run.opts.recovery), unserved.probe.err
+  if not (err and err.definite) or timers.longest(unserved.timers, timers.MAX) <= seconds then
+    return
+  end
+  local affordable = timers.wait(run, GAUGING)
+  local timer = timers.longest(unserved.timers, math.min(timers.MAX, affordable))
+  if timer <= seconds then
+    return
+  end
+  run:wait(math.max(0, timer - (run:time_us() - unserved.began_us) / 1e6))
+  local count = #run.problems
+  local has_served = serves_now(run)
+  run.problems[count + 1] = nil -- the first problem says it all
+  if has_served then
+    local problem = table.remove(run.problems, 1)
+    local text = ("every %s for %g s, and serves again after a timer of %.0f s. The last refusal "
+      .. "is %s"):format(unserved.probe.f, seconds, timer, tostring(err))
+    incidents.add(run, { kind = "degraded", node = unserved.probe.node, time = problem.time,
+      needs_no_fault = true, text = "without any fault, it refuses " .. text,
+      summary = ("without any fault, %s refuses %s"):format(unserved.probe.node, text) })
+  end
+end
+
+---@param run sim.Driver whose first problem is a stuck node
+---@return boolean
+local function attempt(run)
+  local problem = run.problems[1]
+  if timeline.struck(run)[1] and is_control_stuck(run) then
+    problem.needs_no_fault = true
+    problem.summary = problem.summary .. "; the same run without faults gets stuck too"
+  end
+  if run.unserved and (problem.needs_no_fault or timeline.is_calm(run)) then
+    wait_for_timer(run, run.unserved)
+  end
+  return not run.problems[1]
+end
+
+return { attempt = attempt }

@@ -1,0 +1,120 @@
+--- Sets a run up for --topology, --network and --payload, and measures how its values spread.
+-- @module sim.run.topology_setup
+
+local graph = require "sim.graph"
+local groups = require "sim.run.groups"
+local lists = require "sim.base.lists"
+local measures = require "sim.run.measures"
+local nemesis = require "sim.nemesis"
+local network = require "sim.network"
+local own_topology = require "sim.run.own_topology"
+local spread = require "sim.spread"
+local topology = require "hearsay.topology"
+local warnings = require "sim.base.warnings"
+
+local topology_setup = {}
+
+--- The graph of a run, for workloads that were written for 0.3.0.
+---@param opts table the options that a workload gets
+---@return {neighbours: table<string, string[]>}
+function topology_setup.graph(opts)
+  return { neighbours = opts.layout and opts.layout:neighbours()
+    or graph.build(opts.topology, opts.nodes, opts.seed).neighbours }
+end
+
+---@param run sim.Driver
+---@return boolean
+local function can_measure(run)
+  return run.rules.spreads ~= nil and run.opts.engine.is_simulated
+end
+
+--- Shapes the network of a new cluster, and begins to measure.
+---@param run sim.Driver its cluster gets the fields that faults need
+function topology_setup.start(run)
+  local cluster, world, opts, layout = run.cluster, run.world, run.opts, run.layout
+  cluster.net, cluster.max_latency = layout.net, layout.max_latency
+  cluster.repeats_setup = layout.net ~= nil or opts.payload ~= nil
+    or nemesis.has(opts, function(fault) return fault.repeats_setup end)
+    or not lists.contains(topology.names, opts.topology)
+  if layout.net then
+    network.apply(layout.net, world, opts.nodes, opts.loss)
+  elseif opts.loss then
+    world:regions({}, 0, opts.loss)
+  end
+  if layout.graph and layout.graph.warning then
+    warnings.add(run.warnings, own_topology.FILE, opts.topology, nil, layout.graph.warning)
+  end
+  local is_listed = {} -- a link has its latency both ways, unless the other way has its own line
+  for _, edge in ipairs(layout.graph and layout.graph.latencies or {}) do
+    is_listed[edge.from .. "\0" .. edge.to] = true
+    world:link_latency(edge.from, edge.to, edge.latency / 1000)
+    if not is_listed[edge.to .. "\0" .. edge.from] then
+      world:link_latency(edge.to, edge.from, edge.latency / 1000)
+    end
+  end
+  if can_measure(run) and (opts.payload or not run.without_spread) then
+    world:measure(opts.nodes, run.rules.spreads, opts.payload or 0)
+  elseif layout.groups and not run.without_spread then
+    world:measure(opts.nodes, "", 0) -- for the load of each group
+  end
+end
+
+--- Makes the network and the disks fast, whatever the options of a run say.
+---@param run sim.Driver
+function topology_setup.calm(run)
+  local world, layout = run.world, run.layout
+  world:calm()
+  world:regions({}, 0, 0)
+  for _, id in ipairs(layout.net and run.opts.nodes or {}) do
+    world:uplink(id, 0, 0)
+  end
+  for _, edge in ipairs(layout.graph and layout.graph.latencies or {}) do
+    world:link_latency(edge.from, edge.to, 0)
+    world:link_latency(edge.to, edge.from, 0)
+  end
+end
+
+--- Sets the measures, `spread` and `picture` of a run that has ended, see sim.spread. The picture
+--- also gets the `regions`, each node's place among them in `region_of`, and for a graph that the
+--- options do not say, its `neighbours`.
+---@param run sim.Driver
+function topology_setup.finish(run)
+  local opts, layout = run.opts, run.layout
+  local reaches
+  if can_measure(run) and not run.without_spread then
+    local chosen = own_topology.chosen(run)
+    run.spread, run.picture, reaches = spread.measure(run, chosen)
+    own_topology.check(run, chosen)
+    own_topology.record(run, chosen)
+    run.spread.policy = own_topology.policy(run)
+    run.spread["has-link-latencies"] = layout.graph and layout.graph.latencies[1] and true
+    if opts.payload and run.spread["value-count"] > 0 and not run.spread.hops then
+      warnings.add(run.warnings, "payload", "the cluster", nil, "the values could not be followed "
+        .. "through the messages, so these may lack the weight of --payload")
+    end
+  end
+  if not run.without_spread then
+    local measured = measures.collect(run)
+    run.groups = layout.groups and groups.figures(run, reaches, measured)
+  end
+  if opts.payload and not can_measure(run) then
+    warnings.add(run.warnings, "payload", "--payload", nil,
+      "no effect: only the values of a simulated broadcast or g-set have a weight")
+  end
+  if layout.net and layout.net.regions[1] then
+    local places = {}
+    for place, region in ipairs(layout.net.regions) do
+      places[region] = place
+    end
+    run.picture = run.picture or {}
+    run.picture.regions = layout.net.regions
+    run.picture.region_of = lists.map(opts.nodes, function(id)
+      return places[layout.net.region_of[id]]
+    end)
+  end
+  if run.picture and graph.is_file(opts.topology) and not layout.is_large then
+    run.picture.neighbours = layout.graph.neighbours
+  end
+end
+
+return topology_setup
