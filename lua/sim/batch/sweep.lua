@@ -6,6 +6,7 @@
 local build = require "sim.program.build"
 local failure = require "sim.base.failure"
 local frozen = require "sim.record.frozen"
+local interrupts = require "sim.base.interrupts"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
@@ -74,13 +75,13 @@ function sweep.run(job, range, take, tick)
 
   local interrupt -- when it was noticed, on the clock and in processor time
   local function has_stalled()
-    interrupt = interrupt or not machine.wait(0) and { at = machine.now(), cpu = os.clock() }
+    interrupt = interrupt or interrupts.is_pending() and { at = machine.now(), cpu = os.clock() }
     return interrupt and math.min(machine.now() - interrupt.at, os.clock() - interrupt.cpu) > STALL
   end
 
   local function receive(number, outcome)
-    local is_cut_off = range.deadline and machine.now() >= range.deadline or not machine.wait(0)
-    if outcome.interrupted and is_cut_off or outcome.ended_late and not machine.wait(0) then
+    local is_cut_off = range.deadline and machine.now() >= range.deadline or interrupts.is_pending()
+    if outcome.interrupted and is_cut_off or outcome.ended_late and interrupts.is_pending() then
       return
     end
     outcome.verdict = outcome.verdict and frozen.verdict(outcome.verdict) -- it has come as JSON

@@ -11,6 +11,7 @@ local failure = require "sim.base.failure"
 local fidelity = require "sim.diagnosis.fidelity"
 local finding = require "sim.verdict.finding"
 local headline = require "sim.show.verdict.headline"
+local interrupts = require "sim.base.interrupts"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
@@ -295,7 +296,7 @@ function calibration.run(opts, deadline, tick)
   machine.deadline(deadline)
   local found = traits_of.blank(opts)
   local _, why, status = failure.catch(learn, opts, tick, function(better) found = better end)
-  local is_interrupted = not machine.wait(0)
+  local is_interrupted = interrupts.is_pending()
   machine.deadline()
   failure.need(not why or is_interrupted, why, status)
   found.is_unfinished = is_interrupted or nil

@@ -3,6 +3,7 @@
 --- After an interrupt the checkers still get a moment, so that a run can show what it has so far.
 
 local failure = require "sim.base.failure"
+local interrupts = require "sim.base.interrupts"
 local machine = require "hearsay.machine"
 
 local patience = {}
@@ -14,7 +15,7 @@ local began, has_ended ---@type number?, boolean?
 
 --- Raises a failure if the checkers must stop. A loop that may take long calls it now and then.
 function patience.check()
-  if began and not machine.wait(0) and machine.now() > began + GRACE then
+  if began and interrupts.is_pending() and machine.now() > began + GRACE then
     has_ended = true
     failure.raise("interrupted", failure.INTERRUPTED)
   end

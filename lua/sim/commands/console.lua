@@ -3,6 +3,7 @@
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local graph = require "sim.graph"
+local interrupts = require "sim.base.interrupts"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local option_table = require "sim.options.table"
@@ -148,7 +149,7 @@ function console.main(opts)
     elseif why or step and not word and not session:run(step) then
       status = prompt.is_terminal and 0 or HAD_ERROR
     end
-    if step and step.interrupted_after or not machine.wait(0) then
+    if step and step.interrupted_after or interrupts.is_pending() then
       if not (prompt.is_terminal and machine.forget_interrupt()) then
         return failure.INTERRUPTED
       end

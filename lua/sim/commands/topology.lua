@@ -8,6 +8,7 @@ local failure = require "sim.base.failure"
 local figures = require "sim.graph.figures"
 local format = require "sim.base.format"
 local graph = require "sim.graph"
+local interrupts = require "sim.base.interrupts"
 local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
 local layout = require "cli.layout"
@@ -90,7 +91,7 @@ function topology.why_unused(opts, name)
 end
 
 local function stop_if_interrupted()
-  failure.need(machine.wait(0), "interrupted", failure.INTERRUPTED)
+  interrupts.raise_if_pending()
 end
 
 -- Calls a function that goes through all nodes, and shows its progress.

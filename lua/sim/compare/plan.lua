@@ -6,9 +6,9 @@ local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
+local interrupts = require "sim.base.interrupts"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
-local machine = require "hearsay.machine"
 local mix = require "sim.options.mix"
 local option_table = require "sim.options.table"
 local options = require "sim.options"
@@ -291,7 +291,7 @@ function plan.make(opts)
   for _, bin in ipairs(opts.several.bin) do
     for _, one in ipairs(combinations(bin, dimensions)) do
       for _, topology in ipairs(topologies[1] and topologies or { opts.run.topology }) do
-        failure.need(machine.wait(0), "interrupted", failure.INTERRUPTED)
+        interrupts.raise_if_pending()
         rows[#rows + 1] = { script = one.name, topology = topology, unmixed = one.unmixed,
           setting = next(one.setting) and one.setting or nil }
         local run = description.vary(opts.run, joined(one.changes, { args = args,

@@ -1,9 +1,9 @@
 --- Shows the messages and the log lines that a step has caused.
 
 local format = require "sim.base.format"
+local interrupts = require "sim.base.interrupts"
 local json = require "hearsay.json"
 local layout = require "cli.layout"
-local machine = require "hearsay.machine"
 
 local MAX_MESSAGES, MAX_LOG_LINES = 12, 12
 local ENTRY = '{"time":(%d+),"event":"(%a+)","id":(%d+),[^{]*()[^\n]*()}\n'
@@ -62,7 +62,7 @@ local function entries(text)
   local next_entry, count = text:gmatch(ENTRY), 0
   return function()
     count = count + 1
-    if count % ENTRIES_PER_LOOK ~= 0 or machine.wait(0) then
+    if count % ENTRIES_PER_LOOK ~= 0 or not interrupts.is_pending() then
       return next_entry()
     end
   end
@@ -85,7 +85,7 @@ function Effects:message_lines(width)
         text:sub(from, after - 1), arrived[id] and "" or NOT_ARRIVED, width) or nil
     end
   end
-  if not machine.wait(0) then
+  if interrupts.is_pending() then
     return { "  interrupted; nodes:sent() returns the messages" }
   elseif count > MAX_MESSAGES then
     local is_all = (self.nodes.world:counts().journal_full_us or 0) == 0

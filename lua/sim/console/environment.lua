@@ -1,7 +1,7 @@
 --- The globals of the typed code. They note what the code uses while it runs, since a saved spec
 --- depends on that.
 
-local machine = require "hearsay.machine"
+local interrupts = require "sim.base.interrupts"
 local steps = require "sim.console.step"
 
 local INSTRUCTIONS = 100003 -- between two looks for ^C
@@ -23,7 +23,7 @@ local environment = {}
 -- The library is left alone, since a run of the world ends at ^C by itself. After a ^C the hook
 -- runs at each instruction, so it raises again right after a pcall.
 local function stop_if_interrupted()
-  local is_interrupted = not machine.wait(0)
+  local is_interrupted = interrupts.is_pending()
   debug.sethook(stop_if_interrupted, "", is_interrupted and 1 or INSTRUCTIONS)
   if is_interrupted and debug.getinfo(2, "S").source == steps.SOURCE then
     error("interrupted", 0)
@@ -51,7 +51,7 @@ end
 ---@return function
 local function with_interrupts(make)
   return function(fn)
-    if not machine.wait(0) then
+    if interrupts.is_pending() then
       debug.sethook(stop_if_interrupted, "", 1)
     end
     return make(type(fn) == "function" and function(...)

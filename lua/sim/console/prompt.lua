@@ -1,6 +1,7 @@
 --- Reads steps from a terminal or a pipe.
 
 local editor = require "hearsay.editor"
+local interrupts = require "sim.base.interrupts"
 local machine = require "hearsay.machine"
 local steps = require "sim.console.step"
 local terminal = require "cli.terminal"
@@ -59,7 +60,7 @@ function Prompt:line(sign)
     local text
     if self.edit then
       text = self.edit(sign)
-    elseif machine.wait(0) then
+    elseif not interrupts.is_pending() then
       text = self:read_line()
     end
     for line in (text and text .. "\n" or ""):gsub("\r\n?", "\n"):gmatch("(.-)\n") do
@@ -98,7 +99,7 @@ function Prompt:read(globals)
       elseif not is_incomplete then
         return step, why
       end
-    elseif self.is_terminal and not machine.wait(0) and machine.forget_interrupt() then
+    elseif self.is_terminal and interrupts.is_pending() and machine.forget_interrupt() then
       io.stdout:write("\n")
       text, why = "", nil
     else

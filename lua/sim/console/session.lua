@@ -3,6 +3,7 @@
 local effects = require "sim.console.effects"
 local environments = require "sim.console.environment"
 local format = require "sim.base.format"
+local interrupts = require "sim.base.interrupts"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
@@ -175,7 +176,7 @@ function Session:call(step)
     return machine.explain(err)
   end, steps.END))
   debug.sethook()
-  if not machine.wait(0) then -- also if the step has caught the error
+  if interrupts.is_pending() then -- also if the step has caught the error
     step.interrupted_after = nodes:now() - began
     outcome[2] = outcome[1] and "interrupted" or outcome[2]
   elseif outcome[1] and rawequal(outcome[2], steps.END) then

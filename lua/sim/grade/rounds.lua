@@ -5,6 +5,7 @@
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local grade = require "sim.grade"
+local interrupts = require "sim.base.interrupts"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local our_figures = require "sim.grade.our_figures"
@@ -70,7 +71,7 @@ local function run(steps, wanted, deadline, count)
         has_fallen_back = has_fallen_back or step.entry and step.entry.has_fallen_back
       end
     end
-    if runs[1] and machine.wait(0) then
+    if runs[1] and not interrupts.is_pending() then
       local shown <close> = count.shown
       local range = { first = 1, count = #runs, threads = not is_virtual and 1 or wanted.threads,
         deadline = deadline, is_eager = true, keeps_ended = true, on_stall = wanted.on_stall }
@@ -105,7 +106,7 @@ local function prepare(sheet, wanted, listener, earlier)
   for _, note in ipairs(notes or {}) do
     listener.note(note)
   end
-  if problem and machine.wait(0) then
+  if problem and not interrupts.is_pending() then
     sheet.problem, sheet.status, sheet.is_final = problem, status, true
     listener.ran(sheet)
   end
@@ -166,7 +167,7 @@ local function falls_back(round, sheet, outcome)
   if not (outcome.limit and grade.may_fall_back(sheet.entry, sheet.opts)) then
     return false
   end
-  if machine.wait(0) then
+  if not interrupts.is_pending() then
     round.listener.note(grade.fall_back(sheet.entry, outcome))
     table.insert(round.limited, sheet)
   end
@@ -285,7 +286,7 @@ local function run_first(sheets, wanted, listener)
     if ready[1] and (place == 2 or grade.needs_build(sheet.entry)) then
       run_ready() -- no verdict waits for the build of another program, and the first for nothing
     end
-    if machine.wait(0) and prepare(sheet, wanted, listener, sheets) then
+    if not interrupts.is_pending() and prepare(sheet, wanted, listener, sheets) then
       local job = first_job(round, sheet, place)
       table.insert(weight(job.opts) < HEAVY and ready or round.later, job)
     end
@@ -305,7 +306,7 @@ end
 ---@param deadline number?
 local function run_rest(sheets, wanted, listener, deadline)
   local function has_time()
-    return machine.wait(0) and (not deadline or machine.now() < deadline)
+    return not interrupts.is_pending() and (not deadline or machine.now() < deadline)
   end
   local left, most = 0, 0
   for _, sheet in ipairs(sheets) do

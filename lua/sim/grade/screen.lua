@@ -5,8 +5,8 @@
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local grade = require "sim.grade"
+local interrupts = require "sim.base.interrupts"
 local lists = require "sim.base.lists"
-local machine = require "hearsay.machine"
 local marks = require "sim.verdict.marks"
 local show = require "sim.grade.show"
 local terminal = require "cli.terminal"
@@ -157,7 +157,7 @@ function screen.new(sheets, opts, has_program, shows_problems)
     local graded, not_run = {}, {}
     for _, sheet in ipairs(sheets) do
       local is_short = #sheet.attempts < (sheet.seeds or 0) or sheet.awaits_faulty == true
-      sheet.is_interrupted = is_short and not machine.wait(0)
+      sheet.is_interrupted = is_short and interrupts.is_pending()
       sheet.is_out_of_time = is_short and not sheet.is_interrupted
     end
     while printed < #sheets do

@@ -5,9 +5,9 @@ local checks = require "hearsay.internal.graph.checks"
 local figures = require "sim.graph.figures"
 local format = require "sim.base.format"
 local graphs = require "hearsay.internal.graph"
+local interrupts = require "sim.base.interrupts"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
-local machine = require "hearsay.machine"
 local sources = require "sim.base.sources"
 local topology = require "hearsay.topology"
 local topology_names = require "hearsay.topology.names"
@@ -88,7 +88,7 @@ function graph.listed(places, ids)
 end
 
 local function stop_if_interrupted()
-  if not machine.wait(0) then
+  if interrupts.is_pending() then
     error("interrupted", 2)
   end
 end

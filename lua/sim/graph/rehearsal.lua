@@ -9,8 +9,8 @@
 local bundle = require "hearsay.bundle"
 local digest = require "hearsay.digest"
 local disagreement = require "sim.graph.disagreement"
+local interrupts = require "sim.base.interrupts"
 local lists = require "sim.base.lists"
-local machine = require "hearsay.machine"
 local sources = require "sim.base.sources"
 local system = require "sim.base.system"
 local worlds = require "hearsay.world"
@@ -160,7 +160,7 @@ return function(stage, own)
   if not found then
     found, seed = search_seeds(stage, known)
   end
-  if not machine.wait(0) then -- an interrupt is no fault of the file
+  if interrupts.is_pending() then -- an interrupt is no fault of the file
     return {}
   elseif key and not found.error then
     caches[sources.all()] = cache

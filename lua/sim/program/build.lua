@@ -5,10 +5,10 @@
 
 local engine = require "sim.engines.wasm"
 local failure = require "sim.base.failure"
+local interrupts = require "sim.base.interrupts"
 local kinds = require "sim.base.kinds"
 local languages = require "sim.program.languages"
 local lists = require "sim.base.lists"
-local machine = require "hearsay.machine"
 local obstacles = require "sim.program.obstacles"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
@@ -104,7 +104,7 @@ local function name_for(path, extension)
 end
 
 local function need_no_interrupt()
-  failure.need(machine.wait(0), "interrupted", failure.INTERRUPTED)
+  interrupts.raise_if_pending()
 end
 
 -- Runs a command of a language. `output` is a path in the cache. Returns as system.run does.

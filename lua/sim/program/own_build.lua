@@ -3,6 +3,7 @@
 
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
+local interrupts = require "sim.base.interrupts"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
@@ -43,7 +44,8 @@ local function run(list)
     else
       io.stderr:write("building: ", format.clean(command), "\n")
       local is_built, how = os.execute(("exec </dev/null >&2\n%s"):format(command))
-      failure.need(how ~= "signal" and machine.wait(0), "interrupted", failure.INTERRUPTED)
+      failure.need(how ~= "signal", "interrupted", failure.INTERRUPTED)
+      interrupts.raise_if_pending()
       problem = not is_built and "the build failed: " .. format.clean(command) or nil
     end
     if problem and not lists.contains(problems, problem) then

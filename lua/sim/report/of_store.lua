@@ -4,10 +4,10 @@
 local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
+local interrupts = require "sim.base.interrupts"
 local jepsen_history = require "sim.store.jepsen_history"
 local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
-local machine = require "hearsay.machine"
 local maelstrom_mistake = require "sim.store.maelstrom_mistake"
 local maelstrom_run = require "sim.store.maelstrom_run"
 local marks = require "sim.verdict.marks"
@@ -75,7 +75,7 @@ local function store_again(last, root)
   local words = lists.append(program.words("sim"), { "test", "--no-report", "--store", root })
   local _, why = system.run(("%s >/dev/null; test $? -le %d"):format(
     escape.command(lists.append(words, last.arguments or {})), marks.status("unknown")))
-  failure.need(machine.wait(0), "interrupted", failure.INTERRUPTED)
+  interrupts.raise_if_pending()
   return why and (why:gsub("^hearsay: ", ""))
 end
 

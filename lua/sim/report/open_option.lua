@@ -1,8 +1,8 @@
 --- Implements --open for the commands that store no run themselves: explore, challenge and shrink.
 --- It does what `report --open` would do afterwards.
 
+local interrupts = require "sim.base.interrupts"
 local last_run = require "sim.store.last_run"
-local machine = require "hearsay.machine"
 
 local open_option = {
   option = { name = "open", is_neutral = true,
@@ -13,7 +13,7 @@ local open_option = {
 --- to stderr, since stdout may be JSON.
 ---@param opts sim.CommandLine
 function open_option.after(opts)
-  if not (opts.open and machine.wait(0)) then
+  if not opts.open or interrupts.is_pending() then
     return
   end
   io.stdout:flush()

@@ -4,8 +4,8 @@ local controls = require "sim.run.control"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
+local interrupts = require "sim.base.interrupts"
 local lists = require "sim.base.lists"
-local machine = require "hearsay.machine"
 local runner = require "sim.run.runner"
 local system = require "sim.base.system"
 
@@ -59,7 +59,7 @@ function reruns.run(run, how)
   local _ <close> = second
   if not (ok or system.is_out_of_memory(other)) then
     error(other, 0)
-  elseif not machine.wait(0) then
+  elseif interrupts.is_pending() then
     return nil, "interrupted"
   elseif not (ok and other) then
     return nil, "failed"

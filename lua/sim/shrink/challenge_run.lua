@@ -3,8 +3,8 @@
 
 local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
+local interrupts = require "sim.base.interrupts"
 local lists = require "sim.base.lists"
-local machine = require "hearsay.machine"
 local sources = require "sim.nemesis.sources"
 local trial = require "sim.shrink.trial"
 
@@ -61,7 +61,7 @@ function challenge_run.find(trials, is_beyond_maelstrom, given)
   local calm = description.vary(own, sources.none({ ["time-limit"] = not is_beyond_maelstrom
     and math.min(own.time_limit, math.floor(MAX_OPERATIONS / own.rate)) or nil }))
   for _, opts in ipairs({ calm, is_beyond_maelstrom and own.nemesis[1] and own or nil }) do
-    local tried = machine.wait(0) and trial.run(opts, trials:needs_success())
+    local tried = not interrupts.is_pending() and trial.run(opts, trials:needs_success())
     if tried and trials:is_bug(tried.found) and not tried.run.interrupted then
       return { name = task.name, ["has-faults"] = opts == own, command = tried.run.command }
     end

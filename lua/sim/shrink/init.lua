@@ -7,6 +7,7 @@ local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local follow_up = require "sim.run.follow_up"
 local format = require "sim.base.format"
+local interrupts = require "sim.base.interrupts"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local logs = require "sim.show.story.logs"
@@ -97,7 +98,8 @@ end
 -- Returns a run like the best one that passes, if it finds one.
 local function passing_run(trials)
   local variant, condition = harmless_variant(trials)
-  local run = variant and machine.wait(0) and runner.run(scenario.describe(variant), keep_journal)
+  local run = variant and not interrupts.is_pending()
+    and runner.run(scenario.describe(variant), keep_journal)
   local _ <close> = run and run.world or nil
   if run and not run.interrupted and not trials:shows_bug(run) then
     return { run = run, condition = condition, log = run.opts.engine.server and logs.read(run) }
@@ -109,7 +111,8 @@ local function fails_without_reloads(trials)
   if not trials.run.reloads[1] then
     return true
   end
-  local run = machine.wait(0) and reruns.run(trials.run, { changes = { skips_reloads = true } })
+  local run = not interrupts.is_pending()
+    and reruns.run(trials.run, { changes = { skips_reloads = true } })
   return run and trials:shows_bug(run)
 end
 
@@ -117,7 +120,7 @@ end
 -- Also returns where two runs of it part, if it does not repeat.
 local function story_of(trials, needs_reloads)
   local passing = passing_run(trials)
-  local run = machine.wait(0) and recording.repeat_run(trials.run)
+  local run = not interrupts.is_pending() and recording.repeat_run(trials.run)
   local _ <close> = run and run.world or nil
   if run and not run.interrupted then
     if repetition.needs_check(run.opts) and run.fingerprint ~= trials.run.fingerprint then
@@ -238,7 +241,7 @@ function shrinker.run(opts, limits, shown)
     maelstrom = run.policy == "maelstrom" and #found.beyond == 0,
     swallowed = swallowed and swallowed.text,
     needs = found.beyond, parting = parting, unfinished = why and true or nil,
-    ["out-of-time"] = why and machine.wait(0) or nil,
+    ["out-of-time"] = why and not interrupts.is_pending() or nil,
     ["look-inside"] = look_inside.command(run.opts),
     minimal = found.is_complete and is_listed(trials) or false,
     ["go-on"] = not found.is_complete and printer.command(run.opts, { command = "shrink" }) or nil,

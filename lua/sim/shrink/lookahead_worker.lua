@@ -3,8 +3,8 @@
 local build = require "sim.program.build"
 local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
+local interrupts = require "sim.base.interrupts"
 local json = require "hearsay.json"
-local machine = require "hearsay.machine"
 local options = require "sim.options"
 local trial = require "sim.shrink.trial"
 
@@ -17,7 +17,7 @@ return function(argument)
     local tried = job.lines[number] and failure.catch(function()
       return trial.run(options.describe(job.lines[number]), job.needs_success)
     end)
-    if not (tried and machine.wait(0)) then
+    if not tried or interrupts.is_pending() then
       return "{}"
     end
     return json.encode({ work = tried.work, found = tried.found and finding.outline(tried.found) })

@@ -4,7 +4,7 @@
 
 local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
-local machine = require "hearsay.machine"
+local interrupts = require "sim.base.interrupts"
 local printer = require "sim.options.printer"
 local scenario = require "sim.shrink.scenario"
 local trial = require "sim.shrink.trial"
@@ -93,7 +93,7 @@ local function try(self, candidate)
   end
   local tried = self.lookahead and self.lookahead:run(opts, line)
     or trial.run(opts, self:needs_success())
-  failure.need(machine.wait(0), "interrupted", failure.INTERRUPTED)
+  interrupts.raise_if_pending()
   if tried.problem then -- such as too few nodes for those that --faults names
     failure.need(self.run, tried.problem)
     return false, false
