@@ -7,6 +7,7 @@
 -- simulator, outside of the sandbox.
 -- @module sim.base.extension
 
+local caches = require "sim.base.caches"
 local sources = require "sim.base.sources"
 local user_code = require "sim.base.user_code"
 
@@ -60,6 +61,8 @@ function extension.forget()
   loaded = {}
   sources.reset()
 end
+
+caches.register(extension.forget)
 
 --- Whether a name is that of a file.
 function extension.is_file(name)

@@ -1,7 +1,7 @@
 --- Lets `watch` start on a workload, fault, graph or network that has a mistake. Those files are
 --- read with the command line, and so before the first run.
 
-local extension = require "sim.base.extension"
+local caches = require "sim.base.caches"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
 local inputs = require "hearsay.inputs"
@@ -18,7 +18,7 @@ local repair = {}
 function repair.await(read)
   repeat
     inputs.begin()
-    extension.forget()
+    caches.clear()
     local opts, why, status = failure.catch(read)
     if opts or not sources.has_rejected() then
       return failure.need(opts, why, status)

@@ -1,14 +1,13 @@
 --- `./sim watch`: runs a script again at each save, and shows what changed in the figures.
 -- @module sim.commands.watch
 
-local build = require "sim.program.build"
+local caches = require "sim.base.caches"
 local challenge_runs = require "sim.options.challenge_runs"
 local challenges = require "sim.options.challenges"
 local changes = require "sim.show.changes"
 local clone = require "sim.program.clone"
 local description = require "sim.options.description"
 local explanation = require "sim.show.explanation"
-local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
 local follow_up = require "sim.run.follow_up"
 local format = require "sim.base.format"
@@ -21,7 +20,6 @@ local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local next_step = require "sim.show.next_step"
 local options = require "sim.options"
-local prepared = require "sim.server.prepared"
 local printer = require "sim.options.printer"
 local results = require "sim.run.results"
 local runner = require "sim.run.runner"
@@ -81,9 +79,7 @@ end
 
 -- Returns a judged run, whose world may be open. Raises a failure if there is none.
 local function make_run(opts)
-  extension.forget()
-  build.built = {}
-  prepared.forget()
+  caches.clear()
   if opts.run.program then
     saves.follow(opts.run) -- before the build, which may fail
   end

@@ -3,6 +3,7 @@
 -- A build happens in a folder of its own, and is then renamed to builds/HASH/NAME in the cache.
 -- So a program never changes under a command that runs it. NAME links to the newest build.
 
+local caches = require "sim.base.caches"
 local engine = require "sim.engines.wasm"
 local failure = require "sim.base.failure"
 local interrupts = require "sim.base.interrupts"
@@ -51,6 +52,8 @@ local build = {
   ---@type table<string, sim.Built>
   built = {},
 }
+
+caches.register(function() build.built = {} end)
 
 local function key_of(path, is_wasm)
   return (is_wasm and "wasm " or "native ") .. path

@@ -2,6 +2,7 @@
 --- world of their own with a fixed seed, so every run gets the same disk, kept or not. The threads
 --- of a command share it through hearsay.images, and later commands through sim.server.image_cache.
 
+local caches = require "sim.base.caches"
 local failure = require "sim.base.failure"
 local image_cache = require "sim.server.image_cache"
 local images = require "hearsay.images"
@@ -11,7 +12,9 @@ local machine = require "hearsay.machine"
 local system = require "sim.base.system"
 local worlds = require "hearsay.world"
 
-local prepared = { forget = images.forget }
+local prepared = {}
+
+caches.register(images.forget)
 
 local LIMIT = 600 -- seconds; the clock starts so much earlier, so that no file is from the future
 local WORLD = { seed = 1, native = true, server = true, lenient = true, sync_time = 0 }

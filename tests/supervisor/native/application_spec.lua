@@ -149,7 +149,7 @@ describe("an application", function()
       local first = run()
       sh:write("schema", "new\n")
       assert.same(first, run())
-      require("sim.server.prepared").forget()
+      require("sim.base.caches").clear()
       assert.same({ "new\n", first[2] }, run())
     end)
 
