@@ -54,7 +54,7 @@ const offer = (modules) => (context) => {
 };
 
 // Calls change(text, isTyped) after each change; `isTyped` is false for those of `replace`.
-export function createEditor(parent, modules, change, label = "The script of a node") {
+export function createEditor(parent, modules, change, label = "Node script") {
   let isTyped = true;
   const language = StreamLanguage.define(lua);
   const view = new EditorView({ parent, extensions: [
@@ -62,7 +62,7 @@ export function createEditor(parent, modules, change, label = "The script of a n
     language.data.of({ autocomplete: offer(modules) }),
     syntaxHighlighting(colours), look, EditorView.lineWrapping,
     EditorView.contentAttributes.of({
-      "aria-label": `${label}. Escape and then Tab leaves it` }),
+      "aria-label": `${label}. Press Escape and then Tab to leave the editor` }),
     EditorView.updateListener.of((update) => {
       if (update.docChanged) change(update.state.doc.toString(), isTyped);
     }),

@@ -43,7 +43,7 @@ export function createGraph({ h, choice }, scriptBox, completions, use) {
   scriptBox.after(box);
   const editor = createEditor(box, completions,
     (/** @type {string} */ _, /** @type {boolean} */ isTyped) => isTyped && use(true, true),
-    "The graph of the cluster");
+    "Topology script");
   editor.replace(STARTER, 0, 0);
   return {
     /** The text, if runs use it. @returns {string|undefined} */

@@ -76,8 +76,8 @@ function draw(root, data, shared) {
   const badLink = h("p", { class: "problem bad-link", role: "alert", hidden: true });
   const panes = h("div", { class: "panes", "data-view": VIEWS[0] },
     h("div", { class: "toy" }, sliderBox,
-      h("p", { class: "muted" }, "Drag it, and the whole cluster runs again."), scoreBox, traceBox),
-    h("div", { class: "views" }, shared.choice("What to see", VIEWS, 0, (i) => {
+      h("p", { class: "muted" }, "Drag a slider to run the cluster again."), scoreBox, traceBox),
+    h("div", { class: "views" }, shared.choice("View", VIEWS, 0, (i) => {
       panes.dataset.view = VIEWS[i];
     })),
     h("div", { class: "script" }, editorBox,
@@ -152,7 +152,7 @@ function draw(root, data, shared) {
     const script = editor.text(), given = options.value, drawn = graph.text();
     let took = 0;
     badLink.textContent = linkProblem
-      ? `This link cannot be read: ${linkProblem}. You see the first example in its place.` : "";
+      ? `This link cannot be read: ${linkProblem}. The first example is shown instead.` : "";
     badLink.hidden = !linkProblem;
     if (!linkProblem) keep();
     full.run(test(), ({ page, ...results }) => {
@@ -220,7 +220,7 @@ function draw(root, data, shared) {
     byHand.replaceChildren(...list.map((fault) => button(
       `${fault.replace(":", " ").replace(/\+/g, " ").replace("@", ", ").replace("-", "–")} s ×`,
       () => setOption("faults", list.filter((other) => other !== fault)),
-      { "aria-pressed": "true", title: "Take this fault away" })));
+      { "aria-pressed": "true", title: "Remove this fault" })));
     seed.value = optionOf(options.value, "seed") || 1;
     graph.show(optionOf(options.value, "topology") === GRAPH_FILE);
   }

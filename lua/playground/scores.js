@@ -10,7 +10,8 @@ export function createScores({ h }, root) {
   return function show({ passes, rows, figures: { valid, defect, is_empty: isEmpty } }, task) {
     said.className = defect ? "" : passes ?? valid === true ? "yes" : valid === false ? "no" : "";
     if (defect && (passes ?? valid === true)) {
-      said.textContent = `! ${passes ? `Passes challenge ${task}` : "Valid"}, but ${defect}`;
+      said.textContent = `! Warning: ${passes ? `passes challenge ${task}` : "valid"}, `
+        + `but ${defect}`;
     } else {
       said.textContent = passes === undefined ? VERDICTS[valid]
         : passes ? `✔ Passes challenge ${task}` : `Does not pass challenge ${task} yet`;
@@ -18,9 +19,10 @@ export function createScores({ h }, root) {
     if (isEmpty) return table.replaceChildren();
     const hasLimits = rows[0].limit !== undefined;
     table.replaceChildren(
-      hasLimits ? h("tr", {}, ["", "this run", "limit", "best published"].map((text) =>
+      hasLimits ? h("tr", {}, ["", "this run", "limit", "best public"].map((text) =>
         h("th", { scope: "col" }, text))) : "",
-      ...rows.map((row) => h("tr", {}, h("th", { scope: "row" }, row.label),
+      ...rows.map((row) => h("tr", {},
+        h("th", { scope: "row" }, row.name, row.unit && ` (${row.unit.trim()})`),
         cell(hasLimits ? `${row.is_met ? "✔" : "✘"} ${row.value}` : row.value,
           hasLimits && (row.is_met ? "yes" : "no")),
         hasLimits && [cell(`< ${row.limit}`), cell(row.published)])));

@@ -20,7 +20,7 @@ export function createStrike({ h, s, button, onKeys }, frame, inner, add) {
   /* --- one node ------------------------------------------------------------------------------ */
 
   const chosen = h("select", { "aria-label": "Node" }, servers.map((id) => h("option", {}, id)));
-  const menu = h("div", { class: "strike", role: "group", "aria-label": "A fault at this moment",
+  const menu = h("div", { class: "strike", role: "group", "aria-label": "Inject a fault now",
     hidden: true }, chosen, [["Kill", "kill"], ["Pause", "pause"], ["Cut off", "partition"]]
     .map(([text, kind]) => button(text, () => strike(kind, [chosen.value]))));
   const opener = button("Break something", () => open(chosen.value));
@@ -100,5 +100,5 @@ export function createStrike({ h, s, button, onKeys }, frame, inner, add) {
   const hint = page.querySelector(".keys");
   hint.before(opener);
   hint.classList.remove("mouse");
-  hint.textContent = "Choose a node to break it, or draw a line to cut the cluster.";
+  hint.textContent = "Choose a node to break it, or draw a line to partition the cluster.";
 }

@@ -2,7 +2,7 @@
 // limits of the challenge.
 const HEIGHT = 218, MARGIN = [22, 14, 40, 44], KEPT = 300; // points
 
-export function createTrace({ s, frame, powers, responsive, tip }, root) {
+export function createTrace({ s, frame, powers, responsive, tip, latencyName }, root) {
   let example = {}, trail = [], way = [], unit = "", width = 0, hasLimits = true;
 
   function draw() {
@@ -18,12 +18,12 @@ export function createTrace({ s, frame, powers, responsive, tip }, root) {
       label: "Messages per operation against median latency" });
     const atRight = { x: f.right, "text-anchor": "end" };
     f.back.append(s("text", { x: 0, y: 12 }, "messages per operation"),
-      s("text", { ...atRight, y: 12 }, published.length ? "○ published by others" : ""),
-      s("text", { ...atRight, y: HEIGHT - 6 }, `median latency, ${unit}, milliseconds`));
+      s("text", { ...atRight, y: 12 }, published.length ? "○ public solutions" : ""),
+      s("text", { ...atRight, y: HEIGHT - 6 }, `median ${latencyName(unit)} (ms)`));
     for (const l of limits) {
       f.back.append(s("rect", { class: "allowed", x: f.left, y: f.y(l.servers),
         width: f.x(l.median) - f.left, height: f.bottom - f.y(l.servers) }),
-      s("text", { x: f.left + 6, y: f.bottom - 8 }, `allowed in ${l.name}`));
+      s("text", { x: f.left + 6, y: f.bottom - 8 }, `within the limits of ${l.name}`));
     }
     const dot = (p, r, attributes) =>
       s("circle", { cx: f.x(p.median), cy: f.y(p.servers), r, ...attributes });

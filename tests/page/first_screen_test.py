@@ -97,7 +97,7 @@ class FirstScreenTest(DiagramCase):
 
     def test_who_leads_is_a_line_for_each_node_below_the_faults(self):
         self.open("tickets")
-        self.assertEqual(["Faults", "Who leads"], self.all("#time figcaption b")[:2])
+        self.assertEqual(["Faults", "Leaders"], self.all("#time figcaption b")[:2])
         self.assertEqual(["n0", "n1", "n2"], self.all(".leaders svg text"))
         first, second = re.findall(r"(n\d) from (\S+) s to (\S+) s", self.label(".leaders svg"))
         self.assertEqual(("n0", "3.3"), (first[0], first[2]))

@@ -40,7 +40,7 @@ class FrontierTest(PageCase):
 
     def test_nothing_on_the_frontier_is_beaten_in_both(self):
         b, svg = self.open(broadcasts()), ".picture svg"
-        self.assertRegex(self.label(svg), "median latency.* On the frontier: .*broadcast_3e.lua")
+        self.assertRegex(self.label(svg), "median latency.* Best trade-offs: .*broadcast_3e.lua")
         self.assertNotIn("broadcast_3b.lua", self.label(svg))
         b.click(".controls[role=group] button:nth-child(2)")
         self.assertIn("max latency", self.label(svg))

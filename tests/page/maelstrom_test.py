@@ -8,4 +8,4 @@ class MaelstromTest(PageCase):
         self.assertEqual([], self.open(runs.of_maelstrom()).complaints())
         self.assertIn("partition", self.text("#time"))
         self.assertNotIn("Messages per operation", self.text("#time"))
-        self.assertNotRegex(self.text("main"), "undefined|NaN|seed|Run it again")
+        self.assertNotRegex(self.text("main"), "undefined|NaN|seed|Run it again|repeats the run")

@@ -122,7 +122,8 @@ class PlaygroundTest(PageCase):
         b.run("document.querySelector('.slider input').focus()")
         b.keys(*["left"] * 8)
         b.wait("document.querySelector('.scores .yes').innerText === '✔ Passes challenge 3e'")
-        self.assertRegex(self.text(".scores"), r"max ms\s+✔ 1,\d+\s+< 2,000\s+1,078$")
+        self.assertRegex(self.text(".scores"),
+                         r"maximum stable latency \(ms\)\s+✔ 1,\d+\s+< 2,000\s+1,078$")
         self.wait_for_run(2)
         value = self.text(".slider output")
         self.assertLess(float(value), 0.4)

@@ -54,7 +54,8 @@ class ReportTest(RunCase):
     def test_figures_stand_beside_limits_and_published_ones(self):
         b = self.open(CALM)
         label = self.label(".measure svg")
-        self.assertRegex(label, r"0\.\d+\. 3d allows 30, 3e allows 20. Best published 1.74, of 13.")
+        self.assertRegex(label,
+                         r"0\.\d+\. 3d allows 30, 3e allows 20. Best of 13 public solutions: 1.74.")
         self.assertIn("within the limits of 3e", self.text(".legend"))
         self.open(PARTITIONED)
         self.assertEqual(0, self.count(".measure svg"))  # the limits are for runs without faults
@@ -83,7 +84,7 @@ class ReportTest(RunCase):
         b.click(".case button")
         self.assertEqual("diagram", b.run("return document.activeElement.className"))
         value = re.search(r"value (\d+)", self.text(".case")).group(1)
-        self.assertEqual("value %s all messages" % value, self.text(".marked"))
+        self.assertEqual("value %s clear highlight" % value, self.text(".marked"))
         b.wait("document.querySelector('.arrow.faded').getAttribute('d')")
         # Only the messages that carry the value are brought out.
         count = "e => e.getAttribute('d').split('M').length - 1).reduce((a, b) => a + b)"
@@ -125,7 +126,7 @@ class ReportTest(RunCase):
             seen.append(b.run("const e = document.activeElement; return e.closest('#time svg') ? "
                               "'plot' : `${e.tagName} ${e.innerText}`"))
         self.assertIn("BUTTON Theme: auto", seen)
-        self.assertIn("BUTTON read answered", seen)
+        self.assertIn("BUTTON read reply time", seen)
         self.assertGreaterEqual(seen.count("plot"), 3)
 
     def test_another_latency_can_be_chosen(self):
@@ -134,8 +135,8 @@ class ReportTest(RunCase):
                          self.text("#distribution tbody td:nth-child(3)") + " ms")
         self.assertRegex(self.label("#distribution svg"), "^stable latency: ")
         b.click("#distribution button:nth-child(2)")
-        self.assertRegex(self.label("#distribution svg"), "^broadcast answered: ")
-        self.assertEqual(["broadcast answered"], self.all("#distribution [aria-pressed=true]"))
+        self.assertRegex(self.label("#distribution svg"), "^broadcast reply time: ")
+        self.assertEqual(["broadcast reply time"], self.all("#distribution [aria-pressed=true]"))
 
     def test_figures_of_the_plots_are_there_as_a_table(self):
         b = self.open(CALM)
@@ -152,7 +153,8 @@ class ReportTest(RunCase):
 
     def test_a_short_load_is_not_drowned_by_the_quiet_after_it(self):
         b = self.open("short")
-        self.assertRegex(self.text("#time p"), r"^Up to the end of the load; .* ended at 13\.\d s\.$")
+        self.assertRegex(self.text("#time p"),
+                         r"^The plots stop where the load ends\. .* ended at 13\.\d s\.$")
         self.assertEqual(b.run("return hearsay.data.operations.filter(o => o.invoke_us <= 3e6).length"),
                          sum(self.all("#time tbody tr", "Number(e.cells[1].textContent)")))
         self.open(CALM)
@@ -186,16 +188,16 @@ class ReportTest(RunCase):
         most = self.all("#distribution th").index("max")
         self.assertLessEqual(self.boxes("#distribution th")[most][2], 390)
         self.assertIn("Tap a type", self.text("main"))
-        self.assertNotRegex(self.text("main"), r"[Cc]lick|hover|wheel|Keys|space plays")
+        self.assertNotRegex(self.text("main"), r"[Cc]lick|hover|wheel|scroll|Keys|space plays")
         self.open(CALM)
         self.assertIn("Click a type", self.text("main"))
         self.assertNotIn("Tap", self.text("main"))
 
     def test_latencies_of_0_need_no_plot(self):
         self.open("echo")
-        self.assertIn("All took 0 ms.", self.text("#distribution"))
+        self.assertIn("Every sample is 0 ms.", self.text("#distribution"))
         self.assertEqual(0, self.count("#distribution .plot"))
-        self.assertNotIn("Latency", self.text("#time"))
+        self.assertNotRegex(self.text("#time"), "[Ll]atency|Reply time")
 
     def test_operations_that_failed_are_no_alarm(self):
         b = self.open("register")

@@ -5,7 +5,7 @@ from page_case import DiagramCase
 class ViewsTest(DiagramCase):
     def test_each_node_has_a_row_and_only_the_crashed_one_reaches_the_end(self):
         self.open("members")
-        self.assertEqual("Who considers whom dead. In the end n2 is dead for n0, n1, n3, n4.",
+        self.assertEqual("Who considers whom dead. In the end n2 is dead according to n0, n1, n3, n4.",
                          self.label("#views svg.plot"))
         rows = self.boxes("#views path.held-dead")
         self.assertEqual(5, len(rows))

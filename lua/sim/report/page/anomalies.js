@@ -7,8 +7,8 @@ hearsay.panel({
   when: (data) => data.anomalies.length > 0,
   draw(root, data, shared) {
     const { h, s, frame, shade, responsive, seconds } = shared;
-    const OUTCOMES = { fail: ["failed", "third"], info: ["of unknown outcome", "second"],
-      undefined: ["without an end", "second"] };
+    const OUTCOMES = { fail: ["failed", "third"], info: ["outcome unknown", "second"],
+      undefined: ["no reply", "second"] };
     const ROW = 36;
     const ENDS = 6; // a long witness shows this many of its first and last operations
     const endsOf = (proofs) => proofs.filter((_, i) => i < ENDS || i >= proofs.length - ENDS);
@@ -22,7 +22,7 @@ hearsay.panel({
     };
     const sentence = (p) => `${p.role ? p.role + ": " : ""}${p.node}, process ${p.process}, `
       + `${seconds(p.from)}${p.to - p.from < 500 ? "" : " to " + seconds(p.to)}: ${p.what}`
-      + (p.came ? `, answered ${p.came}` : "");
+      + (p.came ? `, result: ${p.came}` : "");
 
     function spanOf(list) {
       const from = Math.min(...list.map((p) => p.from)), to = Math.max(...list.map((p) => p.to));
@@ -36,10 +36,10 @@ hearsay.panel({
       const operations = endsOf(item.proofs).map((p) => data.operations[p.op]);
       // The value that the case is about, if a client gave it to the whole cluster.
       const value = operations.map((op) => op.gives).find((v) => v !== undefined);
-      return [shared.button("Messages of that time",
+      return [shared.button("Show messages at this time",
         () => shared.showMessages(...spanOf(item.proofs.map(of)), value), { class: "no-print" }),
       h("details", { open: item === leading && !item.way && !data.story?.length },
-        h("summary", {}, "Each request and reply, and the node's messages between them"),
+        h("summary", {}, "Requests and replies, and the node's other messages meanwhile"),
         shared.messageTable(operations, data, shared))];
     }
 
@@ -104,10 +104,10 @@ hearsay.panel({
       h("p", {}, i === 0 && item.texts.length > 1 ? h("b", {}, text) : text)),
       item.proofs.length ? timeline(endsOf(item.proofs), item.texts) : null,
       item.proofs.length > 2 * ENDS ? folded(item) : null,
-      item.way && shared.sequenceFigure ? [h("p", { class: "muted" }, "The messages that carried it:"),
-        shared.sequenceFigure(item.way, "The messages that carried it", data, shared)] : null,
+      item.way && shared.sequenceFigure ? [h("p", { class: "muted" }, "Messages with this value:"),
+        shared.sequenceFigure(item.way, "Messages with this value", data, shared)] : null,
       item.proofs.length > 0 && data.messages.length > 0 ? messages(item) : null,
-      item.stale && data.messages.length > 0 ? shared.button("Show this answer",
+      item.stale && data.messages.length > 0 ? shared.button("Show this reply",
         () => shared.showMessages(item.stale.time_us - 500, item.stale.time_us + 1000),
         { class: "no-print" }) : null);
 

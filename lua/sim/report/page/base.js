@@ -42,6 +42,10 @@ const hearsay = (() => {
   const count = (n, noun) => `${whole(n)} ${n === 1 ? noun : noun + "s"}`;
   const cut = (text, most) => text.length > most ? text.slice(0, most - 1) + "…" : text;
 
+  // The name that readers see for the `unit` of a run's figures, as in sim.options.challenges.
+  const latencyName = (unit) =>
+    ({ "stable everywhere": "stable latency", answer: "reply time" }[unit] ?? unit);
+
   // The tone and the sign of each mark of a verdict.
   const MARKS = { VALID: ["good", "✔"], INVALID: ["bad", "✘"], UNKNOWN: ["unknown", "?"],
     DEFECT: ["unknown", "!"], DOUBT: ["unknown", "!"] };
@@ -125,7 +129,7 @@ const hearsay = (() => {
     // Links to the parts of a long page.
     const parts = [...main.querySelectorAll("section:not(:has(section))")];
     if (parts.length > 2) {
-      main.prepend(h("nav", { class: "no-print", "aria-label": "Parts of the page" },
+      main.prepend(h("nav", { class: "no-print", "aria-label": "Sections" },
         parts.map((part) => h("a", { href: `#${part.id}` }, part.ariaLabel))));
     }
     // Responsive plots are drawn in the first frame after the layout.
@@ -135,5 +139,5 @@ const hearsay = (() => {
   }
 
   return { h, s, button, whole, ratio, milliseconds, seconds, sizeText, count, cut, themeButton,
-    MARKS, say, responsive, table, choice, onKeys, panel, start };
+    latencyName, MARKS, say, responsive, table, choice, onKeys, panel, start };
 })();

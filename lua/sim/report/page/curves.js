@@ -229,7 +229,7 @@
         symbol(place, mark.side, 12, 6)], [mark.series, hasFaults
           && (mark.side ? `under ${study.faults}` : "no faults")].filter(Boolean).join(", "));
     }),
-    marks.every(isInvalid) ? h("span", {}, "all have invalid runs") : marks.some(isInvalid)
+    marks.every(isInvalid) ? h("span", {}, "every point has invalid runs") : marks.some(isInvalid)
       && key([s("path", { class: "invalid", d: "M14 3l6 6m0-6l-6 6" })], "has invalid runs"),
     study.bounds.some((/** @type {any} */ b) => b.name === figure.name) && !marks[0].sample.name
       && key([s("path", { class: "limit", d: "M0 6H24" })], "limit"),
@@ -272,7 +272,7 @@
     let figure = first;
     const box = h("div", {});
     const menu = first.measure !== undefined && h("select", { class: "no-print",
-      "aria-label": `Figure of ${first.measure}`, onchange: () => {
+      "aria-label": `Statistic of ${first.measure}`, onchange: () => {
         const key = menu.value;
         figure = { ...first, key, name: `${first.measure}:${key}`,
           about: `${first.measure}, ${key}` };
@@ -333,9 +333,9 @@
           tableOf(study, shown, view.sides)));
       }
       root.append(h("div", { class: "choices" },
-        hearsay.choice("Which runs", ["no faults", `under ${study.faults}`, "both"],
+        hearsay.choice("Runs to show", ["no faults", `under ${study.faults}`, "both"],
           VIEWS.indexOf(view.sides), (/** @type {number} */ i) => { view.sides = VIEWS[i]; fill(); }),
-        axes.length > 1 && hearsay.choice("Against", axes.map((axis) => `against ${axis}`), 0,
+        axes.length > 1 && hearsay.choice("Horizontal axis", axes.map((axis) => `by ${axis}`), 0,
           (/** @type {number} */ i) => { view.axis = axes[i]; fill(); })), body);
       fill();
     },

@@ -1,6 +1,6 @@
 // details.js - the remaining figures, how to run it again, and the logs of the nodes.
 hearsay.panel({
-  name: "details", title: "The run",
+  name: "details", title: "Run details",
   draw(root, data, { h, table, whole, ratio, choice }) {
     const { net, run, stats, logs } = data;
     const names = { servers: "between nodes", clients: "with clients", all: "all" };
@@ -10,20 +10,21 @@ hearsay.panel({
         whole(net[kind]["msg-count"]), whole(net[kind]["recv-count"])]), "Messages"));
     const errors = Object.entries(stats["by-error"] || {});
     const rows = [
-      ["Operations ok", `${whole(stats["ok-count"])} of ${whole(stats.count)}, availability `
-        + data.figures.ok.toFixed(4)],
+      ["Successful operations", `${whole(stats["ok-count"])} of ${whole(stats.count)}, `
+        + `availability ${data.figures.ok.toFixed(4)}`],
       errors.length && ["Errors", errors.map(([name, n]) => `${name} ${whole(n)}`).join(" · ")],
       run.fingerprint && ["Fingerprint", run.fingerprint],
     ].filter(Boolean);
     root.append(h("dl", { class: "remarks" },
       rows.map(([label, text]) => [h("dt", { class: "muted" }, label), h("dd", {}, text)])));
     if (run.isOfMaelstrom) {
-      root.append(h("p", { class: "again" }, "This page comes from the history, which has no messages. ",
+      root.append(h("p", { class: "again" },
+        "This page was made from Maelstrom's history, which lists no messages. ",
         h("a", { href: "./" }, "The run's folder"), " has Maelstrom's plots and the logs of the nodes."));
       return;
     }
     root.append(
-      h("p", { class: "again" }, "Run it again, with the same outcome to the last message"),
+      h("p", { class: "again" }, "This command repeats the run exactly"),
       h("pre", { tabindex: "0" }, run.command));
     if (!logs.length) return;
     const text = h("pre", { tabindex: "0" }), link = h("a", {});
@@ -33,7 +34,7 @@ hearsay.panel({
     };
     show(logs[0]);
     root.append(h("p", { class: "again" }, "The last lines of ",
-      data.follow ? "each node's log" : [link, ", beside this page"]),
+      data.follow ? "each node's log" : [link, ", in this report's folder"]),
       choice("Log of node", logs.map((log) => data.nameOf(log.node)), 0, (i) => show(logs[i])),
       text);
   },

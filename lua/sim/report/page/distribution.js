@@ -8,7 +8,7 @@ hearsay.panel({
     const { operations, waits } = data, answers = {};
     for (const op of operations) {
       if (op.outcome !== "ok") continue;
-      (answers[`${op.f} answered`] ||= []).push((op.complete_us - op.invoke_us) / 1000);
+      (answers[`${op.f} reply time`] ||= []).push((op.complete_us - op.invoke_us) / 1000);
     }
     const sets = Object.keys(answers).sort().map((name) => ({ name, list: answers[name] }));
     if (waits?.latency.length) sets.unshift({ name: data.latencyName, list: [...waits.latency] });
@@ -20,8 +20,8 @@ hearsay.panel({
     function draw(width) {
       const { list, name } = chosen, most = list[list.length - 1];
       if (most === 0) {
-        return box.replaceChildren(h("p", { class: "muted" }, "All took 0 ms. The option --latency "
-          + "says how long messages between nodes take."));
+        return box.replaceChildren(h("p", { class: "muted" }, "Every sample is 0 ms. Use --latency "
+          + "to delay the messages between nodes."));
       }
       const unit = [0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 1e4]
         .find((n) => most / n <= Math.min(60, width / 9)) || most / 50;
@@ -32,7 +32,7 @@ hearsay.panel({
       const f = frame({ width, height: 190, margin: [26, 8, 24, 52],
         x: { domain: [0, end], format: (v) => `${whole(v)}` },
         y: { domain: [0, roundUp(Math.max(...counts) * 1.03)], ticks: 4, format: whole },
-        label: `${name}: ${count(list.length, "value")}, median ${milliseconds(q.median)} ms, `
+        label: `${name}: ${count(list.length, "sample")}, median ${milliseconds(q.median)} ms, `
           + `99 percent within ${milliseconds(q.p99)} ms, max ${milliseconds(most)} ms.` });
       f.area.append(bars(f, counts, unit));
       let free = width - 2; // from the right: up to where there is room for a label
@@ -46,7 +46,7 @@ hearsay.panel({
             text));
         free = left - 16;
       }
-      box.replaceChildren(hearsay.figure([h("b", {}, name), " how many took how long, in milliseconds"],
+      box.replaceChildren(hearsay.figure([h("b", {}, name), " histogram, in milliseconds"],
         f.svg));
     }
     if (sets.length > 1) {

@@ -14,7 +14,7 @@ hearsay.panel({
   name: "frontier", title: "Messages against latency", bare: true,
   draw(root, data, { h, s, frame, powers, responsive, ratio, milliseconds, tip, say, choice, table,
     onKeys, fitted, inUnit, withInterval, errorBar, placeLabel, figure }) {
-    const AXES = { median: "median", most: "max", all: "true" };
+    const AXES = { median: "median", most: "max", all: "delivery" };
     const MARKS = { published: "other", variant: "variant", ours: "this" }; // the last is on top
     const order = Object.keys(MARKS);
     for (const { points, published = [] } of data) {
@@ -44,9 +44,9 @@ hearsay.panel({
         p.most !== undefined && `max ${ms(p, "most")} ms`,
         p.all !== undefined && `all nodes within ${ms(p, "all")} ms`,
         p.verdict, p.why, p.limits && `limits: ${p.limits}`,
-        p.faults && `under faults ${ratio(p.faults.servers)} messages, ${p.faults.verdict}`,
+        p.faults && `under faults: ${ratio(p.faults.servers)} messages, ${p.faults.verdict}`,
         p.faults?.why,
-        p.broken !== undefined && `broken by ${p.broken || "no fault tried"}`,
+        p.broken !== undefined && `broken by ${p.broken || "none of the faults tried"}`,
       ].filter(Boolean);
 
       const lines = (p) => sentence(p).map((text, i) => h("div", {}, i ? text : h("b", {}, text)));
@@ -79,18 +79,20 @@ hearsay.panel({
           h("span", { class: "rank", hidden: true }, `${i + 1} `), p.name,
           p.who && h("span", { class: "muted" }, ` (${p.who})`),
           p.limits === "best" && h("b", { class: "best" }, " cheapest within the limits"),
-          p.overlaps && `, but not clearly cheaper than ${p.overlaps.length} more`],
+          p.overlaps
+            && `, but not clearly cheaper than ${hearsay.count(p.overlaps.length, "other row")}`],
         costText(p),
         ...(axis === "all" ? ["all", "most"] : ["median", "most"]).map((name) => ms(p, name)),
         [verdictCell(p), ...limitsCell(p) || []]]),
-      `${title}: the runs and then the published results, the cheapest first`, [0, 4]);
+      `${title}: the runs and then the public solutions, cheapest first`, [0, 4]);
       const rows = new Map([...figures.querySelectorAll("tbody tr")].map((row, i) =>
         [cheapest[i], row]));
       const reasons = cheapest.filter((p) => p.why || p.faults?.why);
       const published = cheapest.filter((p) => !isOwn(p)).map((p) => rows.get(p));
       if (published.length) {
         figures.querySelector("table").append(h("tbody", { class: "published" },
-          h("tr", {}, h("th", { scope: "rowgroup", colspan: 5, class: "text" }, "Published by others")),
+          h("tr", {}, h("th", { scope: "rowgroup", colspan: 5, class: "text" },
+            "Public solutions")),
           published));
       }
       rows.forEach((row, p) => {
@@ -132,14 +134,14 @@ hearsay.panel({
           x: { ...axisOf(axis), grid: true, ticks: Math.max(5, width / 90) },
           y: axisOf("servers", cost.unit),
           label: `${title}: ${cost.about} against ${AXES[axis]} latency. `
-            + `On the frontier: ${frontierOf(shown).map((p) => sentence(p).slice(0, 4).join(", "))
+            + `Best trade-offs: ${frontierOf(shown).map((p) => sentence(p).slice(0, 4).join(", "))
               .join("; ")}.` });
         const px = (p) => f.x(p[axis]), py = (p) => f.y(p.servers);
         f.back.append(
           s("text", { x: 0, y: 12 }, cost.about),
           s("text", { x: f.right, y: height - 6, "text-anchor": "end" },
-            axis === "all" ? "delivery time until all nodes have a value, max, milliseconds"
-              : `${AXES[axis]} latency, ${unit}, milliseconds`));
+            axis === "all" ? "maximum time to reach every node (ms)"
+              : `${AXES[axis]} ${hearsay.latencyName(unit)} (ms)`));
         const names = [], edges = []; // boxes around the names of limits, and around lines
         for (const l of limits) {
           if (l[axis] === undefined && l.servers === undefined) continue;
@@ -225,14 +227,14 @@ hearsay.panel({
         const never = points.filter((p) => isOwn(p) && p[axis] === undefined);
         const key = (kind, text) => h("span", {}, h("span", { class: kind }), text);
         picture.replaceChildren(figure([h("b", { class: "unseen" }, title)], f.svg, { keys: [
-          own.length > 0 && key("dot this", has("variant") ? "the project's own" : "run here"),
-          has("variant") && key("dot variant", "another way, run here"),
-          has("published") && key("dot other", "published by others"),
-          !shown.every(isGood) && key("dot invalid", "not valid without faults"),
-          own.length > 1 && key("dash", "frontier: none is better in both"),
+          own.length > 0 && key("dot this", isAtlas ? "Hearsay's solution" : "your runs"),
+          has("variant") && key("dot variant", "Hearsay's other variants"),
+          has("published") && key("dot other", "public solutions"),
+          !shown.every(isGood) && key("dot invalid", "not valid, even without faults"),
+          own.length > 1 && key("dash", "best trade-offs (Pareto frontier)"),
           limits.length > 0 && key("dash limits",
-            shown.some((p) => p.errors?.servers) ? "limits, for the worst seed" : "limits"),
-          never.length > 0 && h("span", {}, "not drawn, since values missed nodes: "
+            shown.some((p) => p.errors?.servers) ? "limits (for the worst seed)" : "limits"),
+          never.length > 0 && h("span", {}, "not drawn, because values missed some nodes: "
             + never.map((p) => p.name).join("; "))] }));
       }
       function leave() {
@@ -250,7 +252,7 @@ hearsay.panel({
           (i) => { axis = drawable[i]; redraw(); }),
         h("div", { class: `beside ${hasPicture ? "" : "flat"}` }, hasPicture && picture, figures),
         reasons.length > 0 && h("details", { open: reasons.length <= 4 },
-          h("summary", {}, "Why runs are not valid"), h("dl", { class: "remarks" },
+          h("summary", {}, "Why some runs are not valid"), h("dl", { class: "remarks" },
             reasons.map((p) => [h("dt", { class: "muted" }, p.name),
               h("dd", {}, p.why || p.faults.why)])))));
       const redraw = hasPicture && responsive(picture, draw);

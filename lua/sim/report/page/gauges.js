@@ -57,7 +57,7 @@ function leaders(data, shared) {
       .filter(([from, to]) => clamp(from) < clamp(to)).map(([from, to]) =>
         `${name} from ${seconds(clamp(from), 1)} to ${seconds(clamp(to), 1)}`));
     const f = frame({ width, height: rows.length * ROW + 4, margin: [2, 8, 2, 52],
-      x: { domain: span }, label: `Who leads: ${reigns.join("; ") || "nobody"}.` });
+      x: { domain: span }, label: `Leaders: ${reigns.join("; ") || "nobody"}.` });
     shade(f, data.faults);
     rows.forEach(({ name, steps }, i) => {
       const y = f.top + (i + 0.5) * ROW;
@@ -108,8 +108,8 @@ hearsay.panel({
     const { h, table, responsive } = shared;
     const grid = h("div", { class: "plots two" });
     root.append(h("details", {}, h("summary", {}, "Raft's term, commit index and lags at each node"),
-      h("p", { class: "muted" }, "Nodes take a sample each second. A new leader counts all "
-        + "committed entries as a node's lag, until that node answers."),
+      h("p", { class: "muted" }, "Nodes take a sample each second. Until a follower replies to a "
+        + "new leader, all committed entries count as that follower's lag."),
       table(["metric", "last sample"],
         data.gauges.map((gauge) => [gauge.name, gauge.last]), "Raft", [0, 1]),
       grid));

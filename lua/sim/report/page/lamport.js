@@ -90,7 +90,7 @@ hearsay.panel({
       }
       for (const points of shown.filter((m) => stale.has(m)).map(arrowOf)) {
         f.area.append(s("path", { class: "arrow stale", d: line(points) }),
-          s("text", { class: "role wrong", x: points[2] + 6, y: points[3] - 4 }, "old state"));
+          s("text", { class: "role wrong", x: points[2] + 6, y: points[3] - 4 }, "stale read"));
       }
       f.area.append(s("path", { class: "arrow lost", d: crosses }), focus);
     }
@@ -125,7 +125,7 @@ hearsay.panel({
       if (struck.length > 3) texts.push(`and ${struck.length - 3} more`);
       status.textContent = `${shared.count(list.length, "message")} from ${seconds(t0)} to `
         + seconds(t1)
-        + (isBusy ? ": too many for arrows, so this is how busy each node is. Zoom in." : ".")
+        + (isBusy ? ": too many for arrows, so bars show each node's traffic. Zoom in." : ".")
         + (texts.length ? ` Shaded: ${texts.join("; ")}.` : "");
       f = frame({ width, height: TOP + (count - 1) * step + BOTTOM, label: status.textContent,
         margin: [TOP, RIGHT, BOTTOM, LEFT], x: { domain: [t0, t1], format: shared.onAxis },
@@ -196,7 +196,7 @@ hearsay.panel({
       const fate = at < Infinity ? `received ${seconds(at, 6)}, after ${took} ms`
         : m.drop ?? "had not arrived by the end";
       return [`${m.type}: ${from} to ${to}`, `sent ${seconds(m.sent, 6)}, ${fate}`
-        + (m.isTwice ? ", and once more" : ""), shared.bodyText(m)].filter(Boolean);
+        + (m.isTwice ? "; it was delivered twice" : ""), shared.bodyText(m)].filter(Boolean);
     }
 
     // Highlights a message, or none. With x and y it shows a tooltip there.
@@ -318,7 +318,7 @@ hearsay.panel({
       const found = shared.spreads(data).values.find((entry) => entry.value === value);
       marked = found && new Set(found.carriers);
       markLabel.hidden = !found;
-      markLabel.replaceChildren(`value ${value} `, button("all messages", () => mark()));
+      markLabel.replaceChildren(`value ${value} `, button("clear highlight", () => mark()));
       ask();
     }
     // For other panels: shows a window, and the messages of a value if there is one.
@@ -377,8 +377,8 @@ hearsay.panel({
         button("whole run", () => show(begin, end)), button("PNG", save), markLabel),
       h("figure", {}, strip, diagram), status,
       h("p", { class: "muted hint no-print mouse" }, "Click a type or a node to see it alone; "
-        + "shift-click types to add. Drag pans; the wheel zooms when the diagram has the focus. "
-        + "Keys: + − ← → Home, n and p from message to message."),
+        + "shift-click to add types. Drag to pan. After a click on the diagram, scroll to zoom. "
+        + "Keys: + − zoom, ← → pan, Home for the whole run, n and p step through messages."),
       h("p", { class: "muted hint no-print touch" }, "Tap a type or a node to see it alone, and an "
         + "arrow to read its message. One finger pans, two zoom."),
       tables()));

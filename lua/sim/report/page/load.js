@@ -60,7 +60,7 @@ hearsay.panel({
           ...loads[node].map((n, i) => i < 2 ? whole(n) : sizeText(n))]), "The busiest nodes"));
     }
 
-    root.append(choice("Which load", KINDS.map((k) => k.name), 0, (/** @type {number} */ i) => {
+    root.append(choice("Unit of load", KINDS.map((k) => k.name), 0, (/** @type {number} */ i) => {
       kind = KINDS[i];
       redraw();
     }), box, h("details", {}, h("summary", {}, "The busiest nodes"), tableBox));

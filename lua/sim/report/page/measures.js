@@ -20,7 +20,7 @@ function drawHistogram(name, measure, { histogram }, shared, width) {
       values: isFew && counts.map((_, i) => from + i + 0.5) },
     y: { domain: [0, roundUp(Math.max(...counts) / total * 100)], ticks: 4,
       format: (/** @type {number} */ share) => `${share}%` },
-    label: `${name}: ${whole(measure.count)} numbers from ${number(measure.min)} to `
+    label: `${name}: ${whole(measure.count)} samples from ${number(measure.min)} to `
       + `${number(measure.max)}, median ${number(measure.median)}.` });
   const px = Math.round(f.x(measure.median)) + 0.5;
   f.area.append(bars(f, counts.map((n) => n / total * 100), bar));
@@ -74,7 +74,7 @@ function drawEvents(name, measure, { dots = [] }, data, shared, width) {
   const steps = times.map((us, i) =>
     `H${f.x(us).toFixed(1)}V${f.y((i + 1) / times.length * measure.count).toFixed(1)}`);
   f.area.append(s("path", { class: "curve", d: `M${f.left} ${f.bottom}${steps.join("")}H${f.right}` }));
-  return figure([h("b", {}, name), " how many so far"], f.svg);
+  return figure([h("b", {}, name), " running count"], f.svg);
 }
 
 const MEASURE_KEYS = ["count", "mean", "min", "median", "p95", "p99", "max"];
@@ -118,14 +118,14 @@ hearsay.panel({
     const NAMED = 30;
     /** @type {[string, (group: any) => number|undefined, (x: number) => string][]} */
     const rows = [["nodes", (g) => g.nodes.length, whole],
-      ["operations ok", (g) => g["ok-fraction"], percent],
-      ["mean ms to answer", (g) => g["answer-ms"], number],
-      ["reached by a value", (g) => g["reached-fraction"], percent],
-      ["mean ms to reach a node", (g) => g["mean-ms"], number],
-      ["messages that a node sent", (g) => g["messages-sent"], number],
-      ["messages that it received", (g) => g["messages-received"], number],
-      ["bytes that it sent", (g) => g["bytes-sent"], sizeText],
-      ["bytes that it received", (g) => g["bytes-received"], sizeText]];
+      ["successful operations", (g) => g["ok-fraction"], percent],
+      ["mean reply time (ms)", (g) => g["answer-ms"], number],
+      ["nodes reached", (g) => g["reached-fraction"], percent],
+      ["mean delivery time (ms)", (g) => g["mean-ms"], number],
+      ["messages sent per node", (g) => g["messages-sent"], number],
+      ["messages received per node", (g) => g["messages-received"], number],
+      ["bytes sent per node", (g) => g["bytes-sent"], sizeText],
+      ["bytes received per node", (g) => g["bytes-received"], sizeText]];
     for (const { name } of measures) {
       rows.push([`${name}, mean`, (g) => g.measures?.[name]?.mean, number],
         [`${name}, count`, (g) => g.measures?.[name]?.count, whole]);

@@ -101,7 +101,7 @@ hearsay.panel({
       opener.ariaExpanded = String(!wasOpen);
       if (wasOpen) return row?.nextSibling?.remove();
       row?.after(h("tr", {}, h("td", { colspan: 5 }, messageTable([op], data, shared),
-        button("Messages of that time",
+        button("Show messages at this time",
           () => shared.showMessages(op.invoke_us - AROUND, endOf(op) + AROUND)))));
     }
 
@@ -123,7 +123,7 @@ hearsay.panel({
       start = from;
       list.replaceChildren(shared.table(["began", "ended", "node", "request", "reply"],
         rows.map(cells), "Operations", [3, 4]));
-      status.textContent = rows.length === 0 ? "No match in the listed text."
+      status.textContent = rows.length === 0 ? "No operation matches."
         : `${whole(from + 1)} to ${whole(from + rows.length)} of ${count(passing.length, "operation")}`;
       earlier.disabled = from === 0;
       later.disabled = from + PAGE >= passing.length;
@@ -142,7 +142,7 @@ hearsay.panel({
       const unsure = chosen.filter((op) => op.is_shortened && !matches(searched(op))).length;
       caveat.textContent = unsure === 0 ? "" : "The filter does not search the long values of "
         + `${count(unsure, "operation")}. `
-        + `See history.${data.run.isOfMaelstrom ? "edn" : "jsonl"} for those.`;
+        + `They are in history.${data.run.isOfMaelstrom ? "edn" : "jsonl"}.`;
       const before = passing.filter((op) => op.invoke_us < moment.value * 1e6).length;
       show(Math.max(0, Math.min(before - PAGE / 2, passing.length - PAGE)));
     }

@@ -93,7 +93,7 @@
     return h("div", { class: "path", "aria-hidden": "true" }, hops.map((hop) => {
       const from = data.nameAt(hop.from - 1), to = data.nameAt(hop.to - 1);
       return [piece("waiting", hop.waiting_us, `waiting in ${from}`),
-        piece("dropped", hop.dropped_us, `in ${from} after drops`),
+        piece("dropped", hop.dropped_us, `waiting in ${from} after drops`),
         piece("network", hop.network_us, `in the network from ${from} to ${to}`)];
     }));
   }

@@ -20,7 +20,7 @@ function drawCurves(curves, { h, s, frame, roundUp, milliseconds, cursor, figure
   const f = frame({ width, height: 220, margin: [10, 8, 24, 52],
     x: { domain: [0, end], format: (/** @type {number} */ ms) => `${milliseconds(ms)} ms` },
     y: { domain: [0, 1], values: [0, 0.25, 0.5, 0.75, 1], format: percent },
-    label: `Nodes that have a value, over time. ${curves.map((c) => `The ${c.name} value reaches `
+    label: `Nodes reached over time. ${curves.map((c) => `The ${c.name} value reaches `
       + `${percent(share(c, end))} after ${milliseconds(c.points.at(-1) ?? 0)} ms`)
       .join(". ")}.` });
   for (const { name, points, steps } of curves) {
@@ -31,7 +31,7 @@ function drawCurves(curves, { h, s, frame, roundUp, milliseconds, cursor, figure
   cursor({ step: end / 50, range: [0, end], describe: (/** @type {number} */ ms) => [
     `after ${milliseconds(ms)} ms`,
     ...curves.map((c) => `${c.name}: ${percent(share(c, ms))}`)] })(f);
-  return figure([h("b", {}, "Nodes that have a value"),
+  return figure([h("b", {}, "Nodes reached over time"),
     curves.map((c) => [h("i", { class: `stroke ${c.name}` }), `the ${c.name} value`])], f.svg);
 }
 
@@ -78,7 +78,7 @@ function drawSample(data, shared, width) {
   return figure([h("b", {}, "The median value"),
     h("i", { class: "key" }),
     `when ${whole(sample.length)} of ${whole(reached.length)} nodes got it`,
-    h("i", { class: "key second" }), `its way from ${data.nodes[origin - 1]} to the last node, `
+    h("i", { class: "key second" }), `its path from ${data.nodes[origin - 1]} to the last node, `
       + `${data.nodes[last]}: ${count(way.length - 1, "hop")}`], f.svg, { class: "sample" });
 }
 
@@ -96,9 +96,10 @@ hearsay.panel({
     root.append(h("div", { class: "measures plain" },
       spread["mean-ms"] !== undefined
         && measure(`${milliseconds(spread["mean-ms"])} ms`, "mean delivery time"),
-      measure(whole(spread.hops["1"]), "hops to the last node, max"),
-      spread.redundancy && measure(spread.redundancy.toFixed(2), "redundancy"),
-      measure(sizeText(spread["bytes-per-value"]), "sent for each value")));
+      measure(whole(spread.hops["1"]), "maximum hops to the last node"),
+      spread.redundancy
+        && measure(spread.redundancy.toFixed(2), "redundancy (1.00: no duplicates)"),
+      measure(sizeText(spread["bytes-per-value"]), "sent per value")));
     const box = h("div", {});
     const rows = [["half of the nodes", "half-ms"], ["99% of the nodes", "p99-ms"],
       ["all nodes", "all-ms"]].map(([name, key]) => [name, ...["0", "0.5", "0.95", "0.99", "1"]
@@ -108,8 +109,8 @@ hearsay.panel({
       "Delivery times in milliseconds"));
     if (spread["incomplete-count"] > 0) {
       root.append(h("p", { class: "muted" }, `${whole(spread["incomplete-count"])} of `
-        + `${count(spread["value-count"], "value")} missed some nodes that were up. The checker calls `
-        + "a value lost only if the last read of all lacks it, so it may count fewer."));
+        + `${count(spread["value-count"], "value")} never reached some running nodes. The checker `
+        + "may count fewer as lost, because it counts only those that the very last read lacks."));
     }
     responsive(box, (/** @type {number} */ width) => box.replaceChildren(
       drawCurves(picture.curves, shared, width),

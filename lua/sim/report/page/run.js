@@ -4,9 +4,9 @@
   const SERVICES = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
   const LOSSES = { partition: "dropped by a partition", "network-loss": "lost at random",
     "loss-fault": "lost at random during a fault", targeted: "dropped by a fault",
-    "receiver-down": "lost, since its receiver was down",
-    "sender-killed": "lost, since its sender was killed before it had left",
-    "client-gone": "lost, since its client no longer waited" };
+    "receiver-down": "lost, because its receiver was down",
+    "sender-killed": "lost, because its sender was killed before it had left",
+    "client-gone": "lost, because the client had stopped waiting" };
 
   // The words for the reason of a drop, see sim.record.drops.
   hearsay.lossText = (reason) => LOSSES[reason] ?? "lost";

@@ -34,8 +34,8 @@ hearsay.panel({
         "$1-$2-$3 $4:$5:$6");
       const { figures } = run;
       /** @param {number} ms one of Maelstrom's figures, as in compare and challenge */
-      const latency = (ms) => h("span", { title: figures?.unit.replace("stable everywhere",
-        "stable latency") }, milliseconds(ms));
+      const latency = (ms) => h("span", { title: figures && hearsay.latencyName(figures.unit) },
+        milliseconds(ms));
       /** @param {number | undefined} value @param {(value: number) => any} format */
       const cell = (value, format) => value === undefined ? "" : format(value);
       return [
@@ -54,8 +54,8 @@ hearsay.panel({
     /** @param {number} at 0 for all runs, or the place of a workload from 1 */
     function show(at) {
       const shown = runs.filter((run) => at === 0 || run.workload === workloads[at - 1]);
-      list.replaceChildren(table(["Verdict", "Run", "Messages per op", "Median ms", "Max ms", "Ok",
-        ""], shown.map(cells), "Stored runs", [1]));
+      list.replaceChildren(table(["Verdict", "Run", "Messages per op", "Median ms", "Max ms",
+        "Success", ""], shown.map(cells), "Stored runs", [1]));
     }
     const invalid = runs.filter((run) => run.verdict === "INVALID").length;
     const flawed = runs.filter((run) => run.verdict === "DEFECT").length;
@@ -63,7 +63,7 @@ hearsay.panel({
       h("div", { class: "top" }, h("h1", {}, "Stored runs"),
         h("div", { class: "controls no-print" }, themeButton())),
       h("p", { class: "muted" }, `${count(runs.length, "run")}, ${invalid} invalid`
-        + (flawed ? `, ${flawed} with a defect. ` : ". ") + "A verdict leads to the page of its run."),
+        + (flawed ? `, ${flawed} with a defect. ` : ". ") + "Click a verdict to open its report."),
       h("div", { class: "runs" },
         workloads.length > 1 && choice("Workload", ["all", ...workloads], 0, show)),
       list);

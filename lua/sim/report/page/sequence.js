@@ -104,12 +104,12 @@ const isTimed = (event) => event.kind !== "state" && event.kind !== "note";
 Object.assign(hearsay, { sequenceFigure, isTimed });
 
 hearsay.panel({
-  name: "sequence", title: "The messages of the story",
+  name: "sequence", title: "Sequence diagram",
   isFirst: () => true,
   when: (/** @type {any} */ data) => data.story?.some((/** @type {Told} */ e) => e.arrows),
   /** @param {HTMLElement} root @param {any} data @param {any} shared */
   draw(root, data, shared) {
     const events = data.story.filter(isTimed);
-    root.append(sequenceFigure(events, "The messages of the story", data, shared));
+    root.append(sequenceFigure(events, "Sequence diagram", data, shared));
   },
 });

@@ -5,7 +5,7 @@
 // motion" messages are lines instead of moving dots.
 hearsay.panel({
   name: "spread", bare: true,
-  title: (data) => data.spread ? "How a value spread" : "Messages between the nodes",
+  title: (data) => data.spread ? "How a value spread" : "Messages between nodes",
   when: (data) => data.between.length > 0 || data.spread && data.servers > 1,
   isOnFirstScreen: (data) => data.spread,
   draw(root, data, shared) {
@@ -61,7 +61,7 @@ hearsay.panel({
 
     const SHAPES = { star: "a star", grid: "a grid", ring: "a ring", line: "a line", tree: "a tree",
       total: "a full mesh", mesh: "a mesh", dense: "a dense mesh", chords: "a ring with chords",
-      levels: "a full mesh of hubs, and their leaves" };
+      levels: "fully connected hubs and their leaves" };
     const { graph } = data;
     const about = h("p", { class: "muted about" },
       graph && [graph.isChosen ? "The script chose " : "Nodes were given ",
@@ -72,7 +72,7 @@ hearsay.panel({
         .join(" and ")} only. ` : `over ${SHAPES[layout.shape]}`
         + (layout.shape === "star" ? ` around ${layout.hubs.map(name).join(" and ")}. ` : ". "),
       hasValues && "A node learned a value when the first message that carried it arrived, or when "
-        + "a read shows it. Times count from when the first node had the value. ",
+        + "a read returned it. Times are measured from when the first node got the value. ",
       types.length > 0 && ["Values travelled in ",
         types.flatMap((type, i) => [i ? ", " : "", h("code", {}, type)]), " messages."]);
 
@@ -95,10 +95,10 @@ hearsay.panel({
       const rows = learned.map((l, node) => ({ ...l, node }))
         .sort((x, y) => x.at - y.at || x.node - y.node)
         .map(({ at, by, from, node }) => at === Infinity ? [name(node), "never", "", "", ""]
-          : [name(node), seconds(at), took(at - start), !by ? "a read shows it"
+          : [name(node), seconds(at), took(at - start), !by ? "unknown (seen in a read)"
             : from === null ? "a client" : name(from), by?.type]);
       return h("details", {}, h("summary", {}, "When each node learned it"),
-        shared.table(["Node", "Learned at", "After", "From", "In"], rows,
+        shared.table(["Node", "Learned at", "After", "From", "Message"], rows,
           `When each node learned value ${value}`, [0, 3, 4]));
     }
     const summary = h("p", { class: "summary" }), tableBox = h("div", {});
@@ -235,7 +235,7 @@ hearsay.panel({
         const flights = renderFlights(), known = story.learned.filter((l) => l.at <= t).length;
         clock.textContent = hasValues ? took(Math.min(t, story.latest) - story.start) : seconds(t);
         counted.textContent = hasValues ? `${known} of ${servers} nodes know it`
-          : `${count(flights, "message")} under way`;
+          : `${count(flights, "message")} in flight`;
         now.replaceChildren(...faults.map((f) => h("div", {}, `${f.fault}: ${f.text}`)));
         Object.assign(stage.dataset, { known, flights, time: t });
       };
@@ -244,7 +244,7 @@ hearsay.panel({
     /* --- the line of time -------------------------------------------------------------------- */
 
     const curve = h("div", {});
-    const slider = h("input", { type: "range", class: "scrub", "aria-label": "Moment", min: 0,
+    const slider = h("input", { type: "range", class: "scrub", "aria-label": "Time", min: 0,
       max: 1000, step: "any", oninput: () => {
         pause();
         seek(story.start + slider.value / 1000 * (story.end - story.start));
@@ -331,7 +331,7 @@ hearsay.panel({
     const slowest = example("slowest", values[0]);
     const usual = example("typical", values[(values.length - 1) >> 1]);
     const quick = hasValues ? [["Typical", usual], [slowest.missing ? "Worst" : "Slowest", slowest],
-      ["Quickest", values.at(-1)]] : [];
+      ["Fastest", values.at(-1)]] : [];
     const quickButtons = quick.map(([label, value]) => button(label, () => choose(value)));
 
     let chosen;
@@ -366,18 +366,18 @@ hearsay.panel({
         key("taught", "first delivery")],
       key("other", hasValues ? "other link" : "link"),
       values.some((v) => v.missing) && key("lacks", "lacks the value"),
-      data.faults.some((f) => f.cut.length > 0) && key("cut", "cut"));
+      data.faults.some((f) => f.cut.length > 0) && key("cut", "partitioned"));
 
     root.append(h("div", { class: "spread" },
       h("div", { class: "remote" },
-        h("h2", {}, hasValues ? "How a value spread" : "Messages between the nodes"),
+        h("h2", {}, hasValues ? "How a value spread" : "Messages between nodes"),
         hasValues && h("div", { class: "controls choose" }, h("span", { class: "muted" }, "Value"),
           number, quickButtons)),
       h("figure", { class: `film ${layout.isRound ? "round" : ""}` },
         h("div", { class: "side" }, clock, counted, now), stage, legend,
         h("div", { class: "controls transport" }, playButton,
           button("◂", () => step(-1), { "aria-label": "Step back" }),
-          button("▸", () => step(1), { "aria-label": "Step" }),
+          button("▸", () => step(1), { "aria-label": "Step forward" }),
           speeds, h("span", { class: "muted keys mouse" }, "space plays, ← → step")),
         h("div", { class: "learned" }, curve, slider)),
       summary, hasValues && h("div", { class: "controls to-diagram" },

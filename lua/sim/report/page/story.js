@@ -33,7 +33,7 @@ hearsay.panel({
     const items = events.map(({ time, kind, text, lines }, i) =>
       h("li", { class: `is-${kind}` }, h("span", { class: "number", "aria-hidden": "true" }, i + 1),
         shared.button(seconds(time / 1000), () => showAround(time / 1000),
-          { title: "Show the messages of that time" }),
+          { title: "Show messages at this time" }),
         h("span", {}, kind === "broken" ? h("b", {}, text) : text), lines && listLines(lines)));
     const list = h("ol", { class: "story" }, items);
 
@@ -51,7 +51,7 @@ hearsay.panel({
         items[at].tabIndex = 0;
         for (const type of ["click", "focusin"]) items[at].addEventListener(type, () => select(at));
       });
-      root.append(h("p", { class: "story-note" }, "Select a step to mark its lines."),
+      root.append(h("p", { class: "story-note" }, "Select a step to highlight its source lines."),
         h("div", { class: "story-beside" }, list, source.element));
       select(events.findIndex(({ ran }) => ran));
     }

@@ -13,7 +13,7 @@ function storySource(files, shared) {
   /** @type {Map<string | undefined, HTMLElement[]>} */
   const rowsOf = new Map();
   const element = h("div", { class: "story-source", tabindex: 0, role: "region",
-    "aria-label": "The source" }, files.map(({ title, file, text, unrun }) => {
+    "aria-label": "Source code" }, files.map(({ title, file, text, unrun }) => {
     const isUnrun = new Set(unrun);
     const rows = text.map((code, i) => h("div", { class: isUnrun.has(i + 1) ? "is-unrun" : "" },
       h("span", { class: "place" }, i + 1), h("span", {}, code)));

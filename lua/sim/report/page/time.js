@@ -55,14 +55,14 @@ hearsay.panel({
         near.length && `median latency ${milliseconds(near[near.length >> 1])} ms`,
         `${whole(all[i] * perSecond)} operations/s`
           + (failed[i] ? `, ${whole(failed[i])} failed` : "")
-          + (unknown[i] ? `, ${whole(unknown[i])} of unknown outcome` : ""),
+          + (unknown[i] ? `, ${whole(unknown[i])} with an unknown outcome` : ""),
         perOperation[i] !== null && `${ratio(perOperation[i])} messages per operation`,
       ].filter(Boolean);
     };
 
     if (isCut) {
-      root.append(h("p", { class: "muted" }, "Up to the end of the load; the last operations ended "
-        + `at ${seconds(whole_us, 1)}.`));
+      root.append(h("p", { class: "muted" }, "The plots stop where the load ends. The last "
+        + `operations ended at ${seconds(whole_us, 1)}.`));
     }
     const box = h("div", {});
     root.append(box);
@@ -108,19 +108,19 @@ hearsay.panel({
       if (leaders) {
         const key = (role, text) => h("span", { class: "entry" },
           h("i", { class: `stroke ${role}` }), text);
-        list.push(h("figure", { class: "leaders" }, h("figcaption", {}, h("b", {}, "Who leads"),
+        list.push(h("figure", { class: "leaders" }, h("figcaption", {}, h("b", {}, "Leaders"),
           key("leads", "leader"), key("follows", "follower"), key("seeks", "knows no leader")),
         add(leaders.draw(width, span)).svg));
       }
       // Without a latency all answers may take 0 ms, which needs no plot.
-      if (slowest > 0) list.push(plot({ "stable everywhere": "Latency until no read missed a value",
+      if (slowest > 0) list.push(plot({ "stable everywhere": "Stable latency",
         "lag of polls": "Lag of polls",
-        answer: "Latency of answers" }[data.figures.unit], "ms", {
+        answer: "Reply time" }[data.figures.unit], "ms", {
         height: 190, y: { domain: [0, roundUp(slowest * 1.03)], format: milliseconds },
       }, (f) => f.area.append(dots(points.map(([us, ms]) => [f.x(us), f.y(ms)]),
         points.length > 4000 ? 2 : points.length > 500 ? 3 : 4.5)),
       `Up to ${milliseconds(slowest)} ms.`));
-      list.push(plot("Operations a second", [h("i", { class: "key" }), "ok",
+      list.push(plot("Operations per second", [h("i", { class: "key" }), "ok",
         h("i", { class: "key third" }), "failed", h("i", { class: "key second" }), "unknown"], {
         height: 110, hasNote: true,
         ...!hasJournal && { margin: [8, 8, 24, 52], x: { domain: span, format: shared.onAxis } },
@@ -135,7 +135,7 @@ hearsay.panel({
         x: { domain: span, format: shared.onAxis },
         y: { domain: [0, roundUp(Math.max(...perOperation) * 1.05)], ticks: 3, format: String },
       }, (f) => f.area.append(steps(f, perOperation, bucket)),
-      `${ratio(data.figures.servers)} over all.`));
+      `${ratio(data.figures.servers)} overall.`));
       box.replaceChildren(...list);
     });
 
@@ -144,6 +144,6 @@ hearsay.panel({
       perOperation[i] === null ? "" : ratio(perOperation[i])]);
     root.append(h("details", { class: "no-print" }, h("summary", {}, "As a table"),
       shared.table(["from", "operations", "failed", "unknown", "messages", "per operation"], rows,
-        "What happened when")));
+        "Operations and messages over time")));
   },
 });

@@ -72,8 +72,8 @@ hearsay.panel({
       if (!limits.length && !others.length) return box;
       const words = [`${title} ${of}: ${format(value)}${unit}`,
         limits.map((l) => `${l.name} allows ${whole(l[name])}`).join(", "),
-        others.length && `Best published ${format(Math.min(...others.map((p) => p[name])))}, of `
-          + others.length].filter(Boolean);
+        others.length && `Best of ${hearsay.count(others.length, "public solution")}: `
+          + format(Math.min(...others.map((p) => p[name])))].filter(Boolean);
       const line = h("div", {});
       box.append(line);
       responsive(line, (width) => {
@@ -109,7 +109,7 @@ hearsay.panel({
     const sampled = h("div", { class: `measures${isPlain ? " plain" : ""}` }, names.map(measure));
     const legend = isPlain ? "" : h("p", { class: "legend muted" },
       h("span", { class: "dot this" }), "this run",
-      published.length > 0 && [h("span", { class: "dot other" }), "published solutions"],
+      published.length > 0 && [h("span", { class: "dot other" }), "public solutions"],
       limits.length > 0 && [h("span", { class: "dot allowed" }),
         `within the limits of ${list(shaded)}`,
         !within.length && ", which this run exceeds"]);
@@ -122,13 +122,14 @@ hearsay.panel({
     } else if (data.run.challenge) {
       const delivery = trueFigures();
       delivery.classList.add("minor");
-      root.append(sampled, legend, caption(`True delivery, which ${data.run.challenge} does not judge. `,
-        "The figures above are Maelstrom's, which sees a delay only when a read misses a value."),
-      delivery);
+      root.append(sampled, legend,
+        caption(`Delivery times, which ${data.run.challenge} does not limit. `,
+          "The figures above are Maelstrom's. It sees a delay only when a read misses a value."),
+        delivery);
     } else {
       sampled.classList.add("minor");
       root.append(trueFigures(), caption("Maelstrom's figures, which the challenges' limits use. ",
-        "Its operations include all reads, and it sees a delay only when a read misses a value."),
+        "Maelstrom counts reads as operations, and sees a delay only when a read misses a value."),
       sampled, legend);
     }
   },

@@ -17,7 +17,7 @@ function describeViews(rows, us) {
       && us < (b.to_us ?? Infinity)).map((b) => b.observer)
       .sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
     const who = ids.length > NAMED ? `${ids.length} nodes` : ids.join(", ");
-    return ids.length ? [`${subject} is ${state} for ${who}`] : [];
+    return ids.length ? [`${subject} is ${state} according to ${who}`] : [];
   }));
   return lines.length ? lines : ["nobody is suspect or dead"];
 }
@@ -53,7 +53,7 @@ function drawViews(rows, data, shared, width) {
 }
 
 hearsay.panel({
-  name: "views", title: "Views",
+  name: "views", title: "Membership",
   when: (/** @type {any} */ data) => data.views?.beliefs.length > 0,
   /** @param {HTMLElement} root @param {any} data @param {any} shared */
   draw(root, data, shared) {
@@ -64,8 +64,8 @@ hearsay.panel({
     const box = root.appendChild(h("div", {}));
     responsive(box, (/** @type {number} */ width) =>
       box.replaceChildren(drawViews(rows, data, shared, width)));
-    root.append(h("p", { class: "muted" }, "A row shows what the others believe of one node, with a "
-      + "line for each of them, in the order of their ids.",
+    root.append(h("p", { class: "muted" }, "Each row shows what the other nodes believe about one "
+      + "node. It has one line per observer, in the order of their ids.",
     data.views.more > 0 && ` ${whole(data.views.more)} more rows are left out.`));
   },
 });
