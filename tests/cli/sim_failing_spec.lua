@@ -105,7 +105,8 @@ describe("the repeat", function()
 
   it("ends within a burst of work, and says that the values may be late", function()
     local ran = sim("test", NODE .. "node.after(30, function() node.every(1e-6, node.now) end)")
-    assert.matches("INVALID %d+ values lost.*may be late: a longer wait is too much work", ran.text)
+    assert.matches("INVALID %d+ values lost.*may be late: a longer wait would take too long",
+      ran.text)
     assert.matches("may be late", run("./sim check").text)
   end)
 

@@ -350,7 +350,7 @@ describe("the judgement", function()
   end)
 
   it("says that Maelstrom could produce a short outage, but not a long one", function()
-    for tries, words in pairs({ [3] = "Maelstrom could produce", [100] = "no outage that long" }) do
+    for tries, words in pairs({ [3] = "under%sMaelstrom", [100] = "no outage that long" }) do
       assert.matches(words, (sim("shrink", ([[local node = require "hearsay"
         node.on("ping", function() return { type = "pong" } end)
         node.on("echo", function(msg)

@@ -169,7 +169,7 @@ describe("./sim watch", function()
     ]])
     assert.matches("^ [%d:]+  [%w./]*text.lua saved, in ", runs[2])
     assert.matches("\n messages/op in all +%d", runs[2])
-    assert.matches("\n the same run, to the last message\n", runs[3])
+    assert.matches("\n No change: every message is the same as in the last run.\n", runs[3])
     assert.equal(3, #runs)
   end)
 
@@ -191,7 +191,7 @@ describe("./sim watch", function()
     assert.matches("\n [^ ]+ ours.lua:6: unexpected symbol near '='\n", runs[2])
     assert.matches("\n [^ ]+ [^\n]*text.lua:2: [^\n]*near <eof>\n", runs[3])
     assert.matches("\n [^ ]+ ours.lua:2: module 'text' not found: ", runs[4])
-    assert.matches("\n the same run, to the last message\n", runs[5])
+    assert.matches("\n No change: every message is the same as in the last run.\n", runs[5])
     assert.matches("\n [^ ]+ no such script: ours.lua ", runs[6])
     assert.equal(6, #runs)
   end)
@@ -234,7 +234,7 @@ describe("./sim watch", function()
       mv good ours.lua
       await 2
     ]], "ours.lua --time-limit 20 --nemesis starts.lua")
-    assert.matches("the same run, to the last message", runs[2])
+    assert.matches("No change: every message is the same", runs[2])
     assert.equal(2, #runs)
   end)
 
@@ -247,7 +247,7 @@ describe("./sim watch", function()
       mv good links.lua
       await 2
     ]], "challenges/broadcast_3e.lua topology=./links.lua --time-limit 2")
-    assert.matches("the same run, to the last message", runs[2])
+    assert.matches("No change: every message is the same", runs[2])
   end)
 
   it("takes a node that is added to the file of --topology", function()

@@ -49,7 +49,7 @@ end
 ---@return string
 local function describe_count(statement)
   local number, id = statement.value:match("^(%d+) (.*)")
-  return ("counts %s toward a majority for %s up to %s, which no disk of %s had while it counted")
+  return ("counts %s toward a majority for %s up to %s, but %s did not have that on disk")
     :format(id, statement.subject, number, id)
 end
 
@@ -126,7 +126,7 @@ function facts.collect(run)
   end
   if broken.full_us then
     warnings.add(run.warnings, "facts", "the cluster", broken.full_us - run.start_us,
-      "the nodes have claimed 128 MiB of facts; claims about new subjects are not checked")
+      "node.claim has reached its limit of 128 MiB; claims about new subjects are not checked")
   end
 end
 

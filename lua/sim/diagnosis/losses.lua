@@ -117,7 +117,7 @@ local function fate_of(run, message)
   elseif reason and reason ~= "sender-killed" then
     return "when the network lost it"
   end
-  return message.queued_us > 0 and "when " .. tell_queue(message) or "in vain"
+  return message.queued_us > 0 and "when " .. tell_queue(message) or "without success"
 end
 
 -- Tells of the messages to a node, none of which arrived. The last sender stands for all.
@@ -145,7 +145,7 @@ local function tell_tries(run, tries, read_us)
   end
   return ("%s sent it to %s %s at %s, %s%s"):format(last.src, last.dest,
     own == 1 and "once," or format.whole(own) .. " times, last", seconds(last.sent_us),
-    fate, others[1] and ("; what %s sent did not arrive either"):format(
+    fate, others[1] and ("; the messages from %s did not arrive either"):format(
       #others > NAMED and format.count(#others, "other node") or format.join(others, " and "))
       or "")
 end

@@ -266,7 +266,7 @@ function replies.mistakes(run)
       local op = found.op
       mistakes[#mistakes + 1] = { label = label, case = witness.case(op),
         text = ("%s%s at %s: %s"):format(
-          found.count > 1 and format.whole(found.count) .. ", first: " or "", op.node,
+          found.count > 1 and format.whole(found.count) .. ", starting with " or "", op.node,
           format.seconds(op.invoke_us * 1000), found.text) }
     end
   end

@@ -33,7 +33,7 @@ local function why_idle(run, of)
     and not run.world:files(opts.nodes[1])[1] then
     return "the nodes have no disk"
   end
-  return fault.effect and fault.effect.idle or "its own count of effects is 0"
+  return fault.effect and fault.effect.idle or "the fault itself reported none"
 end
 
 -- One warning names all idle faults.
@@ -46,7 +46,7 @@ local function check_faults(run)
   end)
   if idle[1] then
     local others = lists.map({ table.unpack(idle, 2) }, function(of) return of.fault end)
-    local more = others[1] and ". Also idle: " .. table.concat(others, ", ") or ""
+    local more = others[1] and ". Also without effect: " .. table.concat(others, ", ") or ""
     local stop = effects.stop_only(idle[1])
     warnings.add(run.warnings, "idle faults", idle[1].fault, nil,
       (stop and "it " .. stop or "no effect, since " .. why_idle(run, idle[1])) .. more, #idle)

@@ -65,7 +65,7 @@ function starvation.find(run)
   end
   return { node = failed.node, is_the_end = true,
     text = ("it did not answer at its start, because this machine is busy: it has had only %.1f s "
-      .. "of a processor, and still waits for one. Try again with less load, with fewer nodes, or "
+      .. "of CPU time, and is waiting for more. Try again with less load, with fewer nodes, or "
       .. "with --virtual-time"):format(usage.seconds) }
 end
 

@@ -17,7 +17,7 @@ local storms = {}
 local function count_types(lines)
   local types, by_name = {}, {}
   for _, line in ipairs(lines) do
-    local name = line:match('"type": *"([^"]*)"') or "of an unseen type"
+    local name = line:match('"type": *"([^"]*)"') or "of unknown type"
     if not by_name[name] then
       by_name[name] = { name = name, count = 0, line = line }
       table.insert(types, by_name[name])

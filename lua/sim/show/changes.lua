@@ -268,7 +268,8 @@ function changes.render(before, now, style)
     explained.is_too_slow and MESSAGE_ROWS or nil)
   local needs_room = style.is_terminal and (breakdowns[1] or now.verdict.mark ~= "VALID")
   if is_same_run(before, now) then
-    table.insert(lines, paint(style, "dim", "the same run, to the last message"))
+    table.insert(lines,
+      paint(style, "dim", "No change: every message is the same as in the last run."))
   elseif now.figures[1] then
     lists.append(lines, table_lines(before, lists.filter(now.figures, function(figure)
       return not (needs_room and figure.is_minor)

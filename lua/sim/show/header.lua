@@ -65,7 +65,7 @@ function header.facts(opts, workload, figures)
     table.insert(facts, ("%g%% loss"):format(opts.loss * 100))
   end
   if opts.quiet_time then
-    table.insert(facts, ("quiet for %g s"):format(opts.quiet_time))
+    table.insert(facts, ("%g s before the final reads"):format(opts.quiet_time))
   end
   return lists.append(facts, sources.describe(opts))
 end

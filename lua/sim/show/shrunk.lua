@@ -33,12 +33,14 @@ local function cause_of(found)
   end
   local seeds, failing = found["cause-seeds"], found["failing-seeds"] or 1
   if failing == 1 then
-    return ("This run fails for one seed of %d; without %s it passes for all."):format(seeds,
+    return ("Only 1 of %d seeds fails, and none fails without the %s fault."):format(seeds,
       format.join(found.causes, " or "))
+  elseif found.causes[2] then
+    return ("The %s faults cause this failure together: %d of %d seeds fail with them, and none "
+      .. "if one is left out."):format(format.join(found.causes, " and "), failing, seeds)
   end
-  return ("This run needs %s: it fails for %d of %d seeds, and without %s for none."):format(
-    format.join(found.causes, " and "), failing, seeds,
-    found.causes[2] and "any one of them" or "it")
+  return ("The %s fault causes this failure: %d of %d seeds fail with it, and none without.")
+    :format(found.causes[1], failing, seeds)
 end
 
 local function reach_of(found)
@@ -46,7 +48,7 @@ local function reach_of(found)
   if type(record) == "table" and record.policy == "hearsay" then
     return ""
   elseif found.maelstrom then
-    return " Maelstrom could produce this run."
+    return " This can also happen under Maelstrom."
   elseif challenge then
     return challenge["has-faults"]
       and (" The run of challenge %s fails in the same way."):format(challenge.name) or ""
@@ -78,8 +80,7 @@ end
 ---@return string
 function shrunk.render(found, style, shows_all)
   local width = math.max(style.width or COLUMNS, 40)
-  local lines = { ("After %s, this still fails: %s, %s, %s."):format(
-    format.count(found.runs, "run"), format.count(found.nodes, "node"),
+  local lines = { ("Smallest failing run: %s, %s, %s."):format(format.count(found.nodes, "node"),
     format.count(found.faults, "fault"), format.count(found.operations, "operation")), "" }
   if found["from-seed"] then
     table.insert(lines, 1, ("Seed %d fails in the same way, and shrinks further."):format(
@@ -100,15 +101,15 @@ function shrunk.render(found, style, shows_all)
     layout.story(events, has_steps and not style.width and layout.COLUMNS or width, style))
   lines[#lines + 1] = ""
   if #events < #found.story then
-    table.insert(lines, ("Left out: %s of the library. --all-messages shows them."):format(
+    table.insert(lines, ("Hidden: %s inside the library. --all-messages shows them."):format(
       format.count(#found.story - #events, "event")))
   end
   lists.append(lines, format.wrap(cause_of(found) .. reach_of(found), width))
   if found["go-on"] then
-    lists.append(lines, { "The shrinking ended before it had tried all. To go on:",
+    lists.append(lines, { "Shrinking stopped before it was finished. To resume it:",
       "  " .. format.clean(found["go-on"]) })
   elseif found.minimal == false then
-    table.insert(lines, "The seed still chooses some of this run, so not all of it may be needed.")
+    table.insert(lines, "Parts of this run are still random, and some of them may be unnecessary.")
   end
   lists.append(lines, found.parting and repetition.lines(found.parting) or {})
   if found["look-inside"] and not (found.parting or has_steps) then

@@ -49,7 +49,7 @@ describe("a client", function()
       .. [[--load '[ [1.5,0,"add",3] ]']])
     assert.matches("swallows an error, and reports the add as ok: n0:6379: connection refused",
       text)
-    assert.not_matches("This run needs", text)
+    assert.not_matches("causes? this failure", text)
   end)
 
   it("gets power failures from explore if only the last node has a disk", function()

@@ -7,7 +7,7 @@ local lists = require "sim.base.lists"
 local segments = require "sim.server.segments"
 local timeline = require "sim.record.timeline"
 
-local MAY_REFUSE = "If only some nodes serve, such as a leader, add --may-refuse."
+local MAY_REFUSE = "If only some nodes, such as a leader, accept requests, add --may-refuse."
 
 -- A stored run has no engine.
 ---@param run sim.Run
@@ -78,7 +78,7 @@ local function of_losses(run)
   if not (last and last.round and last.round > 2 and has_servers(run)) then
     return {}
   end
-  local texts = has_vanished(run) and {} or { "If values may show even later, raise --recovery." }
+  local texts = has_vanished(run) and {} or { "If values may appear even later, raise --recovery." }
   if (run.opts.roles or {})[2] and has_erased_memory(run) then
     table.insert(texts, "If a role may forget its data, as a cache does, set spared = true.")
   end
@@ -108,7 +108,7 @@ local BY_CODE = { ["stuck"] = of_recovery, ["degraded"] = of_recovery, ["exited"
 return function(run, decision)
   local cause = decision.cause
   if cause and breaks_default_model(run, cause) then
-    return { "The model is strict-serializable. For read-committed, add --challenge 6c." }
+    return { "Checked as strict-serializable. For read-committed, add --challenge 6c." }
   elseif cause and finding.refutes_history(cause) then
     return of_losses(run)
   end

@@ -49,7 +49,7 @@ local function add_silences(run, severity, add)
   end
   for i, of in ipairs({ table.unpack(hung.evidence.silences, 1, SILENCES) }) do
     add(i == 1 and "Stopped" or "", severity,
-      ("%s last answered at %s. Its %s later requests timed out, from a %s at %s on."):format(
+      ("%s last answered at %s. %s later requests timed out, starting with a %s at %s."):format(
         of.node, format.seconds(of.last_us * 1000), format.whole(of.count),
         workloads.message(run.workload, of.first.f), format.seconds(of.first.invoke_us * 1000)),
       { kind = "silence", log = ("node-logs/%s.log"):format(of.node),
@@ -96,8 +96,8 @@ local function source_of(warning, run)
     return ("%s%s nodes logged this warning"):format(
       warning.count == run.opts.node_count and "All " or "", format.whole(warning.count))
   end
-  return (warning.count > 1 and format.whole(warning.count) .. ", first: " or "") .. warning.node
-    .. (warning.time and " at " .. format.seconds(warning.time) or "")
+  return (warning.count > 1 and format.whole(warning.count) .. ", starting with " or "")
+    .. warning.node .. (warning.time and " at " .. format.seconds(warning.time) or "")
 end
 
 ---@param run sim.Run
@@ -179,7 +179,7 @@ local function note_unchecked(page, run)
   local op = failed[1]
   if op and not (finding.fatal(run.findings) or run.interrupted or silence.of(run, op.node)) then
     page:row("Not checked", ("%sthe last %s at %s got %s."):format(
-      failed[2] and format.count(#failed, "node") .. ", first: " or "", op.f, op.node,
+      failed[2] and format.count(#failed, "node") .. "; for example, " or "", op.f, op.node,
       op.error and op.error.name or "no reply"), "warning", witness.case(op))
   end
 end

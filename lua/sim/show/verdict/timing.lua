@@ -12,10 +12,10 @@ local words = {}
 
 ---@type table<sim.WaitGap, string>
 local GAPS = {
-  ["own code"] = "a run with your own workload or fault is not repeated",
-  bound = "a longer wait is too much work",
+  ["own code"] = "runs with a custom workload or fault are not repeated with a longer wait",
+  bound = "a longer wait would take too long to simulate",
   interrupted = "the repeat with a longer wait was interrupted",
-  failed = "the repeat with a longer wait lacked memory, or met another limit",
+  failed = "the repeat with a longer wait ran out of memory or hit another limit",
 }
 
 ---@param run sim.Run
@@ -25,7 +25,7 @@ function words.delay(_, run)
   local what = delay.is_of_values and "values are late: they arrive"
     or "the nodes recover late: they serve"
   if delay.is_at_most then
-    return what .. " only in a repeat that waits longer"
+    return what .. " only if the run waits longer"
   end
   local text = ("%s about %s s after the load, %s"):format(what,
     format.whole(math.floor(delay.seconds + 0.5)), timeline.is_calm(run) and "without any fault"
@@ -107,13 +107,14 @@ function words.rows(run)
       late.evidence.effects[1] and "" or " to explore"))
   elseif gap then
     local is_stuck = finding.first(run.findings, "stuck")
-    add("Not tried", "options", ("%s: %s%s. To see, raise %s."):format(
+    add("Not tried", "options", ("%s: %s%s. To find out, raise %s."):format(
       is_stuck and "The nodes may recover later" or "The values may be late",
       options and options .. " is not enough, and " or "", gap,
       is_stuck and "--recovery" or "--quiet-time"), "not waited")
   elseif wait.unreached then
-    add("Not tried", "options", ("The nodes are too busy for a wait until their timer of %d s. If "
-      .. "that repairs this, raise --recovery and --quiet-time."):format(wait.unreached))
+    add("Not tried", "options", ("Waiting for the nodes' timer of %d s would take too long to "
+      .. "simulate. If that timer repairs the failure, raise --recovery and --quiet-time.")
+      :format(wait.unreached))
   end
   if options and not (wait.delay or gap) then
     add("Waited", timing.had_long_outage(run) and "options" or "history",

@@ -51,7 +51,7 @@ describe("a value is lost because", function()
     for _, name in ipairs({ "kill", "crash" }) do
       local killed = { fault = name, from_us = 6000000, to_us = 7000000, silenced = { "n0" } }
       assert.equal("n0 was killed at 6.000 s", cause({ killed }, ""))
-      assert.equal("n0 sent it to n1 once, at 5.000 s, in vain, and was killed at 6.000 s",
+      assert.equal("n0 sent it to n1 once, at 5.000 s, without success, and was killed at 6.000 s",
         cause({ killed }))
       killed.from_us = 4000000
       assert.equal("no message between nodes contains it", cause({ killed }, ""))
@@ -76,14 +76,14 @@ describe("a value is lost because", function()
     local faults = fault("partition", { cut = { n1 = { "n0" } } })
     assert.equal(ONCE:format(CUT), cause(faults))
     faults[1].from_us = 5100000 -- the message may have met it, or not
-    assert.equal(ONCE:format("in vain"), cause(faults))
-    assert.equal(ONCE:format("in vain"), cause(fault("peer-loss", {})))
+    assert.equal(ONCE:format("without success"), cause(faults))
+    assert.equal(ONCE:format("without success"), cause(fault("peer-loss", {})))
   end)
 
   it("a message was dropped, although no fault struck its link", function()
     for _, faults in ipairs({ {}, fault("partition", { cut = { n0 = { "n1" } } }),
       fault("kill", { silenced = { "n2" } }), fault("loss", { struck = { "n2" } }) }) do
-      assert.equal(ONCE:format("in vain"), cause(faults))
+      assert.equal(ONCE:format("without success"), cause(faults))
     end
   end)
 
@@ -93,8 +93,7 @@ describe("a value is lost because", function()
 
   it("its senders gave up", function()
     assert.equal("n2 sent it to n1 2 times, last at 7.000 s, " .. CUT .. ", and not again "
-      .. "before the run ended; what "
-      .. "n0 sent did not arrive either",
+      .. "before the run ended; the messages from n0 did not arrive either",
       cause(fault("partition", { cut = { n1 = { "n0", "n2" } } }, "partition"),
       event(5000000, "send", 2, "n0", "n1", VALUE) .. delivered(5000000, 3, "n0", "n2", VALUE)
       .. event(6000000, "send", 4, "n2", "n1", VALUE)

@@ -53,7 +53,8 @@ describe("./sim watch", function()
   end)
 
   it("shows no figures when it is the same run", function()
-    assert.equal(" the same run, to the last message\n ✔ VALID  every echo came back\n",
+    assert.equal(" No change: every message is the same as in the last run.\n"
+      .. " ✔ VALID  every echo came back\n",
       changes.render(run(3), run(3)))
   end)
 
@@ -65,7 +66,7 @@ describe("./sim watch", function()
     end
     assert.matches("\n size, mean +3\n", changes.render(run(3), measuring(3)))
     assert.matches("\n size, mean +3 +5 ", changes.render(measuring(3), measuring(5)))
-    assert.matches("the same run", changes.render(measuring(5), measuring(5)))
+    assert.matches("No change", changes.render(measuring(5), measuring(5)))
   end)
 
   it("keeps the earlier figures after a run that has none", function()

@@ -193,7 +193,8 @@ describe("the screen", function()
         text = "it has no echo" },
       { kind = "script errors", count = 1200, node = "n3", text = "mine.lua:7: oops" },
     } })
-    has(text, "Malformed replies n2 at 1.500 s: it has no echo Script errors 1,200, first: n3: "
+    has(text, "Malformed replies n2 at 1.500 s: it has no echo Script errors 1,200, "
+      .. "starting with n3: "
       .. "mine.lua:7: oops (store/broadcast/1/node-logs/n3.log)")
   end)
 
