@@ -82,7 +82,8 @@ describe("a search", function()
   it("shows its checklist on the screen and in JUnit", function()
     local ran = at:run(GOSSIP .. "--seeds 32 --junit j.xml")
     for _, text in ipairs({ ran.out, at.sh:read("j.xml") }) do
-      assert.matches("        cut off  pause  clock\n nodes     ✔       ✔      0\n", text, 1, true)
+      assert.matches("Faults tried:\n        cut off  pause  clock\n"
+        .. " nodes     ✔       ✔      0\n", text, 1, true)
     end
     assert.matches("✔ No failure in 32 seeds, with up to 12 nodes and 3,%d+ operations", ran.out)
   end)
@@ -99,7 +100,7 @@ describe("a search", function()
   it("says what it has not tried in place of ✔, and keeps status 0", function()
     local verdict, headline = verdict_of(GOSSIP .. "--seeds 3")
     assert.same({ 0, "DOUBT", "incomplete" }, verdict)
-    assert.matches("not tried: cut off %(in part%), long pause, clock", headline)
+    assert.matches("not tried: cut off %(some variants%), long pause, clock", headline)
     assert.matches("long faults need %-%-time%-limit 46",
       (select(2, verdict_of(GOSSIP .. "--seeds 4 --time-limit 8"))))
   end)

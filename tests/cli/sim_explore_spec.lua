@@ -34,8 +34,8 @@ describe("./sim explore", function()
     assert.same({ 0, "" }, { ran.status, (ran.err:gsub("%d+ of 20 seeds[^\n]*\n", "")) })
     assert.matches("^20 seeds: 20 valid, 0 invalid, 0 unknown; %d+ operations, %d+ messages; "
       .. "fingerprint %x+\n.*\n! No failure in 20 seeds, but not tried", ran.out)
-    assert.matches("No loss, churn, crash, zero-tail, disk-error, full-disk, flip-bit, "
-      .. "cut-file, new-disk, low-memory or drift: tried only with --also.",
+    assert.matches("Not tried: loss, churn, crash, zero-tail, disk-error, full-disk, flip-bit, "
+      .. "cut-file, new-disk, low-memory, drift (off by default; add them with --also).",
       (ran.out:gsub("%s+", " ")), 1, true)
   end)
 

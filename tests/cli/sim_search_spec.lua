@@ -131,7 +131,7 @@ describe("a search", function()
         return { type = "echo_ok", echo = msg.body.echo }
       end)]])
     local ran = sim("explore alone.lua --seed 121 --seeds 200")
-    assert.matches("^seed 1%d%d: [^\n]*alone.*The search goes on.*\nseed %d+: [^\n]*seven", ran.out)
+    assert.matches("^seed 1%d%d: [^\n]*alone.*search continues.*\nseed %d+: [^\n]*seven", ran.out)
     assert.matches("this still fails: 7 nodes", ran.out)
   end)
 

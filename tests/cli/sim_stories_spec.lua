@@ -16,7 +16,7 @@ describe("./sim explore", function()
   it("does not bring a crashed node back in a story", function()
     local ran = at:run("./sim shrink challenges/broadcast_3e.lua --rate 50 --time-limit 3 "
       .. "--faults crash:n2@1-2")
-    assert.matches("gone for good", ran.text)
+    assert.matches("killed permanently", ran.text)
     assert.not_matches("back after", ran.text)
   end)
 

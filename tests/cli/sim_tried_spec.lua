@@ -86,7 +86,7 @@ describe("what was tried", function()
     local ran = sim("test challenges/echo_1.lua --time-limit 2 --adversary delay --no-report "
       .. "--faults partition:n1@0-1")
     assert.matches("Idle faults 2, first: partition: no effect.* Also idle: delay", ran.text)
-    assert.matches("n1 | n2 n3 n4 n5 (idle)", ran.text, 1, true)
+    assert.matches("n1 | n2 n3 n4 n5 (no effect)", ran.text, 1, true)
   end)
 
   it("doubts a run in which no final read succeeds", function()
@@ -129,8 +129,8 @@ describe("what was tried", function()
     local ran, totals = sim(line .. "--junit j.xml"), json.decode(sim(line .. "--json").out)
     for _, text in ipairs({ ran.text, at.sh:read("j.xml") }) do
       assert.matches("Faults with an effect: [^.]*partition in %d+", text)
-      assert.matches("No kill or slow%-disk: no disk was noticed; add %-%-also kill", text)
-      assert.matches("No skew or stutter: %-%-without says so", text)
+      assert.matches("Not tried: kill, slow%-disk %(no disk use was seen; add %-%-also kill", text)
+      assert.matches("Not tried: skew, stutter %(excluded by %-%-without%)", text)
     end
     assert.same({ "VALID", "kill" },
       { totals["verdict-record"].mark, totals.tried["left-out"][1].name })
@@ -227,7 +227,7 @@ describe("what was tried", function()
       assert.equal(0, sim(command .. program .. 1).status)
       at.sh:interrupt(at.sh.root .. "/sim " .. command .. program .. 10000,
         { cwd = at.sh.folder, signal = "KILL" })
-      assert.matches('<error message="[^"]*did not reach its end', at.sh:read("k.xml"))
+      assert.matches('<error message="[^"]*did not finish', at.sh:read("k.xml"))
       assert.not_matches("✔", at.sh:read("k.md"))
     end
     local piped = sim("explore challenges/echo_1.lua --seeds 1 --junit /dev/stdout")

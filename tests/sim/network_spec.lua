@@ -92,7 +92,7 @@ describe("a network", function()
       lost[way] = lost[way] + 1
     end
     assert.is_true(lost.from > 10 and lost.to > 10)
-    assert.same({ "20% lost at n0", lost.from + lost.to },
+    assert.same({ "20% of messages lost at n0", lost.from + lost.to },
       { run.faults[1].text, run.faults[1].effects })
   end)
 
@@ -175,7 +175,7 @@ describe("a network", function()
     ["{ latency = 0 / 0 }"] = "latency: expected milliseconds",
     ["{ latency = 1, round_trip = 2 }"] = "not both",
     ["{ latency = { { 1 } } }"] = "a matrix needs a list of regions",
-    ["{ regions = { 'a', 'a' } }"] = "a is there twice",
+    ["{ regions = { 'a', 'a' } }"] = "a is listed twice",
     ["{ regions = { 'n1' } }"] = "n1 is the id of a node",
     ["{ regions = { 'a', 'b' }, latency = { { 1, 2 }, { 1 } } }"] = "latency, row b: expected an",
     ["{ regions = { 'a', 'b' }, latency = { a = { a = 1 } } }"] = "latency from a to b: expected",

@@ -172,7 +172,7 @@ end
 ---@param self sim.Clock
 ---@return string?
 function clock.describe(self)
-  local needs, changes = { ("%.1f s to its first success"):format(self.first or 0) }, {}
+  local needs, changes = { ("%.1f s to serve its first request"):format(self.first or 0) }, {}
   if self.failover then
     table.insert(needs, ("%.1f s to recover from losing %s"):format(self.failover,
       format.clean(assert(self.busiest))))

@@ -86,7 +86,7 @@ function scales.unplanned(self, run)
     return nil
   end
   return { name = ("loads and outages at a timer of over %d s"):format(known),
-    why = "the nodes did not set it in the first runs, from which the search was planned" }
+    why = "the nodes did not set that timer in the calibration runs, which planned the search" }
 end
 
 return scales

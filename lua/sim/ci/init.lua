@@ -75,7 +75,7 @@ function ci.write_unfinished(opts, command)
     return path and system.run(("test -f %s && test -s %s"):format(quoted, quoted)) and path or nil
   end
   ci.write_problem({ junit = if_filled(opts.junit), markdown = if_filled(opts.markdown) }, command,
-    "the command did not reach its end")
+    "the command did not finish")
 end
 
 return ci

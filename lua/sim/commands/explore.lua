@@ -48,7 +48,7 @@ local SECONDS = { cheap = USUAL, moderate = USUAL,
   costly = { search = 180, seed = 60, shrinking = 120 } }
 
 local explore = {
-  summary = "search many seeds for a bug, and tell its story",
+  summary = "search many seeds for a bug, and explain it",
   usage = { "SCRIPT [OPTIONS] [-- ARGUMENTS]", "--merge FILE .." },
   about = {
     "Runs a test with many seeds, on all processors. The first seeds try each common fault on each "
@@ -78,24 +78,24 @@ local explore = {
       help = "Search for this many seconds of real time, shrinking included" },
     { name = "challenge", takes = "NAME",
       values = lists.map(challenges.all, function(task) return task.name end),
-      help = "Keep to the workload, nodes, network and faults of a challenge, such as 3b" },
+      help = "Use only the workload, nodes, network and faults of a challenge, such as 3b" },
     { name = "also", takes = "FAULTS", values = faults.all, many = true, load = faults.load,
       default = {}, shown = "none",
       help = "Try these faults too, such as kill, loss or your own Lua files" },
     { name = "without", takes = "FAULTS", values = faults.all, many = true, load = faults.load,
       default = {}, shown = "none", help = "Do not try these faults" },
-    { name = "threads", takes = "N", parse = kinds.integer(1, 1024), shown = "one a processor",
+    { name = "threads", takes = "N", parse = kinds.integer(1, 1024), shown = "one per processor",
       is_neutral = true, help = "Threads that run the tests" },
     { name = "collect", is_neutral = true, help = "Continue after a failure, and list them all" },
     { name = "no-shrink", key = "shrinks", default = true, is_neutral = true,
-      help = "Print the first failure as it was found" },
+      help = "Print the first failure without shrinking it" },
     shrunk.option,
     { name = "json", is_neutral = true, help = "Print the results as JSON and nothing else" },
     ci.junit, ci.markdown, open_option.option,
     { name = "merge", is_neutral = true, help = "Combine the --json files of several machines" },
   },
-  status = "0 no run failed, 1 one did, 2 interrupted, no run could be judged, the checker "
-    .. "failed or a simulator limit ended one, 254 bad options, 255 could not run",
+  status = "0 no run failed, 1 a run failed, 2 interrupted, no run could be judged, the checker "
+    .. "failed or a run hit a simulator limit, 254 bad options, 255 could not run",
 }
 
 --- The options that --challenge stands for.
@@ -204,7 +204,7 @@ local function run(opts)
   if unsupported and not (task or opts.run.leave_out or opts.run.load) then
     shown:clear()
     if not opts.json then
-      io.stdout:write(("The nodes answer %s with not_supported, so the load leaves it out.\n")
+      io.stdout:write(("The nodes answer %s with not_supported, so clients no longer send it.\n")
         :format(format.clean(unsupported)))
     end
     opts.run = description.vary(opts.run, { ["leave-out"] = unsupported })
@@ -251,7 +251,7 @@ local function run(opts)
     elseif failed and not alone then
       alone = failed
       if not (opts.json or opts.collect) then
-        io.stdout:write("That run has one node alone. The search goes on with larger clusters.\n")
+        io.stdout:write("That run had a single node. The search continues with larger clusters.\n")
       end
     end
   end, function(done)
@@ -277,7 +277,7 @@ local function run(opts)
     first.shrunk = smallest.find(first, job, range, function(failing, how)
       shown:clear()
       return shrink_finding(failing, how, opts, range, plan)
-    end, function() shown:step(totals.seeds, "looking for a smaller finding") end)
+    end, function() shown:step(totals.seeds, "looking for a smaller failure") end)
     shown:clear()
   elseif task and not (first or totals.interrupted or totals["checker-error"]) then
     add_challenge(totals, opts, range, plan, shown)

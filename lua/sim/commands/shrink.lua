@@ -44,7 +44,7 @@ local shrink = {
     shrunk.option, open_option.option,
   },
   takes_run = true, takes_recorded = true, in_virtual_time = true,
-  status = "0 it does not fail, 1 it fails, 2 interrupted or cannot judge, "
+  status = "0 the run does not fail, 1 it fails, 2 interrupted or cannot judge, "
     .. "254 bad options, 255 could not run",
 }
 
@@ -56,7 +56,7 @@ local function print_verdict(opts)
   run = results.for_challenge(follow_up.of(run), opts.challenge)
   local verdict, style = verdicts.of(run), terminal.style(opts)
   local width = style.width or math.huge
-  io.stdout:write(verdict.valid == false and "This run shows too little to be shrunk.\n"
+  io.stdout:write(verdict.valid == false and "This run has too little evidence to shrink.\n"
     or "This run does not fail: there is nothing to shrink.\n")
   io.stdout:write(table.concat(closing.lines({ width = style.width,
     mark = format.wrap(("%s %s: %s"):format(terminal.signs(style)[verdict.mark],

@@ -48,7 +48,8 @@ local MAX_NODES, LARGE_NODES = 7, 12 -- if all nodes talk to all, the cost grows
 local USES = { ["always"] = "mixed", ["with a disk"] = "mixed", ["by the adversary"] = "adversary",
   ["for programs with a disk"] = "disks" }
 
-local NO_DISK, ONLY_ASKED = "no disk was noticed; add --also kill", "tried only with --also"
+local NO_DISK = "no disk use was seen; add --also kill"
+local ONLY_ASKED = "off by default; add them with --also"
 
 -- A network or a graph may name nodes, or need a number of them.
 ---@param opts sim.Description
@@ -143,7 +144,7 @@ local function plan_fault(name, opts, wishes)
     return nil
   elseif has_fault(wishes.without, name)
     or not is_asked and faults.implies_any(name, wishes.without) then
-    planned.why_off = "--without says so"
+    planned.why_off = "excluded by --without"
   elseif is_asked then
     planned.is_asked = true
     if how.needs_grace and has_fault(wishes.without, "kill") then
@@ -155,8 +156,8 @@ local function plan_fault(name, opts, wishes)
     planned.why_off = wishes.why_no_others
   elseif not engines.can(opts.engine, name)
     or how.engines and not lists.contains(how.engines, opts.engine.name) then
-    planned.why_off = opts.engine.is_virtual and "this engine cannot do that"
-      or "that needs virtual time"
+    planned.why_off = opts.engine.is_virtual and "not supported for this kind of program"
+      or "possible only in virtual time"
   elseif how.drawn then
     planned.use = USES[how.drawn]
     planned.needs = (fault.erases_memory or fault.strikes == "disks") and "disk" or nil
@@ -209,11 +210,11 @@ function plan.new(opts, wanted, challenge)
   local wishes = { also = lists.append(faults_of_server(opts), wanted.also),
     without = wanted.without }
   if opts.given.nemesis then
-    wishes.only, wishes.why_no_others = opts.nemesis, "--nemesis does not name them"
+    wishes.only, wishes.why_no_others = opts.nemesis, "not listed in --nemesis"
   elseif challenge then
     local task = not opts.engine.server and challenges.tasks[wanted.challenge] or {}
     wishes.only = lists.append({ task.also and task.also.fault }, challenge.nemesis)
-    wishes.why_no_others = "the challenge has none; to try one, add an option such as --also pause"
+    wishes.why_no_others = "not part of the challenge; to add one, use for example --also pause"
   end
   self.faults, self.why_no_others = plan_faults(opts, wishes), wishes.why_no_others
   local asked = lists.map(self.faults, function(fault)
@@ -240,10 +241,10 @@ local function why_left_out(self, fault, has_disk)
   elseif fault.needs == "workload" then
     return ONLY_ASKED
   elseif fault.needs == "disk" and not has_disk and not (may_kill and strikes == "nodes") then
-    return may_kill and "no disk was noticed" or NO_DISK
+    return may_kill and "no disk use was seen" or NO_DISK
   elseif traits.has_sockets and not traits.has_peers
     and (strikes == "links" or strikes == "messages") then
-    return "the nodes sent each other nothing"
+    return "the nodes exchanged no messages"
   end
   return nil
 end

@@ -23,14 +23,14 @@ local function checks_off(plan, opts)
   local list, traits = {}, plan.traits
   if not traits.is_known and not opts.recovery then
     table.insert(list, { name = "whether nodes get stuck",
-      why = "the time ended during the first run without faults; add --recovery 60" })
+      why = "time ran out during the first run without faults; add --recovery 60" })
   elseif traits.may_refuse and not opts.recovery then
     table.insert(list, { name = "whether every node serves again",
-      why = "some refuse requests even without faults; one must serve" })
+      why = "some nodes refuse requests even without faults, so only one node has to serve" })
   end
   if traits.ignores_probes then
-    table.insert(list, { name = "the values of probes after the load",
-      why = "this workload lacks checks_probes" })
+    table.insert(list, { name = "the values that nodes return after the load",
+      why = "this workload does not set checks_probes" })
   end
   if traits.needs_converge and not (opts.converge or plan.is_challenge or traits.is_maelstroms) then
     table.insert(list, { name = "whether the nodes agree in the end",

@@ -47,9 +47,9 @@ local function conflict_of(style, plan)
   local given = lists.find(names, function(name) return plan.fixed[name] end)
   local seconds = style.min_seconds and math.ceil(style.min_seconds(plan.traits, plan)) or 0
   if given then
-    return ("--%s is given"):format(given)
+    return ("you set --%s"):format(given)
   elseif plan.time_limit and plan.time_limit < seconds then
-    return ("that needs --time-limit %d"):format(seconds), true
+    return ("needs --time-limit %d"):format(seconds), true
   end
   return nil
 end
@@ -59,7 +59,7 @@ end
 ---@return string?
 local function why_off(style, plan)
   if plan.is_challenge and not style.suits_challenge then
-    return "Maelstrom cannot do that"
+    return "this cannot happen under Maelstrom"
   end
   return style.why_not and style.why_not(plan, style.faults(plans.faults(plan), plan))
 end

@@ -43,7 +43,7 @@ function screen.failure(failed, opts, has_command)
     elseif failed["may-not-repeat"] then
       local is_real_time = not opts.merge and not opts.run.engine.is_virtual
       io.stdout:write("This seed ran only once", is_real_time and ", in real time" or "",
-        ", so the finding may not repeat.\n")
+        ", so the failure may not repeat.\n")
     end
     io.stdout:flush()
   end
@@ -67,7 +67,7 @@ end
 local function print_checklist(totals, look)
   local lines = checklist_table.lines(totals.checklist, look)
   if lines[1] then
-    io.stdout:write("\n", table.concat(lines, "\n"), "\n\n")
+    io.stdout:write(table.concat(lines, "\n"), "\n\n")
   end
 end
 
@@ -88,7 +88,7 @@ local function print_tried(totals, verdict, look)
     print_wrapped(("The longest outage lasted %d s."):format(totals["longest-outage"]), look)
   end
   if totals["challenge-seeds"] then
-    print_wrapped(("The challenge also ran in %s, with its options and yours."):format(
+    print_wrapped(("The challenge's own test also ran for %s, with your options added."):format(
       format.count(totals["challenge-seeds"], "seed")), look)
   end
   for _, line in ipairs(totals["checker-error"] and {} or tried.lines(totals.tried)) do
@@ -109,10 +109,10 @@ end
 ---@param opts table
 local function print_rest(totals, opts)
   if totals["seconds-needed"] then
-    io.stdout:write(("The time is up. Deep bugs need more seeds; %d take about --for %d.\n")
+    io.stdout:write(("Time ran out. Rare bugs need more seeds: for %d, use about --for %d.\n")
       :format(totals_of.THOROUGH, totals["seconds-needed"]))
   elseif totals["out-of-time"] and (opts.seeds or not opts.duration) then
-    io.stdout:write("The time is up; --for SECONDS gives it more.\n")
+    io.stdout:write("Time ran out. To search longer, use --for SECONDS.\n")
   end
   for i, name in ipairs(totals_of.unreached(totals)) do
     io.stdout:write(i == 1 and "No run reached these situations:\n" or "", "  ",
@@ -168,9 +168,9 @@ end
 local function step_after(failed)
   local heading, command = "To find the smallest run that still fails:", " shrink"
   if failed.style == "challenge" then
-    heading, command = "With its own options, the challenge fails. To see it:", " test --open"
+    heading, command = "The challenge's own test fails. To see the report:", " test --open"
   elseif not totals_of.can_shrink(failed) then
-    heading, command = "The failure is not shrunk, since that needs a run that repeats.", " test"
+    heading, command = "This run may not repeat exactly, so it cannot be shrunk. Rerun it:", " test"
   end
   return { heading, "  " .. format.clean((failed.command:gsub(" test", command, 1))) }
 end
@@ -190,7 +190,7 @@ function screen.totals(totals, verdict, opts, caveat)
     totals["invalid-count"], totals["unknown-count"], totals.operations, totals.messages,
     totals.fingerprint))
   if totals["slow-seeds"] then
-    io.stdout:write("Too slow, and given up: seed ", format.list(totals["slow-seeds"], 8), ".\n")
+    io.stdout:write("Seeds stopped as too slow: ", format.list(totals["slow-seeds"], 8), ".\n")
   end
   if totals.seeds > 0 and not (failed and failed.style == "survey") then
     print_checklist(totals, look)

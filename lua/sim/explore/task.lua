@@ -160,9 +160,9 @@ local function outcome_of(run, summary)
   outcome.is_invalid_in_test = run.decision.valid == false or nil
   local added = search and finding.first({ decision.cause }, "slow reply") and added_to(run, search)
   if outcome.doubt and added then
-    outcome.doubt = ("%s. That is with %s, which the search chose"):format(outcome.doubt, added)
+    outcome.doubt = ("%s. That run had %s, which the search chose"):format(outcome.doubt, added)
   elseif outcome.doubt and search and search.adds_latency and run.opts.latency > 0 then
-    outcome.doubt = ("%s. That is with a latency of %g ms; the challenge has none"):format(
+    outcome.doubt = ("%s. That run had a latency of %g ms; the challenge has none"):format(
       outcome.doubt, run.opts.latency)
   end
   local broken = finding.first(decision.findings, "checker failed")

@@ -206,7 +206,7 @@ end
 ---@return sim.Failure? failure if it is one
 function totals.add(self, seed, outcome, origin)
   if outcome.is_slow then
-    outcome = { verdict = verdicts.given_up("too slow", "the run took too long, and was given up"),
+    outcome = { verdict = verdicts.given_up("too slow", "the run took too long, and was stopped"),
       is_slow = true, operations = 0, messages = 0 }
   end
   local verdict = outcome.verdict
@@ -251,7 +251,7 @@ end
 ---@return sim.Failure? failure if it is one
 function totals.add_grade(self, graded)
   if not (graded and graded.shown) then
-    self.doubt = self.doubt or "the time ended before a run with the challenge's own options"
+    self.doubt = self.doubt or "time ran out before the challenge's own test finished"
     return nil
   end
   local verdict, shown, doubt = graded.verdict, assert(graded.shown), graded.doubts[1]
@@ -269,7 +269,7 @@ function totals.add_grade(self, graded)
       verdict = verdicts.line(verdict), [verdicts.KEY] = verdict })
     return self.failures[#self.failures]
   elseif verdict.mark ~= "VALID" then
-    local words = "with the challenge's own options, " .. verdict.headline
+    local words = "in the challenge's own test, " .. verdict.headline
     self.doubt = self.doubt or words
     table.insert(self.doubts, { kind = "challenge", seeds = 1, seed = shown.seed, text = words,
       command = (doubt or shown).command })
@@ -310,8 +310,8 @@ end
 ---@return string?
 function totals.why_unjudged(self)
   if self["valid-count"] + self["invalid-count"] == 0 then
-    return self["unknown-reason"] or self.seeds == 0 and "none ended in time"
-      or "the verdict of each is unknown"
+    return self["unknown-reason"] or self.seeds == 0 and "none finished in time"
+      or "every verdict is unknown"
   end
   return self.operations == 0 and not self.failures[1] and "they had no operations" or nil
 end
@@ -337,7 +337,7 @@ end
 ---@type table<sim.SurveyGap, string>
 local SURVEY_GAPS = {
   failed = "the first run without faults failed; search with fewer options to see it",
-  unfinished = "the time ended before the first runs had shown which faults apply",
+  unfinished = "time ran out before the calibration runs had shown which faults apply",
 }
 
 -- Says what a search had to try and has not.
@@ -363,7 +363,7 @@ function totals.verdict(self)
     has_checker_failed = self["checker-error"] ~= nil, is_incomplete = not covered.is_complete })
   local seeds, unjudged = format.count(self.seeds, "seed"), totals.why_unjudged(self)
   local headlines = {
-    failure = self["invalid-count"] == 0 and "a run with the challenge's own options failed"
+    failure = self["invalid-count"] == 0 and "the challenge's own test failed"
       or ("%s of %s failed"):format(format.whole(self["invalid-count"]), seeds),
     interrupted = "interrupted",
     ["cannot judge"] = unjudged or self["cannot-judge"],

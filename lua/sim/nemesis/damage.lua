@@ -8,8 +8,8 @@ local lists = require "sim.base.lists"
 local damage = {
   --- For a fault's `effect`.
   EFFECT = { verb = "damaged", noun = "file",
-    idle = "it needs a file that has reached the disk, and 3 nodes or more unless --faults names "
-      .. "one" },
+    idle = "it needs a file that has reached the disk, and at least 3 nodes unless --faults names "
+      .. "a node" },
 }
 
 local FILES, BITS = 1 << 16, 1 << 35 -- see struct disk_damage

@@ -107,7 +107,7 @@ local function switch(self, cluster, opts, stream, fault, tries)
       window.is_cut_short = more and more.is_cut_short
       window.text = (more and more.text or window.text) .. (more and more.ending or "")
       if not timeline.has_struck(window) then
-        window.text = more.idle_text or window.text .. " (idle)"
+        window.text = more.idle_text or window.text .. " (no effect)"
       end
       if faults.get(name).takes_kind then
         origin.caught, origin.is_idle = caught, not caught

@@ -56,7 +56,7 @@ end
 ---@type table<"kill"|"crash"|"term"|"power"|"zeros", sim.Stop>
 lifecycle.STOPS = {
   kill = { verb = "killed", halt = kill },
-  crash = { verb = "gone for good", halt = kill, is_final = true },
+  crash = { verb = "killed permanently", halt = kill, is_final = true },
   term = { verb = "got SIGTERM", halt = kill, is_graceful = true },
   power = { verb = "lost power", cuts_power = true,
     halt = function(world, id) world:kill(id, true) end },

@@ -50,7 +50,8 @@ function links.holding(which, text)
     local senders, receivers = partition.names(from, "nodes"), partition.names(to, "others")
     return text:format(what, senders, receivers), release, nil, nil, {
       struck = lists.append(lists.append({}, from), to), effects = function() return count end,
-      idle_text = ("no %s came from %s to %s (idle)"):format(kind or "message", senders, receivers),
+      idle_text = ("no %s came from %s to %s (no effect)"):format(kind or "message", senders,
+        receivers),
     }
   end
 end

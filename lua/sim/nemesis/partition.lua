@@ -90,7 +90,7 @@ local function ring_of_groups(ids)
   for i, id in ipairs(ids) do
     grudge[id] = unheard[i % 5 + 1]
   end
-  return grudge, "a ring of five groups, where each hears its neighbours"
+  return grudge, "a ring of five groups, where each reaches only its neighbours"
 end
 
 -- Each node hears a majority, usually a different one. Up to five nodes form a ring; larger
@@ -109,8 +109,8 @@ local function majorities_ring(ids, random)
       end
     end
   end
-  return grudge, n <= 5 and ("ring %s, where each hears its neighbours"):format(
-    table.concat(ids, " ")) or "each node hears another majority"
+  return grudge, n <= 5 and ("ring %s, where each reaches only its neighbours"):format(
+    table.concat(ids, " ")) or "overlapping majorities: every node reaches a different majority"
 end
 
 --- A partition among nodes in random order, of a random shape unless one is given: one (node
@@ -190,7 +190,7 @@ function partition.apply(cluster, grudge)
 end
 
 --- What the faults that cut links count, see sim.nemesis.record.
-partition.EFFECT = { verb = "lost", noun = "message", idle = "no message took a link that it cut" }
+partition.EFFECT = { verb = "lost", noun = "message", idle = "no message crossed the cut links" }
 
 --- Cuts links, and returns all that the `begin` of a fault returns.
 -- @tparam cluster cluster

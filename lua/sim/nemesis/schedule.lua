@@ -46,7 +46,7 @@ local function check_kind(name, kind)
   if fault.calls and not lists.contains(fault.calls, call) then
     return ("%s=%s: expected one of %s"):format(name, kind, table.concat(fault.calls, ", "))
   elseif pattern and not files.is_pattern(pattern) then
-    return ("%s=%s: expected a file such as wal/*.log; write * for other characters than "
+    return ("%s=%s: expected a file such as wal/*.log; write * for any character except "
       .. "letters, digits and _.+-"):format(name, kind)
   elseif not (fault.calls or fault.takes_file or fault.takes_kind) then
     return ("%s cannot target one %s: leave out =%s"):format(name,

@@ -41,7 +41,7 @@ sources.all = {
   {
     option = "ambush",
     name_of = itself,
-    describe = function(opts) return "ambush by " .. opts.given.ambush end,
+    describe = function(opts) return "ambush with " .. opts.given.ambush end,
   },
   {
     option = "adversary",

@@ -42,10 +42,10 @@ function network.kind(text)
   end
   local hint = kinds.suggest(text, network.names)
   if text:find("%.%a+$") then
-    return nil, "expected a file of Lua or JSON. A table of latencies between nodes is a graph: "
+    return nil, "expected a Lua or JSON file. For a table of latencies between nodes, use "
       .. "--topology " .. kinds.quote(text)
   end
-  return nil, hint:find("^expected") and hint .. ", or a file of Lua or JSON" or hint
+  return nil, hint:find("^expected") and hint .. ", or a Lua or JSON file" or hint
 end
 
 --- The kind of --payload: bytes, or a number with a unit such as 100kB or 1MiB.
@@ -128,7 +128,7 @@ local function read_regions(given, ids)
   for _, name in ipairs(given) do
     failure.need(type(name) == "string" and name:find("^[^%c,+:@%%]+$") and utf8.len(name),
       ("regions: expected names without , + : @ and %%, got %s"):format(tostring(name)))
-    failure.need(not is_taken[name], ("regions: %s is there twice"):format(name))
+    failure.need(not is_taken[name], ("regions: %s is listed twice"):format(name))
     failure.need(not lists.contains(ids, name), ("regions: %s is the id of a node"):format(name))
     is_taken[name] = true
   end

@@ -14,9 +14,9 @@ local PAINTS = { passed = "VALID", doubt = "DOUBT", failed = "INVALID", unknown 
 
 ---@type {mark: sim.CellMark, meaning: string, legend: string?}[]
 local OPEN = {
-  { mark = "untried", meaning = "not tried", legend = "not tried, or only in part" },
-  { mark = "unknown", meaning = "too little was judged",
-    legend = "too little was judged, or it fails anyway" },
+  { mark = "untried", meaning = "not tried", legend = "not tried, or not in all variants" },
+  { mark = "unknown", meaning = "too few operations to judge",
+    legend = "too few operations to judge, or it also fails without the fault" },
   { mark = "idle", meaning = "no effect" },
 }
 
@@ -61,8 +61,8 @@ local function cell_text(cell, width, look)
     .. (" "):rep(room - room // 2)
 end
 
---- The lines of the table: a row for each role, and a column for each fault. A cell that does not
---- apply is blank. No lines without cells.
+--- The lines of the table: its title, a row for each role, and a column for each fault. A cell that
+--- does not apply is blank. No lines without cells.
 ---@param cells sim.Cell[]
 ---@param look table see cli.terminal
 ---@return string[]
@@ -75,7 +75,7 @@ function checklist.lines(cells, look)
   for _, name in ipairs(names) do
     margin = math.max(margin, format.columns(name))
   end
-  local lines = { (" "):rep(margin + 3) .. table.concat(headings, "  ") }
+  local lines = { "Faults tried:", (" "):rep(margin + 3) .. table.concat(headings, "  ") }
   for row, role in ipairs(roles) do
     local texts = { " " .. names[row] .. (" "):rep(margin - format.columns(names[row])) }
     for i, column in ipairs(columns) do
@@ -104,7 +104,7 @@ local function name_of(cell, has_roles)
   local file, variation = open and open.file, open and open.variation
   local is_half = not (file or variation) and cell.runs[2] and cell.runs[1].mark == "passed"
   if variation and cell.mark == "untried" then
-    variation = cell.runs[1].mark ~= "untried" and "in part" or nil
+    variation = cell.runs[1].mark ~= "untried" and "some variants" or nil
   end
   return format.clean((is_half and "long " or "") .. cell.column .. (file and " of " .. file or "")
     .. (has_roles and " of " .. cell.role or "") .. (variation and " (" .. variation .. ")" or ""))

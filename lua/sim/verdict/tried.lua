@@ -140,7 +140,7 @@ local function fault_lines(self)
     or idle[1] and not stops[1] and "No fault had an effect." or nil }
   lists.append(lines, stops)
   if idle[1] then
-    table.insert(lines, "No effect, or not tried: " .. table.concat(idle, ", ") .. ".")
+    table.insert(lines, "Faults with no effect or not started: " .. table.concat(idle, ", ") .. ".")
   end
   return lines
 end
@@ -159,7 +159,7 @@ local function left_out_lines(self)
     end
   end
   return lists.map(whys, function(why)
-    return ("No %s: %s."):format(format.join(names_by_why[why], " or "), why)
+    return ("Not tried: %s (%s)."):format(table.concat(names_by_why[why], ", "), why)
   end)
 end
 

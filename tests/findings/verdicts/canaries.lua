@@ -200,7 +200,8 @@ local function explore(at, c, options)
   expect(not has_struck(totals.tried.faults, c.fault), ran, "it struck, and the canary lives")
   local name = "[^.:]*%f[%l-]" .. c.fault:gsub("%-", "%%-") .. "%f[^%l-]"
   for _, text in ipairs({ ran.text, merged.text, at.sh:read("one.xml") }) do
-    expect(text:find("No effect, or not tried:" .. name) or text:find("No " .. name .. "[^.:]*:")
+    expect(text:find("Faults with no effect or not started:" .. name)
+      or text:find("Not tried:" .. name .. "[^.:]*%(")
       or text:find("The fault " .. c.fault .. " stopped nodes, but", 1, true), ran,
       "it does not say that the fault was idle or left out")
   end

@@ -33,7 +33,7 @@ describe("the disk of a server", function()
   it("names the file that a fault has struck", function()
     for fault, text in pairs({ ["disk-error=sync"] = "syncs of numbers.db fail at n0",
       ["disk-error=write/*.db"] = "writes of numbers.db fail at n0",
-      ["disk-error=sync/wal/*"] = "syncs of wal/* fail at n0 (idle)",
+      ["disk-error=sync/wal/*"] = "syncs of wal/* fail at n0 (no effect)",
       ["full-disk"] = "the disk is full at n0, with no room for numbers.db" }) do
       local result = run(("--faults %s:n0@1-2"):format(fault))
       assert.same({ text, true }, { result.faults[1].text, result.decision.valid })
@@ -65,7 +65,7 @@ describe("the disk of a server", function()
       local result = run(("way=lazy --time-limit 50 --faults flip-bit:n0@%d-46"):format(from))
       return result.faults[1].text
     end
-    assert.equal("no file to damage (idle)", damage(20))
+    assert.equal("no file to damage (no effect)", damage(20))
     assert.equal("a bit flips in numbers.db of n0", damage(45))
   end)
 

@@ -67,7 +67,7 @@ describe("a service on Redis", function()
 
     it("is not told that a power failure was a kill", function()
       local _, _, results = test("shop.lua --time-limit 2 --rate 1 --faults power:app@1-1.5")
-      assert.equal("it stopped nodes, but discarded no unsynced write, since all was synced",
+      assert.equal("it stopped nodes, but discarded no unsynced write, since all data was synced",
         warning(results, "idle faults").text)
     end)
   end)

@@ -56,9 +56,9 @@ end
 ---@return string?
 function slow.why_not(plan)
   if not plan.traits.is_virtual then
-    return "they need virtual time"
+    return "possible only in virtual time"
   elseif plan.traits.scales.has_end then
-    return "a program ends by then"
+    return "a program exits before its timer fires"
   end
   return plan.traits.needs_outages and "this workload has long outages of its own" or nil
 end

@@ -65,7 +65,7 @@ end
 ---@return sim.Omission?
 local function obstacle_of(plan, variation)
   if not plan.traits.is_virtual then
-    return { name = "variations", why = "they need virtual time" }
+    return { name = "variations", why = "possible only in virtual time" }
   elseif plan.traits.needs_outages then
     return { name = "variations", why = "this workload needs long outages" }
   end
@@ -73,14 +73,14 @@ local function obstacle_of(plan, variation)
     local option = lists.find(NEEDS_FREE[value] or {}, function(name) return plan.fixed[name] end)
     if option then
       return { name = NAMES[value] or value,
-        why = (plan.is_challenge and "--%s is fixed" or "--%s is given"):format(option) }
+        why = (plan.is_challenge and "--%s is fixed" or "you set --%s"):format(option) }
     end
   end
   if variation.load == "sparse load" and not plan.traits.sample then
     return { name = variation.load,
-      why = "that needs a built-in workload, and nodes that all accept its changes" }
+      why = "needs a built-in workload, and every node must accept writes" }
   elseif variation.load == "large cluster" and not plan.large_count then
-    return { name = variation.load, why = "the nodes are fixed" }
+    return { name = variation.load, why = "the number of nodes is fixed" }
   end
   return nil
 end
@@ -294,7 +294,7 @@ function variations.left_out(plan)
   end
   if lists.find(variations.required(plan), function(item) return item.is_shortened end) then
     table.insert(omissions, { name = "long outage in some variations",
-      why = plan.time_limit and "that exceeds --time-limit" or "they have too many faults" })
+      why = plan.time_limit and "it would exceed --time-limit" or "they have too many faults" })
   end
   return omissions
 end

@@ -130,11 +130,11 @@ return {
     if plan.fixed.adversary then
       return nil
     elseif plan.is_challenge then
-      return "Maelstrom cannot do that"
+      return "this cannot happen under Maelstrom"
     elseif plan.traits.has_sockets and not plan.traits.has_peers then
-      return "the nodes sent each other nothing"
+      return "the nodes exchanged no messages"
     end
-    return not names[1] and "it has no fault" or nil
+    return not names[1] and "its faults are all off" or nil
   end,
   draw = draw,
 }

@@ -6,7 +6,7 @@ local swarm = require "sim.explore.strategies.swarm"
 return {
   name = "one node alone",
   noun = "run on one node alone",
-  help = "the faults of the style swarm, on a single node. If that fails, the search prints the "
+  help = "the faults of swarm, on a single node. If that fails, the search prints the "
     .. "failure and goes on with larger clusters",
   needs = "any number of nodes",
   weight = { cheap = 2, moderate = 2, costly = 1 }, is_late = true,
@@ -14,7 +14,7 @@ return {
   faults = swarm.faults,
   why_not = function(plan)
     local counts = plan.node_counts
-    return not (counts[1] == 1 and counts[2]) and "the number of nodes is not free" or nil
+    return not (counts[1] == 1 and counts[2]) and "the number of nodes is fixed" or nil
   end,
   draw = function(hand)
     local drawn = swarm.draw(hand)

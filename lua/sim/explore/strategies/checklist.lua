@@ -40,7 +40,7 @@ return {
   faults = function(_, plan)
     return lists.map(checklist.all_items(plan), function(item) return item.window.name end)
   end,
-  why_not = function(_, names) return not names[1] and "no everyday fault applies" or nil end,
+  why_not = function(_, names) return not names[1] and "no common fault applies" or nil end,
   item = function(plan, turn) return (checklist.item_at(plan, turn)) end,
   is_promising = is_promising,
   draw = function(hand)

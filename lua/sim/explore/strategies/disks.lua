@@ -48,6 +48,6 @@ return {
       return (is_asked or fault.use == "disks") and fault.name or nil
     end)
   end,
-  why_not = function(_, names) return not names[1] and "it has no fault" or nil end,
+  why_not = function(_, names) return not names[1] and "its faults are all off" or nil end,
   draw = draw,
 }

@@ -70,7 +70,7 @@ return {
     if not (roles[1].name and (roles[2] or roles[1].nodes[2])) then
       return "the program has no roles"
     end
-    return not names[1] and "it has no fault" or nil
+    return not names[1] and "its faults are all off" or nil
   end,
   draw = draw,
 }

@@ -21,11 +21,11 @@ return {
   why_not = function(plan, names)
     local traits = plan.traits
     if not (traits.is_maelstroms and (traits.has_final_reads or traits.needs_converge)) then
-      return "the workload needs none"
+      return "the workload does not need it"
     elseif not traits.has_peers then
-      return "the nodes sent each other nothing"
+      return "the nodes exchanged no messages"
     end
-    return not names[1] and "it has no fault" or nil
+    return not names[1] and "its faults are all off" or nil
   end,
   draw = function(hand)
     return { ["node-count"] = NODES[hand.turn + 1], rate = RATE, ["time-limit"] = SECONDS,

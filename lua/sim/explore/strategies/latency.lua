@@ -9,7 +9,7 @@ local BUSY_RATE, BUSY_SECONDS = 100, 3
 ---@type sim.Style
 return {
   name = "added latency",
-  help = "the style swarm with a latency of 5 to 50 ms. A wrong result gets `!`, and a slow one "
+  help = "as swarm, with a latency of 5 to 50 ms. A wrong result gets `!`, and a slow one "
     .. "passes",
   needs = "a challenge without latency; not for servers",
   weight = {}, borrows = { first = 1, step = 8 },

@@ -47,9 +47,9 @@ return {
   end,
   why_not = function(plan, names)
     if not plan.traits.needs_outages then
-      return "the workload needs none"
+      return "the workload does not need it"
     end
-    return not names[1] and "it has no fault" or nil
+    return not names[1] and "its faults are all off" or nil
   end,
   draw = draw,
 }

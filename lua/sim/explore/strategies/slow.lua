@@ -30,7 +30,7 @@ local function left_out(plan)
   if plan.is_challenge or not missed[1] then
     return {}
   end
-  return { { why = why_off or "that would take too long",
+  return { { why = why_off or "the run would take too long",
     name = ("load or outage at the %s of %s s"):format(missed[2] and "timers" or "timer",
       format.list(missed, NAMED, tostring)) } }
 end

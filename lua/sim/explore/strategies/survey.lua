@@ -17,7 +17,7 @@ return {
     local failing = plan.traits.failing
     local kill = lists.find(plan.faults, function(fault) return fault.name == "kill" end)
     if not failing then
-      return "it found no failure"
+      return "no calibration run failed"
     end
     return failing.faults and kill and kill.why_off or nil
   end,

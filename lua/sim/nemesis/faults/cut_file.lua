@@ -5,7 +5,7 @@ local record = require "sim.nemesis.record"
 
 ---@type sim.Fault
 return {
-  help = "a node restarts without the end of a file on its disk",
+  help = "a node restarts with a file on its disk truncated",
   strikes = "disks", takes_nodes = true, is_special = true, engines = record.VIRTUAL,
   takes_file = true,
   stopped = "killed", erases_memory = true,

@@ -13,7 +13,7 @@ return {
   strikes = "disks", takes_nodes = true, is_special = true, engines = record.VIRTUAL,
   calls = { "write", "sync" }, takes_file = true,
   stopped = "killed", erases_memory = true,
-  effect = { verb = "failed", noun = "call", idle = "the nodes made no such call meanwhile" },
+  effect = { verb = "failed", noun = "call", idle = "the nodes made no such disk call" },
   begin = function(cluster, random, nodes, _, kind)
     local group, who = targets.chosen_or_drawn(cluster.nodes, random, nodes)
     local call, file = files.split(assert(kind))

@@ -8,7 +8,7 @@ return {
   strikes = "links", takes_nodes = true, takes_others = true, takes_services = true,
   takes_kind = true, is_special = true, needs_traffic = true, loses_messages = true,
   variant_of = "peer-loss",
-  effect = { verb = "lost", noun = "message", idle = "it met no message" },
+  effect = { verb = "lost", noun = "message", idle = "no message was sent on its links" },
   begin = links.holding("drop", "%s from %s to %s is lost"),
   adversary = "lost",
   explore = { drawn = "by the adversary", implies = "peer-loss" },

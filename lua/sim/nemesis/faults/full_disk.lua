@@ -6,7 +6,7 @@ local targets = require "sim.nemesis.targets"
 
 ---@type sim.Fault
 return {
-  help = "writes that need another block fail with `ENOSPC`",
+  help = "the disk is full: writes that need a new block fail with `ENOSPC`",
   strikes = "disks", takes_nodes = true, is_special = true, engines = record.VIRTUAL,
   stopped = "killed", erases_memory = true,
   effect = { verb = "refused", noun = "write", idle = "no file needed another block meanwhile" },

@@ -16,10 +16,10 @@ end
 
 ---@type sim.Fault
 return {
-  help = "the messages on some links wait, and then arrive together",
+  help = "messages on some links are held back, and then arrive together",
   strikes = "links", takes_nodes = true, takes_others = true, takes_services = true,
   needs_traffic = true, variant_of = "spike",
-  effect = { verb = "held", noun = "message", idle = "it met no message" },
+  effect = { verb = "held", noun = "message", idle = "no message was sent on its links" },
   begin = links.holding("all", "%s from %s to %s wait"),
   rank = 6,
   ambush = { aim = aim, catches = true, weight = 0.5 },

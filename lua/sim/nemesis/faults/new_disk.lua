@@ -35,7 +35,7 @@ return {
   strikes = "disks", takes_nodes = true, is_special = true, engines = { "lua" },
   stopped = "killed", erases_memory = true, copies_messages = true,
   effect = { verb = "replaced", noun = "disk",
-    idle = "it needs 3 nodes or more that have joined their group, unless --faults names one" },
+    idle = "it needs at least 3 nodes that have joined their group, unless --faults names a node" },
   begin = function(cluster, random, nodes)
     local ids = nodes or is_ready(cluster) and damage.draw_node(cluster, random) or {}
     ids = lists.filter(ids, function(id) return cluster.world:files(id)[1] end)

@@ -22,7 +22,7 @@ return {
     for _, id in ipairs(deaf) do
       grudge[id] = unheard
     end
-    return partition.open_window(cluster, grudge, text .. " deaf")
+    return partition.open_window(cluster, grudge, text .. " cannot receive")
   end,
   rank = 3,
   ambush = { aim = targets.either_end },

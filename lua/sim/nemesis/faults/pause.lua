@@ -6,7 +6,7 @@ local targets = require "sim.nemesis.targets"
 
 ---@type sim.Fault
 return {
-  help = "nodes stop for a while, and then continue",
+  help = "nodes freeze for a while, and then continue",
   strikes = "nodes", takes_nodes = true, engines = record.ALL, stopped = "paused",
   effect = { verb = "paused", noun = "node" },
   begin = stops.for_a_while("pause", "paused",

@@ -6,8 +6,8 @@ local links = require "sim.nemesis.links"
 return {
   help = "a fifth of the messages between nodes are lost; services lose nothing",
   strikes = "messages", needs_traffic = true, loses_messages = true, variant_of = "loss",
-  effect = { verb = "lost", noun = "message", idle = "it met no message" },
-  begin = links.disturbing("peer-loss", 0.2, "20% lost"),
+  effect = { verb = "lost", noun = "message", idle = "no message was sent on its links" },
+  begin = links.disturbing("peer-loss", 0.2, "20% of messages lost"),
   rank = 9,
   explore = { drawn = "always" },
 }

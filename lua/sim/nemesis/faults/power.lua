@@ -11,7 +11,7 @@ return {
   help = "a kill that also loses what was not synced to disk",
   strikes = "nodes", takes_nodes = true, is_special = true, engines = record.VIRTUAL,
   stopped = "killed", erases_memory = true,
-  effect = { verb = "discarded", noun = "unsynced write", idle = "all was synced" },
+  effect = { verb = "discarded", noun = "unsynced write", idle = "all data was synced" },
   begin = triggers.at_once(lifecycle.STOPS.power, { counts = "lost_writes" }),
   ambush = kill.ambush,
   adversary = "stopped",

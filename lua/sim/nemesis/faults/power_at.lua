@@ -6,11 +6,11 @@ local triggers = require "sim.nemesis.triggers"
 
 ---@type sim.Fault
 return {
-  help = "a write, sync or rename sets off a power failure",
+  help = "a node loses power at a write, sync or rename",
   strikes = "disks", takes_nodes = true, is_special = true, engines = record.VIRTUAL,
   calls = triggers.CALLS, takes_file = true,
   stopped = "killed", erases_memory = true,
-  effect = { verb = "stopped", noun = "node", idle = "the nodes made no such call meanwhile" },
+  effect = { verb = "stopped", noun = "node", idle = "the nodes made no such disk call" },
   begin = triggers.at_disk_call(lifecycle.STOPS.power),
   explore = { drawn = "for programs with a disk", engines = { "wasm", "supervised" },
     implies = "power" },

@@ -14,7 +14,7 @@ return {
   help = "one message arrives again, long after the first time",
   strikes = "links", takes_nodes = true, takes_others = true, takes_services = true,
   takes_kind = true, needs_traffic = true, copies_messages = true, variant_of = "duplicate",
-  effect = { verb = "copied", noun = "message", idle = "it met no message" },
+  effect = { verb = "copied", noun = "message", idle = "no message was sent on its links" },
   begin = links.holding("copy", "%s from %s to %s will come again"),
   rank = 8,
   ambush = { aim = aim, catches = true, weight = 0.25 },

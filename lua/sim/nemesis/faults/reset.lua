@@ -37,7 +37,7 @@ return {
   help = "a TCP reset replaces a server's reply. Idle connections are reset when the fault ends",
   strikes = "nodes", takes_nodes = true, is_special = true,
   engines = { "supervised" }, needs_servers = true,
-  effect = { verb = "reset", noun = "connection", idle = "it met no connection" },
+  effect = { verb = "reset", noun = "connection", idle = "no connection was open or in use" },
   begin = begin,
   explore = { drawn = "always" },
   shrink = { simpler = false, nodes_of = function(window) return window.struck end },

@@ -5,8 +5,7 @@ local triggers = require "sim.nemesis.triggers"
 
 ---@type sim.Fault
 return {
-  help = "`term` for one server after the other; each restarts once it has ended, 2 s before the "
-    .. "next",
+  help = "a rolling restart: each server gets `term`, and the next follows 2 s after it restarts",
   strikes = "nodes", takes_nodes = true, is_special = true,
   engines = { "supervised" }, needs_servers = true,
   stopped = "killed", erases_memory = true,

@@ -9,7 +9,7 @@ local SKEW = 120 -- seconds at most
 
 ---@type sim.Fault
 return {
-  help = "the wall clocks of some nodes jump, in either direction, and back",
+  help = "the wall clocks of some nodes jump ahead or behind, until the fault ends",
   strikes = "clocks", takes_nodes = true, engines = record.VIRTUAL,
   effect = { verb = "changed", noun = "clock reading",
     idle = "no node read its wall clock meanwhile" },

@@ -8,7 +8,7 @@ local STALLS = { 4, 16, 64 } -- one in so many writes stalls its thread
 
 ---@type sim.Fault
 return {
-  help = "single threads of a native program wait for up to 250 ms, while the others run",
+  help = "individual threads of a native program wait for up to 250 ms, while the others run",
   strikes = "threads", takes_nodes = true, is_special = true, maelstrom = "by chance",
   engines = { "supervised" },
   effect = { verb = "stalled", noun = "call", idle = "it delayed no call" },

@@ -5,7 +5,7 @@ local triggers = require "sim.nemesis.triggers"
 
 ---@type sim.Fault
 return {
-  help = "servers get SIGTERM, are killed if they outlast the fault or 10 s, and restart",
+  help = "servers get SIGTERM, then SIGKILL after 10 s or when the fault ends, and restart",
   strikes = "nodes", takes_nodes = true, is_special = true,
   engines = { "supervised" }, needs_servers = true,
   stopped = "killed", erases_memory = true,

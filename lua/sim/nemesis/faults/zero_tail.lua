@@ -6,12 +6,12 @@ local triggers = require "sim.nemesis.triggers"
 
 ---@type sim.Fault
 return {
-  help = "as `power-at`, and the lost appends read as zeros",
+  help = "like `power-at`, but the lost appends read as zeros",
   strikes = "disks", takes_nodes = true, is_special = true, engines = record.VIRTUAL,
   calls = triggers.CALLS, takes_file = true,
   stopped = "killed", erases_memory = true,
   effect = { verb = "zeroed the end of", noun = "file",
-    idle = "it met no unsynced append, so it acted as power-at" },
+    idle = "no append was unsynced, so it acted like power-at" },
   begin = triggers.at_disk_call(lifecycle.STOPS.zeros),
   shrink = { simpler = "power", nodes_of = triggers.nodes_of },
 }

@@ -75,7 +75,7 @@ it("a fault of a file begins and ends as the others do, beside them", function()
   for _, fault in ipairs(outcome.faults) do
     times[fault.text] = (times[fault.text] or 0) + 1
   end
-  assert(times["the first killed"] > 1 and times["20% lost (idle)"] > 1)
+  assert(times["the first killed"] > 1 and times["20% of messages lost (no effect)"] > 1)
   assert(outcome.results.availability["ok-fraction"] < 1)
 end)
 

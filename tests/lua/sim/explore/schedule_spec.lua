@@ -187,11 +187,11 @@ describe("the dealer", function()
         return of.name .. ": " .. of.why
       end), "\n")
     end
-    assert.matches("crowd of clients: %-%-rate is given", left_out(PROGRAMS[1], { rate = 3 }))
-    assert.matches("run for each fault: %-%-nemesis is given",
+    assert.matches("crowd of clients: you set %-%-rate", left_out(PROGRAMS[1], { rate = 3 }))
+    assert.matches("run for each fault: you set %-%-nemesis",
       left_out(PROGRAMS[1], { nemesis = { "skew" } }))
-    assert.matches("idle run: %-%-operations", left_out(PROGRAMS[1], { operations = 30 }))
-    assert.matches("sparse load: that needs a built%-in", left_out(PROGRAMS[#PROGRAMS], {}))
+    assert.matches("idle run: you set %-%-operations", left_out(PROGRAMS[1], { operations = 30 }))
+    assert.matches("sparse load: needs a built%-in", left_out(PROGRAMS[#PROGRAMS], {}))
     assert.matches("variations: this workload", left_out(PROGRAMS[3], {}))
     assert.not_matches("crowd", left_out(PROGRAMS[1], {}))
   end)
@@ -347,7 +347,7 @@ describe("the dealer", function()
       end
     end
     local left_out = promises(plan_of(CLUSTER, {}, { ["time-limit"] = 3 })).left_out
-    assert.same({ name = "stale leader", why = "that needs --time-limit 5" }, left_out[#left_out])
+    assert.same({ name = "stale leader", why = "needs --time-limit 5" }, left_out[#left_out])
   end)
 
   it("strikes each role alone, briefly and for long", function()

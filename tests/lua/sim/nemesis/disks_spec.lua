@@ -40,7 +40,8 @@ describe("faults of disks", function()
 
   it("store an empty list of nodes when no file matches", function()
     local window = run("--faults cut-file=none:n0@1-2").faults[1]
-    assert.same({ "no file to damage (idle)", "[]" }, { window.text, json.encode(window.struck) })
+    assert.same({ "no file to damage (no effect)", "[]" },
+      { window.text, json.encode(window.struck) })
   end)
 
   it("take a file, and print it again", function()

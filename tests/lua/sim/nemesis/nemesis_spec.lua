@@ -148,9 +148,10 @@ describe("the nemesis", function()
     local windows = disturb(9, 1, {}, { faults = schedule.parse(
       "pause:n1+n3@2-4,partition:n4+n0@1-20,one-way:n2@6-7,spike@8-8.5,kill:n1@15-16") })
     assert.same({
-      { "partition", 1, "n0 n4 | n1 n2 n3 (idle)", 1, 9 },
+      { "partition", 1, "n0 n4 | n1 n2 n3 (no effect)", 1, 9 },
       { "pause", 2, "n1, n3 paused", 2, 4 },
-      { "one-way", 3, "n2 deaf (idle)", 6, 7 }, { "spike", 4, "10 x latency (idle)", 8, 8.5 },
+      { "one-way", 3, "n2 cannot receive (no effect)", 6, 7 },
+      { "spike", 4, "10 x latency (no effect)", 8, 8.5 },
     }, windows)
     local nodes
     windows, nodes = disturb(9, 1, {}, { faults = schedule.parse("kill:n1@1-4,kill:n1+n2@2-3") })
