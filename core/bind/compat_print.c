@@ -110,8 +110,8 @@ static void warn_once(lua_State *L)
 {
   struct node *n = node_of(L);
   if (!n->has_warned_of_print)
-    node_log(n, SLICE("hearsay: warning a printed line looks like a metric, but is only text: the "
-                      "code does not spell it out. If you mean it, call node.measure"));
+    node_log(n, SLICE("hearsay: warning a printed line looks like a metric, but is only text, "
+                      "since it is not a literal in the code. To record it, call node.measure"));
   n->has_warned_of_print = 1;
 }
 

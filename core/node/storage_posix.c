@@ -65,7 +65,7 @@ static struct posix_file *posix_file(struct file *f)
 
 static void give_up(struct posix_file *f, const char *what, int error)
 {
-  error_set(&f->broken, "%s: %s: %s; nobody knows what is on the disk now", f->path, what,
+  error_set(&f->broken, "%s: %s: %s; the contents of the disk are now unknown", f->path, what,
             strerror(error));
 }
 

@@ -21,7 +21,7 @@ local HELP = {
   ["max-line"] = "Longest line that the node accepts, in bytes (default: 67108864)",
   ["max-rpcs"] = "Max requests that wait for a reply (default: 250000)",
   ["max-timers"] = "Max pending timers (default: 1000000)",
-  ["max-tasks"] = "Max coroutines that have not ended (default: 500000)",
+  ["max-tasks"] = "Max unfinished coroutines (default: 500000)",
   ["max-memory"] = "Max bytes of the script's Lua values, sets and logs (default: 1073741824)",
   ["max-instructions"] = "Max Lua instructions in one call, counted after its first second of "
     .. "processor time (default: 100000000)",
@@ -62,8 +62,8 @@ end
 for _, option in ipairs(command_line.node()) do
   local name = option.name:sub(3)
   if name == "max-line" then
-    table.insert(node.options, { title = "Limits (a message beyond one gets an error, and the node "
-      .. "continues)" })
+    table.insert(node.options, { title = "Limits (a message over a limit gets an error, and the "
+      .. "node continues)" })
   end
   table.insert(node.options, { name = name, help = assert(HELP[name], name), takes = option.takes,
     optional = option.optional, values = option.values and words_of(option.values) })

@@ -13,7 +13,7 @@ local program = require "cli.program"
 local names = require("sim.services").names
 
 local bridge = {
-  summary = "stand for a node in " .. program.sim .. " test --live, which starts it",
+  summary = "represent a node in " .. program.sim .. " test --live, which starts it",
   usage = { "[OPTIONS]" },
   about = { "Connects the simulator to one node of the cluster. The message init says which." },
   examples = { { "what " .. program.sim .. " runs", "bridge --cluster test" } },

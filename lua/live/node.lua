@@ -32,7 +32,7 @@ local node = {
   options = clusters.with_options({
     { name = "nodes", takes = "N", parse = kinds.integer(1, 10000), default = 3,
       help = "Number of nodes in the cluster, called n0, n1, .." },
-    { name = "id", takes = "ID", shown = "that of its folder, or a free one",
+    { name = "id", takes = "ID", shown = "its folder's id, or a free id",
       help = "The id of this node" },
     { name = "restart", help = "Start the program again when it ends" },
     { name = "drain", takes = "S", parse = kinds.number(0, 1000000), default = 9,

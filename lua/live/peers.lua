@@ -186,7 +186,7 @@ function Peers:tick(now, epoch, folder)
   if self.is_formed and self.found_size and self.recorded_in ~= bucket.id then
     self.recorded_in = bucket.id -- no retry: the write blocks, and every host makes it
     if self:earlier_count() then
-      self.log:say(("warning: the cluster had %d nodes, and --nodes %d is no majority of them")
+      self.log:say(("warning: the cluster had %d nodes, and --nodes %d is not a majority")
         :format(self.found_size, #self.ids))
       bucket:put("left." .. self.found_size, "true")
     end

@@ -29,7 +29,7 @@ local status = {
     { name = "timeout", takes = "S", parse = kinds.above_zero, default = 2,
       help = "Seconds to wait for the nodes" },
   }),
-  status = "0 healthy, 1 not healthy, 254 bad options, 255 NATS is not there",
+  status = "0 healthy, 1 not healthy, 254 bad options, 255 NATS is unreachable",
 }
 
 ---@class live.Survey

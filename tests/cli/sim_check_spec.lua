@@ -135,7 +135,8 @@ describe("./sim check", function()
       [write .. ("["):rep(500)] = "line 2: values are nested more than 100 deep",
       [write .. "7"] = "line 2: expected an operation",
       [write .. "{:type :done}"] = 'line 2: :type is "done"',
-      [write .. write] = "line 2: process 0 begins an operation, but that of line 1 has not ended",
+      [write .. write] = "line 2: process 0 begins an operation, but its operation from line 1 "
+        .. "has not ended",
       [write .. "{:type :ok :process 4}"] = "line 2: process 4 ends an operation that it has not",
       [write .. "{:type :ok :f :read}"] = "line 2: process 0 ends a read, but began a write",
       [write .. "{:type :invoke :f :cas :value 1 :process 1}"] = "line 2: expected the value of a",
@@ -146,7 +147,7 @@ describe("./sim check", function()
       assert.equal(255, ran.status, text)
       assert.matches(cause, ran.err, 1, true)
     end
-    assert.matches("line 1: this is no operation of echo", check(write, "-w echo").err)
+    assert.matches("line 1: this is not a valid operation of echo", check(write, "-w echo").err)
     assert.same({ 2, 2 }, { check("").status, check(write).status })
   end)
 

@@ -135,7 +135,7 @@ static void describe_figures(struct description *d)
   say_count(d, received, NULL);
   say(d, " received\n");
   say_figures(d, &n->received, MAX_TYPES, by_interest, say_type);
-  say_if_any(d, "lines that were no message", n->bad_lines);
+  say_if_any(d, "lines that were not messages", n->bad_lines);
   say_if_any(d, "errors in timers and spawned tasks", n->other_errors);
   say_if_any(d, "measures", n->measures.count);
   say_figures(d, &n->measures, MAX_MEASURES, by_name, say_measure);

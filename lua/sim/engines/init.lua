@@ -59,8 +59,8 @@ function engines.why_not(opts, name)
     return name .. ": only for the nodes of a server file"
   end
   return ("%s: %s"):format(name, engine.why_not(fault, opts)
-    or ("only for the engines %s; this run has %s"):format(table.concat(fault.engines, ", "),
-      engine.name))
+    or ("only the engines %s support it; this run uses %s"):format(
+      table.concat(fault.engines, ", "), engine.name))
 end
 
 --- Chooses real or virtual time for a native program. Raises a failure if it cannot have the one
@@ -83,7 +83,7 @@ function engines.for_native(opts, command, is_source)
     return engines.supervised, { ["virtual-time"] = not is_native, native = is_native }, {}
   end
   if is_source and opts.native then
-    why = why .. ". --wasm in place of --native may work, but gives another run"
+    why = why .. ". --wasm instead of --native may work, but the run will differ"
   end
   failure.need(command.prefers_virtual_time, why)
   return engines.process, { ["real-time"] = true, ["virtual-time"] = false, native = false },

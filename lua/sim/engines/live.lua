@@ -26,7 +26,7 @@ local live = record.new({
 
 --- See sim.engines.record.
 function live.why_not()
-  return "real nodes have " .. format.join(faults.where(function(fault)
+  return "a live cluster supports only " .. format.join(faults.where(function(fault)
     return lists.contains(fault.engines, live.name)
   end), " and ")
 end
@@ -67,7 +67,7 @@ function live.find(place)
   local text, why = run(live.words(place, "ask", "n0", '{"type": "live_status"}'))
   local status = text and json.decode(text)
   if status and not (status.is_ready or status.has_run) then
-    return nil, "its programs do not run yet; " .. program.live .. " node says what it waits for"
+    return nil, "its programs have not started; " .. program.live .. " node logs what it waits for"
   end
   return status and { place = place, nodes = status.node_ids }, why
 end

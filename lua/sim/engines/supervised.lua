@@ -50,8 +50,8 @@ local function look()
     engine.warning = said ~= "" and "a run may not repeat: " .. said or nil
     return { path, start }
   end
-  return nil, why ~= "" and why or "this system ends the supervisor; in Docker, add --security-opt "
-    .. "seccomp=unconfined"
+  return nil, why ~= "" and why or "this system kills the supervisor process; in Docker, add "
+    .. "--security-opt seccomp=unconfined"
 end
 
 --- Returns the two words that start the supervisor, or nil and a sentence that says why it cannot

@@ -197,7 +197,7 @@ local function build_native(language, source, path)
   local lacks_library = language.library_error and errors and errors:find(language.library_error)
     or advice and language.link_error and errors and errors:find(language.link_error)
   obstacles.need(not lacks_library, path,
-    ("%s needs a header, a library or its own build:\n%s"):format(path, details))
+    ("%s needs a header, a library or its own build system:\n%s"):format(path, details))
   failure.raise(("%s does not compile:\n%s"):format(path, details))
 end
 

@@ -109,7 +109,7 @@ function launch.command(path)
   end
   binaries.check(path)
   if compiled then
-    refuse("FILE is source code in %s. Build it, as with %s, and give the program", path,
+    refuse("FILE is source code in %s. Build it, for example with %s, and pass the program", path,
       compiled.name, launch.by_hand(path, compiled))
   elseif path:lower():find("%.lua$") then
     refuse("FILE: the name of a Lua script must end in .lua, in lower case. Rename it to %s", path,

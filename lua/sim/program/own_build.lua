@@ -90,8 +90,8 @@ function own_build.prepare(folder, is_asked, command)
   end
   local unbuilt = lists.filter(all, function(project) return not project.programs[1] end)
   if unbuilt[1] and not has_node(folder) then
-    failure.need(is_accepted(unbuilt), ("%s has no program yet. This runs its build (%s), and then "
-      .. "goes on:\n  %s"):format(kinds.quote(folder), commands(unbuilt), command),
+    failure.need(is_accepted(unbuilt), ("%s has no program yet. This command runs its build (%s), "
+      .. "and then continues:\n  %s"):format(kinds.quote(folder), commands(unbuilt), command),
       failure.BAD_OPTIONS)
     return build(folder, unbuilt)
   end
@@ -99,7 +99,7 @@ function own_build.prepare(folder, is_asked, command)
     return not project.tool.is_general and not has_node(project.folder)
   end)
   if passed_over[1] then
-    return { ("not all is built; --build runs %s"):format(commands(passed_over)) }
+    return { ("some projects are not built; --build runs %s"):format(commands(passed_over)) }
   end
   return {}
 end

@@ -144,8 +144,8 @@ local function check_role(file, role, taken)
   check_table(file, role, OF_ROLE, role.name and "the role " .. tostring(role.name) or "a role")
   local name = assert(role.name)
   if not name:find("^%l[%l%d-]*$") or #name > 63 then
-    file:refuse("name", ("name: %q is no host name; use lower-case letters, digits and hyphens")
-      :format(name), role)
+    file:refuse("name", ("name: %q is not a valid host name; use lower-case letters, digits and "
+      .. "hyphens"):format(name), role)
   elseif lists.contains(taken, name) or name:find("^[nc]%d+$") then
     file:refuse("name", ("name: %s is in use; choose another name"):format(name), role)
   elseif not is_count(role.count or 1) then

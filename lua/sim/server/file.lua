@@ -112,10 +112,10 @@ function File:why_not_nodes(count)
   if count >= min and count <= max and (is_range or lists.contains(nodes, count)) then
     return nil
   elseif self.fields.roles then
-    return ("%s: the roles of %s have %d; change the count of a role"):format(
+    return ("%s: the roles of %s add up to %d; change the count of a role"):format(
       format.count(count, "node"), self.path, nodes[1])
   end
-  return ("%s: %s is for %s; see its field nodes"):format(format.count(count, "node"), self.path,
+  return ("%s: %s supports %s; see its field nodes"):format(format.count(count, "node"), self.path,
     is_range and ("%d to %d"):format(min, max) or format.join(lists.map(nodes, tostring), " or "))
 end
 

@@ -123,13 +123,13 @@ function launch.fields(file, node, nodes)
   local host = { files = system_files(node.id, nodes), env = file:texts("env", node, nodes) }
   for name, text in pairs(file:texts("files", node, nodes)) do
     if name:find("\0") or not utf8.len(name) or name:find("/$") or name == "" then
-      file:refuse("files", ("files: %q is no path of a file"):format(name), role)
+      file:refuse("files", ("files: %q is not a valid file path"):format(name), role)
     end
     host.files[name:find("^/") and name or FOLDER .. "/" .. name] = text
   end
   for name in pairs(host.env) do
     if not name:find("^[%a_][%w_]*$") then
-      file:refuse("env", ("env: %q is no name of a variable"):format(name), role)
+      file:refuse("env", ("env: %q is not a valid variable name"):format(name), role)
     end
   end
   host.programs = file:texts("programs", node, nodes)

@@ -13,7 +13,7 @@ return {
   {
     name = "run.json",
     about = "what " .. program.sim .. " check and " .. program.sim
-      .. " report need beside the history: the date, the arguments, "
+      .. " report need besides the history: the date, the arguments, "
       .. "the faults (times in microseconds since the load began), counts of messages, the hashes "
       .. "of native programs, ..",
   },
@@ -28,13 +28,13 @@ return {
       { "value", "its argument, if it has one" },
       { "final", "true in the final phase" },
       { "invoke_us", "when it began, in microseconds since the load began" },
-      { "invoke_index", "the position of its beginning among all events, from 1" },
+      { "invoke_index", "the position of its invocation among all events, from 1" },
       { "complete_us", "when it ended, if it did" },
-      { "complete_index", "the position of its end" },
+      { "complete_index", "the position of its completion" },
       { "outcome", "ok; fail: it did not happen; info: it may have happened" },
       { "result", "the content of an ok reply" },
       { "error", "an object with code, name, text and definite; after a time-out also the cause" },
-      { "probe", "true for a probe of --recovery; these are here only if they show a wrong value" },
+      { "probe", "true for a probe of --recovery, which is stored only if its value is wrong" },
       { "planned", "true if the workload made it fail on purpose" },
       { "commit", "kafka: the offsets by key that the client committed after a poll" },
     },
@@ -70,8 +70,8 @@ return {
   { name = "screen.txt", about = "the text on the screen" },
   { name = "results.edn", about = "results.json as Maelstrom writes it" },
   { name = "jepsen.log", about = "the screen, the results, and Maelstrom's verdict line" },
-  { name = "history.edn", about = "operations and faults as Maelstrom writes them; above 32 MiB, a "
-    .. "history needs --edn, of test or report" },
-  { name = "history.txt", about = "the same in columns: process, type, f, value, error" },
+  { name = "history.edn", about = "operations and faults as Maelstrom writes them; a history over "
+    .. "32 MiB is written only if test or report gets --edn" },
+  { name = "history.txt", about = "history.edn in columns: process, type, f, value, error" },
   { name = "report.html", about = "the page for a browser" },
 }

@@ -127,8 +127,8 @@ function jepsen_reader.read(text)
     time_us = math.max(time_us, is_timed and entry.time // 1000
       or not has_times and line * 1000 or 0)
     if entry.type == "invoke" and op then
-      refuse(line, ("process %s begins an operation, but that of line %d has not ended"):format(
-        process, op.line))
+      refuse(line, ("process %s begins an operation, but its operation from line %d has not ended")
+        :format(process, op.line))
     elseif entry.type == "invoke" then
       numbers[process] = numbers[process] or type(process) == "string" and NAMED + events or process
       open[process] = { process = numbers[process], worker = numbers[process], line = line,
@@ -299,7 +299,7 @@ function jepsen_reader.convert(history, name)
     end
     local wrong = workloads.fault(workload, op)
     if wrong then
-      refuse(op.line, ("this is no operation of %s: %s"):format(name, wrong))
+      refuse(op.line, ("this is not a valid operation of %s: %s"):format(name, wrong))
     end
   end
   if name:find("^%a+%-counter$") then

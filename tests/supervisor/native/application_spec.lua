@@ -58,7 +58,7 @@ describe("an application", function()
       sh.test("mine.lua --time-limit 2 --faults power:db@1-1.5")
       assert.same({ "start\n", "start\nstart\n" }, { log_of("n0"), log_of("n2") })
       assert.matches("no node or role bd", refusal("--faults kill:bd@0-1"))
-      assert.matches("roles of mine.lua have 3", refusal("--node-count 2"))
+      assert.matches("roles of mine.lua add up to 3", refusal("--node-count 2"))
     end)
 
     it("spares one from faults, and the links within it", function()

@@ -155,7 +155,7 @@ describe("a server file", function()
   end)
 
   it("refuses what it is not made for", function()
-    assert.matches("3 nodes: mine.lua is for 1 or 2", refusal(ECHO, nil, "--node-count 3"))
+    assert.matches("3 nodes: mine.lua supports 1 or 2", refusal(ECHO, nil, "--node-count 3"))
     assert.matches("mine.lua has no parameters", refusal(ECHO, nil, "a=1"))
     assert.matches("cannot run with --real-time", refusal(ECHO, nil, "--real-time"), 1, true)
   end)

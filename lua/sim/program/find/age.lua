@@ -120,7 +120,7 @@ function age.caveat(path)
     return nil
   end
   local source, project = newer_source(path:find("^%.?%.?/") and path or "./" .. path, is_binary)
-  local advice = project and "; to build it again, give its project's folder and --build" or ""
+  local advice = project and "; to rebuild it, pass its project's folder and --build" or ""
   return source and ("%s is older than %s, so the result may be about an old build%s"):format(
     kinds.quote(path), kinds.quote(source), advice)
 end

@@ -217,16 +217,16 @@ end
 ---@return string
 function search.advice(folder)
   if system.is_file(folder .. "/jepsen.log") then
-    return ("%s is a stored run%s, not a program. The commands report and check read it; give this "
-      .. "one your program and its options"):format(kinds.quote(folder),
+    return ("%s is a stored run%s, not a program. The commands report and check read it; this "
+      .. "command needs your program and its options"):format(kinds.quote(folder),
       system.is_file(folder .. "/run.json") and "" or " of Maelstrom")
   end
   for _, file in ipairs(projects.files((folder:gsub("/+$", "")))) do
     local language = languages.built_by_hand(tree.extension(file))
     if language then
-      return ("%s has source code in %s, but no program and no project file that we know. Build "
-        .. "it, as with %s, and type this command again"):format(kinds.quote(folder), language.name,
-        launch.by_hand(file, language))
+      return ("%s has source code in %s, but no program and no known project file. Build it, "
+        .. "for example with %s, and run this command again"):format(kinds.quote(folder),
+        language.name, launch.by_hand(file, language))
     end
   end
   return ("%s is a folder without a program; expected a Lua script, a program, or source code in "

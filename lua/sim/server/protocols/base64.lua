@@ -25,7 +25,7 @@ end
 function base64.decode(text)
   local digits = text:gsub("==?$", "")
   if digits:find("[^A-Za-z0-9+/]") or #digits % 4 == 1 then
-    streams.malformed("Base64", "it has other characters, or one too few", text)
+    streams.malformed("Base64", "it has an invalid character or length", text)
   end
   return (digits:gsub("..?.?.?", function(part)
     local bits = 0

@@ -95,7 +95,7 @@ local function read_chunks(stream)
     end
     chunks[#chunks + 1] = stream:read(tonumber(digits, 16))
     if stream:line() ~= "" then
-      streams.malformed("HTTP", "a chunk is longer than it says", chunks[#chunks])
+      streams.malformed("HTTP", "a chunk is longer than its declared size", chunks[#chunks])
     end
   end
 end
@@ -115,7 +115,7 @@ local function read_body(stream, response)
   local copies = items_of(length) -- a proxy may have repeated it
   for i = 1, math.max(1, #copies) do
     if copies[i] ~= length:match("^%d*") or #copies[i] > 18 then
-      streams.malformed("HTTP", "Content-Length is no number", length)
+      streams.malformed("HTTP", "Content-Length is not a number", length)
     end
   end
   return stream:read(tonumber(copies[1]) --[[@as integer]])

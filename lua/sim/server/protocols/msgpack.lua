@@ -222,7 +222,7 @@ local function read(stream, depth)
   for i = 1, number do
     local key = kind == "array" and i or read(stream, depth + 1)
     if key ~= key then
-      streams.malformed("MessagePack", "a key is not a number")
+      streams.malformed("MessagePack", "a key is NaN")
     end
     items[key] = read(stream, depth + 1)
   end

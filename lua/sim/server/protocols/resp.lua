@@ -46,7 +46,7 @@ end
 
 ---@param line string
 local function refuse(line)
-  streams.malformed("RESP", "a line of no known kind", line)
+  streams.malformed("RESP", "a line cannot be parsed", line)
 end
 
 -- The integer that follows the first byte of a line.
@@ -67,7 +67,7 @@ end
 local function read_string(stream, line)
   local text = stream:read(integer_of(line, 0))
   if stream:read(2) ~= "\r\n" then
-    streams.malformed("RESP", "a string is longer than it says", text)
+    streams.malformed("RESP", "a string is longer than its declared length", text)
   end
   return text
 end

@@ -45,7 +45,7 @@ function Stream:fill(is_enough, may_end)
   end })
   repeat
     if count > stream.MAX_BYTES then
-      stream.malformed("of a size that we read", "more than 64 MiB at once")
+      stream.malformed("within the size limit", "more than 64 MiB at once")
     end
     local piece = self.more(may_end)
     pieces[#pieces + 1], count = piece, count + #(piece or "")
