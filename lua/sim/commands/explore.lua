@@ -237,10 +237,18 @@ local function run(opts)
   local job = { task = "sim.explore.task", runs = { opts.run }, data = plan }
   local first, alone -- the first failure of a cluster, and of one node alone
   local first_command
+  local has_warned = {} -- by the kind of mistake
   local searched = setmetatable({ deadline = task and opts.duration
     and range.deadline - (1 - SEARCHING) * opts.duration }, { __index = range })
   sweep.run(job, searched, function(seed, outcome)
     first_command = first_command or outcome.command
+    for _, mistake in ipairs(outcome.mistakes or {}) do
+      if not has_warned[mistake.kind] then
+        has_warned[mistake.kind] = true
+        shown:clear()
+        screen.mistake(mistake, seed)
+      end
+    end
     local failed = totals_of.add(totals, seed, outcome, origin_of(plan, seed))
     if failed and (opts.collect or not (outcome.goes_on and alone)) then
       shown:clear()

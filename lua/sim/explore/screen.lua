@@ -49,6 +49,16 @@ function screen.failure(failed, opts, has_command)
   end
 end
 
+--- Warns on stderr about a mistake in the user's workload or fault.
+---@param mistake sim.Mistake
+---@param seed integer the first seed that showed the mistake
+function screen.mistake(mistake, seed)
+  local text = ("hearsay: warning: %s, in seed %d: %s: %s"):format(mistake.kind, seed,
+    mistake.source, mistake.text)
+  io.stdout:flush()
+  io.stderr:write(table.concat(format.wrap(format.clean(text), NARROW), "\n  "), "\n")
+end
+
 ---@param text string
 ---@param look table see cli.terminal
 ---@return string

@@ -20,6 +20,7 @@ local scales = require "sim.calibration.scales"
 local timeline = require "sim.record.timeline"
 local unused = require "sim.options.unused"
 local verdicts = require "sim.show.verdict"
+local warnings = require "sim.base.warnings"
 
 ---@class sim.Outcome
 ---@field verdict sim.Verdict under the policy of a search
@@ -40,7 +41,16 @@ local verdicts = require "sim.show.verdict"
 ---@field messages integer
 ---@field sometimes table<string, boolean>? whether each situation happened
 ---@field goes_on boolean? it had one node alone, so the search goes on with larger clusters
+---@field mistakes sim.Mistake[]? the warnings about the user's workload or faults
 ---@field is_slow boolean? it was given up, see sim.batch.sweep
+
+--- A warning about a file of the user, which `test` would show.
+---@class sim.Mistake
+---@field kind string the kind of the warning
+---@field source string the path of the workload or fault, or the node that a census asked
+---@field text string
+
+local MISTAKES = { "workload mistakes", "fault mistakes", "census" }
 
 local search ---@type sim.Plan? that of this thread
 local style ---@type sim.Style? that of its current seed
@@ -73,6 +83,11 @@ local function summarize(run)
   for _, statement in ipairs(run.world:facts("sometimes")) do
     outcome.sometimes[format.clean(statement.subject)] = statement.has_held
   end
+  local mistakes = lists.map(MISTAKES, function(kind)
+    local warning = warnings.find(run.warnings, kind)
+    return warning and { kind = kind, source = warning.node, text = warning.text }
+  end)
+  outcome.mistakes = mistakes[1] and mistakes
   return outcome
 end
 
