@@ -106,6 +106,13 @@ describe("a fault whose begin returns", function()
     assert.matches("there is no node a.", (text:gsub("%s+", " ")), 1, true)
   end)
 
+  it("nothing after it has cut links gets a warning", function()
+    sh:write("mine.lua", FAULT:format('partition.open_window(cluster, { n0 = { "n1" } }, "")'))
+    local text = select(2, run("test --no-report", "--nemesis mine.lua")):gsub("%s+", " ")
+    assert.matches("begin cut links but returned nothing", text)
+    assert.not_matches("no effect", text)
+  end)
+
   it("only a description gets a warning", function()
     sh:write("mine.lua", FAULT:format('return "on"'))
     local status, text = run("test --no-report", "--nemesis mine.lua")

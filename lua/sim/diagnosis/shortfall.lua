@@ -48,8 +48,12 @@ local function check_faults(run)
     local others = lists.map({ table.unpack(idle, 2) }, function(of) return of.fault end)
     local more = others[1] and ". Also without effect: " .. table.concat(others, ", ") or ""
     local stop = effects.stop_only(idle[1])
-    warnings.add(run.warnings, "idle faults", idle[1].fault, nil,
-      (stop and "it " .. stop or "no effect, since " .. why_idle(run, idle[1])) .. more, #idle)
+    local text = stop and "it " .. stop or "no effect, since " .. why_idle(run, idle[1])
+    local mistake = warnings.find(run.warnings, "fault mistakes")
+    if idle[1].windows == 0 and mistake and mistake.node == idle[1].fault then
+      text = "not counted, since its begin returned no function that ends it"
+    end
+    warnings.add(run.warnings, "idle faults", idle[1].fault, nil, text .. more, #idle)
   end
 end
 

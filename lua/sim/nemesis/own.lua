@@ -3,10 +3,14 @@
 
 local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"
+local partition = require "sim.nemesis.partition"
 local sorted = require "hearsay.sorted"
 local user_code = require "sim.base.user_code"
 
 local own = {}
+
+local NO_RETURN = "begin cut links but returned nothing, so the partition is not counted and never "
+  .. "heals; write return before partition.open_window"
 
 ---@param value any
 ---@return boolean
@@ -72,12 +76,16 @@ function own.checked(fault)
     return fault
   end
   function fault.begin(cluster, ...)
+    local applied_before = partition.applied_count
     local text, finish, silenced, cut, more = begin(cluster, ...)
     if type(text) == "function" and finish == nil then
       text, finish = nil, text
     end
     local why = why_unusable(text, finish, cut, more)
     failure.need(not why, why and user_code.at(begin, why), failure.BAD_OPTIONS)
+    if not (text or finish) and partition.applied_count > applied_before then
+      return nil, nil, nil, nil, nil, NO_RETURN
+    end
     return is_text(text) and text or "the fault is on", user_code.keep_on_stack(finish), silenced,
       cut, more, why_doubtful(text, finish, cut, cluster.nodes)
   end

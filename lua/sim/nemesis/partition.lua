@@ -9,6 +9,8 @@ local lists = require "sim.base.lists"
 local partition = {
   --- A cluster with more nodes is cut by groups, since a list of its links would be too long.
   MANY = 300,
+  --- How many partitions have begun so far. sim.nemesis.own uses it to notice a missing `return`.
+  applied_count = 0,
 }
 
 local SHAPES = { "one", "minority_third", "majority", "majorities_ring" }
@@ -159,6 +161,7 @@ local function cut_links(cluster, grudge)
   if type(cluster) ~= "table" or not cluster.nodes then
     error("a partition takes the cluster first, and then the links to cut", 0)
   end
+  partition.applied_count = partition.applied_count + 1
   local lost = 0
   if #cluster.nodes > partition.MANY and cluster.world.wall then -- real machines have no walls
     local numbers = lists.map(partition.walls(grudge, cluster.nodes), function(wall)
