@@ -34,8 +34,8 @@ describe("a stale read of seq-kv", function()
       .. "was %s"):format(node, seen, screen:match("Expected (%d+)"))
     assert.matches(read, screen, 1, true)
     assert.matches(read, sim("check"), 1, true)
-    assert.matches(("STALE, the cause: seq-kv showed %s %s "):format(node, seen),
-      sim("replay " .. run), 1, true)
+    assert.matches(("STALE, the cause: seq%%-kv told %s that key %%S+ has %s;"):format(node, seen),
+      sim("replay " .. run))
     local data = json.decode(sh:read("store/latest/report.html"):match('id="data">(.-)</script>'))
     local marked = {}
     for _, case in ipairs(data.anomalies) do

@@ -41,7 +41,7 @@ describe("a workload's mistake", function()
     { "w.generator = function() end", "generator returned nothing" },
     { "w.final = function() end", "final returned nothing" },
     { "w.generator = function() return print, 5 end", "second result of generator is a number" },
-    { "w.generator = function() return function() return {} end end", "it drew a table" },
+    { "w.generator = function() return function() return {} end end", "returned a table" },
     { "w.setup = function() return function() end end", "setup must give a request for n0" },
     { 'put.perform = function(_, ask) ask({ type = "put" }) end', "function that gets the reply" },
     { 'put.reply = { "had" }', "operations.put.reply is not a table with a schema" },
@@ -124,7 +124,7 @@ describe("a workload's mistake", function()
     for _, result in ipairs({ "true", "{ valid = true }", '{ ["valid?"] = "false" }' }) do
       local status, text = run("w.check = function() return " .. result .. " end")
       assert.equal(2, status)
-      assert.matches("the workload's checker failed: expected that it returns a table", text)
+      assert.matches("the workload's checker failed: it must return a table", text)
     end
   end)
 
@@ -144,7 +144,7 @@ describe("a workload's mistake", function()
     -- Such a history cannot be read back, which the simulator checks only under test.
     local _, text = run('w.generator = function() return function() return "put" end end', nil,
       "env -u HEARSAY_CHECK_STORE ")
-    assert.matches("operations.put has a schema for its value, but was drawn without a", text)
+    assert.matches("operations.put has a schema for its value, but the generator gave it no", text)
   end)
 
   it("is not seen in a correct workload with fields of its own", function()

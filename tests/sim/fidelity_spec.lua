@@ -217,7 +217,7 @@ describe("a note names #slow", function()
     local options = "--node-count 30 --time-limit 2"
     local run = bench.run(slow("1"), options)
     assert.equal("VALID", run.decision.mark)
-    assert.matches("too slow to compare", run.favours[1])
+    assert.matches("too slow at this size to check", run.favours[1])
     assert.same({ "DOUBT", "different graphs" }, outcome(slow("math.random(#ids)"), options))
   end)
 

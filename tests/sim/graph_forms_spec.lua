@@ -189,7 +189,7 @@ describe("the graph of a script", function()
     local command = ("./sim test %s --challenge 3b --no-report"):format(script)
     for _ = 1, 2 do
       local out = sh:run(command .. " --store " .. sh:path("store")).out
-      assert.matches("a challenge keeps its own network", (out:gsub("%s+", " ")))
+      assert.matches("a challenge ignores its latencies", (out:gsub("%s+", " ")))
       assert.is_true(json.decode(sh:read("store/latest/results.json")).spread["all-ms"]["1"] < 10)
       command = out:gsub("\\\n", ""):match("%./sim test [^\n]*")
     end

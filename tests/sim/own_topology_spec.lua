@@ -110,7 +110,7 @@ end)
 
 describe("an explicit --topology", function()
   local sh = shell.open(teardown)
-  local UNUSED = "%-%-topology line: the values took star instead"
+  local UNUSED = "%-%-topology line: the values travelled along star instead"
 
   it("gets a warning from each command if the values do not follow it", function()
     assert.same({ "unused topology" },

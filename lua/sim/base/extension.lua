@@ -25,8 +25,8 @@ function extension.loader(what, fields, convert)
     if not ok then
       return nil, found
     elseif type(found) ~= "table" then
-      return nil, ("%s: expected a file that returns a %s, a table, not a %s"):format(path, what,
-        type(found))
+      return nil, ("%s: the file must return a %s as a table; it returned %s"):format(path, what,
+        found == nil and "nothing" or "a " .. type(found))
     end
     for name, field in next, found do
       rawset(found, name, user_code.keep_on_stack(field))
@@ -37,7 +37,8 @@ function extension.loader(what, fields, convert)
     end
     for _, field in ipairs(fields) do
       if type(found[field[1]]) ~= field[2] then
-        return nil, ("%s: expected a %s with %s, a %s"):format(path, what, table.unpack(field))
+        return nil, ("%s: a %s needs the field %s, which must be a %s"):format(path, what,
+          table.unpack(field))
       end
     end
     return found

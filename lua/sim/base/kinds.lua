@@ -103,7 +103,7 @@ function kinds.list_of(allowed, load)
     for _, word in ipairs(words) do
       local found, hint = pick(word)
       if not found then
-        return nil, (hint:gsub("^expected one of", "expected one or more, with commas, of"))
+        return nil, (hint:gsub("^expected one of", "expected a comma-separated list of"))
       end
     end
     return words

@@ -22,7 +22,7 @@ disagreement.ADVICE = "Each node builds the graph itself, so all must get the sa
   .. "function(ids, random), and call that random in place of math.random. Use ipairs in place of "
   .. "pairs, and neither the clock nor node.id."
 
-disagreement.REGIONS = "Real nodes have no regions, so give each a default, or use the file with "
+disagreement.REGIONS = "Real nodes have no regions. Make the file work without them, or pass it to "
   .. "--topology."
 
 ---@param list string[]

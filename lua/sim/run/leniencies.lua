@@ -69,8 +69,8 @@ return function(run)
         .. "links here, but real nodes get other numbers")
     end
     if file.rehearsal.is_slow then
-      table.insert(notes, file.name .. " is too slow to compare between nodes at this size; real "
-        .. "nodes may need a higher --max-instructions")
+      table.insert(notes, file.name .. " is too slow at this size to check that the nodes agree on "
+        .. "it; real nodes may need a higher --max-instructions")
     end
     if file.rehearsal.relative_path then
       table.insert(notes, ("%s reads %s by a relative path, and Maelstrom starts nodes in another "

@@ -82,7 +82,7 @@ function own_topology.file_with_latencies(opts, cluster)
     return nil
   elseif is_challenge(opts) then
     cluster.warn(own_topology.LATENCIES, file.name,
-      ("a challenge keeps its own network, so each link takes %g ms"):format(opts.latency))
+      ("a challenge ignores its latencies, so each link takes %g ms"):format(opts.latency))
     return nil
   end
   return file.path
@@ -116,11 +116,11 @@ function own_topology.warn(run, given, used)
   local advice = "Do the nodes ignore the topology message?"
   if own_topology.chosen(run) then
     advice = "The script chooses its own topology; " .. (takes_argument(run.opts, given)
-      and ("write topology=%s in place of the option"):format(given) or "set that to given")
+      and ("write topology=%s in place of the option"):format(given) or 'set that to "given"')
   end
   warnings.add(run.warnings, own_topology.UNUSED, "--topology " .. given, nil,
-    ("the values took %s instead. %s"):format(used == "own graph" and "another graph" or used,
-      advice))
+    ("the values travelled along %s instead. %s"):format(
+      used == "own graph" and "another graph" or used, advice))
 end
 
 --- Warns if the values of a run that was measured did not follow an explicit --topology, or the
@@ -133,7 +133,7 @@ function own_topology.check(run, chosen)
     and not graphs.centre(chosen.neighbours, run.opts.nodes)
     and not find_graph_mistake(run.cluster) then
     warnings.add(run.warnings, own_topology.IGNORED, "topology " .. chosen.name, nil,
-      "the values took other links. Does the policy use its neighbours?")
+      "the values travelled along other links. Does the policy use its neighbours?")
   end
   if not used or used["is-given"] or not (run.opts.given.topology and run.rules.has_topology) then
     return

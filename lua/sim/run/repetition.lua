@@ -75,7 +75,7 @@ function repetition.compare(first, second)
   until line_a ~= line_b or not line_a
   local a, b = read_event(line_a, first.start_us), read_event(line_b, first.start_us)
   if not a and not b then
-    local text = "the journal is full, and the runs part later"
+    local text = "the message log is full, and the runs diverge later"
     return { time = last and read_event(last, first.start_us).time or 0, first = text,
       second = text }
   end
@@ -103,7 +103,7 @@ end
 ---@return string[] lines
 function repetition.lines(parting)
   return lists.map({
-    "This program does not repeat: two runs of the seed differ, so the command may not fail again.",
+    "This program is not deterministic: two runs of one seed differ, so it may not fail again.",
     "  first run:  " .. parting.first,
     "  second run: " .. parting.second,
     "Does it read a file that changes, or the processor's own random bits (rdrand)?",

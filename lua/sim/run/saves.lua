@@ -96,8 +96,9 @@ function saves.note(run)
     return ("this script is built in, so you cannot edit it; %s new --help shows how to "
       .. "get a copy"):format(program.sim)
   end
-  return outdated and ("the simulator also uses %s, and keeps the old one until you restart watch")
-    :format(outdated:sub(#bundle.root + 2))
+  return outdated
+    and ("the simulator also uses %s, and keeps the old version until you restart watch")
+      :format(outdated:sub(#bundle.root + 2))
 end
 
 return saves

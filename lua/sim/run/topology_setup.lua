@@ -89,8 +89,8 @@ function topology_setup.finish(run)
     run.spread.policy = own_topology.policy(run)
     run.spread["has-link-latencies"] = layout.graph and layout.graph.latencies[1] and true
     if opts.payload and run.spread["value-count"] > 0 and not run.spread.hops then
-      warnings.add(run.warnings, "payload", "the cluster", nil, "the values could not be followed "
-        .. "through the messages, so these may lack the weight of --payload")
+      warnings.add(run.warnings, "payload", "the cluster", nil, "the values were not recognised "
+        .. "in the messages, so --payload may not have made the messages larger")
     end
   end
   if not run.without_spread then
@@ -99,7 +99,7 @@ function topology_setup.finish(run)
   end
   if opts.payload and not can_measure(run) then
     warnings.add(run.warnings, "payload", "--payload", nil,
-      "no effect: only the values of a simulated broadcast or g-set have a weight")
+      "no effect: it applies only to the values of a simulated broadcast or g-set")
   end
   if layout.net and layout.net.regions[1] then
     local places = {}

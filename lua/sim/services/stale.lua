@@ -132,8 +132,8 @@ end
 ---@param answer sim.StaleAnswer
 ---@return string
 function stale.brief(answer)
-  return ("seq-kv showed %s %s for key %s; the newest is %s"):format(answer.node, cut(answer.seen),
-    cut(answer.key), cut(answer.newest))
+  return ("seq-kv told %s that key %s has %s; the newest is %s"):format(answer.node,
+    cut(answer.key), cut(answer.seen), cut(answer.newest))
 end
 
 local function describe(read)

@@ -60,7 +60,7 @@ local function adds_text(result)
   local text = format.count(result["acknowledged-count"], "acknowledged add")
   local indefinite = result["indefinite-count"]
   return indefinite == 0 and text
-    or ("%s and of some of %d of unknown outcome"):format(text, indefinite)
+    or ("%s and up to %d with an unknown outcome"):format(text, indefinite)
 end
 
 local words = {

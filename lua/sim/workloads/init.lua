@@ -106,7 +106,7 @@ local function advice(types, known, fit)
     return ("a node registers handlers with node.on, and a server file must require sim.server. "
       .. "Otherwise %s"):format(own)
   elseif fit[1] then
-    return ("%s; for a task of Maelstrom, pick one of %s"):format(own, table.concat(fit, ", "))
+    return ("%s; for a Maelstrom workload, pick one of %s"):format(own, table.concat(fit, ", "))
   end
   for _, message_type in ipairs(types) do
     local meant = not known[message_type]

@@ -314,7 +314,7 @@ local function say(sentence, err)
   end) .. "."
 end
 
-local BACK, SKIP = "{key}: {sequence}, {back}", "{key}: {sequence}, past {skipped}"
+local BACK, SKIP = "{key}: {sequence}, {back}", "{key}: {sequence}, skipping {skipped}"
 local EARLY = "{message}: shown by {reader}, before {writer} began"
 
 -- The kinds of errors, the worst first: name, noun, plural, label of the examples, and a
@@ -323,7 +323,7 @@ local kinds = {
   { "lost-write", "message lost", "messages lost", "Lost", "{message}: {writer} got offset "
     .. "{offset}; no poll shows it, though {max-read} shows offset {max-read-offset}" },
   { "unseen", "message never polled", "messages never polled", "Never polled" },
-  { "duplicate", "message at several offsets", "messages at several offsets", "Twice",
+  { "duplicate", "message at several offsets", "messages at several offsets", "Duplicate",
     "{message} is at offsets {offsets}" },
   { "inconsistent-offsets", "offset with several messages", "offsets with several messages",
     "Inconsistent", "offset {offset} of {key} has messages {values}" },
@@ -335,10 +335,10 @@ local kinds = {
     "Too early", EARLY },
   { "poll-skip", "poll that skips messages", "polls that skip messages", "Skipped", SKIP },
   { "int-poll-skip", "gap within polls", "gaps within polls", "Gap", SKIP },
-  { "nonmonotonic-poll", "poll that goes back", "polls that go back", "Back", BACK },
-  { "int-nonmonotonic-poll", "step back within polls", "steps back within polls", "Back in a poll",
-    BACK },
-  { "nonmonotonic-send", "send that goes back", "sends that go back", "Back in sends", BACK },
+  { "nonmonotonic-poll", "poll that goes back", "polls that go back", "Out of order", BACK },
+  { "int-nonmonotonic-poll", "backward step within a poll", "backward steps within polls",
+    "Out of order", BACK },
+  { "nonmonotonic-send", "send that goes back", "sends that go back", "Out of order", BACK },
 }
 
 -- The same for defects that leave Maelstrom's verdict valid.
@@ -481,7 +481,7 @@ function kafka.defects(result, proof)
   end
   local lost = commits.lost(proof.run.history, proof.run.faults)
   if lost[1] then
-    proof:defect("lost commits", format.count(#lost, "list lacks", "lists lack")
+    proof:defect("lost commits", format.count(#lost, "reply lacks", "replies lack")
       .. " a committed offset")
     examples(proof, "Committed", lost, commits.describe, EXAMPLES)
   end

@@ -147,18 +147,18 @@ local function operation(op)
   end
   local from = ("%.3f"):format(op["invoke-time"] / 1e9)
   local to = op["complete-time"] and "to " .. format.seconds(op["complete-time"])
-    or "s on, of unknown outcome"
+    or "s onwards, outcome unknown"
   return ("%s's %s (%s %s)%s"):format(op.node, what, from, to,
     op.error and ", which failed with " .. op.error or "")
 end
 
--- The values that the key can have had: "4, since n1's write of 4 (..), or 3, since .."
+-- The values that the key can have had: "4, from n1's write of 4 (..), or 3, from .."
 local function possible(failure)
   local parts = {}
   for i, state in ipairs(failure.possible) do
     local giver = state["given-by"]
     local text = state.value == "null" and "nothing yet" or format.cut(state.value, 40)
-    parts[i] = giver and ("%s, since %s"):format(text, operation(giver)) or text
+    parts[i] = giver and ("%s, from %s"):format(text, operation(giver)) or text
   end
   return table.concat(parts, ", or ")
 end
@@ -197,12 +197,12 @@ local function explain_key(failure, page)
     page:row("", ("Nobody ever set it to %s."):format(expected), nil, failure)
   end
   if failure.open[1] then
-    page:row("", ("Under way then, or of unknown outcome: %s."):format(
+    page:row("", ("In progress then, or with an unknown outcome: %s."):format(
       format.list(failure.open, OPEN, operation, "; ")), nil, failure)
   end
   local rest = unnamed(failure)
   if rest[1] then
-    page:row("", ("The proof also needs: %s."):format(format.list(rest, 2 * OPEN, operation, "; ")),
+    page:row("", ("Also involved: %s."):format(format.list(rest, 2 * OPEN, operation, "; ")),
       nil, failure)
   end
 end
@@ -216,7 +216,7 @@ lin_kv.words = {
     return ("%s on %s, linearizable"):format(
       format.count(count, "operation"), format.count(result["key-count"], "key"))
   end,
-  unknown = "not decided: there were too many orders to try",
+  unknown = "not decided: there were too many possible orderings to check",
   bad = function(result, wrong)
     local is_single = result["key-count"] == 1 and value.is_null(result.failures[1])
     wrong[#wrong + 1] = (is_single and "the register is"
@@ -241,7 +241,7 @@ lin_kv.words = {
         format.short(null.key), operation(null["given-by"])), "warning", null)
     end
     if result["given-up"][1] then
-      page:row("Note", ("the search gave up after %s configurations: key %s."):format(
+      page:row("Note", ("the checker gave up after %s states on key %s."):format(
         format.whole(result["search-budget"]), format.list(result["given-up"])), "remark")
     end
   end,
@@ -250,7 +250,7 @@ lin_kv.words = {
 -- What an operation that no order explains has claimed.
 local function claim_of(case)
   if case.unless then
-    return "a cas is refused although the key has its value"
+    return "a cas is refused although the key has the expected value"
   end
   return case.expected == "null" and "a key that was written does not exist"
     or "an operation contradicts one that failed"

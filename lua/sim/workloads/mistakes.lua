@@ -192,7 +192,7 @@ function mistakes.check_request(workload, op, fields_of_request)
   local operation, why = workload.operations[op.f], nil
   if op.value == nil and operation.value and not why_no_schema(operation.value)
     and schema.object({ value = operation.value })({}) then
-    why = "has a schema for its value, but was drawn without a value"
+    why = "has a schema for its value, but the generator gave it no value"
   elseif op.value ~= nil and type(fields_of_request) ~= "table" then
     why = ("does not send its value, since %s a table such as { value = n }"):format(
       operation.request and "its request does not return" or "it has no request that returns")
@@ -255,7 +255,7 @@ function mistakes.call_generator(workload, field, generator, ...)
   end
   local generate, observe = generator(...)
   local function refuse()
-    mistakes.raise(workload, user_code.at(generator, ("%s returned %s, not a function that draws "
+    mistakes.raise(workload, user_code.at(generator, ("%s returned %s, not a function that returns "
       .. "the next operation"):format(field, generate and "a " .. type(generate) or "nothing")))
   end
   if generate and not is_callable(generate) then
@@ -306,10 +306,10 @@ end
 function mistakes.operation(workload, name)
   local operation = workload.operations[name]
   if not operation and type(name) ~= "string" then
-    mistakes.raise(workload, ("a generator must draw the name of an operation and then its value; "
-      .. "it drew a %s"):format(type(name)))
+    mistakes.raise(workload, ("a generator must return the name of an operation and then its "
+      .. "value; it returned a %s"):format(type(name)))
   elseif not operation then
-    mistakes.raise(workload, ("it drew the operation %s, but its operations are %s"):format(
+    mistakes.raise(workload, ("it generated the operation %s, but its operations are %s"):format(
       tostring(name), table.concat(sorted.keys(workload.operations), ", ")))
   end
   return operation
@@ -359,7 +359,7 @@ function mistakes.check_result(result, ...)
   local has_verdict = type(result) == "table" and (VERDICTS[result["valid?"]]
     or result["valid?"] == nil and type(result.errors) == "table" and result.errors[1])
   if not has_verdict then
-    error('expected that it returns a table with ["valid?"]: true, false or "unknown"', 0)
+    error('it must return a table with ["valid?"]: true, false or "unknown"', 0)
   end
   return result, ...
 end

@@ -74,7 +74,7 @@ local words = {
     local unread = result["never-read-count"]
     return unread == 0 and text or text .. "; " .. format.whole(unread) .. " not read by anybody"
   end,
-  unknown = "too little to judge: no value was read in the end",
+  unknown = "cannot judge: no value was read in the end",
   bad = function(result, wrong)
     wrong[#wrong + 1] = format.count(result["lost-count"], "value") .. " lost"
   end,
@@ -119,11 +119,12 @@ end
 local function defects(result, proof)
   prove_lacking(result, proof)
   if result["duplicated-count"] > 0 then
-    proof:defect("values twice", format.count(result["duplicated-count"], "value is", "values are")
+    proof:defect("values twice",
+      format.count(result["duplicated-count"], "value appears", "values appear")
       .. " twice in one read")
-    examples(proof, "Twice", result["worst-duplicated"], function(twice)
-      return ("value %s: %d times in the read at %s at %s."):format(format.short(twice.element),
-        twice.count, twice.read.node, format.seconds(twice.read.time))
+    examples(proof, "Duplicate", result["worst-duplicated"], function(twice)
+      return ("value %s appears %d times in the read at %s at %s."):format(
+        format.short(twice.element), twice.count, twice.read.node, format.seconds(twice.read.time))
     end)
   end
   if result["unexpected-count"] > 0 then
@@ -135,7 +136,7 @@ local function defects(result, proof)
   local refused = proof.details.refused
   if refused[1] then
     proof:defect("refused values", format.count(#refused, "value was", "values were")
-      .. " refused and yet read")
+      .. " read despite a definite error")
     examples(proof, "Refused", refused, function(case)
       return ("value %s: %s answered %s at %s, which means that it did not happen; %s shows it at "
         .. "%s."):format(format.short(case.element), case.writer.node, case.error,

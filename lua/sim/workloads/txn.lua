@@ -137,7 +137,7 @@ local function defects(result, proof, is_list)
   for _, name in ipairs(result["beyond-elle"]) do
     proof:defect(name, ("%s (%s, %s)"):format(meaning_of(name), name,
       format.count(result["anomaly-counts"][name], "time")))
-    explain_case(proof, "Beyond Elle", name .. ": " .. meaning_of(name),
+    explain_case(proof, "Missed by Elle", name .. ": " .. meaning_of(name),
       result.anomalies[name][1])
   end
   if odd and not is_list then -- for lists it is among the anomalies
@@ -176,7 +176,7 @@ local words = {
         result.anomalies[name][1])
     end
     if result["not"][1] then
-      page:row("Rules out", ("%s, and all stronger models"):format(list_of(result["not"])))
+      page:row("Violates", ("%s, and all stronger models"):format(list_of(result["not"])))
     end
   end,
   note = function(result, page)
@@ -197,8 +197,9 @@ local words = {
         .. "accepts any history; try serializable"):format(list_of(unchecked)), "warning")
     end
     if result["valid?"] == true and result["not"][1] then
-      page:row("Note", ("some anomalies are allowed here, but rule out %s"):format(
-        list_of(result["not"])), "remark")
+      local known = lists.find(result["not"], function(name) return name ~= "ROLA" end)
+      page:row("Note", ("Stronger models, such as %s, would reject this history."):format(
+        known or result["not"][1]), "remark")
     end
   end,
 }

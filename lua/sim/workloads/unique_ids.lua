@@ -75,13 +75,13 @@ unique_ids.words = {
       page:row("Cause", "The ids are above 2^53, and look as if they were rounded as floats. "
         .. advice_on_rounding(page.run))
     end
-    examples(page, "Twice", result["worst-duplicated"], function(twice)
+    examples(page, "Duplicate", result["worst-duplicated"], function(twice)
       local givers = {}
       for i, giver in ipairs(twice["given-by"]) do
         givers[i] = giver.node .. " at " .. format.seconds(giver.time)
       end
-      return ("%s: %d times, by %s%s."):format(format.short(twice.element), twice.count,
-        table.concat(givers, ", "), twice.count > #givers and ", .." or "")
+      return ("id %s was issued %d times, by %s%s."):format(format.short(twice.element),
+        twice.count, table.concat(givers, ", "), twice.count > #givers and ", .." or "")
     end)
   end,
   note = function(result, page)

@@ -175,7 +175,7 @@ describe("an application", function()
     end
     local status, text = outcome(0)
     assert.equal(0, status)
-    assert.matches("outlast their timers.* ends with status 0 after", text)
+    assert.matches("work after their timers.* ends with status 0 after", text)
     assert.equal(1, (outcome(3)))
   end)
 

@@ -60,7 +60,8 @@ describe("a service", function()
     local verdict, headline =
       test("mode=decays --rate 10 --time-limit 8 --faults pause@1-1.5 --recovery 20")
     assert.same({ "DOUBT", "degraded" }, verdict)
-    assert.matches("decays without any fault: .*first failure is %l+ at [%d.]+ s: .*500", headline)
+    assert.matches("degrades without any fault: .*first failure is %l+ at [%d.]+ s: .*500",
+      headline)
   end)
 
   it("must still serve after a long outage and several of its timers", function()
@@ -126,7 +127,7 @@ describe("a service", function()
       return sh.test("job.lua --no-report --time-limit 5")["verdict-record"]
     end
     assert.equal("VALID", verdict_of("sleep 2").mark)
-    assert.matches("never returns: 60 s after the load", verdict_of("true").headline)
+    assert.matches("never recovers: 60 s after the load", verdict_of("true").headline)
   end)
 
   it("is told which field or option answers a finding", function()
@@ -145,7 +146,8 @@ describe("a service", function()
     local verdict, headline =
       test("mode=no-writes worker=spins --quiet-time 0 --recovery 2" .. KILL)
     assert.same({ "INVALID", "stuck" }, verdict)
-    assert.matches("^n1 %(worker%) has spun since about [12] s; n0 is stuck", headline)
+    assert.matches("^n1 %(worker%) has been in a busy loop since about [12] s; n0 is stuck",
+      headline)
   end)
 
   it("has a worker named first that has fallen silent, if new work never shows", function()
@@ -214,7 +216,7 @@ describe("a service", function()
           clients = false, programs = { "set -C; : >lock && exec sleep 1000" } } } }]])
     local verdict = sh.test("idle.lua --time-limit 2 --faults kill:worker@1-2")["verdict-record"]
     assert.equal("INVALID", verdict.mark)
-    assert.matches("n1 %(worker%) never returns", verdict.headline)
+    assert.matches("n1 %(worker%) never recovers", verdict.headline)
   end)
 
   it("cannot be judged if its nodes meant to share a file", function()

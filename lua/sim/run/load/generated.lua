@@ -29,7 +29,7 @@ function generated_load.why_not(opts, name)
   local rules = workloads.get(name)
   local styles = sorted.keys(rules.styles or {})
   if opts.read_back and not rules.read_back then
-    return ("--read-back: the workload %s has no read for a single change"):format(name)
+    return ("--read-back: the workload %s cannot read back a single write"):format(name)
   elseif opts.leave_out and not (rules.operations[opts.leave_out] or {}).is_optional then
     return ("--leave-out %s: the workload %s has no such optional operation")
       :format(kinds.quote(opts.leave_out), name)

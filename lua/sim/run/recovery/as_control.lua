@@ -163,7 +163,7 @@ local function attempt(run, progress)
     warnings.add(run.warnings, "checks off",
       ("whether the %s recover fully"):format(run.cluster.servers and "servers" or "nodes"), nil,
       "the same run without faults fails" .. (why and ": " .. why or ""))
-    add_degraded(run, bad_replies(groups[1], own, {})[1].node, "in doubt",
+    add_degraded(run, bad_replies(groups[1], own, {})[1].node, "possibly degraded",
       "some requests fail or are slow after the faults, and there is no run to compare with")
     return true
   end
@@ -247,10 +247,10 @@ local function finish(run, progress, has_settled)
   elseif lists.find(progress.groups, is_improving) then
     add_degraded(run, bad.node, "still recovering", summary)
   elseif not (run.cluster.servers or is_beyond_competition(group)) then
-    add_degraded(run, bad.node, "in doubt", summary)
+    add_degraded(run, bad.node, "possibly degraded", summary)
   else
     probing.add_stuck(run, bad.node, summary,
-      ("%s; one of the last got %s"):format(summary, tostring(bad.error)))
+      ("%s; a recent request got %s"):format(summary, tostring(bad.error)))
   end
 end
 

@@ -95,7 +95,8 @@ function culprits.find(run)
   for _, id in ipairs(run.opts.nodes) do
     local since_us = spinning_since(run, id, first.from_us)
     if since_us then
-      return { node = id, text = ("has spun since about %.0f s"):format(since_us / 1e6) }
+      return { node = id,
+        text = ("has been in a busy loop since about %.0f s"):format(since_us / 1e6) }
     end
   end
   return idle_worker(run)

@@ -117,9 +117,9 @@ local function find_decay(calm, last_round)
   local first = assert(lists.find(lists.append(ops, probes), function(op)
     return has_failed(calm, op)
   end))
-  return { node = first.node, text = ("%d of its first %d requests succeed, and in the end %d of "
-    .. "%d, even %d s apart. The first failure is %s at %s: %s"):format(early.good, early.count,
-      slow.good, slow.count, GAP, first.f, format.seconds(first.invoke_us * 1000),
+  return { node = first.node, text = ("%d of its first %d requests succeed, but in the end only "
+    .. "%d of %d, even %d s apart. The first failure is %s at %s: %s"):format(early.good,
+      early.count, slow.good, slow.count, GAP, first.f, format.seconds(first.invoke_us * 1000),
       format.clean(tostring(first.error))) }
 end
 
@@ -136,7 +136,7 @@ local function attempt(run)
     incidents.add(run, { kind = "degraded", name = "decay", node = found.node,
       needs_no_fault = true, time = run:time_us() * 1000,
       text = "without any fault, " .. found.text,
-      summary = ("%s decays without any fault: %s"):format(found.node, found.text) })
+      summary = ("%s degrades without any fault: %s"):format(found.node, found.text) })
   end
   return not found
 end

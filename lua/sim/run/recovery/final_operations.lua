@@ -129,7 +129,7 @@ end
 local function finish(run, progress, has_settled)
   if has_settled and run.round then
     warnings.add(run.warnings, "late values", "the final reads", nil,
-      ("they had everything only %s after the load"):format(
+      ("they showed all values only %s after the load"):format(
         format.seconds((run:time_us() - progress.began_us) * 1000)))
   end
 end

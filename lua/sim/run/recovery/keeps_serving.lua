@@ -26,8 +26,9 @@ local function wait_for_timers(run)
   local longest = timers.longest(seen, timers.MAX)
   local timer = timers.longest(seen, math.min(timers.MAX, affordable / TIMERS))
   if timer < longest then
-    warnings.add(run.warnings, "checks off", ("whether the nodes outlast their timer of %.0f s")
-      :format(longest), nil, "they are too busy for so long a run")
+    warnings.add(run.warnings, "checks off",
+      ("whether the nodes still work after their timer of %.0f s"):format(longest), nil,
+      "they are too busy to simulate for that long")
   end
   run:wait(math.max(0, TIMERS * timer - seconds))
   return math.max(seconds, TIMERS * timer)
@@ -44,7 +45,7 @@ local function has_finished(run)
     or lists.find(all, function(exit) return exit.is_fatal end) then
     return false
   end
-  warnings.add(run.warnings, "checks off", "whether the nodes outlast their timers", nil,
+  warnings.add(run.warnings, "checks off", "whether the nodes still work after their timers", nil,
     ("%s ends with status 0 after %.0f s"):format(last.event.node, run:time_us() / 1e6))
   return true
 end

@@ -67,7 +67,7 @@ end
 ---@param run sim.Driver
 local function finish(run)
   if not run.has_whole_probes then
-    warnings.add(run.warnings, "checks off", "the values of probes", nil,
+    warnings.add(run.warnings, "checks off", "the requests of --recovery", nil,
       "not every node answered a read after them")
   end
 end

@@ -70,7 +70,8 @@ function servers.new(world, opts, words)
   end
   if file.fields.client then
     local host = program_clients.HOST
-    failure.need(#ids < files.MAX_NODES, "a client program needs an address; leave out one node")
+    failure.need(#ids < files.MAX_NODES,
+      "the client program needs an address of its own; use one node fewer")
     self.init_fields[host] = launch.client_fields(file, host, nodes)
     for _, fields in pairs(self.init_fields) do
       fields.node_ids = lists.append(lists.append({}, ids), { host })

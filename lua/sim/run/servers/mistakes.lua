@@ -59,8 +59,8 @@ local function observations(self, id)
     return exit.is_restarted and exit or nil
   end)
   if restarts[1] then
-    text = ("%s\nIt was restarted %s, and last %s."):format(text, format.count(#restarts, "time"),
-      restarts[1].how)
+    text = ("%s\nIt was restarted %s. The last time, it %s."):format(text,
+      format.count(#restarts, "time"), restarts[1].how)
   end
   if refusals then
     text = ("%s\nA simulator limit may be the cause: it %s."):format(text, refusals)

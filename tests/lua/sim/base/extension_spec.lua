@@ -83,11 +83,11 @@ describe("a file is refused", function()
   for text, case in pairs({
     ["return {"] = { "-w", "expected" },
     ["error('no')"] = { "-w", "no" },
-    ["return 1"] = { "-w", "expected a file that returns a workload, a table, not a number" },
-    ["return {}"] = { "-w", "expected a workload with operations, a table" },
-    ["return { operations = {} }"] = { "-w", "expected a workload with generator, a function" },
-    ["return { operations = {}, generator = print }"] = { "-w", "with check, a function" },
-    ["return { begin = 1 }"] = { "--nemesis", "expected a fault with begin, a function" },
+    ["return 1"] = { "-w", "must return a workload as a table; it returned a number" },
+    ["return {}"] = { "-w", "needs the field operations, which must be a table" },
+    ["return { operations = {} }"] = { "-w", "needs the field generator, which must be a" },
+    ["return { operations = {}, generator = print }"] = { "-w", "needs the field check" },
+    ["return { begin = 1 }"] = { "--nemesis", "a fault needs the field begin, which must be a" },
   }) do
     it(text, function()
       local _, message = parser.parse_run({ "--bin", "x", case[1], file(text) })

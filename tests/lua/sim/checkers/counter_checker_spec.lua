@@ -88,7 +88,7 @@ describe("the words on counters", function()
   it("praise", function()
     assert.equal("the final read shows the sum of 1 acknowledged add", words.good(check("+3 3")))
     assert.matches("not checked: no final read succeeded", words.good(check("+3 =3")))
-    assert.equal("all 2 final reads show the sum of 2 acknowledged adds and of some of 1 of "
+    assert.equal("all 2 final reads show the sum of 2 acknowledged adds and up to 1 with an "
       .. "unknown outcome", words.good(check("+3 +2 ?-2 3 3")))
   end)
 
@@ -98,7 +98,8 @@ describe("the words on counters", function()
       history.say("g-counter", check("+3 +4 7 3")))
     local said = history.say("g-counter", check("+3000 ?1 ?-10 1 2 3 4 5 6 7 8 9"))
     assert.matches("9 of 9 final reads wrong\nExpected: 2,990 to 2,991 or 3,000 to 3,001, the sum "
-      .. "of 1 acknowledged add and of some of 2 of unknown outcome.\nWrong: n2 had 1 at 0.041 s.\n"
+      .. "of 1 acknowledged add and up to 2 with an unknown outcome.\n"
+      .. "Wrong: n2 had 1 at 0.041 s.\n"
       .. ": n2 had 2 at 0.051 s.", said, 1, true)
     assert.matches(": n2 had 8 at 0.111 s.\n: and 1 more", said, 1, true)
   end)

@@ -206,7 +206,7 @@ describe("the words on lin-kv", function()
   it("tell of a stale read what was overwritten by what", function()
     assert.equal("1 key is not linearizable\n"
       .. "Key 0: No order of its operations explains n3's read of 1 (0.030 to 0.031 s). When that "
-      .. "ended, the key can only have been 2, since n2's write of 2 (0.020 to 0.021 s).\n"
+      .. "ended, the key can only have been 2, from n2's write of 2 (0.020 to 0.021 s).\n"
       .. ": It was last set to 1 by n1's write of 1 (0.010 to 0.011 s), and then overwritten by "
       .. "n2's write of 2 (0.020 to 0.021 s).", say("w1 10-11 w2 20-21 r1 30-31"))
   end)
@@ -221,14 +221,15 @@ describe("the words on lin-kv", function()
   it("name the write of a value that is taken twice", function()
     assert.equal("1 key is not linearizable\n"
       .. "Key 0: No order of its operations explains n3's cas from 1 to 3 (0.021 to 0.031 s). When "
-      .. "that ended, the key can only have been 2, since n2's cas from 1 to 2 (0.020 to 0.030 s)."
-      .. "\n: The proof also needs: n1's write of 1 (0.010 to 0.011 s).",
+      .. "that ended, the key can only have been 2, from n2's cas from 1 to 2 (0.020 to 0.030 s)."
+      .. "\n: Also involved: n1's write of 1 (0.010 to 0.011 s).",
       say("w1 10-11 c1>2 20-30 c1>3 21-31"))
   end)
 
   it("name what was under way, or of unknown outcome", function()
-    assert.matches("\n: Under way then, or of unknown outcome: n2's write of 2 (0.020 to 0.040 s); "
-      .. "n3's cas from 2 to 3 (0.021 s on, of unknown outcome).",
+    assert.matches("\n: In progress then, or with an unknown outcome: "
+      .. "n2's write of 2 (0.020 to 0.040 s); "
+      .. "n3's cas from 2 to 3 (0.021 s onwards, outcome unknown).",
       say("w1 10-11 w2 20-40 c2>3 21-22? r7 30-31"), 1, true)
   end)
 
@@ -243,7 +244,7 @@ describe("the words on lin-kv", function()
   end)
 
   it("say where the search was given up", function()
-    assert.equal("\nNote: the search gave up after 5 configurations: key 0.",
+    assert.equal("\nNote: the checker gave up after 5 states on key 0.",
       say(("w1 10-11 r1 20-21 "):rep(10), { search_budget = 5 }))
   end)
 end)

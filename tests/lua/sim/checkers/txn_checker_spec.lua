@@ -234,7 +234,7 @@ describe("the screen", function()
     assert.equal("Anomalies|G1a: a transaction read a write of a failed transaction", rows[1])
     assert.matches("^|T1 %(process", rows[2])
     assert.equal("|and internal, lost-update; results.json has them all", rows[#rows - 1])
-    assert.equal("Rules out|read-committed, and all stronger models", rows[#rows])
+    assert.equal("Violates|read-committed, and all stronger models", rows[#rows])
   end)
 
   it("has a meaning for whatever can be found", function()

@@ -105,7 +105,7 @@ describe("options", function()
     { { "--latency-dist", "x" },
       "--latency-dist x: expected one of constant, uniform, exponential, exact" },
     { { "--nemesis", "los,skew" }, "--nemesis los,skew: did you mean loss?" },
-    { { "--nemesis", "" }, '--nemesis "": expected one or more, with commas, of '
+    { { "--nemesis", "" }, '--nemesis "": expected a comma-separated list of '
       .. table.concat(require("sim.nemesis.faults").all, ", ") },
     { { "--fault-windows", "a" },
       "--fault-windows a: expected whole numbers with commas between them; 0 for none" },

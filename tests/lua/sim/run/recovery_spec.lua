@@ -150,7 +150,7 @@ describe("a script", function()
     end
     local line = select(2, judge(ids("calls > 50",
       "node.every(7, function() calls = math.min(calls, 50) - 1 end)"), CALM))
-    assert.not_matches("decays", line)
+    assert.not_matches("degrades", line)
   end)
 
   it("gets the time until its quota is renewed, unless only a fault makes it refuse", function()
@@ -200,7 +200,7 @@ describe("a script", function()
     local busy = bench.run(ids("false", [[node.every(3000, function() end)
       node.every(0.01, function() end)]]), "-w unique-ids --node-count 2 " .. options)
     assert.equal("VALID", busy.decision.mark)
-    assert.equal("whether the nodes outlast their timer of 3000 s", busy.warnings[1].node)
+    assert.equal("whether the nodes still work after their timer of 3000 s", busy.warnings[1].node)
   end)
 
   it("gets no request while the load is idle", function()

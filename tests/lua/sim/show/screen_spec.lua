@@ -154,8 +154,8 @@ describe("the screen", function()
     h:did(20, "n2", "read", nil, { 1, 1, 99 })
     local text = render(h.ops)
     has(text, "! WARNING VALID in Maelstrom, which overlooks a defect: "
-      .. "1 value is twice in one read, 1 value was read that nobody sent Twice")
-    has(text, "value 1: 2 times in the read at n2 at 0.021 s.")
+      .. "1 value appears twice in one read, 1 value was read that nobody sent Duplicate")
+    has(text, "value 1 appears 2 times in the read at n2 at 0.021 s.")
     has(text, "Never sent 99")
   end)
 
@@ -178,7 +178,7 @@ describe("the screen", function()
   end)
 
   it("says why a run is unknown", function()
-    has(render({}), "? UNKNOWN too little to judge: no value was read in the end")
+    has(render({}), "? UNKNOWN cannot judge: no value was read in the end")
     local h = history.new()
     for t = 1, 2 do
       h:did(t, "n1", "txn", { { "w", 1, 1 } }, { { "w", 1, 1 } })

@@ -50,7 +50,7 @@ describe("the words on workload kafka", function()
   end)
 
   it("name messages that are where they should not be", function()
-    says('1 message at several offsets\nTwice: message 1 of key "a" is at offsets 0, 4.',
+    says('1 message at several offsets\nDuplicate: message 1 of key "a" is at offsets 0, 4.',
       "n1 send a 1 @0\nn2 poll a 4:1")
     says('1 offset with several messages\nInconsistent: offset 0 of key "a" has messages 1, 2.',
       "n1 send a 1 @0\nn2 send a 2 info\nn3 poll a 0:1\nn4 poll a 0:2")
@@ -73,18 +73,19 @@ describe("the words on workload kafka", function()
   it("tell of polls and sends out of order", function()
     says('1 poll that skips messages\n'
       .. 'Skipped: key "a": process 5 at n5 polled message 1 at 0.050 s and then, at 0.060 s, '
-      .. 'message 3, past 2.', SENT .. "n5 poll a 0:1\nn5 poll a 2:3")
+      .. 'message 3, skipping 2.', SENT .. "n5 poll a 0:1\nn5 poll a 2:3")
     says('1 gap within polls\n'
-      .. 'Gap: key "a": the poll of process 5 at n5 at 0.050 s shows message 1 and then 3, past 2.',
-      SENT .. "n5 poll a 0:1 2:3")
+      .. 'Gap: key "a": the poll of process 5 at n5 at 0.050 s shows message 1 and then 3, '
+      .. 'skipping 2.', SENT .. "n5 poll a 0:1 2:3")
     says('1 poll that goes back\n'
-      .. 'Back: key "a": process 5 at n5 polled message 2 at 0.050 s and then, at 0.060 s, message '
+      .. 'Out of order: key "a": '
+      .. 'process 5 at n5 polled message 2 at 0.050 s and then, at 0.060 s, message '
       .. '1, which is 1 message before it.', SENT .. "n5 poll a 1:2\nn5 poll a 0:1")
-    says('1 step back within polls\n'
-      .. 'Back in a poll: key "a": the poll of process 5 at n5 at 0.050 s shows message 2 and then '
+    says('1 backward step within a poll\n'
+      .. 'Out of order: key "a": the poll of process 5 at n5 at 0.050 s shows message 2 and then '
       .. '2, the same again.', SENT .. "n5 poll a 1:2 1:2")
     says('1 send that goes back\n'
-      .. 'Back in sends: key "a": process 1 at n1 sent message 1 at 0.010 s and then, at 0.020 s, '
+      .. 'Out of order: key "a": process 1 at n1 sent message 1 at 0.010 s and then, at 0.020 s, '
       .. 'message 2, which is 2 messages before it.',
       "n1 send a 1 @5\nn1 send a 2 @0\nn3 send a 3 @3\nn9 poll a 0:2 3:3 5:1")
   end)

@@ -112,9 +112,9 @@ describe("a workload is inferred from what a script handles:", function()
     [""] = UNKNOWN .. "(nothing): a node registers handlers with node.on, and a server file must "
       .. "require sim.server. Otherwise " .. OWN,
     ["add push read"] = UNKNOWN .. "(add, push, read): " .. OWN
-      .. "; for a task of Maelstrom, pick one of g-set, g-counter, pn-counter",
+      .. "; for a Maelstrom workload, pick one of g-set, g-counter, pn-counter",
     ["txn"] = UNKNOWN .. "(txn): " .. OWN
-      .. "; for a task of Maelstrom, pick one of txn-rw-register, txn-list-append",
+      .. "; for a Maelstrom workload, pick one of txn-rw-register, txn-list-append",
   }) do
     it(types, function()
       local list = {}
