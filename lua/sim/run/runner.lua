@@ -22,6 +22,7 @@ local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
 local topology_setup = require "sim.run.topology_setup"
 local leader = require "sim.nemesis.leader"
+local limits = require "sim.options.limits"
 local lists = require "sim.base.lists"
 local load = require "sim.options.load"
 local missing_parts = require "sim.diagnosis.missing_parts"
@@ -165,13 +166,22 @@ local function is_maelstroms(opts)
     and not nemeses.has(opts, function(fault) return fault.maelstrom ~= "nemesis" end)
 end
 
+-- Returns the command that starts the nodes of a run, or of one group of a mixed cluster.
+local function node_command(opts, folder)
+  local command = folder:command(opts)
+  if opts.engine.name ~= "process" then
+    return command
+  end
+  return require("sim.program.shims").bypass(command, limits.WORDS)
+end
+
 local function new_cluster(opts, folder, layout, log, on_world)
   local engine = opts.engine
   local is_beyond_maelstrom = not engine.is_simulated or opts.recovery ~= nil
     or not is_maelstroms(opts)
   return clusters.new(setmetatable({
-    command = folder:command(opts), limits = opts.program.limits, group_of = layout.group_of,
-    command_of = function(group) return folder:command(group.opts) end,
+    command = node_command(opts, folder), limits = opts.program.limits, group_of = layout.group_of,
+    command_of = function(group) return node_command(group.opts, folder) end,
     head_of_line = opts.head_of_line and not layout.has_uneven_links, is_large = layout.is_large,
     spread = math.min(engine.start_time * #opts.nodes, STARTING_ALL),
     first_delay = engine.first_delay, contend = not engine.is_virtual,
