@@ -26,7 +26,7 @@ static _Thread_local struct condition {
 /* Several threads use up the processor time of the grace before it has passed on the clock. */
 static void end_if_late(int signal_number)
 {
-  static const char text[] = "\nhearsay: interrupted; the rest would have taken too long\n";
+  static const char text[] = "\nhearsay: interrupted; finishing up would have taken too long\n";
   (void)signal_number;
   if (system_clock_us(CLOCK_MONOTONIC) - first_us < GRACE_US)
     return;

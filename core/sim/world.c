@@ -200,7 +200,7 @@ static void mute_for(struct member *m, const char *what, struct slice name, stru
   struct error why;
   int was_there = network_find(&m->world->network, name) != NULL;
   error_set(&why, "%s %.*s, which %s", what, (int)name.length, name.data,
-            was_there ? "has left" : "does not exist");
+            was_there ? "has disconnected" : "does not exist");
   mute(m, was_there ? WARNING_LATE : WARNING_MUTED, why.text, line);
 }
 
@@ -215,8 +215,8 @@ static void warn_if_early(struct member *m, const struct endpoint *to)
     if (strcmp(other->name, to->name.data) < 0)
       return; /* it is not the first one */
   world_warn(m, WARNING_EARLY,
-             "it sent a message to %s, which had not had its init yet. Maelstrom starts that node "
-             "last, and may then ignore this one for good. Wait for the first message of a client",
+             "it sent a message to %s before that node got its init. Maelstrom starts that node "
+             "last, and may then stop reading the sender's output. Wait for a client's message",
              to->name.data);
 }
 
@@ -242,8 +242,8 @@ static void check_growth(struct member *m, const struct endpoint *to, struct sli
       !growth_see(&w->growth, line.length, w->schedule.now_us, w->network.clients_bytes))
     return;
   error_set(&sign,
-            "messages grow without bound. %s has sent %s one of %zu bytes, although all clients "
-            "have sent only %" PRIu64,
+            "messages grow without bound. %s sent %s a message of %zu bytes, although "
+            "clients have sent only %" PRIu64 " bytes in total",
             m->name, to->name.data, line.length, w->network.clients_bytes);
   world_storm(w, sign.text, line);
 }
@@ -262,7 +262,7 @@ static int send(struct member *m, struct endpoint *from, struct endpoint *to, st
   if (to == m->endpoint && m->to_itself.length == 0)
     quote(&m->to_itself, line);
   if (w->network.under_way >= MOST_UNDER_WAY)
-    world_storm(w, "half a million messages are under way", line);
+    world_storm(w, "half a million messages are in flight", line);
   return network_send(&w->network, from, to, line);
 }
 
@@ -436,7 +436,7 @@ void world_take_statement(struct member *m, const struct statement *s)
   if (result < 0)
     world_fail(w, ENDING_NO_MEMORY, "out of memory");
   else if (result > 0 && w->is_strict)
-    world_fail(w, ENDING_BROKEN_FACT, "a broken fact");
+    world_fail(w, ENDING_BROKEN_FACT, "a node broke an invariant");
 }
 
 enum { LOG_HEAD_BYTES = 32 << 20, LOG_TAIL_BYTES = 1 << 20 };
@@ -535,8 +535,8 @@ int world_run(struct world *w, int64_t until_us, const int *stop, struct error *
     enum schedule_result result = schedule_step(&w->schedule, due_us);
     if (result == SCHEDULE_LIVELOCK)
       world_fail(w, ENDING_STANDSTILL,
-                 "time stands still: a million events at one instant. Do nodes pass on without "
-                 "latency what they have passed on before, or sleep for no time?");
+                 "time stands still: a million events at one instant. Do nodes forward the same "
+                 "messages in a loop with zero latency, or sleep for 0 s in a loop?");
     check_longest(w);
     if (interrupt_came() || (w->max_work > 0 && world_work(w) > w->max_work))
       world_fail(w, ENDING_INTERRUPTED, "interrupted");

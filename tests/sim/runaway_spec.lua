@@ -26,7 +26,7 @@ describe("an endless loop", function()
       end)
     ]])
     assert.equal(1, ran.status)
-    assert.matches("n%d does not come back: %S+script.lua:[45]: over 100000000 instructions",
+    assert.matches("n%d is stuck: %S+script.lua:[45]: over 100000000 instructions",
       (ran.out:gsub("%s+", " ")))
     assert.matches("in function <%S+script.lua:2>",
       sh:run("cat " .. quote(sh:path("store")) .. "/latest/node-logs/*").out)

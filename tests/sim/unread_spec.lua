@@ -30,7 +30,8 @@ describe("a process", function()
     while not world:warning("n0") do
       assert(world:run(0.1))
     end
-    local waiting = world:warning("n0"):match("^it does not read its input: (%d+) bytes wait$")
+    local waiting = world:warning("n0")
+      :match("^it does not read its input: (%d+) bytes are waiting$")
     assert(tonumber(waiting) > 0 and tonumber(waiting) < BYTES + 100, waiting)
   end)
 

@@ -252,7 +252,7 @@ static int fault(lua_State *L)
   int kind = luaL_checkoption(L, 2, NULL, names);
   lua_Number amount = luaL_checknumber(L, 3);
   luaL_argcheck(L, amount >= 0 && amount <= (kind == NETWORK_SPIKE ? 1e6 : 1), 3,
-                "expected a probability, 0 to 1, or for spike a part from 0");
+                "expected a probability from 0 to 1, or for spike a multiple of the latency");
   b->world->network.faults[kind] = amount;
   lua_pushinteger(L, (lua_Integer)b->world->network.struck[kind]);
   return 1;

@@ -152,7 +152,7 @@ static int weaken(lua_State *L)
   const enum network_fault fault = check_weak_fault(L, 2);
   const lua_Number amount = luaL_checknumber(L, 3);
   luaL_argcheck(L, amount >= 0 && amount <= (fault == NETWORK_SPIKE ? 1e6 : 1), 3,
-                "expected a probability, 0 to 1, or for spike a part from 0");
+                "expected a probability from 0 to 1, or for spike a multiple of the latency");
   mark_roles(L, 4, NULL, 0);
   mark_roles(L, 5, NULL, 0);
   struct wall *w = walls_add(&n->weak[fault], n->count);

@@ -212,7 +212,7 @@ static void run(struct member *m)
   n->clock_readings = 0;
   follow(m);
   if (n->run_away.text[0] != '\0')
-    world_blame(m, ENDING_ENDLESS_LOOP, "does not come back: %s", n->run_away.text);
+    world_blame(m, ENDING_ENDLESS_LOOP, "is stuck: %s", n->run_away.text);
 }
 
 static void wake(struct event *self)

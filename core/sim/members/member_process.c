@@ -166,7 +166,7 @@ static void write_input(struct member *m)
     o->progress_us = now_us;
   o->taken = o->process.taken;
   if (backlog > BACKLOG_BYTES || now_us - o->progress_us > m->world->options.patience_us)
-    world_warn(m, WARNING_UNREAD, "it does not read its input: %zu bytes wait", backlog);
+    world_warn(m, WARNING_UNREAD, "it does not read its input: %zu bytes are waiting", backlog);
 }
 
 /* Skips any time for which the simulator itself was stalled, so that no reply counts as late. */

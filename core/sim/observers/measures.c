@@ -83,7 +83,7 @@ static const char *why_refused(const struct measures *m, const struct statement 
   if (!read_number(s->value, value))
     return "expected a finite number, without a unit";
   if (m->names == MEASURES_NAMES && map_get(&m->by_name, key_of(s->subject, MEASURES_ALL)) == NULL)
-    return "a run has at most 100 names";
+    return "a run can have at most 100 metric names";
   return NULL;
 }
 
