@@ -34,7 +34,7 @@ end)
 local CONDITIONS = {
   calm = "",
   busy = "--nemesis pause --nemesis-interval 0.03",
-  outage = "--node-count 3 --network scripts/atlas_link.lua --time-limit 90 "
+  outage = "--node-count 3 --network scripts/outage_network.lua --time-limit 90 "
     .. "--faults partition:n2@2-42",
 }
 

@@ -232,7 +232,7 @@ survive: ## explore every right node with the faults it survives (SEEDS=100; TOG
 endure: ## disturb loaded clusters, and see each get back to normal (SEEDS=200 FROM=1 ONLY=text)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@scripts/isolated ./node --lua tests/protocols/endure/main.lua
+	@scripts/isolated ./node --lua tests/protocols/recovery/main.lua
 
 mutants: export HEARSAY_BUILD = $(BUILD)
 mutants: export COMPILER = $(CC) -std=c11 $(SYSTEM) -Icore -O1
@@ -302,13 +302,13 @@ hosts: ## run the challenges on five hosts with real servers, in namespaces (ONL
 releases: ## check that programs and data of earlier releases still work (ONLY=text; QUICK=1; UPDATE=1: record theirs)
 	@scripts/deps build
 	@$(MAKE) -s all
-	@. scripts/env && scripts/isolated ./node --lua tests/promises/releases/main.lua "$(ONLY)"
+	@. scripts/env && scripts/isolated ./node --lua tests/compatibility/releases/main.lua "$(ONLY)"
 
 upgrade: ## upgrade clusters of the last release node by node, under load (ONLY=pattern; QUICK=1; OLD=its built tree)
 	@scripts/deps build nodejs
 	@$(MAKE) -s all
-	@. scripts/env && old=$(or $(OLD),$$(./node --lua tests/promises/upgrade/old_tree.lua)) && \
-	  if [ -n "$$old" ]; then scripts/isolated node tests/promises/upgrade/main.mjs "$$old" "$(ONLY)"; \
+	@. scripts/env && old=$(or $(OLD),$$(./node --lua tests/compatibility/upgrade/old_tree.lua)) && \
+	  if [ -n "$$old" ]; then scripts/isolated node tests/compatibility/upgrade/main.mjs "$$old" "$(ONLY)"; \
 	  else echo "error: make upgrade needs the git history, or OLD" >&2; exit 1; fi
 
 twice: ## run the same seeds in other processes, address layouts, threads and builds, and compare

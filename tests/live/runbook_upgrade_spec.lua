@@ -22,7 +22,7 @@ describe("an operator who types the manual's commands", function()
   it("upgrades node by node, and keeps every acknowledged write", function()
     local tree = os.getenv("OLD")
     if not tree then
-      local pipe = assert(io.popen("./node --lua tests/promises/upgrade/old_tree.lua"))
+      local pipe = assert(io.popen("./node --lua tests/compatibility/upgrade/old_tree.lua"))
       tree = pipe:read("l")
       assert(pipe:close())
     end

@@ -180,7 +180,7 @@ describe("an old parameter #slow", function()
   end)
 
   it("passes with the scripts of each release that the clone has", function()
-    for commit in shell.read("tests/promises/releases/list"):gmatch("\n(%x+)") do
+    for commit in shell.read("tests/compatibility/releases/list"):gmatch("\n(%x+)") do
       for _, file in ipairs({ "broadcast_3c.lua", "kafka_5c.lua" }) do
         local ran = sh:run(("git show %s:challenges/%s"):format(commit, file))
         local is_shipped, hash = old_programs.is_shipped(file, ran.out)

@@ -1,4 +1,4 @@
--- For which peers a node of durable 5c waits when it starts. new_lives_spec.lua tests its fetching.
+-- For which peers a node of durable 5c waits when it starts. restarts_spec.lua tests its fetching.
 
 local kafka_lab = dofile("tests/sim/kafka_lab.lua")
 local testing = require "hearsay.testing"

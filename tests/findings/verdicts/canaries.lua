@@ -2,7 +2,7 @@
 -- its source, a network, an engine and a command. Either the canary dies, or the result says that
 -- the fault was idle or left out. And all renderings of one result have the same mark.
 
-local desk = dofile("tests/findings/verdicts/desk.lua")
+local workspace = dofile("tests/findings/verdicts/workspace.lua")
 local engines = require "sim.engines"
 local faults = require "sim.nemesis.faults"
 local json = require "hearsay.json"
@@ -14,7 +14,7 @@ local sources = require "sim.nemesis.sources"
 
 local canaries = {}
 
-local expect = desk.expect
+local expect = workspace.expect
 
 --- What canary.lua, canary.c and canary_server.lua notice of each fault.
 canaries.SYMPTOMS = {
@@ -110,7 +110,7 @@ local function has_struck(list, name)
   end)[1] ~= nil
 end
 
--- Each command gets the desk and the case, and returns whether the canary has died.
+-- Each command gets the workspace and the case, and returns whether the canary has died.
 local commands = {}
 
 function commands.test(at, c)
@@ -144,7 +144,8 @@ function commands.shrink(at, c)
   if ran.status == 2 and ran.err:find("it called timer_settime") then
     return true -- as in explore
   elseif ran.status == 1 then
-    expect(at:run(desk.printed(ran)).text:find("the canary has died"), ran, "it is another bug")
+    expect(at:run(workspace.printed(ran)).text:find("the canary has died"), ran,
+      "it is another bug")
     return true
   end
   expect(ran.text:find("Idle faults: " .. c.fault, 1, true), ran, "the idle fault is not named")
@@ -232,7 +233,7 @@ local DRAWN = { "test", "test", "test", "test", "compare", "compare", "shrink", 
 
 --- Draws the case of a seed and tries it. Raises if the simulator makes a mistake. Consecutive
 --- seeds go through the faults.
----@param at table see desk.lua
+---@param at table see workspace.lua
 ---@param seed integer
 ---@param is_quick boolean without WebAssembly and real time
 ---@return string what it tried, and how that ended

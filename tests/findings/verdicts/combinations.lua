@@ -2,20 +2,20 @@
 -- engine. The simulator must find nothing, give a reason if it refuses, and print commands that
 -- repeat their runs.
 
-local desk = dofile("tests/findings/verdicts/desk.lua")
+local workspace = dofile("tests/findings/verdicts/workspace.lua")
 local engines = require "sim.engines"
 local faults = require "sim.nemesis.faults"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local native = dofile("tests/supervisor/native/lab.lua")
 local randoms = require "hearsay.random"
-local saboteurs = dofile("tests/findings/verdicts/saboteurs.lua")
+local faulty_nodes = dofile("tests/findings/verdicts/faulty_nodes.lua")
 local shell = dofile("tests/cli/shell.lua")
 local solutions = dofile("tests/sim/solutions.lua")
 
 local combinations = {}
 
-local expect = desk.expect
+local expect = workspace.expect
 
 -- What a user may bring.
 local FILES = {
@@ -192,7 +192,7 @@ local function expect_nothing_found(ran, results)
   expect(ran.status == 0 or not ran.command:find("--operations", 1, true), ran, "it does not pass")
 end
 
--- Each command gets the desk and the combination.
+-- Each command gets the workspace and the combination.
 local commands = {}
 
 function commands.test(at, c)
@@ -211,7 +211,7 @@ function commands.test(at, c)
   local reported = at:run("./sim report")
   expect(reported.status == 0, reported, "it writes no page")
   if c.engine.is_virtual then
-    local again = at:run(desk.printed(ran))
+    local again = at:run(workspace.printed(ran))
     expect(again.status == ran.status and at:stored("results.json").fingerprint
       == results.fingerprint, again, "it does not repeat " .. ran.command)
   end
@@ -268,12 +268,12 @@ function commands.explore(at, c)
 end
 
 -- Plants a bug, so that explore prints a command. That must pass on the solution itself.
-commands["explore a saboteur"] = function(at, c)
+commands["explore a faulty node"] = function(at, c)
   if c.engine ~= engines.lua then
     return commands.explore(at, c)
   end
-  local path = saboteurs.write(at, { solution = c.solution, victim = "all", deed = "answers twice",
-    request = saboteurs.first_request(c.workload) })
+  local path = faulty_nodes.write(at, { solution = c.solution, victim = "all",
+    mistake = "answers twice", request = faulty_nodes.first_request(c.workload) })
   local ran = attempt(at, join("./sim explore --seeds 30", path, explore_options(c), c.arguments))
   if ran and not ran.out:find("^30 seeds") then -- faults that copy messages excuse it
     at:check_regression_test(ran, path, c.solution.path)
@@ -311,10 +311,10 @@ function commands.challenge(at, c)
 end
 
 local DRAWN = { "test", "test", "test", "test", "test", "explore", "explore", "explore", "replay",
-  "shrink", "watch", "compare", "challenge", "explore a saboteur", "explore and repair" }
+  "shrink", "watch", "compare", "challenge", "explore a faulty node", "explore and repair" }
 
 --- Draws the combination of a seed and tries it. Raises if the simulator makes a mistake.
----@param at table see desk.lua
+---@param at table see workspace.lua
 ---@param seed integer
 ---@param is_quick boolean only Lua scripts in virtual time
 ---@return string what it tried

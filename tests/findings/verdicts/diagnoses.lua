@@ -1,5 +1,5 @@
--- The causes that the simulator can name. The cause of a saboteur or a planted bug is known, so its
--- verdict may name only those that are true of it.
+-- The causes that the simulator can name. The cause of a faulty node or a planted bug is known, so
+-- its verdict may name only those that are true of it.
 
 local lists = require "sim.base.lists"
 
@@ -29,7 +29,7 @@ diagnoses.ALL = {
 }
 
 --- Returns the words of a cause that a verdict names and the program does not have, or nil.
----@param name string of the saboteur or the bug
+---@param name string of the faulty node or the bug
 ---@param record table see sim.Verdict
 ---@return string?
 function diagnoses.false_cause(name, record)

@@ -2,15 +2,15 @@
 --
 --     make combinations [COUNT=300] [SEED=1]
 --     make canaries [COUNT=300] [SEED=1]
---     make saboteurs [COUNT=300] [SEED=1] [ONLY=text]
+--     make test-checkers [COUNT=300] [SEED=1] [ONLY=text]
 --
--- A combination or a canary depends only on its seed. The saboteurs are drawn from all whose names
--- have the text; a large COUNT takes them all. VERBOSE=1 prints a line for each.
+-- A combination or a canary depends only on its seed. The faulty nodes are drawn from all whose
+-- names have the text; a large COUNT takes them all. VERBOSE=1 prints a line for each.
 
 local canaries = dofile("tests/findings/verdicts/canaries.lua")
 local combinations = dofile("tests/findings/verdicts/combinations.lua")
-local desk = dofile("tests/findings/verdicts/desk.lua")
-local saboteurs = dofile("tests/findings/verdicts/saboteurs.lua")
+local workspace = dofile("tests/findings/verdicts/workspace.lua")
+local faulty_nodes = dofile("tests/findings/verdicts/faulty_nodes.lua")
 
 local function setting(name, default)
   local text = os.getenv(name) or ""
@@ -18,9 +18,9 @@ local function setting(name, default)
 end
 
 local COUNT, SEED = tonumber(setting("COUNT", 300)), tonumber(setting("SEED", 1))
-local SHRUNK = tonumber(setting("SHRUNK", 8)) -- one saboteur in so many
+local SHRUNK = tonumber(setting("SHRUNK", 8)) -- one faulty node in so many
 
-local at, passed, failed = desk.open(), 0, 0
+local at, passed, failed = workspace.open(), 0, 0
 
 local function try(name, test, ...)
   local is_done, outcome = pcall(test, at, ...)
@@ -43,8 +43,8 @@ if BY_SEED[arg[1]] then
     try("SEED=" .. seed, BY_SEED[arg[1]].try, seed, false)
   end
 else
-  for i, saboteur in ipairs(saboteurs.draw(COUNT, SEED, setting("ONLY", ""))) do
-    try(saboteurs.name(saboteur), saboteurs.try, saboteur, SEED, (i - 1) % SHRUNK == 0)
+  for i, faulty in ipairs(faulty_nodes.draw(COUNT, SEED, setting("ONLY", ""))) do
+    try(faulty_nodes.name(faulty), faulty_nodes.try, faulty, SEED, (i - 1) % SHRUNK == 0)
   end
 end
 at:close()

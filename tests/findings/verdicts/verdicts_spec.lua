@@ -1,17 +1,17 @@
 -- #full
--- A few of the combinations, canaries and saboteurs. main.lua runs many more.
+-- A few of the combinations, canaries and faulty nodes. main.lua runs many more.
 
 local canaries = dofile("tests/findings/verdicts/canaries.lua")
 local combinations = dofile("tests/findings/verdicts/combinations.lua")
-local desk = dofile("tests/findings/verdicts/desk.lua")
+local workspace = dofile("tests/findings/verdicts/workspace.lua")
 local faults = require "sim.nemesis.faults"
-local saboteurs = dofile("tests/findings/verdicts/saboteurs.lua")
+local faulty_nodes = dofile("tests/findings/verdicts/faulty_nodes.lua")
 
 local FIRST_SEED = 100001 -- beyond those of the long runs
-local COMBINATIONS, SABOTEURS = 20, 20
+local COMBINATIONS, FAULTY_NODES = 20, 20
 
 describe("the verdict", function()
-  local at = desk.open(teardown)
+  local at = workspace.open(teardown)
 
   for seed = FIRST_SEED, FIRST_SEED + COMBINATIONS - 1 do
     it("finds nothing in the combination of seed " .. seed, function()
@@ -25,9 +25,9 @@ describe("the verdict", function()
     end)
   end
 
-  for i, saboteur in ipairs(saboteurs.draw(SABOTEURS, FIRST_SEED, "")) do
-    it("is right about " .. saboteurs.name(saboteur), function()
-      saboteurs.try(at, saboteur, FIRST_SEED, i <= 2)
+  for i, faulty in ipairs(faulty_nodes.draw(FAULTY_NODES, FIRST_SEED, "")) do
+    it("is right about " .. faulty_nodes.name(faulty), function()
+      faulty_nodes.try(at, faulty, FIRST_SEED, i <= 2)
     end)
   end
 end)

@@ -1,7 +1,7 @@
 -- Users keep copies of what a release has shipped, so each module that those require must load.
 
 local policies = require "hearsay.gossip.policies"
-local releases = dofile("tests/promises/releases/release.lua")
+local releases = dofile("tests/compatibility/releases/release.lua")
 local shell = dofile("tests/cli/shell.lua")
 local testing = require "hearsay.testing"
 

@@ -1,7 +1,7 @@
 -- #full
 -- Maelstrom's rules do not apply to a real server.
 
-local desk = dofile("tests/findings/verdicts/desk.lua")
+local desk = dofile("tests/findings/verdicts/workspace.lua")
 local lab = dofile("tests/supervisor/native/lab.lua")
 local lists = require "sim.base.lists"
 

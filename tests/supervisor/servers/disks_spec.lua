@@ -1,7 +1,7 @@
 -- #servers
 -- Real stores on the simulated disk: their known weaknesses, and nothing else.
 
-local desk = dofile("tests/findings/verdicts/desk.lua")
+local desk = dofile("tests/findings/verdicts/workspace.lua")
 
 local POWER = [==[--time-limit 4 --load '[[0.4,0,"add",1],[1.4,0,"add",2],[2.4,0,"add",3]]' ]==]
   .. "--faults power:n0@0.5-0.6,power:n0@1.5-1.6,power:n0@2.5-2.6"

@@ -1,7 +1,7 @@
 -- #slow
 -- A run has the same finding in every command, and is told only a cause that it proves.
 
-local desk = dofile("tests/findings/verdicts/desk.lua")
+local desk = dofile("tests/findings/verdicts/workspace.lua")
 local diagnoses = dofile("tests/findings/verdicts/diagnoses.lua")
 local json = require "hearsay.json"
 local lab = dofile("tests/supervisor/native/lab.lua")

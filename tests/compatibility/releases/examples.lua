@@ -2,7 +2,7 @@
 -- They run with the files that their page shows, and with today's shipped scripts.
 
 local isolation = dofile("tests/cli/isolation.lua")
-local outcomes = dofile("tests/promises/releases/outcomes.lua")
+local outcomes = dofile("tests/compatibility/releases/outcomes.lua")
 local page = dofile("tests/docs/page.lua")
 local shell = dofile("tests/cli/shell.lua")
 

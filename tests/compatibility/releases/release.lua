@@ -20,10 +20,10 @@ function releases.has_history()
     and shell.output("git rev-parse --is-shallow-repository 2>/dev/null") == "false"
 end
 
---- The commits of tests/promises/releases/list, the oldest first.
+--- The commits of tests/compatibility/releases/list, the oldest first.
 function releases.list()
   local commits = {}
-  for _, line in ipairs(shell.lines(shell.read("tests/promises/releases/list"))) do
+  for _, line in ipairs(shell.lines(shell.read("tests/compatibility/releases/list"))) do
     commits[#commits + 1] = line:match("^%w+")
   end
   return commits
@@ -149,9 +149,9 @@ function Release:files(patterns)
     :format(shell.quote(self.tree), patterns)))
 end
 
---- The quoted path of a file in tests/promises/releases/fixtures.
+--- The quoted path of a file in tests/compatibility/releases/fixtures.
 function Release:fixture(name)
-  return shell.quote(self.root .. "/tests/promises/releases/fixtures/" .. name)
+  return shell.quote(self.root .. "/tests/compatibility/releases/fixtures/" .. name)
 end
 
 --- The whole help of a command such as "./sim test". From 0.11.0 on, --help may only point to it.

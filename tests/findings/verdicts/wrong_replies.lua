@@ -1,7 +1,7 @@
 -- Runs in a node, in front of a correct solution, and spoils how it answers one type of request.
--- saboteurs.lua puts the two together.
+-- faulty_nodes.lua puts the two together.
 
-local deed_name, request_type, victim = ... -- victim: a node id, or "all"
+local mistake_name, request_type, victim = ... -- victim: a node id, or "all"
 
 local errors = require "hearsay.errors"
 local json = require "hearsay.json"
@@ -67,38 +67,38 @@ local INVENTIONS = {
   end,
 }
 
--- Each deed gets the solution's handler and the message, and returns as a handler does.
-local deeds = {}
+-- Each mistake gets the solution's handler and the message, and returns as a handler does.
+local mistakes = {}
 
-function deeds.drops(handle, msg)
+function mistakes.drops(handle, msg)
   handle(msg)
 end
 
-function deeds.delays(handle, msg)
+function mistakes.delays(handle, msg)
   node.sleep(LATE)
   return handle(msg)
 end
 
-function deeds.refuses()
+function mistakes.refuses()
   return nil, errors.new("temporarily_unavailable")
 end
 
-deeds["answers twice"] = function(handle, msg)
+mistakes["answers twice"] = function(handle, msg)
   local reply, err = handle(msg)
   node.reply(msg, reply or errors.body(err))
   return reply, err
 end
 
-deeds["does and refuses"] = function(handle, msg)
+mistakes["does and refuses"] = function(handle, msg)
   handle(msg)
   return nil, errors.new("temporarily_unavailable")
 end
 
-function deeds.denies(_, msg)
+function mistakes.denies(_, msg)
   return nil, errors.new(msg.body.type == "cas" and "precondition_failed" or "key_does_not_exist")
 end
 
-function deeds.repeats(handle, msg)
+function mistakes.repeats(handle, msg)
   local first = plain(handle(plain(msg)))
   local list = first and msg.body.type == "read" and first[data_of(first)]
   if json.is_array(list) then
@@ -108,7 +108,7 @@ function deeds.repeats(handle, msg)
   return handle(msg)
 end
 
-function deeds.forgets(handle, msg)
+function mistakes.forgets(handle, msg)
   if msg.body.type ~= "read" then
     return blank(msg.body)
   end
@@ -120,7 +120,7 @@ function deeds.forgets(handle, msg)
   return reply, err
 end
 
-function deeds.invents(handle, msg)
+function mistakes.invents(handle, msg)
   local reply, err = handle(msg)
   reply = plain(reply)
   if reply then
@@ -133,7 +133,7 @@ end
 local older = {} -- by key, the last reply to a read
 
 -- A read gets the answer of the read before it, and a change takes effect after its reply.
-function deeds.lags(handle, msg)
+function mistakes.lags(handle, msg)
   if msg.body.type ~= "read" then
     node.after(LAG, function() handle(msg) end)
     return blank(msg.body)
@@ -147,12 +147,12 @@ function deeds.lags(handle, msg)
   return reply, err
 end
 
--- Clients may see a time-out or a refusal at any time. So these deeds are wrong only if they last.
+-- Clients may see a time-out or a refusal at any time. So these count only if they last.
 local LASTING = { drops = true, delays = true, refuses = true }
 
 -- A poll may be empty, and the next commit replaces one that was forgotten.
-local is_lasting = LASTING[deed_name]
-  or deed_name == "forgets" and (request_type == "poll" or request_type == "commit_offsets")
+local is_lasting = LASTING[mistake_name]
+  or mistake_name == "forgets" and (request_type == "poll" or request_type == "commit_offsets")
 
 local on, count = node.on, 0
 function node.on(message_type, fields, handle)
@@ -166,7 +166,7 @@ function node.on(message_type, fields, handle)
     end
     count = count + 1
     if is_lasting or count % 2 == 0 then
-      return deeds[deed_name](handle, msg)
+      return mistakes[mistake_name](handle, msg)
     end
     return handle(msg)
   end)

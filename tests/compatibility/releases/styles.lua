@@ -6,15 +6,15 @@
 --
 --     make releases UPDATE=1 ONLY="305c153c styles"
 
-local releases = dofile("tests/promises/releases/release.lua")
+local releases = dofile("tests/compatibility/releases/release.lua")
 local shell = dofile("tests/cli/shell.lua")
 
-local OUTCOMES = "tests/promises/releases/styles/outcomes.txt"
+local OUTCOMES = "tests/compatibility/releases/styles/outcomes.txt"
 local IS_UPDATING = (os.getenv("UPDATE") or "") ~= ""
 
 -- Plays all programs on a side. Each line of the result begins with the name of its program.
 local function play(release, side)
-  local folder = shell.quote(release.root .. "/tests/promises/releases/styles")
+  local folder = shell.quote(release.root .. "/tests/compatibility/releases/styles")
   release:output(side, ("cp -R %s/programs/. ."):format(folder))
   return release:output(side, ("./node --lua %s/play.lua $(cd %s/programs && LC_ALL=C ls *.lua)")
     :format(folder, folder))

@@ -4,27 +4,27 @@
 local json = require "hearsay.json"
 local shell = dofile("tests/cli/shell.lua")
 
-local Desk = {}
-Desk.__index = Desk
+local Workspace = {}
+Workspace.__index = Workspace
 
-local desk = {}
+local workspace = {}
 
 -- Words that no screen may have: they are what a slip in formatting looks like.
 local SLIPS = { "traceback", "%f[%w]nil%f[%W]", "%f[%w]nan%f[%W]", "%f[%w]inf%f[%W]", "table: 0x" }
 
 --- Makes the folder. It has the repository's `node`, `challenges` and `tests`.
-function desk.open(teardown)
+function workspace.open(teardown)
   local sh = shell.open(teardown)
   sh:run(('ln -s "$PWD/node" "$PWD/challenges" "$PWD/tests" %s'):format(shell.quote(sh.folder)))
-  return setmetatable({ sh = sh }, Desk)
+  return setmetatable({ sh = sh }, Workspace)
 end
 
-function Desk:close()
+function Workspace:close()
   self.sh:close()
 end
 
 --- Raises unless a condition holds for a command that has run.
-function desk.expect(condition, ran, what)
+function workspace.expect(condition, ran, what)
   if not condition then
     error(("%s:\n  %s\nstatus %d\n%s%s"):format(what, ran.command, ran.status, ran.err,
       ran.out:sub(1, 3000)), 0)
@@ -33,7 +33,7 @@ end
 
 --- Runs a command that begins with ./sim. Returns what shell.lua does, with `command`, and `text`:
 -- the output without its line breaks.
-function Desk:run(command)
+function Workspace:run(command)
   local ran = self.sh:run((command:gsub("^%./sim", function()
     return shell.quote(self.sh.root .. "/sim")
   end)), { cwd = self.sh.folder })
@@ -44,42 +44,42 @@ function Desk:run(command)
     return (row:gsub("^(\n +%d+  )(.-)  ", "%1  "):gsub("^(\n +%d+  )%S.*", "%1"))
   end)
   for _, slip in ipairs(SLIPS) do
-    desk.expect(not text:find(slip), ran, "the output has " .. slip)
+    workspace.expect(not text:find(slip), ran, "the output has " .. slip)
   end
   return ran
 end
 
 --- A file of the last stored run.
-function Desk:stored(name)
+function Workspace:stored(name)
   return json.decode(self.sh:read("store/latest/" .. name), false, true)
 end
 
 --- Removes the stored runs.
-function Desk:clear()
+function Workspace:clear()
   self.sh:run("rm -rf store", { cwd = self.sh.folder })
 end
 
 --- The last `./sim test` that a command has printed.
-function desk.printed(ran)
+function workspace.printed(ran)
   local found
   for command in ran.out:gsub("\\\n +", ""):gmatch("\n +(%./sim test [^\n]*)") do
     found = command
   end
-  desk.expect(found, ran, "it prints no command")
+  workspace.expect(found, ran, "it prints no command")
   return found
 end
 
 --- Checks that the command which `explore` or `shrink` has printed is a regression test: it fails
 -- in the same way, and passes with a right program in place of the wrong one.
-function Desk:check_regression_test(ran, wrong, right)
-  desk.expect(ran.status == 1, ran, "it finds nothing")
-  local command = desk.printed(ran)
+function Workspace:check_regression_test(ran, wrong, right)
+  workspace.expect(ran.status == 1, ran, "it finds nothing")
+  local command = workspace.printed(ran)
   local again = self:run(command)
-  desk.expect(again.status == 1 and ran.out:find(self:stored("run.json").verdict, 1, true), again,
-    "the printed command does not fail in the same way")
+  workspace.expect(again.status == 1 and ran.out:find(self:stored("run.json").verdict, 1, true),
+    again, "the printed command does not fail in the same way")
   local from, to = assert(command:find(wrong, 1, true))
   local fixed = self:run(command:sub(1, from - 1) .. right .. command:sub(to + 1))
-  desk.expect(fixed.status == 0, fixed, "the printed command does not pass without the bug")
+  workspace.expect(fixed.status == 0, fixed, "the printed command does not pass without the bug")
 end
 
-return desk
+return workspace

@@ -9,7 +9,7 @@
 
 local shell = dofile("tests/cli/shell.lua")
 
-local FOLDER = "tests/promises/releases/stored"
+local FOLDER = "tests/compatibility/releases/stored"
 local IS_UPDATING = (os.getenv("UPDATE") or "") ~= ""
 
 local stored = {}
