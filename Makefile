@@ -270,7 +270,7 @@ uninstall: ## remove what install put there
 clean: ## remove everything the build made
 	rm -rf build node sim live hearsay "node challenges"
 
-include scripts/tasks.mk
+include scripts/tasks.mk scripts/old_targets.mk
 
 -include $(wildcard $(SOURCES:%.c=$(BUILD)/%.d) $(SUPERVISOR_OBJECTS:.o=.d) $(BUILD)/tests/*/*.d \
   $(BUILD)/tests/*/*/*.d)

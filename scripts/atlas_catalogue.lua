@@ -1,4 +1,5 @@
--- The rows of `make atlas`: for each challenge the scripts that solve it, the best or usual first.
+-- The rows of `make variant-tables`: for each challenge the scripts that solve it, the best or
+-- usual first.
 --
 -- An entry is
 --

@@ -1,16 +1,19 @@
 # The targets for longer tests, searches, benchmarks, pages and releases. The Makefile includes this
 # file, and has the build. `make help ALL=1` lists all targets.
 #
-# A target that runs tests first gets its packages, and then runs the tests in scripts/isolated.
+# A target that runs tests is called test-NAME. It first gets its packages, and then runs the tests
+# in scripts/isolated.
 
-.PHONY: docs figures test-slow test-times test-c test-lua test-core test-posix test-threads test-checked test-page fuzz \
-  fuzz-programs playground atlas published planted survive survive-long libraries planted-libraries endure \
-  combinations canaries saboteurs typos crash soak hosts reboots twice valgrind test-arm64 test-ext4 \
-  test-native test-suites releases upgrade bench bench-guard bench-steady bench-large dist rockspec cross site \
-  test-site test-dist test-debian test-nats survive-servers maelstrom
+.PHONY: test-slow test-times test-c test-lua test-page test-native test-servers test-suites \
+  test-arm64 test-ext4 test-maelstrom test-published-bugs test-core test-posix test-threads \
+  test-checked test-fuzz playground site test-site docs figures bench bench-guard bench-steady \
+  bench-large variant-tables test-planted-bugs test-raft-libraries test-false-alarms test-recovery \
+  test-mutants test-combinations test-faults test-checkers test-typos test-crashes test-soak test-nats \
+  test-reboots test-multi-host test-compatibility test-upgrade test-determinism test-valgrind dist \
+  rockspec cross test-debian test-dist fuzz-programs
 
 # These store runs, and do not go through scripts/env, which says why this is set.
-test-page published planted planted-libraries typos: export HEARSAY_CHECK_STORE = 1
+test-page test-published-bugs test-typos: export HEARSAY_CHECK_STORE = 1
 
 TIER = slow full
 
@@ -93,44 +96,29 @@ test-ext4: ## compare the simulated disk with a scratch ext4 image, as root (SEE
 	@$(MAKE) -s all
 	@scripts/isolated ./node --lua tests/reference/ext4/main.lua
 
-maelstrom: ## run the solutions under Maelstrom (ONLY=3e; MAELSTROM=path)
+test-maelstrom: ## run the solutions under Maelstrom (ONLY=3e; MAELSTROM=path)
 	@scripts/deps build
 	@$(MAKE) -s all
 	@scripts/isolated ./node --lua tests/reference/maelstrom/main.lua build/maelstrom
 
-published: ## score explore on published bugs of real servers (SEEDS=100; ONLY=text; SHRINK=no; QUICK=1)
+test-published-bugs: ## score explore on published bugs of real servers (SEEDS=100; ONLY=text; SHRINK=no; QUICK=1)
 	@scripts/deps build test
 	@scripts/deps servers
 	@$(MAKE) -s all $(BUILD)/tests/bench/measure
 	@./node --lua tests/findings/published/install.lua
 	@scripts/isolated ./node --lua tests/findings/published/main.lua $(BUILD)
 
-survive-servers: ## explore finds nothing in PostgreSQL, and in Redis with fsync=always (SEEDS=200)
-	@scripts/deps build
-	@scripts/deps servers
-	@$(MAKE) -s all
-	for name in redis postgres; do \
-	  scripts/isolated ./sim explore challenges/servers/$$name.lua --seeds $(or $(SEEDS),200) || exit; done
-
-survive-habits: ## explore finds no failure in a correct service with any of its habits (SEEDS=60)
-	@scripts/deps build
-	@scripts/deps servers
-	@$(MAKE) -s all
-	for habit in plain breaker backoff shed bucket warm ramp cached recycle cron crashonly; do \
-	  scripts/isolated ./sim explore tests/supervisor/servers/services/shop.lua habit=$$habit \
-	  --seeds $(or $(SEEDS),60) || exit; done
-
 test-core: ## run the unit tests and the specs that tests/core.txt lists (for SAN=address,undefined)
 	@scripts/deps build test
 	@$(MAKE) -s all test-programs
 	@scripts/isolated scripts/test $(BUILD) $(TESTS) $(CORE_SPECS)
 
-test-posix: ## run the unit tests and the specs of what calls the system (for POSIX=1)
+test-posix: ## run the unit tests and the specs of code that makes system calls (for POSIX=1)
 	@scripts/deps build test
 	@$(MAKE) -s all test-programs
 	@scripts/isolated scripts/test $(BUILD) $(TESTS) $(POSIX_SPECS)
 
-test-threads: ## run the unit tests and the specs of what has threads (for SAN=thread)
+test-threads: ## run the unit tests and the specs of code with threads (for SAN=thread)
 	@scripts/deps build test
 	@$(MAKE) -s all $(THREADED_TESTS)
 	@scripts/isolated scripts/test $(BUILD) $(THREADED_TESTS) $(THREADED_SPECS)
@@ -141,7 +129,7 @@ test-checked: ## run the unit tests and the specs of C modules with a Lua that c
 
 SECONDS = 60
 
-fuzz: ## feed each parser and the challenges hostile input (SECONDS=60 for each fuzzer; ONLY=text)
+test-fuzz: ## feed each parser and the challenges hostile input (SECONDS=60 for each fuzzer; ONLY=text)
 	@scripts/deps build test ci
 	@$(MAKE) -s CC=clang SAN=fuzzer-no-link,address,undefined fuzz-programs
 	@scripts/isolated scripts/fuzz build/clang-fuzzer-no-link-address-undefined $(SECONDS)
@@ -184,7 +172,7 @@ bench: ## run the benchmarks, each beside its baseline (ONLY=text); 20 minutes
 	@$(MAKE) -s $(BUILD)/tests/bench/disk_logs || true
 	@. scripts/env && unset HEARSAY_CHECK_STORE && scripts/isolated ./node --lua tests/bench/main.lua $(BUILD) "$(ONLY)"
 
-bench-guard: ## count instructions a message, beside the committed figures (UPDATE=1: commit new)
+bench-guard: ## compare the instructions per message with the committed figures (UPDATE=1: commit new)
 	@scripts/deps build
 	@$(MAKE) -s all
 	@scripts/isolated ./node --lua tests/bench/guard.lua $(BUILD) "$(CC)" $(if $(UPDATE),update)
@@ -200,73 +188,81 @@ bench-large: ## flood 100,000 nodes, and check that all get every value; 15 GB a
 	scripts/isolated ./sim test tests/bench/floods/node.lua --node-count 100000 --topology random:4 --latency 10 \
 	  --rate 20 --time-limit 5 --store $(BUILD)/bench/store
 
-atlas: ## run every solution without and with faults, and write the tables of the variants (SEEDS=5; 25 minutes)
+variant-tables: ## run every solution without and with faults, and write the tables of the variants (SEEDS=5; 25 minutes)
 	@scripts/deps build
 	@$(MAKE) -s all
 	@scripts/isolated ./node --lua scripts/atlas.lua "$(SEEDS)" "$(ONLY)"
 
-planted: ## plant known bugs, and see whether explore finds each (SEEDS=1000; ONLY=text; FACTS=without; QUICK=1)
-	@scripts/deps build
+test-planted-bugs: ## explore finds known bugs that we plant (SEEDS=1000; ONLY=text; PROGRAMS=libraries; FACTS=without; QUICK=1)
+	$(if $(filter-out libraries,$(PROGRAMS)),$(error PROGRAMS must be libraries, or empty for our own code))
+	@scripts/deps build $(PROGRAMS)
 	@$(MAKE) -s all
-	@scripts/isolated ./node --lua tests/findings/planted/main.lua
+	@. scripts/env && scripts/isolated ./node --lua tests/findings/planted/main.lua $(PROGRAMS)
 
-libraries: ## build lin-kv nodes on three Raft libraries into build/libraries, and try each
+test-raft-libraries: ## build lin-kv nodes on three Raft libraries into build/libraries, and try each
 	@scripts/deps build
 	@scripts/deps libraries || echo "deps: the adapters that need these are skipped"
 	@$(MAKE) -s all
 	@. scripts/env && scripts/isolated ./node --lua tests/findings/libraries/main.lua
 
-planted-libraries: ## as planted, with the bugs in those nodes
-	@scripts/deps build libraries
-	@$(MAKE) -s all
-	@. scripts/env && scripts/isolated ./node --lua tests/findings/planted/main.lua libraries
-
-survive-long: ## survive with over 20,000 seeds in all: explore must find nothing
-	@$(MAKE) -s survive SEEDS=700
-
-survive: ## explore every right node with the faults it survives (SEEDS=100; TOGETHER=1: all at once)
+# The correct programs are our solutions, or with PROGRAMS=servers PostgreSQL and Redis with
+# fsync=always, or with PROGRAMS=services a small service with each of its usual defences.
+test-false-alarms: ## explore finds nothing in correct programs (SEEDS=100; PROGRAMS=servers or services; TOGETHER=1)
 	@scripts/deps build
 	@$(MAKE) -s all
+ifeq ($(PROGRAMS),)
 	@scripts/isolated ./node --lua tests/sim/survive.lua $(SEEDS)
+else ifeq ($(PROGRAMS),servers)
+	@scripts/deps servers
+	for name in redis postgres; do \
+	  scripts/isolated ./sim explore challenges/servers/$$name.lua --seeds $(or $(SEEDS),200) || exit; done
+else ifeq ($(PROGRAMS),services)
+	@scripts/deps servers
+	for habit in plain breaker backoff shed bucket warm ramp cached recycle cron crashonly; do \
+	  scripts/isolated ./sim explore tests/supervisor/servers/services/shop.lua habit=$$habit \
+	  --seeds $(or $(SEEDS),60) || exit; done
+else
+	$(error PROGRAMS must be servers or services, or empty for our solutions)
+endif
 
-endure: ## disturb loaded clusters, and see each get back to normal (SEEDS=200 FROM=1 ONLY=text)
+test-recovery: ## disturb loaded clusters, and check that each recovers (SEEDS=200 FROM=1 ONLY=text)
 	@scripts/deps build
 	@$(MAKE) -s all
 	@scripts/isolated ./node --lua tests/protocols/recovery/main.lua
 
-mutants: export HEARSAY_BUILD = $(BUILD)
-mutants: export COMPILER = $(CC) -std=c11 $(SYSTEM) -Icore -O1
-mutants: export TEST_LINKER = $(LINK) $(TEST_LINK)
-mutants: export TEST_LIBRARIES = $(LIBRARY) @$(BUILD)/lua-test.libs @$(BUILD)/cmocka.libs $(SYSTEM_LIBS)
-mutants: ## change each condition, assignment, call and bound of the protocols, and see a test fail (ONLY=text AGAIN=1)
+test-mutants: export HEARSAY_BUILD = $(BUILD)
+test-mutants: export COMPILER = $(CC) -std=c11 $(SYSTEM) -Icore -O1
+test-mutants: export TEST_LINKER = $(LINK) $(TEST_LINK)
+test-mutants: export TEST_LIBRARIES = $(LIBRARY) @$(BUILD)/lua-test.libs @$(BUILD)/cmocka.libs $(SYSTEM_LIBS)
+test-mutants: ## change each condition, assignment, call and bound of the protocols, and see a test fail (ONLY=text AGAIN=1)
 	@scripts/deps build test lint
 	@$(MAKE) -s all test-programs
 	@. scripts/env && parser=$$(first_file "share/lua/5.1 share/lua/5.4" luacheck/parser.lua) && \
 	  LUACHECK=$${parser%/luacheck/*} scripts/isolated ./node --lua tests/protocols/mutants/main.lua
 
-combinations: ## correct nodes under any command, fault, network and engine: nothing is found (COUNT=300 SEED=1)
+test-combinations: ## correct nodes pass under any command, fault, network and engine (COUNT=300 SEED=1)
 	@scripts/deps build test
 	@$(MAKE) -s all
 	@. scripts/env && scripts/isolated ./node --lua tests/findings/verdicts/main.lua combinations
 
-canaries: ## a program that only one fault breaks: it dies, or the result calls the fault idle (COUNT=300 SEED=1)
+test-faults: ## each fault takes effect on a canary, or is reported as idle (COUNT=300 SEED=1)
 	@scripts/deps build test
 	@$(MAKE) -s all
 	@. scripts/env && scripts/isolated ./node --lua tests/findings/verdicts/main.lua canaries
 
-saboteurs: ## spoil one kind of reply of each correct node, and see it caught (COUNT=300 SEED=1 ONLY=text)
+test-checkers: ## the checkers catch nodes that get one kind of reply wrong (COUNT=300 SEED=1 ONLY=text)
 	@scripts/deps build test
 	@$(MAKE) -s all
 	@. scripts/env && scripts/isolated ./node --lua tests/findings/verdicts/main.lua saboteurs
 
-typos: ## misspell each name of some scripts, and score how often the screen names the typo
+test-typos: ## misspell each name of some scripts, and score how often the screen names the typo
 	@scripts/deps build
 	@$(MAKE) -s all
 	@scripts/isolated ./node --lua tests/findings/typos/main.lua
 
 ROUNDS = 100
 
-crash: ## kill -9 real nodes under load, and see that they keep what they acknowledged (ROUNDS=100)
+test-crashes: ## kill -9 real nodes under load, and see that they keep what they acknowledged (ROUNDS=100)
 	@scripts/deps build
 	@$(MAKE) -s all
 	@trap '' PIPE; scripts/isolated ./node --lua tests/crash/small_disk.lua
@@ -274,7 +270,7 @@ crash: ## kill -9 real nodes under load, and see that they keep what they acknow
 
 MB = 2000
 
-soak: ## feed gigabytes to a node: all answered, and memory stays the same (MB=2000)
+test-soak: ## feed gigabytes to a node: all answered, and memory stays the same (MB=2000)
 	@scripts/deps build
 	@$(MAKE) -s all
 	@trap '' PIPE; scripts/isolated ./node --lua tests/soak/main.lua $(MB)
@@ -289,35 +285,35 @@ test-nats: ## run the specs of ./live with the servers and libnats of newer Debi
 	@scripts/test-nats --packages $(NATS_SUITES)
 	@scripts/isolated scripts/test-nats $(BUILD) $(NATS_SUITES)
 
-reboots: ## reboot, stop, cut and replace the machines of live clusters: nothing is lost (SECONDS=60 SEED=1)
+test-reboots: ## reboot, stop, cut and replace the machines of live clusters: nothing is lost (SECONDS=60 SEED=1)
 	@scripts/deps build live nodejs
 	@$(MAKE) -s all
 	@. scripts/env && scripts/isolated node tests/live/reboots.mjs $(SECONDS) $(or $(SEED),1)
 
-hosts: ## run the challenges on five hosts with real servers, in namespaces (ONLY=text; 15 minutes)
+test-multi-host: ## run the challenges on five hosts with real servers, in namespaces (ONLY=text; 15 minutes)
 	@scripts/deps build live wasm go
 	@$(MAKE) -s all
 	@. scripts/env && scripts/isolated tests/live/hosts run ./node --lua tests/live/main.lua "$(ONLY)"
 
-releases: ## check that programs and data of earlier releases still work (ONLY=text; QUICK=1; UPDATE=1: record theirs)
+test-compatibility: ## check that programs and data of earlier releases still work (ONLY=text; QUICK=1; UPDATE=1: record theirs)
 	@scripts/deps build
 	@$(MAKE) -s all
 	@. scripts/env && scripts/isolated ./node --lua tests/compatibility/releases/main.lua "$(ONLY)"
 
-upgrade: ## upgrade clusters of the last release node by node, under load (ONLY=pattern; QUICK=1; OLD=its built tree)
+test-upgrade: ## upgrade clusters of the last release node by node, under load (ONLY=pattern; QUICK=1; OLD=its built tree)
 	@scripts/deps build nodejs
 	@$(MAKE) -s all
 	@. scripts/env && old=$(or $(OLD),$$(./node --lua tests/compatibility/upgrade/old_tree.lua)) && \
 	  if [ -n "$$old" ]; then scripts/isolated node tests/compatibility/upgrade/main.mjs "$$old" "$(ONLY)"; \
-	  else echo "error: make upgrade needs the git history, or OLD" >&2; exit 1; fi
+	  else echo "error: make test-upgrade needs the git history, or OLD" >&2; exit 1; fi
 
-twice: ## run the same seeds in other processes, address layouts, threads and builds, and compare
+test-determinism: ## run the same seeds in other processes, address layouts, threads and builds, and compare
 	@scripts/deps build
 	@scripts/deps sources || true
 	@$(MAKE) -s all
 	+@scripts/isolated scripts/twice $(BUILD)
 
-valgrind: ## run a selection of tests, nodes and runs of the simulator under memcheck
+test-valgrind: ## run a selection of tests, nodes and runs of the simulator under memcheck
 	@scripts/deps build test lint
 	@$(MAKE) -s all test-programs
 	@scripts/isolated scripts/valgrind $(BUILD)

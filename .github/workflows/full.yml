@@ -19,7 +19,7 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc git libc6-dev make
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # make releases builds the releases from the history
+          fetch-depth: 0 # make test-compatibility builds the releases from the history
       - run: git config --global --add safe.directory '*'
       - uses: mamba-org/setup-micromamba@v2 # for zig, Consul and lua-language-server
         with:

@@ -27,7 +27,7 @@ jobs:
         run: |
           curl -fsSLO --retry 3 https://github.com/jepsen-io/maelstrom/releases/download/v${{ matrix.version }}/maelstrom.tar.bz2
           tar -xjf maelstrom.tar.bz2
-      - run: make maelstrom MAELSTROM=/opt/maelstrom/maelstrom
+      - run: make test-maelstrom MAELSTROM=/opt/maelstrom/maelstrom
       - if: failure()
         run: tar -czf runs.tar.gz -C build maelstrom # the upload would follow the links in it
       - if: failure()

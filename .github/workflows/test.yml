@@ -11,7 +11,7 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc git libc6-dev make
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # make releases builds the releases from the history
+          fetch-depth: 0 # make test-compatibility builds the releases from the history
       - run: git config --global --add safe.directory '*'
       - uses: mamba-org/setup-micromamba@v2 # for zig, Consul and lua-language-server
         with:
@@ -31,4 +31,4 @@ jobs:
       - run: scripts/deps build test go readers
       - run: make test ONLY=arm64/processor
       - run: make test ONLY=tests/supervisor/native/
-      - run: make survive-servers SEEDS=5
+      - run: make test-false-alarms PROGRAMS=servers SEEDS=5

@@ -79,7 +79,7 @@ describe("in the namespace of the tests,", function()
     assert.matches("needs the network namespace", on_machine("./node --lua " .. unguarded).err)
   end)
 
-  describe("make hosts", function()
+  describe("make test-multi-host", function()
     local ROWS = "./node --lua tests/live/main.lua echo_1"
 
     it("stops at the first command of its set-up that fails", function()
@@ -120,7 +120,7 @@ end)
 it("each target of make that runs tests does so in scripts/isolated", function()
   -- These only build, write or install, or only call another target.
   local OTHERS = " all deps demo lint format check install uninstall clean help hearsay docs "
-    .. "figures playground site dist rockspec test-checked survive-long test-debian "
+    .. "figures playground site dist rockspec test-checked test-debian "
   local rules = shell.read("Makefile") .. shell.read("scripts/tasks.mk")
   local count = 0
   for paragraph in (rules .. "\n"):gmatch("(.-)\n\n") do

@@ -1,5 +1,5 @@
 --- Kills real nodes under load with kill -9, restarts them, and checks that they still have all
--- messages that they acknowledged: make crash ROUNDS=500.
+-- messages that they acknowledged: make test-crashes ROUNDS=500.
 --
 -- In each round ./node runs a script with its logs on disk, and gets requests as fast as it takes
 -- them. The kill comes at any moment: while the node starts, recovers, writes or syncs. The next

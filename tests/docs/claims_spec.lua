@@ -123,6 +123,19 @@ describe("make help", function()
       assert(#line <= 80, line)
     end
   end)
+
+  it("leaves out the old names of targets, each of which runs a target that it lists", function()
+    local listed, count = shell.output("scripts/help --all"), 0
+    local rules = shell.read("scripts/old_targets.mk"):gsub("\n\t@%$%(MAKE%) %-s", "")
+    for old, new in rules:gmatch("\n(%l[%l-]*): (%S+)") do
+      assert.not_matches("make " .. old .. " ", listed, 1, true)
+      assert.matches("make " .. new .. " ", listed, 1, true)
+      count = count + 1
+    end
+    assert.equal(25, count)
+    assert.matches("tests/soak/main.lua 7",
+      shell.output("unset MAKEFLAGS MFLAGS MAKELEVEL; make -n soak MB=7 MAKE=true"), 1, true)
+  end)
 end)
 
 -- Each of these is a page of one claim.
@@ -135,7 +148,7 @@ describe("a claim is found to be false", function()
     ["```sh\nmaelstrom test -w broadcast --bin ./node --tim-limit 5 -- x\n```"] =
       "./sim test has no option --tim-limit",
     ["`make tst`"] = "there is no target tst",
-    ["`make fuzz SECNDS=3`"] = "the Makefile knows no SECNDS",
+    ["`make test-fuzz SECNDS=3`"] = "the Makefile knows no SECNDS",
     ["in core/store/sen.c"] = "there is no file core/store/sen.c",
     ["`./node challenges/gone.lua`"] = "there is no file challenges/gone.lua",
     ["[a](challenges/gone.md)"] = "there is no challenges/gone.md",

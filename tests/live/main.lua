@@ -1,5 +1,6 @@
 --- Runs every challenge, and programs in other languages, on five hosts with three servers of NATS,
--- calm and under faults: make hosts. An argument selects the rows with that text in their names.
+-- calm and under faults: make test-multi-host. An argument selects the rows with that text in their
+-- names.
 --
 --     tests/live/hosts run ./node --lua tests/live/main.lua [TEXT]
 

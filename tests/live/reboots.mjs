@@ -1,5 +1,5 @@
 // Takes durable broadcast (3e) and Raft through random reboots, stops, cuts, replaced machines and
-// restarts of NATS, under load. Nothing that a node has acknowledged may be lost: make reboots.
+// restarts of NATS, under load. Nothing that a node has acknowledged may be lost: make test-reboots.
 //
 //     node tests/live/reboots.mjs [SECONDS [SEED]]
 //
@@ -231,7 +231,7 @@ try {
   console.log("2 passed, 0 failed");
 } catch (error) {
   console.log(`FAIL ${error.message}; the logs are in ${folder}`);
-  console.log(`     make reboots SECONDS=${seconds} SEED=${seed}`);
+  console.log(`     make test-reboots SECONDS=${seconds} SEED=${seed}`);
   status = 1;
 }
 await killAll();

@@ -1,6 +1,6 @@
 -- #slow
 -- A node's memory addresses are the same in every run of a seed, as far as a script can tell.
--- tests/sim/addresses.lua reveals them; make twice also tries another compiler.
+-- tests/sim/addresses.lua reveals them; make test-determinism also tries another compiler.
 
 local bench = dofile("tests/sim/bench.lua")
 local json = require "hearsay.json"

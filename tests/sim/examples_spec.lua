@@ -1,5 +1,5 @@
 -- #slow
--- The services of challenges/examples. `make survive` searches them with their workloads.
+-- The services of challenges/examples. `make test-false-alarms` searches them with their workloads.
 
 local json = require "hearsay.json"
 local shell = dofile("tests/cli/shell.lua")

@@ -1,6 +1,7 @@
 -- #slow
--- Workloads, shipped scripts and their parameters as release 94863cd has them. `make releases` runs
--- the release's own files; this spec covers what its documentation says beyond them.
+-- Workloads, shipped scripts and their parameters as release 94863cd has them. `make
+-- test-compatibility` runs the release's own files; this spec covers what its documentation says
+-- beyond them.
 
 local bench = dofile("tests/sim/bench.lua")
 local testing = require "hearsay.testing"

@@ -1,5 +1,5 @@
 -- #slow
--- The bugs of `make planted` still fit the code, and explore finds a sample of them.
+-- The bugs of `make test-planted-bugs` still fit the code, and explore finds a sample of them.
 
 local json = require "hearsay.json"
 local plant = dofile("tests/findings/planted/plant.lua")

@@ -110,7 +110,8 @@ local EXAMPLES = {
   { name = "lock", but = "", has_disk = true, also = "drift," .. LOW_MEMORY },
 }
 
---- The same for the examples. Only `make survive` takes them, since their workloads are files.
+--- The same for the examples. Only `make test-false-alarms` takes them, since their workloads are
+--- files.
 function solutions.examples(text)
   local found = {}
   for _, example in ipairs(EXAMPLES) do

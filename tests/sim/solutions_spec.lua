@@ -1,5 +1,5 @@
 -- One short run of each correct node, with a partition if it survives one. The slow specs and
--- `make survive` have the many seeds.
+-- `make test-false-alarms` have the many seeds.
 
 local bench = dofile("tests/sim/bench.lua")
 local solutions = dofile("tests/sim/solutions.lua")

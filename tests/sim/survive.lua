@@ -1,7 +1,7 @@
 -- Explores each correct node with the faults that it survives, to show that it is correct and that
--- explore has no false findings: make survive [SEEDS=n] [ONLY=text] [TOGETHER=1]. ONLY selects
--- files by their names; with TOGETHER each run has all faults that its node survives. Prints a
--- table, and for each finding the command that repeats it; the exit status is 1 then.
+-- explore has no false findings: make test-false-alarms [SEEDS=n] [ONLY=text] [TOGETHER=1]. ONLY
+-- selects files by their names; with TOGETHER each run has all faults that its node survives.
+-- Prints a table, and for each finding the command that repeats it; the exit status is 1 then.
 -- MAX_LINE=1024 makes the nodes split their messages at 64 bytes, and fails any longer line.
 -- MAX_INSTRUCTIONS=20000 lowers that limit, so that a small state shows work that grows with it.
 

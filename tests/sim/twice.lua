@@ -1,5 +1,5 @@
 --- Runs a selection of nodes with the same seeds in ways that must make no difference, and compares
--- all that comes of it, to the last byte: make twice.
+-- all that comes of it, to the last byte: make test-determinism.
 --
 --     ./node --lua tests/sim/twice.lua SIM [SIM ..]
 --

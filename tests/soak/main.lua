@@ -1,5 +1,5 @@
--- Feeds gigabytes to one node: make soak MB=2000. Checks that it answers each message in order, and
--- that its memory stops growing after the first twentieth.
+-- Feeds gigabytes to one node: make test-soak MB=2000. Checks that it answers each message in
+-- order, and that its memory stops growing after the first twentieth.
 --
 -- It writes a block of messages and then reads the replies, so queued output does not count as
 -- growth.

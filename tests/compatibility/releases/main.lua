@@ -1,4 +1,5 @@
--- Checks today's build against each release in tests/compatibility/releases/list: `make releases`.
+-- Checks today's build against each release in tests/compatibility/releases/list: `make
+-- test-compatibility`.
 --
 --     ./node --lua tests/compatibility/releases/main.lua [TEXT [COMMIT]]
 --

@@ -1,6 +1,6 @@
 -- How the example commands ended in their own release. A release never changes, so they run once,
--- with `make releases UPDATE=1`, which writes outcomes/COMMIT.tsv. Its columns are the exit status,
--- whether a script raised an error, the place of the example, and the command.
+-- with `make test-compatibility UPDATE=1`, which writes outcomes/COMMIT.tsv. Its columns are the
+-- exit status, whether a script raised an error, the place of the example, and the command.
 
 local shell = dofile("tests/cli/shell.lua")
 

@@ -36,7 +36,7 @@ function releases.build(commit)
   local script = ([[
     set -e
     mkdir -p build/releases
-    exec 9>$tree.lock # `make upgrade` and `make releases` may run side by side
+    exec 9>$tree.lock # `make test-upgrade` and `make test-compatibility` may run side by side
     if command -v flock >/dev/null; then flock 9; fi
     [ ! -e $tree/built ] || exit 0
     rm -rf $tree && mkdir -p $tree/vendor

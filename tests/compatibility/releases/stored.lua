@@ -5,7 +5,8 @@
 --     read    reads that folder with today's build, and returns a sentence about what it compared
 --     lacks   optional: says why the check cannot run
 --
--- `make releases UPDATE=1 ONLY="COMMIT NAME"` keeps that folder as stored/COMMIT-NAME.tar.gz.
+-- `make test-compatibility UPDATE=1 ONLY="COMMIT NAME"` keeps that folder as
+-- stored/COMMIT-NAME.tar.gz.
 
 local shell = dofile("tests/cli/shell.lua")
 

@@ -4,7 +4,7 @@
 -- they did in that release is in styles/outcomes.txt, so the check needs no build of it. After you
 -- add a program, record it with the latest release. The other records stay:
 --
---     make releases UPDATE=1 ONLY="305c153c styles"
+--     make test-compatibility UPDATE=1 ONLY="305c153c styles"
 
 local releases = dofile("tests/compatibility/releases/release.lua")
 local shell = dofile("tests/cli/shell.lua")

@@ -1,4 +1,4 @@
-// Upgrades clusters of the last release to today's build, node by node, under load: make upgrade.
+// Upgrades clusters of the last release to today's build, node by node, under load: make test-upgrade.
 //
 //     node tests/compatibility/upgrade/main.mjs OLD_TREE [PATTERN]
 //

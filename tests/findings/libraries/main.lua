@@ -1,5 +1,5 @@
--- A short run of each adapter whose packages are there: make libraries. It must pass under faults,
--- and fail in the same run with a bug.
+-- A short run of each adapter whose packages are there: make test-raft-libraries. It must pass
+-- under faults, and fail in the same run with a bug.
 
 local lab = dofile("tests/supervisor/native/lab.lua")
 local shell = dofile("tests/cli/shell.lua")

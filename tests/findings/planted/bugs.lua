@@ -11,7 +11,7 @@ local LOG, REPLICATION = "lua/hearsay/raft/log.lua", "lua/hearsay/raft/replicati
 local MACHINE, PEER = "lua/hearsay/raft/machine.lua", "lua/hearsay/raft/peer.lua"
 local LINK, OUTBOX = "lua/hearsay/gossip/link.lua", "lua/hearsay/outbox.lua"
 
--- A thousand seeds do not always find these, so a miss does not fail `make planted`.
+-- A thousand seeds do not always find these, so a miss does not fail `make test-planted-bugs`.
 local HARD = { r01 = true, r05 = true, r20 = true }
 -- These hardly ever reach a client, so only the facts must show them.
 local NEEDS_FACTS = { r02 = true, r04 = true, r14 = true, r23 = true, r24 = true, r25 = true }

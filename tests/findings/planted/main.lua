@@ -1,7 +1,7 @@
 -- Plants known bugs, runs explore with and without the program's facts, and prints what it found:
 --
---     make planted [SEEDS=1000] [ONLY=text] [FACTS=with|without] [OPTIONS=..] [QUICK=1]
---     make planted-libraries [the same]
+--     make test-planted-bugs [SEEDS=1000] [ONLY=text] [FACTS=with|without] [OPTIONS=..] [QUICK=1]
+--     make test-planted-bugs PROGRAMS=libraries [the same]
 --
 -- The budget is in seeds, so the result is the same on every machine. OPTIONS go to explore. Exits
 -- with status 1 if a bug is missed that is not known to be hard, if a program without a bug fails,

@@ -1,5 +1,5 @@
 -- #full
--- A short run of each planted bug. `make planted` checks the same for the runs that fail.
+-- A short run of each planted bug. `make test-planted-bugs` checks the same for the runs that fail.
 
 local lists = require "sim.base.lists"
 local plant = dofile("tests/findings/planted/plant.lua")

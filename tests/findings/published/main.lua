@@ -1,6 +1,6 @@
 -- Runs plain explore on the published bugs of bugs.lua, and prints the cost and the story of each:
 --
---     make published [SEEDS=100] [CONTROL_SEEDS=30] [ONLY=text] [SHRINK=no] [QUICK=1]
+--     make test-published-bugs [SEEDS=100] [CONTROL_SEEDS=30] [ONLY=text] [SHRINK=no] [QUICK=1]
 --
 -- Exits with status 1 if a bug is missed, or a control fails. A miss of a bug with `by_luck` is
 -- only reported. QUICK takes only the bugs that name their style, without shrinking and controls,

@@ -1,4 +1,4 @@
--- Scores how well the screen of `test` names a typo: `make typos`.
+-- Scores how well the screen of `test` names a typo: `make test-typos`.
 --
 --     ./node --lua tests/findings/typos/main.lua [tuned|scored [SIM]]
 --

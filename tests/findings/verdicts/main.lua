@@ -1,7 +1,7 @@
 -- Runs the three seeded tests of verdicts at length:
 --
---     make combinations [COUNT=300] [SEED=1]
---     make canaries [COUNT=300] [SEED=1]
+--     make test-combinations [COUNT=300] [SEED=1]
+--     make test-faults [COUNT=300] [SEED=1]
 --     make test-checkers [COUNT=300] [SEED=1] [ONLY=text]
 --
 -- A combination or a canary depends only on its seed. The faulty nodes are drawn from all whose

@@ -1,5 +1,5 @@
 -- Changes each condition, assignment, call and bound of the protocols in turn, and checks that a
--- test fails: make mutants. tests/README.md has the method.
+-- test fails: make test-mutants. tests/README.md has the method.
 --
 --   ONLY=text   only the subjects or files with that text in their names
 --   AGAIN=1     only the mutants that no test has caught so far

@@ -1,5 +1,5 @@
--- The code that make mutants changes, and the tests that must notice it. Paths are shell patterns.
--- The tests are `specs` (lua_trial.lua) or `programs` (c_trial.lua).
+-- The code that make test-mutants changes, and the tests that must notice it. Paths are shell
+-- patterns. The tests are `specs` (lua_trial.lua) or `programs` (c_trial.lua).
 
 return {
   { name = "link", files = "lua/hearsay/gossip/link.lua lua/hearsay/gossip/link/*.lua "

@@ -1,5 +1,5 @@
--- Disturbs loaded clusters, and checks that each gets back to normal: make endure. tests/README.md
--- says what is checked.
+-- Disturbs loaded clusters, and checks that each gets back to normal: make test-recovery.
+-- tests/README.md says what is checked.
 --
 --   SEEDS=200 FROM=1   the seeds to run. Each takes the next subject
 --   ONLY=text          only the subjects with that text in their names
@@ -53,7 +53,7 @@ local function run(seed)
     lists.append(lines, { "run:     " .. figures(result), "control: " .. figures(control) })
   end
   if problems[1] then
-    table.insert(lines, ("make endure SUBJECT=%s FROM=%d SEEDS=1%s%s"):format(
+    table.insert(lines, ("make test-recovery SUBJECT=%s FROM=%d SEEDS=1%s%s"):format(
       shell.quote(plan.subject.name), seed, repeated("FIRST"), repeated("MAX_INSTRUCTIONS")))
   end
   if problems[1] or setting("VERBOSE") then

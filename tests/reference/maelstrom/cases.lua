@@ -1,4 +1,4 @@
--- The rows of `make maelstrom`, in their order.
+-- The rows of `make test-maelstrom`, in their order.
 
 local catalogue = dofile("scripts/atlas_catalogue.lua")
 local challenges = require "sim.options.challenges"

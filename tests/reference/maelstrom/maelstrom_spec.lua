@@ -1,4 +1,4 @@
--- `make maelstrom`, with a mock in place of Maelstrom.
+-- `make test-maelstrom`, with a mock in place of Maelstrom.
 
 local cases = dofile("tests/reference/maelstrom/cases.lua")
 local challenges = require "sim.options.challenges"
@@ -27,7 +27,7 @@ local HISTORY = [[
 {:type :ok, :f :read, :value [%s], :time 4000000, :process 1, :final? true}]]
 local INVALID = { status = 1, results = RESULTS:format(99, false), history = HISTORY:format("") }
 
-describe("make maelstrom", function()
+describe("make test-maelstrom", function()
   local sh = shell.open(teardown)
   local launcher = sh:path("a release/maelstrom")
 

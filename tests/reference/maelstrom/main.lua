@@ -1,4 +1,4 @@
--- Runs the solutions under the real Maelstrom: make maelstrom
+-- Runs the solutions under the real Maelstrom: make test-maelstrom
 --
 -- The argument is the folder for the runs. MAELSTROM names the launcher, and ONLY one case.
 
@@ -16,7 +16,7 @@ local HOW_TO_GET = [[
 Install Java, gnuplot and Graphviz, and unpack maelstrom.tar.bz2 from
   https://github.com/jepsen-io/maelstrom/releases
 Then add its folder to the PATH, or run
-  make maelstrom MAELSTROM=/path/to/maelstrom/maelstrom]]
+  make test-maelstrom MAELSTROM=/path/to/maelstrom/maelstrom]]
 
 ---@param message string
 local function refuse(message)

@@ -1,6 +1,6 @@
 -- #servers
 -- Small services on Redis: correct ones with unusual habits, and some with one mistake.
--- `make survive-habits` searches the correct ones.
+-- `make test-false-alarms PROGRAMS=services` searches the correct ones.
 
 local arguments = require "sim.cli.arguments"
 local schedule = require "sim.explore.schedule"

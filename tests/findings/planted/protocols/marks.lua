@@ -1,5 +1,6 @@
--- Lets a planted bug say which message it has mishandled, so that `make planted` can look for that
--- message in the story. The marks are measures, which neither the search nor a story looks at.
+-- Lets a planted bug say which message it has mishandled, so that `make test-planted-bugs` can look
+-- for that message in the story. The marks are measures, which neither the search nor a story looks
+-- at.
 
 local node = require "hearsay"
 

@@ -1,6 +1,6 @@
 -- #slow
--- What the return of a node costs, and how soon gossip is back to normal. `make endure` tries far
--- more such cases.
+-- What the return of a node costs, and how soon gossip is back to normal. `make test-recovery`
+-- tries far more such cases.
 
 local testing = require "hearsay.testing"
 
