@@ -209,4 +209,28 @@ function Carriers:find(value, origin)
   return events and found, got
 end
 
+--- Finds the first dropped message that mentions a value and continues the exchange which `arrival`
+--- began: it is between the same two nodes, and has another type. In gossip that announces a value
+--- and then fetches it, that message is the request or its answer.
+---@param value integer
+---@param arrival sim.Carrier a message that mentions the value, and that was delivered
+---@return sim.Carrier?
+function Carriers:dropped_follow_up(value, arrival)
+  local digits, is_delivered = ("%d"):format(value), {}
+  for _, line in ipairs(self.lines) do
+    is_delivered[line.id] = is_delivered[line.id] or not line.is_send
+  end
+  for _, line in ipairs(self.lines) do
+    local is_same_pair = line.src == arrival.src and line.dest == arrival.dest
+      or line.src == arrival.dest and line.dest == arrival.src
+    local quote = is_same_pair and not is_delivered[line.id] and self.dropped[tonumber(line.id)]
+      and self:time_of(line) >= arrival.received_us and self:quote(line, digits)
+    local message = quote and self:decode(line, value, quote)
+    if message and message.kind ~= arrival.kind and message.certainty == SURE then
+      return message
+    end
+  end
+  return nil
+end
+
 return carriers

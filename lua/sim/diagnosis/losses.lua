@@ -263,6 +263,15 @@ function causes.way(run, lost)
   return ways[lost]
 end
 
+--- Finds a dropped message that followed the first mention of a lost value at a node.
+---@param run sim.Run
+---@param lost table an entry of `worst-lost`, see sim.checkers.set_full
+---@param arrival sim.Carrier the first message to that node which mentions the value
+---@return sim.Carrier?
+function causes.dropped_follow_up(run, lost, arrival)
+  return journal_of(run):dropped_follow_up(lost.element, arrival)
+end
+
 -- Why a value came late: the last message with it was lost, and the next one took long.
 local function tell_gap(run, last, arrival)
   return last and (": %s had sent it at %s, %s, and then nobody did for %.1f s"):format(last.src,

@@ -24,6 +24,7 @@ local terminal = require "cli.terminal"
 local loss_timeline = {}
 
 local TIME = 10 -- columns
+local TYPE = 30 -- columns that the type of a message may take
 
 ---@type table<sim.DropReason, string>
 local DROPPED_BY = { partition = "the partition", ["network-loss"] = "the network",
@@ -34,6 +35,15 @@ local DROPPED_BY = { partition = "the partition", ["network-loss"] = "the networ
 local function ordinal(n)
   local suffix = n % 100 // 10 ~= 1 and ({ "st", "nd", "rd" })[n % 10] or "th"
   return format.whole(n) .. suffix
+end
+
+-- Describes the arrival of a message that has the number of the value. The journal cannot show
+-- whether that message delivers the value or only announces it, so the text names its type.
+---@param message sim.Carrier
+---@return string
+local function describe_arrival(message)
+  return ('%s gets "%s" from %s, which mentions it'):format(message.dest,
+    format.cut(format.clean(message.kind), TYPE), message.src)
 end
 
 -- Says what became of the messages that one node sent. None of them arrived.
@@ -82,7 +92,7 @@ local function add_tries(run, way, all, add)
   local tries = lists.filter(all, function(message) return message.src == last.src end)
   local received = way.got[last.src]
   if type(received) == "table" then
-    add(received.received_us, "%s gets it from %s", last.src, received.src)
+    add(received.received_us, "%s", describe_arrival(received))
   end
   add_fault(run, last, add)
   if dropping_fault(run, tries[1]) ~= dropping_fault(run, last) then
@@ -100,6 +110,19 @@ local function add_tries(run, way, all, add)
   if other[1] then
     add(other[#other].sent_us, "%s also sends it to %s; %s", other[#other].src, last.dest,
       fate_of({ other[#other] }))
+  end
+end
+
+-- Adds the dropped message, if any, with which two nodes continued their exchange about the value.
+---@param run sim.Run
+---@param lost table an entry of `worst-lost`, see sim.checkers.set_full
+---@param arrival sim.Carrier the first message to a node that mentions the value
+---@param add sim.AddLossEvent
+local function add_follow_up(run, lost, arrival, add)
+  local message = losses.dropped_follow_up(run, lost, arrival)
+  if message then
+    add(message.sent_us, '%s sends "%s" to %s, which mentions it; %s', message.src,
+      format.cut(format.clean(message.kind), TYPE), message.dest, fate_of({ message }))
   end
 end
 
@@ -134,12 +157,14 @@ local function add_way(run, lost, way, add)
     holders[tries[#tries].src] = tries[#tries].sent_us
   elseif way.dead_end then
     local last = way.dead_end.arrival
-    add(last.received_us, "%s gets it from %s, but never sends it to %s", last.dest, last.src,
+    add(last.received_us, "%s, but never sends it to %s", describe_arrival(last),
       way.dead_end.skipped)
+    add_follow_up(run, lost, last, add)
     holders[last.dest] = last.received_us
   end
   if arrival then
-    add(arrival.received_us, "%s gets a message with it from %s", read.node, arrival.src)
+    add(arrival.received_us, "%s", describe_arrival(arrival))
+    add_follow_up(run, lost, arrival, add)
     holders = { [read.node] = arrival.received_us }
   elseif not tries[1] then
     holders[read.node] = known_us
