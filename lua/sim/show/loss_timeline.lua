@@ -222,8 +222,8 @@ function loss_timeline.of(run, lost)
     ending = add_way(run, lost, way, add)
   end
   local op = lists.find(run.history, function(of) return of.invoke_index == read.index end)
-  add(read.time // 1000, "%s read at %s does not have it", op and op.final and "the final" or "a",
-    read.node)
+  add(read.time // 1000, "%s read at %s does not have it%s", op and op.final and "the final" or "a",
+    read.node, seen and "" or "; no read ever showed it")
   join_first_send(events, events[1], known.node)
   events = lists.filter(events, function(event) return event.time_us < math.huge end)
   table.sort(events, function(a, b)
