@@ -82,9 +82,10 @@ function explanation.of(run, decision)
     built.cause = ("%s The traceback is in %s/node-logs/%s.log"):format(built.cause, run.store,
       known.incident.node)
   end
+  local is_late = finding.first(decision.findings, "late", "late recovery") ~= nil
   for _, rows in ipairs(verdicts.blocks(run, decision)) do
     local timeline = not built.timeline and is_lost_value(rows[1])
-      and loss_timeline.of(run, rows[1].case)
+      and loss_timeline.of(run, rows[1].case, is_late)
     if timeline and (not known or timeline.has_drop) then -- a drop is a cause of its own
       built.timeline = timeline
     elseif not (known and follows_from(rows[1], known)) then

@@ -86,9 +86,10 @@ end
 ---@param run sim.Run
 ---@param way sim.LossWay
 ---@param all sim.Carrier[] none of these arrived
+---@param is_late boolean? the value arrives if the run waits longer
 ---@param add sim.AddLossEvent
-local function add_tries(run, way, all, add)
-  local last = all[#all]
+local function add_tries(run, way, all, is_late, add)
+  local last, comes_again = all[#all], way.arrival or is_late
   local tries = lists.filter(all, function(message) return message.src == last.src end)
   local received = way.got[last.src]
   if type(received) == "table" then
@@ -101,10 +102,10 @@ local function add_tries(run, way, all, add)
   if tries[2] then
     add(tries[1].sent_us, "%s sends it to %s", last.src, last.dest)
     add(last.sent_us, "%s sends it for the %s %stime; %s", last.src, ordinal(#tries),
-      way.arrival and "" or "and last ", fate_of(tries))
+      comes_again and "" or "and last ", fate_of(tries))
   else
     add(last.sent_us, "%s sends it to %s%s; %s", last.src, last.dest,
-      way.arrival and "" or ", only once", fate_of(tries))
+      comes_again and "" or ", only once", fate_of(tries))
   end
   local other = lists.filter(all, function(message) return message.src ~= last.src end)
   if other[1] then
@@ -146,19 +147,20 @@ end
 ---@param run sim.Run
 ---@param lost table
 ---@param way sim.LossWay
+---@param is_late boolean? the value arrives if the run waits longer
 ---@param add sim.AddLossEvent
 ---@return string?
-local function add_way(run, lost, way, add)
+local function add_way(run, lost, way, is_late, add)
   local read, known_us = lost["last-absent"], lost.known.time // 1000
   local arrival, tries = way.arrival, way.tries
   local holders = { [way.origin] = known_us } -- nodes whose end matters, with the time since when
   if tries[1] then
-    add_tries(run, way, tries, add)
+    add_tries(run, way, tries, is_late, add)
     holders[tries[#tries].src] = tries[#tries].sent_us
   elseif way.dead_end then
     local last = way.dead_end.arrival
-    add(last.received_us, "%s, but never sends it to %s", describe_arrival(last),
-      way.dead_end.skipped)
+    add(last.received_us, is_late and "%s, but does not send it to %s in time"
+      or "%s, but never sends it to %s", describe_arrival(last), way.dead_end.skipped)
     add_follow_up(run, lost, last, add)
     holders[last.dest] = last.received_us
   end
@@ -177,9 +179,10 @@ local function add_way(run, lost, way, add)
   if arrival then
     return arrival.received_us * 1000 > read.time and "reached " .. read.node .. " too late" or nil
   elseif way.is_unsent or tries[1] and tries[1].dest ~= read.node then
-    return "was never sent to " .. read.node
+    return (is_late and "was not sent to %s in time" or "was never sent to %s"):format(read.node)
   end
-  return tries[1] and "never reached " .. read.node
+  return tries[1] and (is_late and "did not reach %s in time" or "never reached %s")
+    :format(read.node)
 end
 
 -- Joins the acknowledgement with the first message, if one node did both at the same time.
@@ -200,8 +203,9 @@ end
 --- Returns the timeline of a lost value. It is plain data, so it can cross threads.
 ---@param run sim.Run
 ---@param lost table an entry of `worst-lost`, see sim.checkers.set_full
+---@param is_late boolean? the value arrives if the run waits longer
 ---@return sim.LossTimeline
-function loss_timeline.of(run, lost)
+function loss_timeline.of(run, lost, is_late)
   local known, seen, read = lost.known, lost["last-present"], lost["last-absent"]
   local events, order = {}, {}
   ---@type sim.AddLossEvent
@@ -219,7 +223,7 @@ function loss_timeline.of(run, lost)
   if (run.results.spread or {}).untraced and (way.arrival or way.tries[1] or way.dead_end) then
     add_stops(run, read.node, known.time // 1000, add) -- some other number only equals the value
   else
-    ending = add_way(run, lost, way, add)
+    ending = add_way(run, lost, way, is_late, add)
   end
   local op = lists.find(run.history, function(of) return of.invoke_index == read.index end)
   add(read.time // 1000, "%s read at %s does not have it%s", op and op.final and "the final" or "a",
