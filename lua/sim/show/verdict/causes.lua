@@ -69,4 +69,15 @@ function causes.find(run, decision)
   return script_error(run, decision) or disconnected_graph(run, decision)
 end
 
+--- Returns the start of the headline if a run has lost or wrong data, and its nodes have refused
+--- each other's messages for lack of a handler or a field. Such a refusal may also be harmless, so
+--- unlike a known cause it hides no other evidence.
+---@param decision sim.Decision
+---@return string?
+function causes.refused_messages(decision)
+  local refusal = finding.first(decision.findings, "no handler", "bad field")
+  return finding.first({ finding.symptom(decision.cause) }, "history", "diverged") and refusal
+    and refusal.evidence.summary
+end
+
 return causes
