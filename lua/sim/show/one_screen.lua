@@ -37,6 +37,10 @@ local MESSAGE_ROWS = 5 -- of the breakdown of messages, beside the breakdown of 
 local MIN_CUT_ROWS = 2
 local EMPTY_ROWS = 3
 
+-- The words with which the hint about --verbose names omitted evidence, by its severity.
+local NAMES = { error = "more evidence", warning = "warnings", limit = "warnings",
+  remark = "notes" }
+
 -- The ranks of the parts.
 local CAUSE, KEY_FIGURES, BREAKDOWN, WARNING, REMARK, DETAIL, EXTRA = 1, 2, 3, 4, 5, 6, 7
 
@@ -98,17 +102,17 @@ local function figure_parts(page, run, explained)
   local results, is_over = run.results, misses_limit(run)
   local do_figures_matter = run.decision.mark == "VALID" or is_over and run.decision.valid == true
   local parts = { part_of(page, do_figures_matter and KEY_FIGURES or DETAIL,
-    function(part) key_figures.add(part, run) end, is_over and "missed limits" or nil) }
+    function(part) key_figures.add(part, run) end, is_over and "the missed limits" or nil) }
   for _, lines in ipairs(explanation.breakdowns(explained, results.spread, page,
     explained.is_too_slow and MESSAGE_ROWS or nil)) do
     table.insert(parts, spaced(part_of(page, BREAKDOWN, function(part) part:add(lines) end,
-      "a breakdown")))
+      "why a limit was missed")))
   end
   return lists.append(parts, {
     spaced(part_of(page, REMARK, function(part) add_faults_and_errors(part, run) end)),
     spaced(part_of(page, DETAIL, function(part) measures.add_table(part, results.measures) end,
       "metrics")),
-    spaced(part_of(page, DETAIL, function(part) groups.add(part, results.groups) end, "groups")) })
+    spaced(part_of(page, DETAIL, function(part) groups.add(part, results.groups) end, "the figures of each group")) })
 end
 
 ---@param block sim.EvidenceBlock
@@ -137,7 +141,7 @@ local function evidence_parts(page, run, explained, more)
     lists.append(parts, { part.lines[1] and part or nil })
   end
   if explained.timeline then
-    add(CAUSE, "a timeline", function(part)
+    add(CAUSE, "how a value was lost", function(part)
       part:add(loss_timeline.lines(explained.timeline, page, width))
     end)
   end
@@ -148,12 +152,12 @@ local function evidence_parts(page, run, explained, more)
       block.texts = { block.texts[1], block.texts[#block.texts] }
     end
     add(rank_of(block, needs_evidence and not parts[1]),
-      block.severity ~= "figure" and block.label:gsub("^%u%f[%l]", string.lower) or nil,
+      NAMES[block.severity],
       function(part) part:add(explanation.block(block, page, width)) end)
   end
-  add(WARNING, "the stack", function(part) part:add(more.stack or {}) end)
+  add(WARNING, "the stack trace", function(part) part:add(more.stack or {}) end)
   if more.for_maelstrom then
-    add(WARNING, "a note on Maelstrom", function(part)
+    add(WARNING, "notes", function(part)
       add_note(part, "Note", { more.for_maelstrom.note })
       if more.for_maelstrom.command then
         part:command("Run it under Maelstrom:", more.for_maelstrom.command)
@@ -161,7 +165,7 @@ local function evidence_parts(page, run, explained, more)
     end)
   end
   for _, note in ipairs(lists.append({ run.opts.program.caveat }, run.favours or {})) do
-    add(WARNING, "a note", function(part) add_note(part, "Note", { note }) end)
+    add(WARNING, "notes", function(part) add_note(part, "Note", { note }) end)
   end
   if run.results.converged and run.decision.mark == "VALID" then
     add(EXTRA, nil, function(part)
@@ -242,9 +246,9 @@ local function hint_at(omitted, width)
   for named = #omitted, 1, -1 do
     local names = table.move(omitted, 1, named, 1, {})
     if named < #omitted then
-      table.insert(names, ("%d more"):format(#omitted - named))
+      table.insert(names, "more")
     end
-    local hint = ("Add --verbose to see: %s."):format(format.join(names, " and "))
+    local hint = ("Add --verbose to see %s."):format(format.join(names, " and "))
     if format.columns(hint) <= width then
       return hint
     end
