@@ -182,13 +182,31 @@ local function remark_on(row)
   return nil
 end
 
+-- Shortens the name of a type in its middle, since a request and its reply differ only at the end.
+---@param name string printable text
+---@param width integer the columns that the name may take
+---@return string
+local function shorten_type(name, width)
+  if format.columns(name) <= width then
+    return name
+  end
+  local ending = ""
+  for _, code in utf8.codes(name) do
+    ending = ending .. utf8.char(code)
+    while format.columns(ending) > (width - 2) // 2 do
+      ending = ending:sub(utf8.offset(ending, 2))
+    end
+  end
+  return format.cut(name, width - format.columns(ending)) .. ending
+end
+
 ---@param row table an entry of `message-types`
 ---@return string
 local function label_of(row)
   if not row.type then
     return "other types"
   end
-  return row.type == "" and "(no type)" or format.cut(format.clean(row.type), LABEL)
+  return row.type == "" and "(no type)" or shorten_type(format.clean(row.type), LABEL)
 end
 
 ---@param types table[] the entries of `message-types` that have shares
@@ -314,8 +332,9 @@ end
 
 ---@param built sim.BreakdownTable?
 ---@param style sim.BreakdownStyle
+---@param shorten fun(label: string, width: integer): string cuts a label that is too wide
 ---@return string[]
-local function lines_of(built, style)
+local function lines_of(built, style, shorten)
   local lines, width = {}, math.min(style.width or WIDTH, WIDTH) - MARGINS
   if not built then
     return lines
@@ -333,7 +352,7 @@ local function lines_of(built, style)
       .. terminal.paint(style, "dim", cells(layout.headings))
   end
   for _, row in ipairs(built.rows) do
-    local line = format.pad(format.cut("  " .. row.label, layout.label), layout.label)
+    local line = format.pad("  " .. shorten(row.label, layout.label - 2), layout.label)
       .. cells(row.cells) .. (row.remark and (" "):rep(GAPS.wide) .. row.remark or "")
     table.insert(lines, format.cut(line, width))
   end
@@ -350,7 +369,7 @@ end
 ---@param style sim.BreakdownStyle
 ---@return string[]
 function breakdown.time(spread, style)
-  return lines_of(breakdown.time_table(spread), style)
+  return lines_of(breakdown.time_table(spread), style, format.cut)
 end
 
 --- The lines of where the messages go. There may be none.
@@ -361,10 +380,10 @@ end
 function breakdown.messages(spread, style, max_rows)
   max_rows = max_rows or MAX_ROWS
   local max_types = max_rows - 1
-  local lines = lines_of(breakdown.message_table(spread, max_types), style)
+  local lines = lines_of(breakdown.message_table(spread, max_types), style, shorten_type)
   while #lines > max_rows and max_types > 2 do
     max_types = max_types - 1
-    lines = lines_of(breakdown.message_table(spread, max_types), style)
+    lines = lines_of(breakdown.message_table(spread, max_types), style, shorten_type)
   end
   return lines
 end
