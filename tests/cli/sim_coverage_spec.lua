@@ -85,7 +85,8 @@ describe("what was tried", function()
   it("names every idle fault, and marks its windows", function()
     local ran = sim("test challenges/echo_1.lua --time-limit 2 --adversary delay --no-report "
       .. "--faults partition:n1@0-1")
-    assert.matches("Idle faults 2, first: partition: no effect.* Also idle: delay", ran.text)
+    assert.matches("Idle faults 2, starting with partition: no effect.* Also without effect: delay",
+      ran.text)
     assert.matches("n1 | n2 n3 n4 n5 (no effect)", ran.text, 1, true)
   end)
 

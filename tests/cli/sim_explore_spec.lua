@@ -48,7 +48,8 @@ describe("./sim explore", function()
       .. ".* gets broadcast %d+: ok\n.* sends flood {value=%d+} to n%d, which is lost\n"
       .. ".* Lost: value ",
       ran.out)
-    assert.matches("This run needs partition: .* Maelstrom could%sproduce%sthis%srun.", ran.out)
+    assert.matches("The partition fault causes this failure: .* This%scan%salso%shappen%sunder"
+      .. "%sMaelstrom.", ran.out)
     assert.equal(1, test(ran.out:match("%./sim test [^\n]+")).workload["lost-count"])
     assert.equal(1, select(2, ran.out:gsub("%./sim test ", "")))
   end)
