@@ -26,6 +26,21 @@ local function text(render, spread)
   return table.concat(render(spread, {}), "\n")
 end
 
+describe("long names of types", function()
+  it("stay distinct if they differ only at their ends", function()
+    for _, name in ipairs({ "broadcast_batch", ("very_long_"):rep(4), ("é"):rep(40) }) do
+      local rows = lists.map({ name, name .. "_ok" }, function(type)
+        return { type = type, sent = 10000, new = 2000, resent = 2000, ["sent-back"] = 1000,
+          duplicate = 2000, ["without-values"] = 2000, undelivered = 1000 }
+      end)
+      local lines = breakdown.messages({ ["message-types"] = rows }, {})
+      assert.not_equal(lines[2], lines[3])
+      assert.matches("^  %S+%.%.%S*_ok ", lines[3])
+      assert.is_true(utf8.len(lines[3]) <= 78)
+    end
+  end)
+end)
+
 describe("the time of a value", function()
   local function slowest_under(fault)
     return spread_of("echoes.lua", SHORT .. " --faults " .. fault)["time-breakdown"].slowest

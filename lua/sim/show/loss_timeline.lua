@@ -42,7 +42,7 @@ end
 ---@param message sim.Carrier
 ---@return string
 local function describe_arrival(message)
-  return ('%s gets "%s" from %s, which mentions it'):format(message.dest,
+  return ('%s gets "%s" about it from %s'):format(message.dest,
     format.cut(format.clean(message.kind), TYPE), message.src)
 end
 
@@ -122,7 +122,7 @@ end
 local function add_follow_up(run, lost, arrival, add)
   local message = losses.dropped_follow_up(run, lost, arrival)
   if message then
-    add(message.sent_us, '%s sends "%s" to %s, which mentions it; %s', message.src,
+    add(message.sent_us, '%s sends "%s" about it to %s; %s', message.src,
       format.cut(format.clean(message.kind), TYPE), message.dest, fate_of({ message }))
   end
 end

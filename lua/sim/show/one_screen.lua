@@ -112,7 +112,8 @@ local function figure_parts(page, run, explained)
     spaced(part_of(page, REMARK, function(part) add_faults_and_errors(part, run) end)),
     spaced(part_of(page, DETAIL, function(part) measures.add_table(part, results.measures) end,
       "metrics")),
-    spaced(part_of(page, DETAIL, function(part) groups.add(part, results.groups) end, "the figures of each group")) })
+    spaced(part_of(page, DETAIL, function(part) groups.add(part, results.groups) end,
+      "the figures of each group")) })
 end
 
 ---@param block sim.EvidenceBlock
