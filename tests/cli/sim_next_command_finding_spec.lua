@@ -149,6 +149,7 @@ local CASES = {
     "node.on_init(function() node.after(8, function() values:add(-1) end) end)"), TWO .. G_SET },
   { "contradiction", echo(""), ONE .. "-w contradicts.lua" },
   { "misnamed", echo(""), ONE .. "-w misnamed.lua" },
+  { "census failed", echo(""), ONE .. "-w census.lua" },
   { "other program", shell.read("challenges/broadcast_3c.lua") .. "print('edited')",
     "broadcast_3c.lua policy=push " .. TWO, file = "broadcast_3c.lua" },
   { "different graphs", WITH_GRAPH, "--node-count 7", graph = "math.random(#ids)" },
@@ -188,6 +189,8 @@ describe("the next command", function()
   sh:run("chmod +x " .. sh:write("mine.sh",
     ("#!/bin/sh\nexec %s/node %s\n"):format(sh.root, sh:path("mine.lua"))))
   sh:write("misnamed.lua", WORKLOAD:format('require("sim.checkers.unique_ids").check'))
+  sh:write("census.lua", WORKLOAD:format('function() return { ["valid?"] = true } end, census = '
+    .. '{ every = 1, request = { type = "echo", echo = 1 }, measure = function() error("x") end }'))
   sh:write("contradicts.lua",
     WORKLOAD:format('function() return { ["valid?"] = true, errors = { "wrong" } } end'))
 

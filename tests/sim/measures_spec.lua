@@ -148,5 +148,6 @@ describe("measures", function()
     local run = bench.valid(ECHO, "--time-limit 2" .. workload([[
       census = { every = 1, request = { type = "who" }, measure = function() error("oh") end }]]))
     assert.matches("its function measure failed.*oh", run.warnings[1].text)
+    assert.same({ "DOUBT", "census failed" }, { run.decision.mark, run.decision.cause.code })
   end)
 end)

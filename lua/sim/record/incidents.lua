@@ -25,6 +25,7 @@ local warnings = require "sim.base.warnings"
 ---| "second reply"
 ---| "unknown request" # of a type that a service does not know
 ---| "degraded" # nodes do worse than without the faults, or decay; see sim.run.recovery
+---| "census failed" # the `measure` of a workload's census raised an error
 ---| "limit" # of the simulator or the machine, see sim.diagnosis.our_limits
 
 ---@class (exact) sim.Incident
@@ -38,7 +39,7 @@ local warnings = require "sim.base.warnings"
 ---@field advice string? a further row
 ---@field excerpt string[]? further rows, with the script's line
 ---@field rule string? of a broken fact, as in sim.Problem
----@field name string? of a limit
+---@field name string? replaces the label of its kind; for a limit, it names that limit
 ---@field excuses sim.Excuses? of a limit
 ---@field needs_no_fault true? the nodes are degraded without any fault too
 
@@ -56,7 +57,7 @@ incidents.LABELS = {
   ["malformed reply"] = "malformed replies", ["second reply"] = "second replies",
   ["unknown request"] = "unknown requests", ["degraded"] = "degraded", ["limit"] = "limit",
   ["different commits"] = "different commits", ["data race"] = "data races",
-  ["disconnected graph"] = "disconnected graph",
+  ["disconnected graph"] = "disconnected graph", ["census failed"] = "census failed",
 }
 
 local text, integer = schema.text, schema.integer

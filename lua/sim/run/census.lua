@@ -3,6 +3,7 @@
 
 local format = require "sim.base.format"
 local topology_setup = require "sim.run.topology_setup"
+local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local requests = require "sim.run.requests"
@@ -150,8 +151,9 @@ function census.start(run)
       local is_done, found = pcall(given.measure, replies, moment)
       if not is_done then
         is_over = true
-        return warnings.add(run.warnings, "census", run.workload, moment.time_us,
-          "its function measure failed, which ends the census: " .. tostring(found))
+        return incidents.add(run, { kind = "census failed", name = "census", node = run.workload,
+          time = moment.time_us * 1000, summary = "the workload's census raised an error",
+          text = "its function measure failed, which ends the census: " .. tostring(found) })
       end
       record(run, by_name, found, began_us)
       world:after(math.max(0, given.every - (world:now_us() - began_us) / 1e6), take)

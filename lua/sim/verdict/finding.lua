@@ -30,6 +30,7 @@ local lists = require "sim.base.lists"
 ---| "too little"
 ---| "no final read"
 ---| "misnamed"
+---| "census failed"
 ---| "contradiction"
 ---| "other program"
 ---| "different graphs"
@@ -136,6 +137,7 @@ finding.CODES = {
   entry("no final read", "gap", "no final read succeeded"),
   entry("contradiction", "gap", "your checker says valid, and also reports an error"),
   entry("misnamed", "gap", "your workload reuses a checker that needs other operations or fields"),
+  entry("census failed", "gap", "the `measure` of your workload's census raised an error"),
   entry("other program", "gap", "an old parameter ran another program in place of your script"),
   entry("different graphs", "violation", "two nodes disagree on a link of the script's graph"),
   entry("graph fails", "violation", "a script's graph file runs in the simulator, but not on a "

@@ -54,6 +54,7 @@ local MAELSTROM = {
   ["no final read"] = "DOUBT",
   ["misnamed"] = "DOUBT",
   ["contradiction"] = "DOUBT",
+  ["census failed"] = "DOUBT",
   ["other program"] = "DOUBT",
   ["different graphs"] = "DOUBT",
   ["graph fails"] = "DOUBT",

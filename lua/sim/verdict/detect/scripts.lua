@@ -5,7 +5,8 @@ local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 local refusals = require "sim.diagnosis.refusals"
 
-local KINDS = lists.append(lists.append({ "data race" }, refusals.KINDS), fidelity.KINDS)
+local KINDS = lists.append(lists.append({ "data race", "census failed" }, refusals.KINDS),
+  fidelity.KINDS)
 
 ---@param run sim.Run
 ---@param report sim.Report
