@@ -32,7 +32,8 @@ describe("a node whose final read lacks values", function()
     local results = at:stored("results.json")
     results.defects = nil
     at.sh:write("store/latest/results.json", json.encode(results))
-    assert.matches("^! WARNING.*the same verdict, and lacks the defects", at:run("./sim check").out)
+    assert.matches("^! WARNING.*the same verdict, but does not list the bugs",
+      at:run("./sim check").out)
     assert.equal(0, at:run("./sim report").status)
   end)
 

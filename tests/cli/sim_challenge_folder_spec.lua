@@ -68,14 +68,15 @@ describe("./sim challenge in a folder", function()
       local ran = sim("script", "challenge 1 . --seeds 1")
       assert.equal(0, ran.status, ran.out .. ran.err)
       assert.matches("program: ./.venv/bin/python ./echo.py", ran.out, 1, true)
-      assert.not_matches("without the project's environment", ran.err)
+      assert.not_matches("without the project's Python environment", ran.err)
     end)
 
     it("tells of that Python if the user names the script", function()
       project("named")
       sh:write("named/echo.py", "import runpy\nrunpy.run_module('mine', run_name='__main__')\n")
       local err = sim("named", "challenge 1 echo.py --seeds 1").err
-      local words = assert(err:match("without the project's environment; .- as ([^\n]*)"), err)
+      local words = assert(err:match("without the project's Python environment; .- as ([^\n]*)"),
+      err)
       assert.equal(0, sh:run(("%s/sim challenge 1 %s --seeds 1"):format(sh.root, words),
         { cwd = sh:path("named") }).status)
     end)
@@ -95,11 +96,12 @@ describe("./sim challenge in a folder", function()
       table.insert(judged, result.name .. " " .. result.program)
     end
     assert.same({ "1 ./echo.lua", "3a ./first/main.lua", "3b ./kafka/main.lua" }, judged)
-    assert.matches("guessing that ./first/main.lua is for 3a: the maelstrom test line in "
+    assert.matches("guessing that ./first/main.lua is for 3a: the maelstrom test command in "
       .. "./first/run.sh names none", ran.err)
-    assert.matches("kafka/main.lua is for 3b, by the maelstrom test line in ./README.md", ran.err)
-    assert.matches("no maelstrom test line is about ./echo.lua, so guessing from its name",
-      ran.err)
+    assert.matches("kafka/main.lua is for 3b, according to the maelstrom test command in "
+      .. "./README.md", ran.err)
+    assert.matches("found no maelstrom test command for ./echo.lua, so guessing the challenge from "
+      .. "its name", ran.err)
     assert.is_nil(sh:read("lines/ran") or sh:read("lines/first/ran"))
   end)
 
@@ -115,7 +117,7 @@ describe("./sim challenge in a folder", function()
         return { type = "txn_ok", txn = msg.body.txn }
       end)]=])
     local ran = sim("doubt", "challenge 6a --seeds 1")
-    assert.matches("6x_datomic/main.lua, so guessing from its name", ran.err)
+    assert.matches("6x_datomic/main.lua, so guessing the challenge from its name", ran.err)
   end)
 
   it("refuses a folder without a program", function()
@@ -149,8 +151,8 @@ describe("./sim challenge in a folder", function()
         return { type = "generate_ok", id = node.id .. " " .. count % 5000 }
       end)]])
     local ran = sim("late", "challenge . --seeds 1")
-    assert.matches("2  Unique ids in ./unique_ids.lua: passes at a tenth of the load (provisional)",
-      ran.err, 1, true)
+    assert.matches("2  Unique ids in ./unique_ids.lua: passes at a tenth of the challenge's rate "
+      .. "(provisional)", ran.err, 1, true)
     assert.equal(1, ran.status)
     assert.matches("0 of 1 seed passed.*%-%-challenge 2 %-%-seed 1\n", ran.out)
   end)

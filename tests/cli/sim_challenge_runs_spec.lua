@@ -108,7 +108,7 @@ describe("the runs of a challenge", function()
   end)
 
   it("tell a doubt of the light run", function()
-    assert.matches("! 6b [^\n]*tenth of the load[^\n]*nodes differ",
+    assert.matches("! 6b [^\n]*tenth of the challenge's rate[^\n]*nodes differ",
       sim("challenge 6b challenges/txn_6a.lua --seeds 1").err)
   end)
 

@@ -215,7 +215,7 @@ describe("./sim challenge", function()
     local ran = challenge("all repo --seeds 1")
     assert.equal(1, ran.status)
     assert.matches("^ ✔ 1  Echo\n +program: ./repo/ch1/main.lua\n.* ✘ 3a .*main.lua:1: .* ✔ 3b .*"
-      .. "\n2 of 3 passed.\nNo program is named after 2, 3c, ", ran.out)
+      .. "\n2 of 3 passed.\nFound no program for 2, 3c, ", ran.out)
     ran = challenge("3c repo")
     assert.equal(254, ran.status)
     assert.matches("named after challenge 3c. Choose one:\n  ./sim challenge 3a ./repo/broadcast/a/"

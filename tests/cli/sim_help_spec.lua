@@ -122,6 +122,13 @@ describe("help", function()
     end
   end)
 
+  it("names only the usual faults among the common options", function()
+    local brief = hearsay("test --help").out:gsub("%s+", " ")
+    assert.matches("kill, pause, loss or duplicate; hearsay help faults lists them all", brief)
+    assert.not_matches("zero-tail", brief, 1, true)
+    assert.matches("zero-tail", hearsay("help test").out, 1, true)
+  end)
+
   it("has the options that --help leaves out, which says so", function()
     for _, name in ipairs(require("sim.commands").names) do
       local brief = hearsay(name .. " --help").out

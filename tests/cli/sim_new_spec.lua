@@ -31,7 +31,7 @@ describe("./sim new", function()
     assert.equal(0,
       sh:run("diff -r challenges/examples/adapters " .. sh:path("raft")).status)
     assert.equal(0, new("caspaxos").status)
-    assert.matches("caspaxos.lua exists, and stays as it is", new("caspaxos").err, 1, true)
+    assert.matches("caspaxos.lua already exists", new("caspaxos").err, 1, true)
   end)
 
   it("lets plain busted run a spec, whatever it has written #slow", function()
@@ -156,7 +156,7 @@ describe("./sim new", function()
   end)
 
   for arguments, expected in pairs {
-    ["3"] = { 254, "3 can be 3a, 3b, 3c, 3d, 3e" },
+    ["3"] = { 254, "3 is ambiguous; it can be 3a, 3b, 3c, 3d, 3e" },
     ["workload"] = { 254, 'there is no challenge or variant "workload"' },
     ["7z"] = { 254, 'there is no challenge or variant "7z"' },
     ["1 a.lua b.lua"] = { 254, 'unexpected word "b.lua"' },

@@ -30,7 +30,7 @@ describe("a policy of one's own", function()
 
   it("passes 3c as `new policy` writes it, and is never overwritten", function()
     assert.equal(0, sim(assert(written.out:match("challenge 3c %S+")) .. " --seeds 3").status)
-    assert.matches("my_policy.lua exists", sim("new policy").err)
+    assert.matches("my_policy.lua already exists", sim("new policy").err)
     sh:write("taken_node.lua", "mine")
     assert.equal(255, sim("new policy taken.lua").status)
     assert.same({ "mine" }, { sh:read("taken_node.lua"), (sh:read("taken.lua")) })

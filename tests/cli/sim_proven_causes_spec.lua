@@ -158,7 +158,7 @@ describe("challenge", function()
     local line = "1 challenges/echo_1.lua --for 0.001 --threads 1"
     local result = select(2, outcome("challenge", line)).challenges[1]
     assert.same({ 3, 7 }, { result["seed-count"], result["skipped-count"] })
-    assert.matches("The time ended before 7 more seeds", sim("challenge " .. line).text)
+    assert.matches("Time ran out with 7 seeds left", sim("challenge " .. line).text)
   end)
 end)
 

@@ -40,8 +40,8 @@ describe("./sim replay", function()
       .. shell.quote(sh:path("store"))).out)
     for pattern, expected in pairs({
       ["  client %d+ asks n%d: %l+"] = results.stats.count,
-      ["  client %d+ has ok: %l+"] = results.stats["ok-count"],
-      ["  client %d+ has info: %l+"] = results.stats["info-count"],
+      ["  client %d+ gets ok: %l+"] = results.stats["ok-count"],
+      ["  client %d+ gets info: %l+"] = results.stats["info-count"],
       ["  n%d +%-[>x] n%d +flood +{"] = results.net.servers["send-count"],
       ["  n%d +%-> n%d +flood +{"] = results.net.servers["recv-count"],
       ["  n%d +<%- n%d +flood +{"] = results.net.servers["recv-count"],

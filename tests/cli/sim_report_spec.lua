@@ -51,7 +51,7 @@ describe("a stored run", function()
     os.execute(("mkdir %s && ln -s .. %s"):format(quote(sh:path("x")), quote(sh:path("x/store"))))
     local options = { cwd = sh:path("x") }
     assert.equal("store/latest/report.html\n", sh:run(sh.root .. "/sim report", options).out)
-    assert.matches("^INVALID: .*\nresults.json has the same\n$",
+    assert.matches("^INVALID: .*\nresults.json has the same results\n$",
       sh:run(sh.root .. "/sim check", options).out)
   end)
 
@@ -84,7 +84,8 @@ describe("a stored run", function()
   it("is judged by its files, as they are now", function()
     sh:run("./sim test challenges/echo_1.lua --rate 20 --time-limit 2 --store " .. sh:path("echo"))
     local check = "./sim check " .. sh:path("echo/latest")
-    assert.same({ out = "VALID: every echo came back as it was sent\nresults.json has the same\n",
+    assert.same({ out = "VALID: every echo came back as it was sent\n"
+      .. "results.json has the same results\n",
       err = "", status = 0 }, sh:run(check))
     local text = sh:read("echo/latest/history.jsonl")
     sh:write("echo/latest/history.jsonl", (text:gsub('"result":"Please', '"result":"please', 1)))

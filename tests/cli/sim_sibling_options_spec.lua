@@ -41,8 +41,8 @@ describe("an option without effect gets a warning, and the command works:", func
       .. "no --nemesis",
     ["replay " .. ECHO .. " --topology line"] = "--topology has no effect: the workload is echo, "
       .. "not broadcast",
-    ["test " .. ECHO .. " --nodes a --node-count 1"] = "--nodes has no effect: --node-count names "
-      .. "the nodes",
+    ["test " .. ECHO .. " --nodes a --node-count 1"] = "--nodes has no effect: --node-count takes "
+      .. "precedence",
     ["test " .. ECHO .. " --nodes 3"] = "--nodes 3 names one node; for 3 nodes use --node-count 3",
     ["challenge --json --seed 2"] = "--json and --seed have no effect: without a name, challenge "
       .. "only lists the challenges",

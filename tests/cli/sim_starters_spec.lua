@@ -40,7 +40,7 @@ describe("a starter", function()
   it("is never written over a file, or for a solution", function()
     sh:write("mine_3b.py", "mine")
     local command = shell.quote(sh.root .. "/sim") .. " new 3b --lang python"
-    assert.matches("mine_3b.py exists", sh:run(command, { cwd = sh.folder }).err)
+    assert.matches("mine_3b.py already exists", sh:run(command, { cwd = sh.folder }).err)
     assert.equal("mine", sh:read("mine_3b.py"))
     assert.equal(254, sh:run(command .. " --solution", { cwd = sh.folder }).status)
   end)
@@ -160,7 +160,7 @@ describe("a starter in Lua whose TODOs are done as they are worded", function()
       local sim, file = shell.quote(sh.root .. "/sim"), "mine_" .. name .. ".lua"
       sh:run(("%s new %s %s"):format(sim, name, file), { cwd = sh.folder })
       local is_harder = name:find("^3[de]$") or name:find("^[56][bc]$") or name:find("^txn")
-      assert.equal(is_harder ~= nil, sh:read(file):find("TODO, after those in the code") ~= nil)
+      assert.equal(is_harder ~= nil, sh:read(file):find("TODO, once the code below is done") ~= nil)
       local text = sh:read(file):match("\nlocal .*")
       for i = 1, #edits, 2 do
         local edited, count = text:gsub(edits[i], edits[i + 1], 1)

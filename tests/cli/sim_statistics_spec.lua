@@ -87,7 +87,7 @@ describe("./sim compare", function()
     assert.is_true(rows["--mix 50%:share=0"].stats.figures.reached.mean
       < rows["--mix 20%:share=0"].stats.figures.reached.mean)
     assert.equal(0, rows["--mix 50%:share=0"].stats.groups[2].figures.sent.max)
-    assert.matches("Change by %-%-mix.*Groups\n", (compare(arguments)))
+    assert.matches("Effect of %-%-mix.*Groups\n", (compare(arguments)))
   end)
 
   -- Runs compare on an echo node that runs `on_init` with the parameter `x`.
@@ -104,7 +104,7 @@ describe("./sim compare", function()
   local NOISY = 'node.measure("delay", math.random(100) + x)'
 
   it("pairs the seeds of two rows, also after a merge", function()
-    local exact = "Change by %-%-mix.-%+4 %S+ 0 %*"
+    local exact = "Effect of %-%-mix.-%+4 %S+ 0 %*"
     assert.matches(exact, compare_echo(NOISY, "--mix 40%:x=10 --seeds 6"))
     sh:write("a.json", compare_echo(NOISY, "--mix 40%:x=10 --seeds 3 --json"))
     sh:write("b.json", compare_echo(NOISY, "--mix 40%:x=10 --seeds 3 --seed 4 --json"))
@@ -127,7 +127,7 @@ describe("./sim compare", function()
 
   it("takes no rounding error for a difference, or for a broken limit", function()
     local tenths = 'for _ = 1, x + 2 do node.measure("period", 0.1) end'
-    assert.matches("Change by %-%-mix.- 0 %S+ 0\n", compare_echo(tenths, "--mix 40%:x=3 --seeds 3"))
+    assert.matches("Effect of %-%-mix.- 0 %S+ 0\n", compare_echo(tenths, "--mix 40%:x=3 --seeds 3"))
     assert.not_matches("over", compare_echo(tenths, "x=0,1 --limits period=0.1"))
   end)
 end)

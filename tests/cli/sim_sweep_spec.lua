@@ -104,7 +104,7 @@ describe("./sim compare", function()
         return { type = "echo_ok", echo = p.peers:find(",") and m.body.echo }
       end)]]) .. " --time-limit 1 "
     for _, word in ipairs({ "peers=a,b", "peers=1,2" }) do
-      assert.matches(word .. " is swept.* %-%- " .. word .. "\n$",
+      assert.matches(word .. " is read as a list.* %-%- " .. word .. "\n$",
         sh:run("./sim compare " .. script .. word).err)
     end
     assert.equal(0, select(2, compare(script .. "-- peers=a,b")))

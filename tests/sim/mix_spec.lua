@@ -92,8 +92,8 @@ describe("--mix", function()
 
   for text, why in pairs({
     ["delay=1"] = "expected nodes and what they run",
-    ["20:delay=1"] = "a share has a sign",
-    ["60%:delay=1;60%:delay=2"] = "the shares add up to 120%",
+    ["20:delay=1"] = "a percentage needs a percent sign",
+    ["60%:delay=1;60%:delay=2"] = "the percentages add up to 120%",
     ["n1:delay=1;n1:delay=2"] = "n1 is in two groups",
     ["10,20%:delay=1"] = "only compare takes several",
     ["20%:missing.lua"] = "missing.lua",

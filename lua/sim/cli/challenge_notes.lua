@@ -4,10 +4,10 @@
 local challenges = require "sim.options.challenges"
 
 local LOCAL_READS = "that a read returns only the node's own copy, without asking other nodes"
-local PARTITIONS = "no value is lost or doubled in a run with partitions of up to 15 s. The limits "
-  .. "do not apply there"
-local COMMITS = "each node lists the load's commits before the final polls, and both end with the "
-  .. "same messages"
+local PARTITIONS = "no value is lost or duplicated in a run with partitions of up to 15 s. The "
+  .. "limits do not apply to that run"
+local COMMITS = "before the final polls, each node lists the offsets that clients have committed, "
+  .. "and both nodes end with the same messages"
 local REPLICAS = "both nodes end with the same data, and the writes of two transactions do not "
   .. "interleave"
 local LIN_KV = "The nodes may keep their data in [the service `lin-kv`](#the-service-lin-kv)."
@@ -21,8 +21,8 @@ local NOTES = {
   ["3e"] = { also = PARTITIONS, unchecked = LOCAL_READS },
   ["4"] = { unchecked = "that the nodes are stateless and keep the count in [`seq-kv`](#seq-kv); "
     .. "and that the sum is right within a few seconds, since the final reads come after 10 s" },
-  ["5a"] = { also = "a listed offset was committed, and the node lists the load's commits before "
-    .. "the final polls" },
+  ["5a"] = { also = "every listed offset was committed, and before the final polls the node "
+    .. "lists the offsets that clients have committed" },
   ["5b"] = { advice = LIN_KV, also = COMMITS },
   ["5c"] = { advice = LIN_KV, also = COMMITS,
     unchecked = "that you improve on 5b in messages, failed `cas` requests, latency and "
@@ -45,11 +45,12 @@ return function(name)
   local limits = task.limits
   if limits then
     table.insert(paragraphs, ("**Limits:** fewer than %d messages between nodes per operation, a "
-      .. "median latency below %d ms, and a max below %d ms."):format(limits.servers,
+      .. "median latency below %d ms, and a maximum below %d ms."):format(limits.servers,
       limits.median, limits.most))
   end
   if notes.also then
-    table.insert(paragraphs, ("**Also checked, with the mark `!`:** %s."):format(notes.also))
+    table.insert(paragraphs,
+      ("**Also checked (a failure is only a warning):** %s."):format(notes.also))
   end
   if notes.unchecked then
     table.insert(paragraphs, ("**Not checked:** %s."):format(notes.unchecked))

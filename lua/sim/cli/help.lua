@@ -28,9 +28,10 @@ function help.command(name)
     .. (topic and ("\nThe manual: %s help %s\n"):format(program.sim, topic) or "")
 end
 
--- An option with only the first sentence of its help.
+-- An option with its brief help, or else the first sentence of its help.
 local function shortened(option)
-  return setmetatable({ help = option.help:match("^(.-%l)%. ") }, { __index = option })
+  return setmetatable({ help = option.brief or option.help:match("^(.-%l)%. ") },
+    { __index = option })
 end
 
 --- The text of `./sim COMMAND --help`. If the command has many options, it shows the common ones.

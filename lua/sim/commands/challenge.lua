@@ -36,23 +36,24 @@ local challenge = {
   usage = { "[NAME [PROGRAM] [OPTIONS] [-- ARGUMENTS]]", "PROGRAM [OPTIONS] [-- ARGUMENTS]" },
   about = {
     "Runs a challenge with the options of its page at https://fly.io/dist-sys, and compares your "
-      .. "figures with its limits, with our solution and with published ones. NAME is 3d, or 3 for "
+      .. "results with its limits, with Hearsay's solution and with the best public solution. "
+      .. "NAME is a challenge such as 3d, or 3 for "
       .. "3a to 3e, or a workload such as lin-kv, or all for every challenge that the program "
       .. "handles. PROGRAM may be a repository. Each challenge then uses the program from the "
       .. "repository's maelstrom test command, or else the program named after the challenge. NAME "
       .. "is all by default, and PROGRAM the current folder.",
-    "Each challenge gets at least three seeds; a slow one gets at least one. More seeds follow "
-      .. "until the time limit of --for is reached. "
+    "Each challenge runs with at least three random seeds, or with one if it is slow. More seeds "
+      .. "follow until the time limit of --for is reached. "
       .. "Every seed must pass. Ctrl-C prints the results so far. A pass is "
-      .. "marked with ! if many operations failed, if the nodes differ in the end, or if a run has "
-      .. "a warning or a bug that Maelstrom overlooks.",
+      .. "marked with ! if many operations failed, if the nodes end with different data, or if a "
+      .. "run has a warning or a bug that Maelstrom overlooks.",
     "Without a name it lists the challenges, and the program that you last tried with each.",
   },
   examples = {
     { "do I pass 3d?", "challenge 3d mine.lua" },
     { "all broadcast challenges, in Python", "challenge 3 mine.py" },
     { "a whole repository", "challenge ." },
-    { "its program for 3c", "challenge 3c" },
+    { "the program for 3c in the current folder", "challenge 3c" },
   },
   operand = { name = "NAME", values = { "all", table.unpack(names) } },
   options = {
@@ -67,7 +68,7 @@ local challenge = {
     { name = "for", takes = "S", parse = kinds.seconds, key = "duration",
       shown = "60, or no limit with --seeds",
       help = "Stop after this many seconds, but always finish the minimum number of seeds" },
-    { name = "threads", takes = "N", parse = kinds.integer(1, 1024), shown = "one a processor",
+    { name = "threads", takes = "N", parse = kinds.integer(1, 1024), shown = "one per processor",
       help = "Threads that run the tests" },
     { name = "build", help = "First build the project in the folder, for example with make" },
     { name = "real-time", help = "Run the program as processes in real time" },
@@ -133,9 +134,9 @@ local function list()
   end
   io.stdout:write((([[
 
-To run one:                        SIM challenge 3d mine.lua
-To find its program here:          SIM challenge 3d
-To judge all that are in a folder: SIM challenge .
+To run a challenge:              SIM challenge 3d mine.lua
+To find its program here:        SIM challenge 3d
+To run all programs in a folder: SIM challenge .
 ]]):gsub("SIM", function() return program.sim end)))
   return 0
 end

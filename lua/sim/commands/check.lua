@@ -19,30 +19,30 @@ local verdicts = require "sim.show.verdict"
 local workloads = require "sim.workloads"
 
 local check = {
-  summary = "judge a stored run again, or a history of Maelstrom or Jepsen",
+  summary = "check a stored run again, or a Maelstrom or Jepsen history",
   usage = { "[DIR]", "FILE [OPTIONS]" },
   about = {
-    "Judges a run again from its files in DIR (default: store/latest), and compares the "
+    "Checks a run again from its files in DIR (default: store/latest), and compares the "
       .. "verdict with results.json. It also takes histories that you have edited, that another "
-      .. "program wrote, or that an older version judged.",
+      .. "program wrote, or that an older version checked.",
     "FILE holds only a history: Maelstrom's or Jepsen's, in EDN or JSON, or Hearsay's "
       .. "history.jsonl. DIR may also be the folder of a Maelstrom or Jepsen run.",
   },
   examples = {
     { "the last run", "check" },
     { "an older one", "check store/broadcast/20261121T150131" },
-    { "a history of Jepsen", "check history.edn --consistency-models serializable" },
+    { "a Jepsen history", "check history.edn --consistency-models serializable" },
   },
   operand = { name = "DIR" },
   options = {
     { name = "workload", short = "w", takes = "NAME", values = workloads.names,
-      load = workloads.load, shown = "what its operations show",
+      load = workloads.load, shown = "inferred from the operations",
       help = "The workload of the history in FILE" },
     { name = "consistency-models", takes = "LIST", values = models.names, many = true,
       shown = "those of the run, or strict-serializable", help = "Consistency of transactions" },
     { name = "strict", help = "Also fail for bugs that Maelstrom's checker overlooks" },
   },
-  status = "0 valid, 1 invalid, 2 too little to judge, 254 bad options, 255 could not read it",
+  status = "0 valid, 1 invalid, 2 unknown (no verdict), 254 bad options, 255 could not read it",
 }
 
 -- Whether the stored results have only values that the new ones have too. Those of an earlier
@@ -64,10 +64,10 @@ local function compare(stored, judged)
   if stored["valid?"] ~= judged["valid?"] then
     return "differs: it has " .. (marks.word(stored["valid?"]) or "no verdict")
   elseif judged.defects and not stored.defects then
-    return "has the same verdict, and lacks the defects"
+    return "has the same verdict, but does not list the bugs above"
   end
-  return agrees(stored, json.decode(results.encode(judged), true, true)) and "has the same"
-    or "differs in details: it has the same verdict"
+  return agrees(stored, json.decode(results.encode(judged), true, true))
+    and "has the same results" or "differs in details, but has the same verdict"
 end
 
 local function open(opts)

@@ -40,8 +40,8 @@ local compare = {
     "Runs each script with each --topology, first without faults and then with partitions. "
       .. "--nemesis and --faults choose other faults. You can repeat --bin, and give --topology a "
       .. "list. "
-      .. "Prints a table, the cheapest script first. With several seeds it shows the worst of each "
-      .. "figure, and also the means with their 95% confidence intervals.",
+      .. "Prints a table, with the fewest messages first. With several seeds it shows the worst "
+      .. "value of each figure, and also the means with their 95% confidence intervals.",
     "Give a parameter a range or a list to get a row for each value, or for each combination of "
       .. "values. You can also sweep --node-count, --rate, --latency, --loss and the percentage in "
       .. "--mix. With --mix, an extra row shows the unmixed cluster. With --challenge or --limits "
@@ -57,40 +57,40 @@ local compare = {
       .. "--challenge 3e" },
     { "a hundred runs of each", "compare challenges/broadcast_3c.lua challenges/broadcast_3d.lua "
       .. "--seeds 100" },
-    { "what loss does, with error bars", "compare challenges/broadcast_3c.lua --loss 0,5,20% "
-      .. "--latency 50 --seeds 10 --page loss.html" },
+    { "the effect of message loss, with error bars", "compare challenges/broadcast_3c.lua "
+      .. "--loss 0,5,20% --latency 50 --seeds 10 --page loss.html" },
   },
   takes_run = true, takes_several = true, swept = { "mix", table.unpack(plan.SWEPT) },
   first_value = plan.first_value, adds_faults = true,
   options = {
     { name = "seeds", takes = "N", parse = kinds.integer(1, 1000000), default = 1,
       is_neutral = true, help = "Number of seeds for each run, from --seed up" },
-    { name = "threads", takes = "N", parse = kinds.integer(1, 1024), shown = "one a processor",
+    { name = "threads", takes = "N", parse = kinds.integer(1, 1024), shown = "one per processor",
       is_neutral = true, help = "Threads that run the tests" },
     { name = "steps", takes = "N", parse = kinds.integer(2, 1000), default = 12,
       is_neutral = true, help = "Number of values in a range such as window=0.1..3" },
     { name = "challenge", takes = "NAME", shown = "none",
       values = challenges.option.values,
-      help = "Judge by the runs and the limits of a challenge" },
+      help = "Use the options and the limits of a challenge" },
     { name = "limits", key = "bounds", takes = "LIST", parse = limits.kind, shown = "none",
       is_neutral = true,
-      help = "Limits such as messages=20,reached=99%. You can limit your own metrics, and "
-        .. table.concat(figures.names, ", ") },
+      help = "Limits such as messages=20,reached=99%. They can apply to "
+        .. table.concat(figures.names, ", ") .. ", and your own metrics" },
     { name = "cost", takes = "FIGURE", values = figures.names, parse = kinds.any_text,
       shown = "messages, or bytes with --payload", is_neutral = true,
       help = "The figure or metric to minimise" },
     { name = "csv", is_neutral = true, help = "Print the table as CSV" },
     { name = "wide", is_neutral = true,
-      help = "In a terminal: add the delivery figures, and those under faults. With --csv: add the "
-        .. "delivery figures, the settings and the groups" },
+      help = "In a terminal: add delivery times and the results under faults. With --csv: add "
+        .. "delivery times, the swept values and the groups of --mix" },
     { name = "json", is_neutral = true, help = "Print the results as JSON and nothing else" },
     { name = "page", takes = "FILE", shown = "none", is_neutral = true,
-      help = "Also write a page with plots: each figure against the parameter, and cost against "
-        .. "latency" },
+      help = "Also write an HTML page that plots each figure against the parameter, and cost "
+        .. "against latency" },
     { name = "merge", is_neutral = true, help = "Combine the --json files of several machines" },
   },
-  status = "0 all valid, or with limits one within them, 1 not so, 2 interrupted or cannot judge, "
-    .. "254 bad options, 255 could not run",
+  status = "0 all rows are valid (with limits: some row meets them), 1 otherwise, 2 interrupted or "
+    .. "no verdict, 254 bad options, 255 could not run",
 }
 
 --- The tables as text, for rows as --json writes them.
@@ -257,7 +257,8 @@ local function why_unknown(rows, goal)
       end
       say("warning: " .. why)
     elseif not figure.measure and lists.contains(names, figure.name) then
-      say(("%s is our figure; write %s:mean for your metric"):format(figure.name, figure.name))
+      say(("%s is a built-in figure; write %s:mean for your metric"):format(figure.name,
+        figure.name))
     end
   end
 end
@@ -286,16 +287,17 @@ local function conclusion(best, opts, rows, width)
       .. (has_mattered and " --topology " .. kinds.quote(row.topology) or ""))
   end
   local doubt = best.overlaps and not best.unused_topology and ("It is not clearly cheaper than "
-    .. "%s: the interval of the difference includes 0. More --seeds may tell them apart.\n"):format(
-    format.list(best.overlaps, 3, name_of, ", or "))
+    .. "%s: the difference is within the 95%% confidence interval. More --seeds may tell them "
+    .. "apart."):format(format.list(best.overlaps, 3, name_of, ", or "))
   return ("\nThe cheapest within the limits, on %s: %s\n%s"):format(
     opts.merge and "all seeds" or format.count(opts.seeds, "seed"),
-    names and names[best] or name_of(best), doubt or "")
+    names and names[best] or name_of(best),
+    doubt and table.concat(format.wrap(doubt, width or math.huge), "\n") .. "\n" or "")
 end
 
 function compare.main(opts)
   if opts.merge and opts.page then
-    return nil, "--page shows runs; it does not go with --merge", failure.BAD_OPTIONS
+    return nil, "--page cannot be combined with --merge", failure.BAD_OPTIONS
   end
   local goal = goal_of(opts)
   local result = opts.merge and merge(opts, goal) or run(opts, goal)

@@ -19,7 +19,7 @@ local DEFAULT_NODES, HAD_ERROR = 5, 1
 local WORDS = { help = "help", exit = "leave", quit = "leave" }
 
 local GREETING = [[
-%s of %s: %s. Time passes only in a call. ^D ends.
+%s of %s: %s. Time passes only in calls. Ctrl-D exits.
   nodes:ask(%q, { type = %q })
   nodes:run(2)   nodes:isolate(%q)   nodes:describe(%q)
   save("my_spec.lua")
@@ -48,9 +48,9 @@ local console = {
     "Starts the nodes, and reads Lua from the terminal or a pipe. The variable nodes holds the "
       .. "cluster, with the methods of hearsay.testing. After each step it prints the messages "
       .. "between nodes, their log lines, and the step's values.",
-    "nodes:describe(ID) says what a node waits for. save(PATH) writes the steps as a busted spec, "
-      .. "with their values as assertions. nodes = start() begins again, and reads the script "
-      .. "again.",
+    "nodes:describe(ID) shows what a node waits for. save(PATH) writes the steps as a busted spec, "
+      .. "with their values as assertions. nodes = start() restarts the cluster, and reloads the "
+      .. "script.",
   },
   examples = {
     { "five nodes", "console challenges/broadcast_3c.lua --latency 100" },
@@ -100,7 +100,8 @@ local function types_of(opts)
     ("expected a script, as in %s console challenges/echo_1.lua"):format(program.sim),
     failure.BAD_OPTIONS)
   failure.need(script:find("^[^\n]+%.lua$"),
-    ("%s is no Lua script; the console runs only those"):format(script), failure.BAD_OPTIONS)
+    ("%s is not a Lua script; the console runs only Lua scripts"):format(script),
+    failure.BAD_OPTIONS)
   local cluster = failure.need(testing.load(script, { nodes = { "n0" }, args = opts.args }))
   local world <close> = cluster.world
   return world:types("n0")

@@ -37,13 +37,13 @@ local SIM = program.sim
 local commands = {
   program = program.sim,
   folder = "sim.commands.",
-  purpose = "Runs clusters of Hearsay nodes in virtual time, with faults, and judges them.",
+  purpose = "Runs clusters of nodes in virtual time, injects faults, and checks the results.",
   -- The ways in, with which the README begins too.
   ways = {
     { "Solve a challenge", SIM .. " new 3b; " .. SIM .. " challenge 3b mine_3b.lua" },
     { "Try a topology", SIM .. " new 3e --solution, and then" },
     { "", SIM .. " watch broadcast_3e.lua --challenge 3e" },
-    { "Find a bug", SIM .. " explore PROGRAM, or in a server: " .. SIM .. " new etcd" },
+    { "Find a bug", SIM .. " explore PROGRAM; for a real server: " .. SIM .. " new etcd" },
   },
   -- The one executable has them as commands. In a clone they are ./node and ./live.
   other_programs = {

@@ -92,7 +92,7 @@ local new = {
     { name = "solution", help = "Write our solution in place of a starter" },
     { name = "lang", takes = "LANGUAGE", values = { "lua", table.unpack(foreign.names) },
       default = "lua", help = "Write the starter in lua, " .. table.concat(foreign.names, ", ")
-        .. ". It needs no library. For Go and Rust it is a folder" },
+        .. ". The starter needs no library. For Go and Rust it is a folder" },
   },
   status = "0 written, 254 bad options, 255 the file exists or cannot be written",
 }
@@ -125,7 +125,8 @@ local function find_variant(word)
   local choices = found[1] and found or parts
   failure.need(choices[1], ("there is no challenge or variant %q; %s new lists them")
     :format(word, program.sim), BAD_OPTIONS)
-  failure.need(#found == 1, ("%s can be %s"):format(word, table.concat(choices, ", ")), BAD_OPTIONS)
+  failure.need(#found == 1,
+    ("%s is ambiguous; it can be %s"):format(word, table.concat(choices, ", ")), BAD_OPTIONS)
   return found[1], paths[found[1]]
 end
 
@@ -141,7 +142,7 @@ local function list()
   io.stdout:write("\nGossip policies:\n  policy\n  policy ",
     table.concat(policies.names, "\n  policy "), "\n")
   io.stdout:write("\nReal servers:\n  ", table.concat((scripts_in(SERVERS)), "\n  "), "\n")
-  io.stdout:write("\nExamples of the manual:\n")
+  io.stdout:write("\nExamples from the manual:\n")
   for _, example in ipairs(examples.all) do
     io.stdout:write("  ", example.name, "\n")
   end
@@ -154,7 +155,7 @@ end
 ---@param content string
 local function create(path, content)
   failure.need(not system.exists(path),
-    ("%s exists, and stays as it is; add another name, such as other.lua"):format(path))
+    ("%s already exists; give another name, such as other.lua"):format(path))
   local is_made, why = system.run("set -C; : >" .. escape.path(path)) -- fails if it has just come
   failure.need(is_made, ("cannot write %s: %s"):format(path, (why or ""):match("[^:]*$"):sub(2)))
   local is_written, message = system.write(path, content)
@@ -242,7 +243,7 @@ end
 ---@param files table<string, string> texts, by what follows the path in their names
 local function create_all(path, files)
   failure.need(not system.exists(path),
-    ("%s exists, and stays as it is; add another name"):format(path))
+    ("%s already exists; give another name"):format(path))
   for _, rest in ipairs(sorted.keys(files)) do
     if rest ~= "" then
       failure.need(system.run("mkdir -p " .. escape.path((path .. rest):match("^(.*)/"))))
@@ -293,7 +294,7 @@ local function write_server(source, file)
   local application = source:gsub("%.lua$", ".py")
   local code, written = assets.read(application), file
   local code_path = folder_of(file) .. application:match("[^/]*$")
-  failure.need(not code or not system.exists(code_path), code_path .. " exists, and stays as it is")
+  failure.need(not code or not system.exists(code_path), code_path .. " already exists")
   create(file, assert(assets.read(source)))
   if code then
     create(code_path, code)
@@ -323,7 +324,7 @@ local function write_policy(words)
   local script = file:gsub("%.lua$", "_node.lua")
   for _, path in ipairs({ file, script }) do
     failure.need(not system.exists(path),
-      ("%s exists, and stays as it is; add another name, such as other.lua"):format(path))
+      ("%s already exists; give another name, such as other.lua"):format(path))
   end
   create(file, policy_starters.policy(name))
   create(script, program.first_line() .. policy_starters.node(name, file:match("[^/]*$")))

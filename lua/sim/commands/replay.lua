@@ -35,10 +35,9 @@ local replay = {
   summary = "print a run step by step, or look inside its nodes",
   usage = { "SCRIPT [OPTIONS] [-- ARGUMENTS]", "STORED-RUN", "FINDING.json" },
   about = {
-    "Runs a test and prints what happened, in order: operations, faults and messages, a line "
-      .. "each, with the time in seconds since the load began. -> is a message sent, <- one that "
-      .. "arrived, and -x one that got lost. An answer of seq-kv from an old state is marked as "
-      .. "stale.",
+    "Runs a test and prints what happened, in order: operations, faults and messages, one per "
+      .. "line, with the time in seconds since the load began. -> marks a sent message, <- a "
+      .. "received message, and -x a lost message. Stale replies from seq-kv are marked too.",
     "You can also replay a stored run from its folder. For a native program or a server, you can "
       .. "replay a failure from the output of explore --json. If the replay "
       .. "differs from the original, it lists the programs and search paths that have changed "
@@ -64,7 +63,7 @@ local replay = {
     { name = "full", help = "Print whole messages, however wide the terminal is" },
     { name = "steps", help = "Print each step of Lua scripts, with its lines and variables" },
     { name = "until", key = "until_s", takes = "SECONDS", parse = kinds.number(0, 1000000),
-      help = "Stop at this time since the load began" },
+      help = "Stop this many seconds after the load began" },
     { name = "dump", takes = "DIR",
       help = "Save the nodes' state in this new folder, at the failure or at --until" },
   },
@@ -73,7 +72,7 @@ local replay = {
 
 function replay.why_unused(opts, name)
   if name == "full" and opts.dump and not opts.steps then
-    return "--dump prints no messages, and its steps.txt always has whole ones"
+    return "--dump prints no messages, and never shortens the messages in its steps.txt"
   end
 end
 
@@ -95,7 +94,7 @@ local function each_event(run, say, say_outcome)
     local who = ("client %d"):format(op.process)
     say(op.invoke_us, "bold", ("%s asks %s: %s%s"):format(who, op.node, op.f, text_of(op.value)))
     if op.complete_us then
-      say_outcome(op.complete_us, "bold", ("%s has %s: %s%s"):format(who, op.outcome, op.f,
+      say_outcome(op.complete_us, "bold", ("%s gets %s: %s%s"):format(who, op.outcome, op.f,
         op.error and " " .. op.error.text or text_of(op.result)))
     end
   end

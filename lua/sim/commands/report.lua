@@ -5,7 +5,7 @@ local maelstrom_run = require "sim.store.maelstrom_run"
 local of_store = require "sim.report.of_store"
 
 local report = {
-  summary = "write the page of a run: store/latest/report.html",
+  summary = "write the HTML report of a run: store/latest/report.html",
   usage = { "[DIR] [--open] [--edn]" },
   about = {
     "Writes DIR/report.html, a page that shows a run at a glance, and prints its path. DIR is "
@@ -14,7 +14,7 @@ local report = {
     "Without DIR it shows the run that you saw last. If that was in watch, challenge, explore or "
       .. "shrink, it first repeats the run into store/repeated, and leaves store/latest alone. "
       .. "Runs of compare, and those in another --store, do not count.",
-    "DIR may also be a run that Maelstrom stored. Its page shows the history, without messages.",
+    "DIR may also be a run that Maelstrom stored. Its report shows the history, but no messages.",
   },
   examples = {
     { "the last run, in the browser", "report --open" },
@@ -22,7 +22,7 @@ local report = {
   },
   operand = { name = "DIR" },
   options = {
-    { name = "open", help = "Show the page in the browser" },
+    { name = "open", help = "Open the report in the browser" },
     { name = "edn", help = "Also write history.edn and history.txt, as Maelstrom does" },
   },
   status = "0 written, 254 bad options, 255 could not run",

@@ -10,13 +10,13 @@ local report = require "sim.report"
 local NO_SERVER = "the page needs no web server"
 
 local serve = {
-  summary = "list the stored runs on a page, and open it",
+  summary = "list the stored runs on an HTML page, and open it",
   usage = { "[DIR] [--no-open]" },
   about = {
     "Writes DIR/index.html (default: store/index.html), which lists the stored runs with their "
       .. "verdicts and figures, and opens it in the browser. It takes the place of maelstrom "
       .. "serve, but starts no web server. Run it again to see later runs. It also writes the "
-      .. "page of each run that Maelstrom has stored there.",
+      .. "report of each run that Maelstrom has stored there.",
   },
   examples = { { "all runs, in the browser", "serve" } },
   operand = { name = "DIR" },

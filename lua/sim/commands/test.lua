@@ -36,18 +36,18 @@ local PROFILE_ROWS = 10
 local SLOW = 5000 -- nodes; with more, a simulated second may take a minute
 
 local test = {
-  summary = "run nodes under a workload and judge what clients saw",
+  summary = "run nodes under a workload and check the results, like Maelstrom",
   usage = { "SCRIPT [NAME=VALUE ..] [OPTIONS] [-- ARGUMENTS]", "PROGRAM [OPTIONS] [-- ARGUMENTS]",
     '--bin "PROGRAM ARGUMENTS" [OPTIONS]',
     "NAME_spec.lua .. | FOLDER [-- BUSTED'S OPTIONS]" },
   about = {
-    "Runs a cluster of nodes under a workload, with faults, and judges what clients saw. Lua "
+    "Runs a cluster of nodes under a workload, injects faults, and checks the history. Lua "
       .. "scripts and programs in WebAssembly run in virtual time: the same seed gives the same "
       .. "run. So does source code in Go, Rust or C, which is built first. Other programs run as "
       .. "processes, in real time.",
-    "It takes Maelstrom's options. Without -w the program decides the workload; " .. program.sim
-      .. " help switching lists the other differences.",
-    "In a terminal, the result fits on one screen. A pipe or a file gets all tables.",
+    "It takes Maelstrom's options. Without -w it infers the workload from the program; "
+      .. program.sim .. " help switching lists the other differences.",
+    "In a terminal, the result fits on one screen. Redirected output has all tables.",
     "Each run saves its files in store/WORKLOAD/TIME; " .. program.sim
       .. " help format describes them.",
   },
@@ -58,7 +58,7 @@ local test = {
     { "a parameter of the script", "test challenges/broadcast_3e.lua window=0.5" },
     { "as challenge 3e runs it", "test --challenge 3e challenges/broadcast_3e.lua" },
     { "arguments of the script", "test challenges/unique_ids_2.lua -- counter" },
-    { "as for Maelstrom", 'test -w broadcast --bin "' .. program.node
+    { "a Maelstrom command line", 'test -w broadcast --bin "' .. program.node
       .. ' challenges/broadcast_3c.lua" --topology tree4 --seed 7' },
     { "a program in Go, in virtual time", "test ./my-go-node -w broadcast" },
     { "a program in any language", 'test -w echo --bin "python3 mine.py" --time-limit 5' },
@@ -80,9 +80,9 @@ local test = {
       help = "Do not write report.html; " .. program.sim .. " report can write it later" },
     { name = "edn", help = "Write history.edn and history.txt, however large the history is" },
     { name = "profile", help = "Count the Lua instructions of scripts, by handler and by line" },
-    { name = "open", help = "Show the page in the browser" },
+    { name = "open", help = "Open the HTML report in the browser" },
   },
-  status = "0 valid, 1 invalid, 2 too little to judge, 254 bad options, 255 could not run "
+  status = "0 valid, 1 invalid, 2 unknown (no verdict), 254 bad options, 255 could not run "
     .. "or store",
 }
 

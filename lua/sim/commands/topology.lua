@@ -31,17 +31,17 @@ local LINK_BYTES = 400 -- less than a link takes, so no graph that fits is refus
 local STEPS = 2000000 -- of Lua between two looks for ^C
 
 local topology = {
-  summary = "print the figures of a graph, or write it for Graphviz",
+  summary = "print a graph's degree and diameter, or export it for Graphviz",
   usage = { "NAME [OPTIONS]", "FILE [OPTIONS]", "DIR [OPTIONS]" },
   about = {
-    "Prints a graph's degree, diameter, mean path and clustering, and the nodes whose loss splits "
-      .. "it. NAME and FILE are as for --topology. For DIR, the folder of a run, it takes the "
-      .. "graph that the run's values really used.",
+    "Prints a graph's degree, diameter, mean path and clustering, and its single points of "
+      .. "failure. NAME and FILE are as for --topology. For DIR, the folder of a run, it uses the "
+      .. "links over which values really travelled.",
   },
   examples = {
     { "a random graph", "topology random:4 --node-count 1000" },
     { "a drawing, for Graphviz", "topology clusters:3 --dot" },
-    { "what the last run used", "topology store/latest" },
+    { "the links that the last run used", "topology store/latest" },
   },
   operand = { name = "NAME" },
   options = {
@@ -83,7 +83,7 @@ function topology.why_unused(opts, name)
   if is_run(opts.operand) and name ~= "dot" and name ~= "json" then
     return "a stored run has its own graph"
   elseif name == "nodes" and opts.node_count then
-    return "--node-count names the nodes"
+    return "--node-count takes precedence"
   elseif name == "json" and opts.dot then
     return "--dot prints only the graph"
   end
@@ -226,7 +226,7 @@ end
 local function render(drawing)
   local found = measure(drawing)
   local degree, cut = found.degree, figures.cut_nodes(drawing.rows)
-  local within = found.parts > 1 and ", within its parts" or ""
+  local within = found.parts > 1 and ", within each connected part" or ""
   local diameter, mean = NO_PATHS, NO_PATHS
   if found.diameter ~= json.null then
     diameter = format.count(found.diameter, "hop") .. within

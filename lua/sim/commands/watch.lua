@@ -33,12 +33,13 @@ local watch = {
   usage = { "SCRIPT [OPTIONS] [-- ARGUMENTS]" },
   about = {
     "Runs the script, and again whenever you save it or a file that it uses. Prints the "
-      .. "verdict and the figures beside those of the run before. When the script does not load, "
-      .. "it prints the error with file and line, and waits for the next save. ^C ends it.",
-    "A save cancels the run under way. With --open, one page in the browser shows each new run.",
+      .. "verdict and the figures beside those of the previous run. When the script does not load, "
+      .. "it prints the error with file and line, and waits for the next save. Ctrl-C stops it.",
+    "Saving cancels the current run. With --open, one page in the browser shows each new run.",
   },
   examples = {
-    { "edit a policy and see what it costs", "watch challenges/broadcast_3d.lua --latency 100" },
+    { "edit a gossip policy, and see its messages and latency",
+      "watch challenges/broadcast_3d.lua --latency 100" },
     { "edit a topology, against the limits of 3e",
       "watch challenges/broadcast_3e.lua --challenge 3e --open" },
     { "under faults", "watch mine.lua --nemesis partition,loss --time-limit 20" },
@@ -51,7 +52,7 @@ local watch = {
     { name = "log-stderr", help = "Print what nodes write to stderr" },
     { name = "open", help = "Show each run on one page in the browser" },
   },
-  status = "0 ended by ^C, 254 bad options, 255 could not run",
+  status = "0 stopped with Ctrl-C, 254 bad options, 255 could not run",
 }
 
 -- Runs ------------------------------------------------------------------------

@@ -176,8 +176,8 @@ local function mix_tables(rows, names, side, style)
     end
   end
   local of_groups = means.main_figures(lists.map(groups, function(line) return line.sample end))
-  local stars = rows[1].plain.stats.seeds > 1 and " (* its interval does not include 0)" or ""
-  return titled("Change by --mix" .. side.title .. stars, changes,
+  local stars = rows[1].plain.stats.seeds > 1 and " (* significant at 95% confidence)" or ""
+  return titled("Effect of --mix" .. side.title .. stars, changes,
     all_columns(change_of, figures.all, means.main_figures(statistics.of_rows(rows)), style), style)
     .. titled("Groups" .. side.title, groups,
       all_columns(column_of, figures.of_group, of_groups, style), style)

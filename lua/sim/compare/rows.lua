@@ -210,7 +210,7 @@ function rows.merge(line)
     parts.join(row, same)
     first = first or row.format and row
     if row.format and json.encode(row["seed-ranges"]) ~= json.encode(first["seed-ranges"]) then
-      failure.raise(format.clean(("the parts have different scripts, with different seeds: %s on "
+      failure.raise(format.clean(("the files have different scripts, with different seeds: %s on "
         .. "%s, and %s on %s"):format(first.script, first.topology, row.script, row.topology)))
     end
   end

@@ -135,8 +135,8 @@ function sweep.notes(args, count, source)
     if name == "topology" or name == "policy" then -- neither has a comma in its name
       return nil
     elseif words[1] or values[1] and source:find("%f[%w_]" .. name .. "%s*=%s*[\"']") then
-      return format.clean(("%s is swept, with a row for each value. To pass the string whole, end "
-        .. "the command with: -- %s"):format(word, kinds.quote(word)))
+      return format.clean(("%s is read as a list, with a row for each value. To pass it as one "
+        .. "string, end the command with: -- %s"):format(word, kinds.quote(word)))
     end
   end, count)
 end

@@ -105,7 +105,7 @@ local function idle_faults(side)
   local names = lists.map(side.tried and side.tried.faults or {}, function(of)
     return not effects.has_any(of) and of.fault or nil
   end)
-  return names[1] and "idle faults: " .. table.concat(names, ", ")
+  return names[1] and "these faults had no effect: " .. table.concat(names, ", ")
 end
 
 -- A line for each row that is not plainly valid, has idle faults or ignores --topology.

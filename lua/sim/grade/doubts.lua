@@ -78,7 +78,7 @@ function doubts.of(sheet)
   if worst.verdict.mark ~= "VALID" then
     table.insert(found, of_verdict(worst, ""))
   elseif sheet.light then
-    table.insert(found, of_verdict(sheet.light, "at a tenth of the load, "))
+    table.insert(found, of_verdict(sheet.light, "at a tenth of the challenge's rate, "))
   end
   local warned = worst.warnings[1] and worst
     or lists.find(attempts, function(attempt) return attempt.warnings[1] end)

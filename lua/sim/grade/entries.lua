@@ -132,8 +132,8 @@ local function handled_by(opts, path)
   if not handled[1] then
     local name = furthest(names, attempts)
     local attempt = attempts[name]
-    failure.raise(("%s works with no challenge yet. It got furthest with %s:\n  %s\nSee that run:"
-      .. "\n  %s"):format(path or opts.given.bin, name, table.concat(
+    failure.raise(("%s does not work with any challenge yet. It got furthest with %s:\n  %s\n"
+      .. "See that run:\n  %s"):format(path or opts.given.bin, name, table.concat(
       lists.append({ attempt.verdict.headline }, attempt.notes), "\n  "), attempt.command),
       BAD_OPTIONS)
   end
@@ -191,11 +191,11 @@ local function notes_of(chosen, stated)
   for _, candidate in ipairs(chosen) do
     local of = stated[candidate]
     if of and of.is_guess then
-      table.insert(notes, ("guessing that %s is for %s: the maelstrom test line in %s names none "
-        .. "of the programs here"):format(candidate.path, format.join(of.challenges, " and "),
+      table.insert(notes, ("guessing that %s is for %s: the maelstrom test command in %s names "
+        .. "none of the programs here"):format(candidate.path, format.join(of.challenges, " and "),
         of.file))
     elseif of then
-      table.insert(notes, ("%s is for %s, by the maelstrom test line in %s%s"):format(
+      table.insert(notes, ("%s is for %s, according to the maelstrom test command in %s%s"):format(
         candidate.path, format.join(of.challenges, " and "), of.file,
         next(of.topologies) and ", but runs without its --topology" or ""))
     else
@@ -203,9 +203,10 @@ local function notes_of(chosen, stated)
     end
   end
   if by_name[1] then
-    table.insert(notes, ("no maelstrom test line is about %s, so %s"):format(
+    table.insert(notes, ("found no maelstrom test command for %s, so %s"):format(
       format.list(by_name, NAMED, tostring),
-      by_name[2] and "guessing from their names" or "guessing from its name"))
+      by_name[2] and "guessing the challenges from their names"
+        or "guessing the challenge from its name"))
   end
   return lists.map(notes, format.clean)
 end
@@ -216,8 +217,8 @@ local function topology_advice(entry, topology)
   lists.append(words, entry.flags)
   lists.append(words, entry.args[1] and { "--", table.unpack(entry.args) } or {})
   return { command = ("%s test %s"):format(ours.sim, escape.command(words)),
-    text = ("Its maelstrom test line has --topology %s, which the command of %s lacks. To run "
-      .. "with it:"):format(topology, entry.task.name) }
+    text = ("Its maelstrom test command has --topology %s, but the official command for %s does "
+      .. "not. To run with it:"):format(topology, entry.task.name) }
 end
 
 -- Names the programs that a guess has passed over; nil if there are none.
@@ -270,8 +271,8 @@ local function of_repository(opts, tasks, folder)
     return not (candidate.workload or lists.contains(chosen, candidate)) and candidate.path or nil
   end)
   if missing[1] and unplaced[1] then
-    table.insert(notes, format.clean("left out, since no name or maelstrom test line gives a "
-      .. "challenge: " .. format.list(unplaced, LEFT_OUT, tostring)))
+    table.insert(notes, format.clean("skipped, since neither a name nor a maelstrom test command "
+      .. "shows their challenge: " .. format.list(unplaced, LEFT_OUT, tostring)))
   end
   return found, missing, notes
 end
@@ -280,9 +281,9 @@ end
 local function environment_notes(path)
   local python = not os.getenv("VIRTUAL_ENV")
     and environments.python_for(path:find("^%.?/") and path or "./" .. path, ".")
-  return python and { format.clean(("%s runs without the project's environment; for that, give "
-    .. "the program as %s"):format(path, escape.command({ escape.command({ python, path }) }))) }
-    or nil
+  return python and { format.clean(("%s runs without the project's Python environment; to use "
+    .. "that environment, give the program as %s"):format(path,
+    escape.command({ escape.command({ python, path }) }))) } or nil
 end
 
 --- Returns what `challenge NAME PROGRAM` runs. Raises a failure if that is not clear.

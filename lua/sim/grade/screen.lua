@@ -18,7 +18,7 @@ local terminal = require "cli.terminal"
 
 local screen = {}
 
-local LIGHT = "at a tenth of the load, "
+local LIGHT = "at a tenth of the challenge's rate, "
 
 -- A problem without the program's name. Programs that lack the same tool have the same one.
 ---@param sheet sim.Sheet
@@ -131,7 +131,7 @@ function screen.new(sheets, opts, has_program, shows_problems)
     elseif sheet.light then
       tell(sheet, sheet.light, LIGHT)
     else
-      tell_pass(sheet, "passes at a tenth of the load")
+      tell_pass(sheet, "passes at a tenth of the challenge's rate")
     end
   end
 

@@ -17,13 +17,11 @@ local REASON = 400 -- columns of an early reason
 local HEAD, TAIL = 10, 2 -- lines of a long problem
 local REMARKS = { DOUBT = " (passed, with warnings)", UNKNOWN = " (cannot judge)" } -- by mark
 
-local PLAIN_TABLE = { label = 28, cells = { 11, 11, 11, 11 },
-  headings = { { "yours", "limit", "ours", "published" } },
-  credit = "published: %s\nWe measured that solution ourselves, under Maelstrom." }
-local TERMINAL_TABLE = { label = 22, cells = { 13, 11, 12, 14 },
-  headings = { { "", "", "Hearsay's", "best public" },
-    { "this run", "limit", "solution", "solution" } },
-  credit = "We measured %s under Maelstrom." }
+local HEADINGS = { { "", "", "Hearsay's", "best public" },
+  { "this run", "limit", "solution", "solution" } }
+local CREDIT = "We measured %s under Maelstrom."
+local PLAIN_TABLE = { label = 28, cells = { 11, 11, 11, 13 } }
+local TERMINAL_TABLE = { label = 22, cells = { 13, 11, 12, 14 } }
 
 local show = {}
 
@@ -87,8 +85,8 @@ local function limits_table(result, style, width)
     table.insert(lines, (line:gsub(" +$", "")))
   end
   local seed = #result.attempts > 1 and ("seed %d"):format(result.shown.seed) or ""
-  for i, headings in ipairs(form.headings) do
-    add(i == #form.headings and seed or "", headings)
+  for i, headings in ipairs(HEADINGS) do
+    add(i == #HEADINGS and seed or "", headings)
   end
   for i, row in ipairs(lists.filter(rows, function(of) return of.limit end)) do
     local unit = style.is_terminal and row.unit or ""
@@ -96,10 +94,7 @@ local function limits_table(result, style, width)
       (row.is_met and "" or terminal.signs(style).INVALID .. " ") .. row.value .. unit,
       row.limit .. unit, our_rows[i].value .. unit, row.published .. unit })
   end
-  for sentence in form.credit:format(challenges.links[best]):gmatch("[^\n]+") do
-    lists.append(lines, format.wrap(sentence, width - INDENT))
-  end
-  return lines
+  return lists.append(lines, format.wrap(CREDIT:format(challenges.links[best]), width - INDENT))
 end
 
 local function figures(result, style, width)
@@ -110,7 +105,7 @@ local function figures(result, style, width)
     return limits_table(result, style, width)
   end
   return { result.ours.servers > 0
-    and ("%s messages between nodes per operation; our solution sends %s"):format(
+    and ("%s messages between nodes per operation; Hearsay's solution sends %s"):format(
       format.ratio(result.shown.figures.servers), format.ratio(result.ours.servers)) or nil }
 end
 
@@ -159,8 +154,8 @@ local function details(result, style, is_alone)
     say(summary(result, signs))
   end
   if result.is_passed and result.skipped then
-    say(("The time ended before %s; --for SECONDS gives it more."):format(
-      format.count(result.skipped, "more seed")))
+    say(("Time ran out with %s left; --for SECONDS allows more time."):format(
+      format.count(result.skipped, "seed")))
   end
   local table_lines = figures(result, style, width)
   if not result.is_passed then
@@ -271,9 +266,11 @@ end
 ---@param has_program boolean
 ---@return string
 function show.provisional(entry, text, style, has_program)
-  return ("%s%s%s: %s (provisional)\n"):format(
-    terminal.paint(style, "dim", (" . %-2s "):format(entry.task.name)), entry.task.title,
+  local line = ("%s%s: %s (provisional)"):format(entry.task.title,
     has_program and " in " .. format.clean(entry.bin) or "", text)
+  local lines = format.wrap(line, (style.width or math.huge) - #entry.task.name - INDENT)
+  return terminal.paint(style, "dim", (" . %-2s "):format(entry.task.name))
+    .. table.concat(lines, "\n" .. (" "):rep(INDENT)) .. "\n"
 end
 
 -- A compiler may print hundreds of lines. Its first errors matter, and the advice at the end.

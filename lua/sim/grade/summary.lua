@@ -28,7 +28,7 @@ local function step_of(result)
     local bare = description.only(assert(result.opts), { "bin", "native", "wasm", "real-time" })
     return next_step.race_detector(bare,
       { command = "challenge " .. result.task.name .. " --seeds 1", any_seed = true })
-      or { heading = "Other runs may still break it. This searches for one",
+      or { heading = "Other seeds or faults may still break it. To search for a failure",
         command = printer.command(bare,
           { command = "explore --challenge " .. result.task.name, any_seed = true }) }
   elseif not attempt then
@@ -73,10 +73,10 @@ return function(all, style)
   local urgent = grade.most_urgent(known)
   local lines = lists.append(clone.lines(style.width), { graded[2] and count(graded) })
   if all.missing and all.missing[1] then
-    table.insert(lines, ("No program is named after %s."):format(table.concat(all.missing, ", ")))
+    table.insert(lines, ("Found no program for %s."):format(table.concat(all.missing, ", ")))
   end
   if urgent and urgent.verdict.kind == "over the limits" and urgent.shown.verdict.valid == true then
-    table.insert(lines, program.sim .. " help variants compares ways to send less and be quicker.")
+    table.insert(lines, program.sim .. " help variants shows ways to cut messages and latency.")
   end
   lists.append(lines, next_step.lines(urgent and step_of(urgent), style.width or WIDTH))
   if all.not_run then

@@ -35,11 +35,11 @@ local TICK = 0.05 -- simulated seconds between two looks at these
 local SAMPLING = 0.25 -- seconds between two looks at the load of this machine
 local EVIDENCE = 4 -- rows about the history
 local MAX_WORK = 24e6 -- of a run in virtual time, in messages of a script; a few minutes
-local AFTER_QUIET = "%g s after the load and the faults, "
-local SLOW = "It has too many messages and timers for virtual time"
-local STORMY = "A storm of messages would take too long in virtual time"
-local OVERLOADED = "It failed in real time, but this machine was overloaded. Try again with less "
-  .. "load, or with --virtual-time"
+local AFTER_QUIET = "%g s after the load and the faults ended, "
+local SLOW = "The run has too many messages and timers for virtual time"
+local STORMY = "The nodes flood the network, which would take too long in virtual time"
+local OVERLOADED = "It failed in real time, but this machine was overloaded. Try again when it "
+  .. "is idle, or with --virtual-time"
 
 ---@class sim.Attempt: sim.Served one run of a challenge
 ---@field seed integer
@@ -151,8 +151,8 @@ local function decision_of(run)
   if not (run.interrupted and sent > allowed_messages(run.opts)) then
     return decide(run.findings, policy.of(run, "challenge"))
   end
-  local summary = ("%s messages between nodes in the first %.1f s, which is more than the whole "
-    .. "run may send"):format(format.whole(sent), run.duration_us / 1e6)
+  local summary = ("%s messages between nodes in the first %.1f s, which is more than the "
+    .. "challenge allows for the whole run"):format(format.whole(sent), run.duration_us / 1e6)
   return decide({ finding.new("over the limits", { evidence = { summary = summary } }) },
     policy.of(run, "challenge", "hopeless"))
 end

@@ -60,7 +60,8 @@ local function with_named_nodes(opts, notes)
   if not has_named_nodes(counted) then
     return opts
   end
-  table.insert(notes, "the options name n0, so the nodes count from n0, as with --node-count")
+  table.insert(notes,
+    "the options mention n0, so the nodes are numbered from n0, as with --node-count")
   return counted
 end
 
@@ -104,7 +105,7 @@ end
 ---@return sim.Description
 local function resolve(opts, command, notes)
   failure.need(not (opts.virtual_time and (opts.real_time or opts.live)),
-    ("--virtual-time and %s exclude each other"):format(opts.live and "--live" or "--real-time"))
+    ("--virtual-time and %s cannot be combined"):format(opts.live and "--live" or "--real-time"))
   local find = opts.mix and groups.locate or locate
   local own_notes = {}
   local named = with_named_nodes(opts, own_notes)

@@ -37,8 +37,9 @@ end
 ---@return string?
 function limits.late_fault(opts)
   local late = lists.filter(opts.faults, function(fault) return fault.from >= opts.time_limit end)
-  return late[1] and ("%s at %g s never begins%s: %s ends the load and all faults before"):format(
-    late[1].name, late[1].from, late[2] and (", like %d more"):format(#late - 1) or "",
+  return late[1] and ("%s at %g s never begins%s: %s ends the load and all faults first"):format(
+    late[1].name, late[1].from,
+    late[2] and (" (and %s)"):format(format.count(#late - 1, "other fault")) or "",
     shown(opts, "time-limit"))
 end
 
@@ -65,7 +66,8 @@ function limits.check_named_nodes(opts, nodes)
       local may_be_role = may_have_roles and not is_service and not id:find("^n%d+$")
       local role = spared.role_of(opts, faults.get(fault.name), id)
       if role then
-        refuse("--faults %s: the server file spares the role %s", opts.given.faults, role.name)
+        refuse("--faults %s: the server file spares the role %s from faults", opts.given.faults,
+          role.name)
       elseif not lists.contains(nodes or opts.nodes, id) and not groups.may_be(id, opts)
         and not may_be_role and not (may_serve and is_service) then
         refuse("--faults %s: there is no node %s", opts.given.faults, id)
@@ -127,7 +129,7 @@ function limits.check(opts, layout)
   if opts.client_latency and not opts.engine.server then
     refuse("--client-latency: only the clients of a server file have a latency")
   elseif opts.live and leader.is_named(opts, layout.faults) then
-    refuse("--faults: the leader is found from messages, which --live does not show")
+    refuse("--faults: finding the leader needs the messages, and --live does not record them")
   end
   check_schedule(opts, layout.faults)
   for _, word in ipairs(lists.append(command, opts.args)) do

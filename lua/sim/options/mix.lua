@@ -57,7 +57,7 @@ local function parse_part(text)
   end
   part.share = who:find("%%$") and kinds.share(who)
   return part.share and part,
-    ("%s: expected one share from 0 to 100%%; only compare takes several"):format(who)
+    ("%s: expected one percentage from 0 to 100%%; only compare takes several"):format(who)
 end
 
 --- The kind of --mix, see sim.base.kinds. It reads no file, since a stored run needs none.
@@ -76,7 +76,7 @@ function mix.parse(text)
   if #parts > mix.MAX_GROUPS then
     return nil, ("expected at most %d groups"):format(mix.MAX_GROUPS)
   elseif total > 1 + 1e-9 then
-    return nil, ("the shares add up to %g%%"):format(total * 100)
+    return nil, ("the percentages add up to %g%%"):format(total * 100)
   end
   return parts
 end
@@ -107,7 +107,7 @@ local function nodes_named(name, ids, net)
     return id == name or net and net.region_of[id] == name
   end)
   if not found[1] then
-    local hint = tonumber(name) and "a share has a sign, as in 20%"
+    local hint = tonumber(name) and "a percentage needs a percent sign, as in 20%"
       or format.cut(kinds.suggest(name, lists.append(lists.append({}, ids),
         net and net.regions or {})), 80)
     failure.raise(("there is no node or region %s; %s"):format(name, hint))

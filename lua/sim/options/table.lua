@@ -30,6 +30,7 @@ local options = {}
 -- Options and section titles. An option has
 --
 --   - name; short: one letter; help: a sentence
+--   - brief: its help among the common options (default: the first sentence of `help`)
 --   - takes: the placeholder for the value in the help; without it the option is a flag
 --   - parse: the kind of value, see sim.base.kinds; or values, a list of the allowed words, with
 --     `many` for several of them with commas, and `load` for files, see kinds.one_of. Default: text
@@ -46,10 +47,10 @@ local options = {}
 local RUN = {
   { title = "What to run" },
   { name = "workload", short = "w", takes = "NAME", values = workloads.names,
-    load = workloads.load, shown = "what the script declares",
+    load = workloads.load, shown = "inferred from the script",
     help = "Workload: " .. table.concat(workloads.names, ", ") .. "; or your own Lua file" },
   { name = "bin", takes = "PROGRAM", parse = kinds.command_words, format = kinds.command_text,
-    help = "The node: a program, or a command in quotes. Other words are its arguments" },
+    help = "The node: a program, or a command in quotes. Leftover words become its arguments" },
   { name = "mix", takes = "NODES:PROGRAM", parse = mix.parse, format = mix.format, joined_by = ";",
     shown = "all nodes alike", help = "Give some nodes another program or other parameters: "
       .. "20%:freerider.lua, n1+n2:window=2. May be given several times" },
@@ -92,9 +93,9 @@ local RUN = {
   { name = "warm-up", takes = "S", parse = kinds.number(0, 1000000), default = 0,
     help = "Seconds before the load begins, in which nodes can find their neighbours" },
   { name = "fast-start", is_for_search = true,
-    help = "Turn off latency, loss and slow disks while servers start. This is the default, with "
-      .. "one exception that lets old commands repeat their runs: the server file has no roles, "
-      .. "and you give --seed, -w and the nodes" },
+    help = "Turn off latency, loss and slow disks while servers start. This is the default, except "
+      .. "when the server file has no roles and you give --seed, -w and the nodes. That exception "
+      .. "lets commands from earlier releases repeat their runs" },
   { name = "quiet-time", takes = "S", parse = kinds.number(0, 1000000), shown = "10",
     help = "Seconds to wait before the final reads, once the load and the faults have ended" },
   { name = "payload", takes = "BYTES", parse = network.payload, shown = "none",
@@ -103,11 +104,12 @@ local RUN = {
     default = { count = 1, per_node = true }, shown = "1n",
     help = "Number of clients; 2n means two for each node" },
   { name = "key-count", takes = "N", parse = kinds.integer(1, 1000000),
-    help = "Keys in use at a time, for transactions" },
+    help = "Number of keys in use at a time, for transactions and kafka" },
   { name = "max-txn-length", takes = "N", parse = kinds.integer(1, 1000000), default = 4,
     help = "Max operations in a transaction" },
   { name = "max-writes-per-key", takes = "N", parse = kinds.integer(1, math.maxinteger),
-    default = 16, help = "Writes to a key before a new key replaces it, for transactions" },
+    default = 16, help = "Writes to a key before a new key replaces it, for transactions and "
+      .. "kafka" },
   { name = "load-style", takes = "NAME", shown = "Maelstrom's",
     help = "A pattern of requests that exposes lost or reordered writes, such as writes-only for "
       .. "lin-kv" },
@@ -133,7 +135,7 @@ local RUN = {
   { name = "latency-dist", takes = "NAME",
     values = { "constant", "uniform", "exponential", "exact" }, default = "constant",
     help = "Distribution of latencies: constant, uniform, exponential; or exact, which is "
-      .. "constant without the jitter of pipes" },
+      .. "constant without the small jitter of real processes" },
   { name = "client-latency", takes = "MS", parse = kinds.number(0, 1000000), shown = "none",
     help = "Mean delay of each request to a real server, so that transactions interleave" },
   { name = "network", takes = "NAME", values = network.names, parse = network.kind, load = true,
@@ -154,14 +156,17 @@ local RUN = {
       .. "before its spawned tasks and timers run" },
   { name = "nemesis", takes = "FAULTS", values = faults.all, many = true,
     load = faults.load, default = {}, shown = "none",
-    help = "Faults: " .. table.concat(faults.all, ", ") .. "; or your own Lua files" },
+    help = "Faults: " .. table.concat(faults.all, ", ") .. "; or your own Lua files",
+    brief = "Faults to inject, such as partition, kill, pause, loss or duplicate; "
+      .. program.sim .. " help faults lists them all" },
   { name = "nemesis-interval", takes = "S", parse = kinds.seconds, default = 10,
-    help = "Mean seconds between the start and the end of faults" },
+    help = "Mean seconds that a fault of --nemesis lasts, and mean pause before the next fault" },
   { name = "churn-rate", takes = "HZ", parse = kinds.number(0.001, 10000),
-    shown = "2% of the nodes", help = "Nodes that leave each second under churn" },
+    shown = "2% of the nodes", help = "Nodes that leave each second, with --nemesis churn" },
   { name = "faults", takes = "LIST", parse = schedule.parse, format = schedule.format,
     default = {}, shown = "none",
-    help = "Faults at given times (seconds) and nodes: kill:n3@4-9,partition:n1+n2@12-15" },
+    help = "Faults on given nodes, with start and end in seconds: "
+      .. "kill:n3@4-9,partition:n1+n2@12-15" },
   { name = "ambush", takes = "FAULTS", values = ambush.names, many = true, load = ambush.load,
     default = {}, shown = "none", is_for_search = true,
     help = "Short faults injected right after unusual messages: "
@@ -191,12 +196,12 @@ local RUN = {
     default = { "strict-serializable" }, shown = "strict-serializable",
     help = "Consistency of transactions: read-committed, snapshot-isolation, serializable, .." },
   { name = "converge",
-    help = "Compare the data of all nodes 10 s after the load and the faults. The run is invalid "
-      .. "when they differ" },
+    help = "Compare the data of all nodes 10 s after the load and the faults end. The run is "
+      .. "invalid if they differ" },
 
   { title = "The run" },
   { name = "seed", takes = "N", parse = kinds.integer(0, math.maxinteger), default = 1,
-    help = "The same seed gives the same run, to the last message" },
+    help = "Random seed; the same seed repeats a run exactly" },
   { name = "fault-windows", takes = "LIST", parse = kinds.number_set,
     format = kinds.number_set_text, shown = "all", is_for_search = true,
     help = "Inject only some of the run's faults, chosen by their numbers" },
@@ -204,7 +209,7 @@ local RUN = {
     help = "End the load after this many operations" },
   { name = "color", takes = "WHEN", values = { "auto", "always", "never" }, default = "auto",
     is_neutral = true,
-    help = "Colours: auto, on a terminal unless NO_COLOR is set; always; never" },
+    help = "When to use colours: auto (on a terminal, unless NO_COLOR is set), always or never" },
 }
 
 local HELP = { name = "help", short = "h", help = "Show this help" }

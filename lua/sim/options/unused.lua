@@ -68,7 +68,7 @@ local function node_ids(run)
   if run.live then
     return "the cluster of --live has its own nodes"
   elseif run.given["node-count"] then
-    return "--node-count names the nodes"
+    return "--node-count takes precedence"
   end
 end
 
@@ -101,7 +101,7 @@ local RULES = {
   native = build_target, wasm = build_target,
   contention = random_load,
   ["fast-start"] = function(run)
-    return not run.engine.server and "it is for server files" or nil
+    return not run.engine.server and "it applies only to real servers" or nil
   end,
   ["nemesis-interval"] = for_faults(function(run) return run.nemesis[1] end,
     "the run has no --nemesis"),

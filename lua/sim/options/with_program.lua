@@ -38,7 +38,7 @@ end
 local function target_of(opts)
   if opts.wasm then
     local other = opts.native and "--native" or opts.real_time and "--real-time"
-    failure.need(not other, ("--wasm and %s exclude each other"):format(other))
+    failure.need(not other, ("--wasm and %s cannot be combined"):format(other))
     return "wasm"
   end
   return (opts.real_time or opts.native or engines.supervised.find()) and "native" or "any"

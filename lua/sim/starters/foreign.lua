@@ -50,7 +50,8 @@ local STUBS = {
     stub("poll", "for each key in offsets, list the [offset, msg] from there on, if it has any",
       "msgs", "{}"),
     stub("commit_offsets", "remember the highest offset of each key in offsets"),
-    stub("list_committed_offsets", "return those of keys that have one", "offsets", "{}") },
+    stub("list_committed_offsets", "return the committed offset of each of keys, if it has one",
+      "offsets", "{}") },
   ["lin-kv"] = { stub("read", "return the value of key, or error 20", "value", "0"),
     stub("write", "set key to value, on a majority of the nodes"),
     { type = "cas", todo = "set key to `to` if it is `from`; else answer error 22", code = 10 } },
@@ -130,7 +131,7 @@ function foreign.files(language, task, command)
   local dialect, workload = DIALECTS[language], task.options:match("%-w (%S+)")
   local lines = { starters.heading(task), "" }
   for _, paragraph in ipairs(starters.task_text(task)) do
-    lists.append(lines, layout.wrap(paragraph:gsub("hearsay%.kv has", "You may use"), WIDTH))
+    lists.append(lines, layout.wrap(paragraph:gsub(", through hearsay%.kv", ""), WIDTH))
     table.insert(lines, "")
   end
   table.insert(lines, ("Its messages: %s help %s"):format(program.sim, workload))

@@ -18,37 +18,37 @@ local TASKS = {
   ["2"] = "Answer each generate with an id that no node has given out before. Keep answering "
     .. "while the network is partitioned.",
   ["3a"] = "One node: remember the value of each broadcast, and return them all for a read.",
-  ["3b"] = "Five nodes: a value that one node gets must soon be in the reads of all. No message "
-    .. "is lost yet.",
-  ["3c"] = "Five nodes: a value that one node gets must reach the reads of all, although "
-    .. "partitions lose messages.",
-  ["3d"] = "25 nodes, 100 ms apart: a value that one node gets must quickly reach the reads of "
-    .. "all. You may ignore the suggested topology. No value may be lost in a partition.",
-  ["3e"] = "25 nodes, 100 ms apart: a value that one node gets must reach the reads of all, with "
-    .. "few messages. You may ignore the suggested topology. No value may be lost in a partition.",
-  ["4"] = "Three nodes share a counter, through partitions. A read may lag, but in the end every "
-    .. "node must return the sum of all adds. hearsay.kv has Maelstrom's store seq-kv.",
+  ["3b"] = "Five nodes: a value that is broadcast to one node must soon appear in the reads of "
+    .. "every node. The network loses no messages in this challenge.",
+  ["3c"] = "Five nodes: a value that is broadcast to one node must appear in the reads of every "
+    .. "node, although partitions lose messages.",
+  ["3d"] = "25 nodes, 100 ms apart: a broadcast value must quickly appear in the reads of every "
+    .. "node. You may ignore the suggested topology. No value may be lost in a partition.",
+  ["3e"] = "25 nodes, 100 ms apart: a broadcast value must reach every node with few messages. "
+    .. "You may ignore the suggested topology. No value may be lost in a partition.",
+  ["4"] = "Three nodes share a counter, despite partitions. A read may lag, but in the end every "
+    .. "node must return the sum of all adds. You may use Maelstrom's seq-kv, through hearsay.kv.",
   ["5a"] = "One node keeps a log for each key. Offsets grow, and may have gaps. A poll must not "
     .. "skip a message that was acknowledged.",
-  ["5b"] = "Two nodes share a log for each key: no offset is given twice, and no poll skips a "
-    .. "message. hearsay.kv has Maelstrom's store lin-kv.",
-  ["5c"] = "Two nodes share a log for each key: no offset is given twice, and no poll skips a "
+  ["5b"] = "Two nodes share a log for each key: no offset is assigned twice, and no poll skips a "
+    .. "message. You may use Maelstrom's lin-kv, through hearsay.kv.",
+  ["5c"] = "Two nodes share a log for each key: no offset is assigned twice, and no poll skips a "
     .. "message. Use as few messages between nodes as you can.",
   ["6a"] = "One node runs transactions over registers. Fill in the value of each read.",
   ["6b"] = "Two nodes run transactions and copy the writes to each other. Both keep answering in "
-    .. "a partition. The writes of two transactions must have one order on all keys.",
+    .. "a partition. The writes of two transactions must be in the same order on all keys.",
   ["6c"] = "Two nodes run transactions and keep answering in a partition. No transaction may read "
     .. "a value that was aborted, or that its writer later overwrote in the same transaction.",
-  ["g-set"] = "Five nodes share a set that only grows, through partitions. In the end every node "
+  ["g-set"] = "Five nodes share a set that only grows, despite partitions. In the end every node "
     .. "must return every element.",
-  ["pn-counter"] = "Five nodes share a counter that goes up and down, through partitions. In the "
+  ["pn-counter"] = "Five nodes share a counter that goes up and down, despite partitions. In the "
     .. "end every node must return the sum of all adds.",
-  ["txn-list-append"] = "Two nodes run transactions over lists. They must take effect one after "
-    .. "the other, each between its request and its reply.",
-  ["lin-kv"] = "Three nodes keep registers as if there were one copy of each, through partitions. "
-    .. "A missing key is error 20, and a cas that finds another value is error 22.",
-  membership = "Each node finds out which others are down. In the end every running node must hold "
-    .. "the crashed ones dead and all others alive, also after a partition or a restart.",
+  ["txn-list-append"] = "Two nodes run strictly serializable transactions over lists: they must "
+    .. "take effect one after the other, each between its request and its reply.",
+  ["lin-kv"] = "Three nodes keep linearizable registers, despite partitions. Reply with error 20 "
+    .. "for a missing key, and with error 22 for a cas that finds another value.",
+  membership = "Each node finds out which others are down. In the end every running node must list "
+    .. "the crashed nodes as dead and all others as alive, even after a partition or a restart.",
 }
 
 -- What a challenge needs beyond the TODOs in the code, which it shares with an easier one.
@@ -336,11 +336,11 @@ function starters.task_text(task)
   local paragraphs = { TASKS[task.name] }
   if limits then
     table.insert(paragraphs, ("Stay below %d messages between nodes per operation, a median "
-      .. "latency of %d ms, and a max of %d ms."):format(limits.servers, limits.median,
+      .. "latency of %d ms, and a maximum of %d ms."):format(limits.servers, limits.median,
       limits.most))
   end
   if step then
-    table.insert(paragraphs, "TODO, after those in the code: " .. step)
+    table.insert(paragraphs, "TODO, once the code below is done: " .. step)
   end
   return paragraphs
 end

@@ -169,7 +169,8 @@ function commands.compare(at, c)
     return true
   end
   for _, shown in ipairs({ ran, merged }) do
-    expect(shown.text:find("idle faults: " .. c.fault, 1, true), shown, "the idle one is not named")
+    expect(shown.text:find("these faults had no effect: " .. c.fault, 1, true), shown,
+      "the idle one is not named")
   end
   return false
 end

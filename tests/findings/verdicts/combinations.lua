@@ -207,7 +207,8 @@ function commands.test(at, c)
     "the screen contradicts itself")
   local checked = at:run("./sim check")
   expect(checked.status == ran.status and checked.out:find(verdict, 1, true)
-    and checked.text:find("results.json has the same%.? $"), checked, "it is not " .. verdict)
+    and checked.text:find("results.json has the same results%.? $"), checked,
+    "it is not " .. verdict)
   local reported = at:run("./sim report")
   expect(reported.status == 0, reported, "it writes no page")
   if c.engine.is_virtual then

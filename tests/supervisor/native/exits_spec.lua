@@ -23,7 +23,7 @@ describe("a server", function()
     local results, log = sh.test(("mine.lua --no-report --time-limit 8 --node-count %d --faults %s")
       :format(nodes or 1, faults))
     local verdict = results["verdict-record"]
-    assert.matches("results.json has the same\n", sh.sim("check").out)
+    assert.matches("results.json has the same results\n", sh.sim("check").out)
     return verdict.mark .. " " .. verdict.kind, verdict, log
   end
 

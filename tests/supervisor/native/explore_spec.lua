@@ -72,7 +72,7 @@ describe("a native program", function()
 
   it("is replayed in virtual time, and tested in real time", function()
     local replayed = sh.sim("replay " .. lab.quirks("")).out
-    assert.matches("client 0 has ok: echo", replayed)
+    assert.matches("client 0 gets ok: echo", replayed)
     assert.equal(replayed, sh.sim("replay " .. lab.quirks("")).out)
     local real = json.decode(sh.sim("test --json " .. lab.quirks("")).out)
     assert.same({ true }, { real["valid?"], real.fingerprint })
@@ -90,7 +90,7 @@ describe("a native program", function()
     for arguments, message in pairs({
       [RACE] = "give %-%-virtual%-time",
       [sh.root .. "/challenges/echo_1.lua"] = "only for native programs",
-      [RACE .. " --virtual-time --real-time"] = "exclude each other",
+      [RACE .. " --virtual-time --real-time"] = "cannot be combined",
     }) do
       local ran = sh.sim("test --nemesis stall " .. arguments)
       assert.equal(254, ran.status)
