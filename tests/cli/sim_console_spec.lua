@@ -136,13 +136,13 @@ math.random(1 << 40)
   end)
 
   it("asserts no clock that a step has read through _G", function()
-    assert.matches("No assertion: the steps have used _G", saved(odd, "_G.os.clock()"))
+    assert.matches("No assertion: the steps used _G", saved(odd, "_G.os.clock()"))
   end)
 
   it("asserts no clock that a step has read through another way into the libraries", function()
     for _, step in ipairs({ 'require("os").clock()', "package.loaded.os.clock()",
       'load("return os.clock()")()' }) do
-      assert.matches("No assertion: the steps have used", saved(odd, step))
+      assert.matches("No assertion: the steps used", saved(odd, step))
     end
   end)
 

@@ -41,7 +41,7 @@ describe("./sim replay --dump", function()
   it("has each task's stack and variables, and nothing from after --until", function()
     local ran = sim("replay " .. RUN .. "--until 1.2 --dump early")
     assert.equal(0, ran.status, ran.err)
-    assert.matches("^early has the run until 1.200 s.*same fingerprint", ran.out)
+    assert.matches("^early holds the state of the run at 1.200 s.*same fingerprint", ran.out)
     assert.matches('^task 1, which handles a message\n.*mine.lua:6: in linger\n'
       .. '    local text = "a\\x0Ab"\n    local nested = {list = {1.5, true, ""}}\n'
       .. '.*mine.lua:14: .*    upvalue total = {echoes = 1}\n', sh:read("early/n0/tasks.txt"))

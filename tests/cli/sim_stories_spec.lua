@@ -17,7 +17,7 @@ describe("./sim explore", function()
     local ran = at:run("./sim shrink challenges/broadcast_3e.lua --rate 50 --time-limit 3 "
       .. "--faults crash:n2@1-2")
     assert.matches("killed permanently", ran.text)
-    assert.not_matches("back after", ran.text)
+    assert.not_matches("fault ends, and", ran.text)
   end)
 
   local function story_of_program(work)

@@ -10,7 +10,7 @@ describe("the screen", function()
 
   local function sim(arguments)
     local ran = sh:run(shell.quote(sh.root .. "/sim") .. " " .. arguments, { cwd = sh.folder })
-    return (ran.out:gsub("After %d+ runs", "After some runs")), ran
+    return ran.out, ran
   end
 
   for path in sh:run("ls tests/sim/stories/*.txt").out:gmatch("[^\n]+") do
@@ -33,7 +33,7 @@ describe("the screen", function()
       .. ("math.abs(1)\n"):rep(130) .. 'return { type = "generate_ok", id = 1 } end)')
     local screen = sim("shrink long.lua --node-count 1 --time-limit 1 --seed 1 "
       .. [=[--load '[[0.5,0,"generate"],[0.9,0,"generate"]]']=])
-    assert.matches("ticks = 1\n.*more like it.*has only the lines that change state", screen)
+    assert.matches("ticks = 1\n.*more like it.*only lines that change state are shown", screen)
     assert.not_matches("math.abs", screen)
   end)
 
@@ -43,7 +43,7 @@ describe("the screen", function()
       .. 'end)\nnode.on("generate", function() return { type = "generate_ok", id = 1 } end)')
     local screen = sim("shrink longer.lua --node-count 1 --time-limit 1 --seed 1 "
       .. [=[--load '[[0.5,0,"generate"],[0.9,0,"generate"]]']=])
-    assert.matches("ticks = 150.*has only the last changes of n0", screen)
+    assert.matches("ticks = 150.*only the last changes on n0 are shown", screen)
     assert.not_matches("ticks = 100", screen)
   end)
 

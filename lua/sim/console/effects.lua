@@ -109,7 +109,7 @@ function Effects:log_lines()
     end
   end
   if cut_id then
-    table.insert(lines, ("  and %s; nodes:log(%q) has that node's"):format(
+    table.insert(lines, ("  and %s; nodes:log(%q) returns that node's log"):format(
       format.count(count - MAX_LOG_LINES, "more log line"), cut_id))
   end
   return lines

@@ -126,7 +126,7 @@ end
 ---@return string
 function session.text_of_error(err)
   local ok, text = pcall(tostring, err)
-  text = ok and text or "an error without a text"
+  text = ok and text or "an error without a message"
   for _, place in ipairs(OWN_PLACES) do
     text = text:gsub(place, "")
   end
@@ -149,9 +149,9 @@ function Session:save(path)
   io.stdout:write(("%s has %s and %s\n"):format(path, format.count(#self.steps, "step"),
     format.count(count, "assertion")))
   if lists.find(self.steps, function(step) return step.source ~= source end) then
-    io.stdout:write("It asserts nothing of the steps that ran with an earlier script.\n")
+    io.stdout:write("The steps that ran before the script changed have no assertions.\n")
   elseif unasserted > 0 then
-    io.stdout:write(("Its comments say why it asserts nothing of %s.\n"):format(
+    io.stdout:write(("Its comments explain why there is no assertion for %s.\n"):format(
       format.count(unasserted, "step")))
   end
   return true

@@ -42,9 +42,9 @@ function spec.assertion(step)
   elseif not step.is_expression then
     return nil, "only the value of an expression is asserted"
   elseif type(results[1]) == "string" and results[1]:find("\n") then
-    return nil, "its value is a text of several lines, whose wording may change"
+    return nil, "its value is a string of several lines, whose wording may change"
   elseif type(results[1]) == "string" and results[1]:find("%a: 0x%x+") then
-    return nil, "its value has an address"
+    return nil, "its value contains a memory address"
   end
   local is_one = results.n == 1
   local value = results[1]
@@ -67,11 +67,11 @@ end
 ---@return string?
 local function why_unchecked(step, source, was_interrupted)
   if step.source ~= source then
-    return "it ran with an earlier text of the script"
+    return "it ran with an earlier version of the script"
   elseif was_interrupted then
     return "an earlier step was interrupted"
   elseif step.unrepeatable then
-    return ("the steps have used %s, which may give other values"):format(step.unrepeatable)
+    return ("the steps used %s, whose results may differ between runs"):format(step.unrepeatable)
   end
   return step.has_saved and "it calls save" or nil
 end

@@ -32,7 +32,8 @@ local AT_ONCE = 200 -- folders for one mkdir
 ---@param folder string
 function dump.check(opts, folder)
   failure.need(opts.engine.is_virtual,
-    "--dump needs a run in virtual time, since only that repeats", failure.BAD_OPTIONS)
+    "--dump needs a run in virtual time, since real-time runs cannot be repeated",
+    failure.BAD_OPTIONS)
   failure.need(folder ~= "", "--dump: expected the name of a folder", failure.BAD_OPTIONS)
   failure.need(not system.exists(folder) or system.run("ls -A " .. escape.path(folder)) == "",
     format.clean(("--dump: %s exists; remove it, or name another folder"):format(folder)),

@@ -60,7 +60,7 @@ end
 ---@param moment string such as "at the failure"
 ---@return string[]
 function summary.lines(made, opts, moment)
-  local lines = { ("%s has the run until %s, %s:"):format(made.folder,
+  local lines = { ("%s holds the state of the run at %s, %s:"):format(made.folder,
     format.seconds(made.time_us * 1000), moment) }
   for _, file in ipairs(FILES) do
     if made.has[file.name] then
@@ -70,16 +70,17 @@ function summary.lines(made, opts, moment)
   table.insert(lines, row("NODE/files/", "the files that it has written"))
   if made.has["traffic.pcapng"] then
     local start_us = pcap.EPOCH_US + made.start_us
-    table.insert(lines, ("By the clock of the packets and the logs, the load began at %s.%06d UTC.")
+    table.insert(lines, ("In the timestamps of packets and logs, the load began at %s.%06d UTC.")
       :format(os.date("!%H:%M:%S", start_us // 1000000), start_us % 1000000))
   end
   if made.journal_full_us then
-    table.insert(lines, ("The packets end at %s, when the journal was full."):format(
-      format.seconds(made.journal_full_us * 1000)))
+    table.insert(lines, ("The packet capture ends at %s, when the message journal became full.")
+      :format(format.seconds(made.journal_full_us * 1000)))
   end
   lists.append(lines, core_lines(made, opts.roles))
-  table.insert(lines, made.is_same and "The run had the same fingerprint with and without the dump."
-    or "The run did not repeat, so the dump may show another run than steps.txt.")
+  table.insert(lines, made.is_same
+    and "Dumping did not change the run: it has the same fingerprint."
+    or "The run went differently when repeated, so the dump may not match steps.txt.")
   return lists.map(lines, format.clean)
 end
 

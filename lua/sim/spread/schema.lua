@@ -11,7 +11,7 @@ local integer, list, text = schema.integer, schema.list, schema.text
 ---@param path string
 ---@return string?
 local function number(v, path)
-  return (type(v) ~= "number" or v < 0) and path .. " is not a number from 0" or nil
+  return (type(v) ~= "number" or v < 0) and path .. " is not a non-negative number" or nil
 end
 
 local QUANTILES = schema.map(number)
@@ -77,7 +77,7 @@ function spread_schema.misfit(picture, count)
     local max = field == "links" and count or #(picture.regions or {})
     for _, place in ipairs(picture[field] or {}) do
       if place < 1 or place > max then
-        return ("picture.%s has %d, not a place from 1 to %d"):format(field, place, max)
+        return ("picture.%s has %d, not an index from 1 to %d"):format(field, place, max)
       end
     end
   end

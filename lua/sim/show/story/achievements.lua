@@ -35,7 +35,7 @@ local function read_raft(messages)
       if last > commit then
         table.insert(steps, by_sender(message, last == commit + 1
           and ("has committed entry %d"):format(last)
-          or ("has committed the entries %d to %d"):format(commit + 1, last)))
+          or ("has committed entries %d to %d"):format(commit + 1, last)))
         commit = last
       end
     end

@@ -71,7 +71,7 @@ end
 ---@param line sim.Fate
 ---@return string
 local function more(line)
-  return line.count > 1 and (", like %d more"):format(line.count - 1) or ""
+  return line.count > 1 and (" (%d more like it)"):format(line.count - 1) or ""
 end
 
 --- Tells of lost messages. One weighs more if no other brought its news, and if it was no routine.

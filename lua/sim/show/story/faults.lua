@@ -86,8 +86,8 @@ local function tell_window(run, window, messages, end_us, add)
     add(window.to_us, "fault", ("the %s ends%s"):format(window.fault,
       late_of(window, messages, nodes)))
   elseif faults.end_us(window) < end_us and back and back[1] then
-    add(window.to_us, "fault", ("%s back after the %s"):format(table.concat(back, ", "),
-      window.fault))
+    add(window.to_us, "fault", ("the %s fault ends, and %s %s again"):format(window.fault,
+      format.join(back, " and "), back[2] and "run" or "runs"))
   end
   tell_absences(window, end_us, add)
 end

@@ -201,9 +201,10 @@ end
 ---@return string
 local function fate_of(message, last, run)
   if last.received_us and messages.is_late(last.received_us - message.sent_us, run) then
-    return "; that arrives at " .. format.seconds(last.received_us * 1000)
+    return ("; %s arrives at %s"):format(last == message and "it" or "the reply",
+      format.seconds(last.received_us * 1000))
   end
-  return last ~= message and last.drop and "; that never arrives" or ""
+  return last ~= message and last.drop and "; the reply never arrives" or ""
 end
 
 --- Tells a message with its reply, unless it is told already. A reply is told with its request.
@@ -253,7 +254,7 @@ function Teller:first_difference(passing, run)
       or messages.fate({ first }, run))
   self.add(first.sent_us, "difference", ("the first difference: %s %s. %s, %s"):format(first.src,
     what, passing.condition,
-    twin and "that is " .. self.describe(twin, first) or "it sends no such message"),
+    twin and "it sends " .. self.describe(twin, first) or "it sends no such message"),
     first.src, arrows)
   self.is_told[first] = true
   for _, cause in ipairs(lineage.triggers(self.journal, first, run)) do

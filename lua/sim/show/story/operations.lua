@@ -74,7 +74,7 @@ function operation_events.tell_recovery(run, add)
   local problem = proofs.problem(run)
   if run.opts.recovery and problem and problem.time // 1000 > run.duration_us then
     add(run.duration_us, "operation", (run.faults[1] and "the faults are" or "the load is")
-      .. " over; each node that is up gets new operations of each kind, until it answers")
+      .. " over; clients now try each kind of operation on each running node until it answers")
   end
 end
 

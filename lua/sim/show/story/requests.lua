@@ -64,11 +64,11 @@ local function outcome_of(exchange)
   elseif is_reset(exchange) and exchange.connection.is_given_up then
     return text .. "; the caller has closed the connection by then"
   elseif is_reset(exchange) then
-    return text .. "; that is lost in a reset"
+    return text .. "; the reply is lost in a connection reset"
   elseif answer and not answer.received_us then
-    return text .. "; that never arrives"
+    return text .. "; the reply never arrives"
   elseif answer and answer.received_us - answer.sent_us > LATE_US then
-    return text .. "; that arrives" .. at(answer.received_us)
+    return text .. "; the reply arrives" .. at(answer.received_us)
   end
   return text
 end

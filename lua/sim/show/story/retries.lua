@@ -72,7 +72,7 @@ local function tell_repeated(teller, copies, run)
   end
   local second = answers[2]
   if second then
-    tell(second, ("%s answers %s a second time, with %s; that arrives at %s"):format(second.src,
+    tell(second, ("%s answers %s a second time, with %s; it arrives at %s"):format(second.src,
       second.dest, teller:words(second), format.seconds(second.received_us * 1000)))
   end
   if answers[1] then

@@ -81,7 +81,7 @@ local function news_of(message)
   elseif body.type == "tcp_accept" then
     return "%s connects to %s"
   elseif body.type == "tcp_reset" and not body.src_id and body.is_reply then
-    return "%s cannot connect to %s, which refuses"
+    return "%s cannot connect to %s: connection refused"
   elseif (body.type == "tcp_reset" or body.type == "tcp_fin") and body.is_reply then
     return "%s loses its connection to %s"
   end

@@ -91,13 +91,13 @@ function ending.gaps(record, end_us)
     end
   end
   if not record.has_lines then
-    table.insert(gaps, "Lines were not recorded, since this run depends on the layout of memory.")
+    table.insert(gaps, "Lines were not recorded, since this run depends on memory addresses.")
   end
   note(record.coarse_us, "From %s on, lines were not recorded: that would take too long.")
-  note(record.blind_us, "From %s on, variables were not watched.")
-  note(record.full_us, "The record was full at %s, and has no later steps.")
+  note(record.blind_us, "From %s on, changes to variables were not recorded.")
+  note(record.full_us, "The recording was full at %s, so later steps are missing.")
   if record.has_large_tables then
-    table.insert(gaps, "Very large or deep tables were watched only in part.")
+    table.insert(gaps, "Very large or deep tables were recorded only in part.")
   end
   return gaps
 end

@@ -223,7 +223,8 @@ local function closing(self, chosen, left_out)
   local events = lists.map(ending.states(record, involved(self, chosen), end_us), function(text)
     return { kind = "state", text = format.clean(text) }
   end)
-  local notes = lists.append({ left_out, "replay --steps shows all." }, ending.gaps(record, end_us))
+  local notes = lists.append({ left_out, "replay --steps shows them all." },
+    ending.gaps(record, end_us))
   table.insert(events, { kind = "note", text = table.concat(notes, " "),
     files = files_of(record, self.source) })
   return events
@@ -242,16 +243,17 @@ local function choose(self, steps, words)
   local failing = failing_step(self, steps)
   local chosen = choice.take(steps, self, failing, false)
   if rows_of(chosen) <= MAX_ROWS then
-    return chosen, "Lines that run as before are left out;"
+    return chosen, "Repeated lines are left out;"
   end
   chosen = choice.take(steps, self, failing, true)
   if rows_of(chosen) <= MAX_BRIEF_ROWS then
-    return chosen, "This long story has only the lines that change state;"
+    return chosen, "This run is long, so only lines that change state are shown;"
   end
   local ids = involved(self, chosen)
   chosen = lists.filter(chosen, function(one) return lists.contains(ids, one.step.node) end)
   return lists.last(chosen, LAST_STEPS),
-    ("This very long story has only the last changes of %s;"):format(table.concat(ids, ", "))
+    ("This run is very long, so only the last changes on %s are shown;"):format(
+      table.concat(ids, ", "))
 end
 
 --- Tells the steps.

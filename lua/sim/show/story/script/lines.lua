@@ -76,7 +76,7 @@ end
 local function folded(rounds, step, words)
   local first, last = rounds[1], rounds[#rounds]
   local line = words:line(first.row, first.actions, step)
-  line.text = ("%s (more rounds) %s"):format(line.text,
+  line.text = ("%s (more iterations) %s"):format(line.text,
     words:line(last.row, last.actions, step).text)
   return line
 end
@@ -108,7 +108,7 @@ return function(chosen, words, hides, is_answered)
         not shown[at + 1] or shown[at + 1].row.line ~= row.to))
     elseif counts[same] == MAX_REPEATS then
       table.insert(lines, { line = row.line, file = words.source:name(row.file),
-        text = "(more rounds)" })
+        text = "(more iterations)" })
     end
   end
   return lines

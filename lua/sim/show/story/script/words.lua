@@ -94,7 +94,7 @@ function Words:heading(step, who)
     local what = cause == "timer" and "timer" or "task"
     local start = cause == "spawn" and not step.line and step.events[1] or step
     return ("%s: %s %s"):format(who, start.line and "the " .. what .. self:at(start)
-      or ("a %s of the library"):format(what), cause == "timer" and "fires" or "starts")
+      or ("a library %s"):format(what), cause == "timer" and "fires" or "starts")
   elseif cause == "timeout" then
     local request = previous.request
     return ("%s: %s times out after %s"):format(who,
@@ -139,7 +139,7 @@ function Words:effect(action, step)
   elseif kind == "wait" then
     return (step.next or self.record.full_us) and "waits" or "waits, and is not woken in this run"
   end
-  return kind == "cut" and "(a long step: further rounds were not recorded)" or "sends a message"
+  return kind == "cut" and "(a long step: later iterations were not recorded)" or "sends a message"
 end
 
 ---@param a sim.Message?
