@@ -54,7 +54,6 @@ POSIX_SPECS = $(call specs_at,tests/cli/node_ tests/sim/real_time_)
 
 # Specs of what runs threads: sweeps over seeds, logs that a thread syncs, worlds of processes.
 THREADED_SPECS = $(call specs_at,tests/cli/sim_explore_ tests/cli/sim_compare_ tests/cli/node_data_ \
-  tests/lua/sim/shrink/lookahead_ \
   tests/lua/sim/explore/task_ tests/lua/sim/batch/long_sweep_ tests/sim/real_time_)
 
 # The unit tests that start threads, except test_watchdog: ThreadSanitizer holds signals back from

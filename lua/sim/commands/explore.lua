@@ -143,8 +143,7 @@ local function shrink(failing, how, opts, range, plan)
   local found, why, status = failure.catch(function()
     local result
     result, smaller = shrinker.run(failing, { given = opts.asked, args = opts.args,
-      deadline = deadline, faults = plans.allowed(plan, failing), gives_up = how.gives_up,
-      threads = range.threads }, shown)
+      deadline = deadline, faults = plans.allowed(plan, failing), gives_up = how.gives_up }, shown)
     return result
   end)
   failure.need(not why or status == failure.INTERRUPTED, why, status)

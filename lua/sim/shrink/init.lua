@@ -12,7 +12,6 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local logs = require "sim.show.story.logs"
 local look_inside = require "sim.show.look_inside"
-local lookahead = require "sim.shrink.lookahead"
 local machine = require "hearsay.machine"
 local printer = require "sim.options.printer"
 local provenance = require "sim.run.provenance"
@@ -60,7 +59,6 @@ local verdicts = require "sim.show.verdict"
 ---@field args string[] the first arguments of the script, which stay
 ---@field faults string[] the kinds that a smaller run may have
 ---@field deadline number? by machine.now
----@field threads integer? default: one for each processor
 ---@field gives_up boolean? it stops after the cheap steps if the run is still very large
 
 local shrinker = {}
@@ -147,7 +145,6 @@ end
 -- In a smaller run, Maelstrom's checker may overlook a loss. Then only --strict fails the command.
 local function keep_failing(trials)
   if trials.run.decision.mark == "DEFECT" then
-    trials.lookahead = nil
     trials:try(scenario.with_options(trials.best, { strict = true }))
   end
 end
@@ -161,17 +158,10 @@ local function limit_load(trials)
   end
 end
 
-local function shrink_on_threads(trials, limits)
-  local function passes(on)
-    local found = run_passes(on, limits)
-    limit_load(on)
-    return found
-  end
-  local threads = limits.threads or machine.processors()
-  if threads > 1 and trials.bug then
-    trials.lookahead = lookahead.new(trials, passes, threads)
-  end
-  return passes(trials)
+local function shrink(trials, limits)
+  local found = run_passes(trials, limits)
+  limit_load(trials)
+  return found
 end
 
 -- Whether the command lists all faults and operations.
@@ -194,7 +184,7 @@ function shrinker.run(opts, limits, shown)
   machine.deadline(limits.deadline)
   machine.keep_code(true)
   local found, why, status = failure.catch(function()
-    return begin(trials, opts) and shrink_on_threads(trials, limits)
+    return begin(trials, opts) and shrink(trials, limits)
   end)
   if opts.engine.is_script and limits.deadline then -- its story takes a few short runs
     machine.deadline(math.max(limits.deadline, machine.now() + TELLING))

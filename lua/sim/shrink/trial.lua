@@ -1,4 +1,4 @@
---- One run of a shrinker, on any thread.
+--- One run of a shrinker.
 
 local decide = require "sim.verdict.decide"
 local finding = require "sim.verdict.finding"
@@ -7,7 +7,7 @@ local repetition = require "sim.run.repetition"
 local runner = require "sim.run.runner"
 
 ---@class sim.Trial
----@field run sim.Run? its world is closed; nil if it could not run, or ran on another thread
+---@field run sim.Run? its world is closed; nil if it could not run
 ---@field problem string? why it could not run
 ---@field work integer? its cost in messages of a script; nil if it could not be judged
 ---@field found sim.Finding? the finding for which it fails

@@ -19,7 +19,6 @@ local verdicts = require "sim.show.verdict"
 ---@field work integer
 ---@field on_run fun(self: sim.Trials)
 ---@field known table<string, boolean> the command lines that lack the bug, and whether they pass
----@field lookahead sim.Lookahead? runs candidates on other threads
 local Trials = {}
 Trials.__index = Trials
 
@@ -81,18 +80,17 @@ local function trimmed(candidate, run)
   })
 end
 
----@param self sim.Trials
+--- Runs a scenario, and keeps it if it breaks the same rule. Raises a failure at an interrupt.
 ---@param candidate sim.Scenario
 ---@return boolean is_kept
----@return boolean has_passed
-local function try(self, candidate)
+---@return boolean has_passed it broke no rule at all
+function Trials:try(candidate)
   local opts = scenario.describe(candidate)
   local line = table.concat(printer.words(opts), "\0")
   if self.known[line] ~= nil then
     return false, self.known[line]
   end
-  local tried = self.lookahead and self.lookahead:run(opts, line)
-    or trial.run(opts, self:needs_success())
+  local tried = trial.run(opts, self:needs_success())
   interrupts.raise_if_pending()
   if tried.problem then -- such as too few nodes for those that --faults names
     failure.need(self.run, tried.problem)
@@ -112,18 +110,6 @@ local function try(self, candidate)
   end
   self:on_run()
   return is_kept, not tried.found
-end
-
---- Runs a scenario, and keeps it if it breaks the same rule. Raises a failure at an interrupt.
----@param candidate sim.Scenario
----@return boolean is_kept
----@return boolean has_passed it broke no rule at all
-function Trials:try(candidate)
-  local is_kept, has_passed = try(self, candidate)
-  if self.lookahead then
-    self.lookahead:note(is_kept, has_passed)
-  end
-  return is_kept, has_passed
 end
 
 -- A scenario with its own seed for 0, and with the others from 1 up.
