@@ -27,7 +27,7 @@ end
 --- Tries each outage alone, with several seeds. It has a budget of its own.
 ---@param trials sim.Trials
 function one_outage.try(trials)
-  local first, starts, work = trials.best, {}, trials.work
+  local first, starts = trials.best, {}
   local opts = first.opts
   for _, fault in ipairs(opts.faults) do
     if not lists.contains(starts, fault.from) then
@@ -37,15 +37,15 @@ function one_outage.try(trials)
   if first.faults or opts.load or not starts[2] or not leader.is_named(opts, opts.faults) then
     return
   end
-  trials.work = 0
-  for attempt = 0, SEEDS * #starts - 1 do
-    local changes = moved_to_front(opts.faults, starts[attempt % #starts + 1])
-    changes.seed = attempt == 0 and opts.seed or attempt
-    if not trials:has_budget(2) or trials:try(scenario.with_options(first, changes)) then
-      break
+  trials:with_budget(2, function()
+    for attempt = 0, SEEDS * #starts - 1 do
+      local changes = moved_to_front(opts.faults, starts[attempt % #starts + 1])
+      changes.seed = attempt == 0 and opts.seed or attempt
+      if not trials:has_budget() or trials:try(scenario.with_options(first, changes)) then
+        break
+      end
     end
-  end
-  trials.work = work
+  end)
 end
 
 return one_outage

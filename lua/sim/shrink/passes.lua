@@ -121,7 +121,7 @@ local IF = {
 
 ---@type sim.Pass
 local function renew_budget(state)
-  state.trials.work = 0
+  state.trials:refund(1)
 end
 
 ---@type sim.Pass
@@ -199,7 +199,7 @@ end
 
 ---@type sim.Pass
 local function back_to_drawn_load(state)
-  state.trials.work = state.trials.work // 2
+  state.trials:refund(0.5)
   state.trials:try(state.drawn)
 end
 

@@ -165,33 +165,37 @@ local function simplify_operation(trials, at)
   return false
 end
 
+-- Tries to remove each item of a list alone. It simplifies the operations that must stay.
+---@param trials sim.Trials
+---@param field "faults"|"load"
+local function remove_each(trials, field)
+  for at = #(trials.best[field] or {}), 1, -1 do
+    local list = trials.best[field]
+    if list[at] and trials:has_budget()
+      and not trials:try(scenario.with(trials.best, { [field] = without(list, at, 1) })) then
+      while field == "load" and trials:has_budget() do
+        if not simplify_operation(trials, at) then
+          break
+        end
+      end
+    end
+  end
+end
+
 --- Removes each fault, each operation and each step of one alone, with the run's own seed, until
 --- none can go. It has a budget of its own, since halving may use one up before it gets to these.
 ---@param trials sim.Trials
 ---@param share number of the budget
 ---@return boolean is_minimal false if the budget has ended first
 function reduce.singles(trials, share)
-  local work = trials.work
-  trials.work = 0
-  repeat
-    local before = trials.best
-    for _, field in ipairs({ "faults", "load" }) do
-      for at = #(trials.best[field] or {}), 1, -1 do
-        local list = trials.best[field]
-        if list[at] and trials:has_budget(share)
-          and not trials:try(scenario.with(trials.best, { [field] = without(list, at, 1) })) then
-          while field == "load" and trials:has_budget(share) do
-            if not simplify_operation(trials, at) then
-              break
-            end
-          end
-        end
-      end
-    end
-  until trials.best == before or not trials:has_budget(share)
-  local is_minimal = trials:has_budget(share)
-  trials.work = work
-  return is_minimal
+  return trials:with_budget(share, function()
+    repeat
+      local before = trials.best
+      remove_each(trials, "faults")
+      remove_each(trials, "load")
+    until trials.best == before or not trials:has_budget()
+    return trials:has_budget()
+  end)
 end
 
 --- Removes the faults that have waited for a message in vain.
@@ -290,7 +294,7 @@ end
 ---@param trials sim.Trials
 ---@param may_remove_nodes boolean those that do nothing then go too
 function reduce.placeholders(trials, may_remove_nodes)
-  local best, run, work = trials.best, trials.run, trials.work
+  local best, run = trials.best, trials.run
   local rest = lists.filter(best.faults or {}, function(fault)
     return not lists.find(run.faults, function(window)
       return window.fault == fault.name and window.from_us == fault.from_us
@@ -304,12 +308,12 @@ function reduce.placeholders(trials, may_remove_nodes)
   if may_remove_nodes and trials.min_nodes == 1 and has_one_busy_node(run) then
     candidate = on_busy_node(candidate, run)
   end
-  trials.work = 0 -- it has a budget of its own
-  repeat
-    seed = seed + 1
-  until trials:try(scenario.with_options(candidate, { seed = seed }))
-    or seed == RARE_SEEDS or not trials:has_budget(0.25)
-  trials.work = work
+  trials:with_budget(0.25, function()
+    repeat
+      seed = seed + 1
+    until trials:try(scenario.with_options(candidate, { seed = seed }))
+      or seed == RARE_SEEDS or not trials:has_budget()
+  end)
 end
 
 --- Removes nodes.

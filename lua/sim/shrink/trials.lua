@@ -16,7 +16,8 @@ local verdicts = require "sim.show.verdict"
 ---@field bug sim.Finding? of the first run; a smaller run must have one like it
 ---@field min_nodes integer
 ---@field runs integer
----@field work integer
+---@field private work integer the cost of the runs that count against the current budget
+---@field private budget number the work that the current budget allows
 ---@field on_run fun(self: sim.Trials)
 ---@field known table<string, boolean> the command lines that lack the bug, and whether they pass
 local Trials = {}
@@ -33,14 +34,34 @@ local LIMITED_RUNS = 10 -- that end at a limit of ours use it up, since each may
 ---@param on_run fun(self: sim.Trials) called after each run
 ---@return sim.Trials
 function trials.new(on_run)
-  return setmetatable({ runs = 0, work = 0, on_run = on_run, known = {}, min_nodes = 1 }, Trials)
+  return setmetatable({ runs = 0, work = 0, budget = BUDGET, on_run = on_run, known = {},
+    min_nodes = 1 }, Trials)
 end
 
 --- Whether less than a part of the budget is used.
 ---@param part? number default 1
 ---@return boolean
 function Trials:has_budget(part)
-  return self.work < BUDGET * (part or 1)
+  return self.work < self.budget * (part or 1)
+end
+
+--- Calls a function with a fresh budget, whose runs do not count against the current budget.
+---@generic T
+---@param share number the size of the fresh budget, as a multiple of the standard budget
+---@param fn fun(): T
+---@return T
+function Trials:with_budget(share, fn)
+  local work, budget = self.work, self.budget
+  self.work, self.budget = 0, BUDGET * share
+  local result = fn()
+  self.work, self.budget = work, budget
+  return result
+end
+
+--- Stops counting a fraction of the work so far, so that later passes have that much more budget.
+---@param fraction number 1 renews the whole budget
+function Trials:refund(fraction)
+  self.work = math.floor(self.work * (1 - fraction))
 end
 
 --- Whether the bug is, or may turn out to be, that some kind of operation never succeeds.
