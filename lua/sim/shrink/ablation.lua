@@ -13,7 +13,6 @@ local scenario = require "sim.shrink.scenario"
 ---@field seeds integer that passed without each cause
 ---@field failing integer? how many of these seeds fail with all faults
 ---@field is_complete boolean? the budget has lasted for trying each fault and operation alone
----@field rival string? see sim.explore.rivals
 
 local ablation = {}
 
