@@ -107,7 +107,7 @@ describe("in a terminal", function()
   it("a run with many faults and findings fits, and names what it leaves out", function()
     local screen = test(BROKEN .. "kafka_apart.lua --rate 50 --latency 10 --time-limit 4 "
       .. "--nemesis partition,kill,pause,loss,duplicate,skew,slow-disk --nemesis-interval 1")
-    assert.matches("messages lost.* Add %-%-verbose to see: %l.*%./sim ", screen)
+    assert.matches("messages lost.* Add %-%-verbose to see %l.*%./sim ", screen)
   end)
 
   it("a missed latency limit shows where the time goes", function()
@@ -216,6 +216,30 @@ describe("in a terminal", function()
         .. "--faults partition:n1@0-1.8,partition:n1@1.9-8")))
   end)
 
+  it("the timeline does not take an announcement for the value", function()
+    sh:write("lazy.lua", WARNED:gsub("== 5", "== -1"):gsub('id, { type = "copy"',
+      'id, { type = "have"') .. [[
+      node.on("have", function(m) node.send(m.src, { type = "want", value = m.body.value }) end)
+      node.on("want", function(m) node.send(m.src, { type = "copy", value = m.body.value }) end)]])
+    assert.matches('gets "have" about it from n%d .* sends "want" about it to n%d; the partition ',
+      (test("lazy.lua --node-count 2 --latency 100 --rate 20 --faults partition:n1@1.95-2.05"
+        .. SHORT)))
+  end)
+
+  it("the timeline says that no read ever showed a value", function()
+    sh:write("hides.lua", (WARNED:gsub("messages = values", 'messages = require("hearsay.json")'
+      .. ".array({ values[1] })")))
+    assert.matches("does not have it; no read ever showed it", (test("hides.lua" .. SHORT)))
+  end)
+
+  it("the timeline of a late value does not say never", function()
+    sh:write("late.lua", (WARNED:gsub("== 5", "== -1"):gsub("node.send%(id, (%b{})%)",
+      "node.after(20, function() node.send(id, %1) end)")))
+    local screen = test("late.lua --node-count 2" .. SHORT)
+    assert.matches("values are late.* For example, value %d+ ", screen)
+    assert.not_matches("never sen", screen)
+  end)
+
   describe("a star whose hub does not forward", function()
     local HUB = WARNED:gsub("== 5", "== -1")
       :gsub("ipairs%(node.peers%)", 'ipairs(node.id == "n0" and node.peers or { "n0" })')
@@ -223,7 +247,7 @@ describe("in a terminal", function()
     it("has a timeline that names the hub, and no empty breakdown", function()
       sh:write("hub.lua", HUB)
       local screen = test("hub.lua --challenge 3e --node-count 5" .. SHORT)
-      assert.matches("s n0 gets it from n%d, but never sends it to n%d ", screen)
+      assert.matches("s n0 gets \"copy\" about it from n%d, but never sends it to n%d ", screen)
       assert.matches("maximum stable latency [%d,]+ ms 2,000 ms too slow", screen)
       assert.not_matches("a typical value", screen)
     end)

@@ -54,21 +54,21 @@ local CASES = {
     "--time-limit 10", 1,
     { 'got "Please echo %d*7" at %d+%.%d+ s and replied "Please echo %d*seven"%.' } },
   { "a reply of another type", ECHO:gsub("echo_ok", "ekko"):format(""), "--time-limit 2", 1,
-    { "Malformed replies %d+, first: n%d at %d+%.%d+ s: answered echo with {\"echo\":",
+    { "Malformed replies %d+, starting with n%d at %d+%.%d+ s: answered echo with {\"echo\":",
       'in_reply_to":1,"type":"ekko"}: type is "ekko", not "echo_ok"' } },
   { "a message to a node that does not exist",
     ECHO:format('node.send("n77", { type = "hello" })'), "--time-limit 2", 1,
-    { "Ignored nodes 5, first: n%d at %d+%.%d+ s: it sent a message to n77, which "
+    { "Ignored nodes 5, starting with n%d at %d+%.%d+ s: it sent a message to n77, which "
       .. "does not exist, and was ignored from then on, as in Maelstrom: " } },
   { "a handler that fails, which clients survive",
     ECHO:format('if msg.body.echo:find("[02468]$") then error("even") end'), "--time-limit 5", 0,
     { " Errors crash ",
-      "script.lua:2: even .*Script errors %d+, first: n%d: the error above "
+      "script.lua:2: even .*Script errors %d+, starting with n%d: the error above "
         .. "%(.*/node%-logs/n%d.log%)" } },
   { "a node that speaks to the first one too early",
     ECHO:format("") .. 'node.on_init(function() node.send(node.ids[1], { type = "hi" }) end) '
       .. 'node.on("hi", function() end)', "--time-limit 2", 0,
-    { "Warnings %d, first: n[2-5] at %-0.%d+ s: it sent a message to n1 before that node got "
+    { "Warnings %d, starting with n[2-5] at %-0.%d+ s: it sent a message to n1 before that node got "
       .. "its init. Maelstrom starts that node last, and may then stop reading the sender's " } },
   { "a handler that never answers", 'node.on("echo", function() end)', "--time-limit 2", 1,
     { "No echo n%d: no reply from n%d within 5 s to {\"echo\":\"Please echo %d+\"," } },

@@ -9,7 +9,7 @@ describe("./sim explore", function()
   it("does not turn a kill into a partition that is excluded", function()
     local ran = at:run("./sim explore challenges/broadcast_3b.lua --nemesis kill "
       .. "--without partition")
-    assert.matches("This run needs kill", ran.text)
+    assert.matches("The kill fault causes this failure", ran.text)
     assert.not_matches("partition", ran.text)
   end)
 
@@ -54,7 +54,7 @@ describe("./sim explore", function()
       return "a bomb", function() cluster:restart(cluster.nodes[1]) end
     end, shrink = { simpler = false } }]])
     local command = "./sim explore challenges/broadcast_3a.lua --node-count 1 --seeds 60 "
-    assert.matches("This run needs bomb.lua", at:run(command .. "--also bomb.lua").text)
+    assert.matches("The bomb.lua fault causes", at:run(command .. "--also bomb.lua").text)
     assert.equal(0, at:run(command .. "--also bomb.lua --without ./bomb.lua").status)
   end)
 end)
