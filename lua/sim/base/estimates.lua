@@ -91,8 +91,14 @@ local FIELDS = schema.object({ seeds = schema.integer, mean = schema.number, sd 
 ---@param path string
 ---@return string? problem
 function estimates.schema(v, path)
-  return FIELDS(v, path) or (v.seeds < 1 or v.seeds > 1e12 or math.abs(v.mean) > 1e120
-    or v.sd < 0 or v.sd > 1e120 or (v.ci95 or 0) < 0) and path .. " is out of range" or nil
+  local problem = FIELDS(v, path)
+  if problem then
+    return problem
+  elseif v.seeds < 1 or v.seeds > 1e12 or math.abs(v.mean) > 1e120 or v.sd < 0 or v.sd > 1e120
+    or (v.ci95 or 0) < 0 then
+    return path .. " is out of range"
+  end
+  return nil
 end
 
 return estimates

@@ -148,7 +148,8 @@ local function read_file(file, cluster, regions)
     command = { file.script, table.unpack(cluster.opts.command, 2) },
     limits = cluster.opts.limits }, own and own.neighbours)
   local builds = rehearsal.builds or { own }
-  failure.need(own or #builds == #ids or builds[1] and not rehearsal.disagreement, why)
+  local first_stands_for_all = builds[1] and not rehearsal.disagreement
+  failure.need(own or #builds == #ids or first_stands_for_all, why)
   local parts, neighbours = parts_of(builds, ids), {}
   for id, part in pairs(parts) do
     neighbours[id] = part.neighbours

@@ -73,8 +73,10 @@ function follow_up.of(run, terms)
     terms, reason = own_terms(run)
   end
   if not terms then
-    return reason and lacks.values(run, decision.cause)
-      and results.amend(run, { wait = reason }) or run
+    if reason and lacks.values(run, decision.cause) then
+      return results.amend(run, { wait = reason })
+    end
+    return run
   end
   do
     local _ <close> = run.world -- one world at a time

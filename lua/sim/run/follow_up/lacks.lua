@@ -29,8 +29,9 @@ function lacks.values(run, found)
     local is_wrong = lists.find(found.evidence.symptoms or {}, function(symptom)
       return not lists.contains(LACKS, symptom)
     end)
-    return (run.opts.idle ~= nil or run.policy == "maelstrom" and not is_wrong)
-      and (run.rules.final ~= nil or found.code == "diverged")
+    local may_be_late = run.opts.idle ~= nil or (run.policy == "maelstrom" and not is_wrong)
+    local reads_in_the_end = run.rules.final ~= nil or found.code == "diverged"
+    return may_be_late and reads_in_the_end
   end
   return run.rules.is_behind(histories.for_checker(run.history))
 end

@@ -23,7 +23,9 @@ local PRECISION = 1.05 -- of a delay that takes several runs to measure
 ---@param options table<string, number> that the delay needs
 ---@return number seconds
 local function allowance(run, terms, options)
-  if terms.has_quiet_time and options["quiet-time"] or terms.has_recovery and options.recovery then
+  local exceeds_quiet_time = terms.has_quiet_time and options["quiet-time"]
+  local exceeds_recovery = terms.has_recovery and options.recovery
+  if exceeds_quiet_time or exceeds_recovery then
     return 0
   elseif terms.has_recovery then
     return run.opts.recovery
@@ -62,7 +64,9 @@ end
 ---@param patient sim.Run
 ---@return boolean
 local function is_cured(run, cause, patient)
-  if reruns.shows(patient, cause) or cause.code == "stuck"
+  if reruns.shows(patient, cause) then
+    return false
+  elseif cause.code == "stuck"
     and (finding.first(patient.findings, "degraded") or still_wait(run, patient)) then
     return false
   end
@@ -137,8 +141,11 @@ local function wait_longer(run, cause, options, allowed, budget)
     timer = only_timer(run),
     is_of_values = options["quiet-time"] ~= nil or patient.history[#patient.history].round ~= nil }
   if options["quiet-time"] and delay.seconds == 0 then
-    delay.seconds = budget and options["quiet-time"] or bisect_quiet(run, cause, options, allowed)
-    delay.is_at_most = budget and true
+    if budget then
+      delay.seconds, delay.is_at_most = options["quiet-time"], true
+    else
+      delay.seconds = bisect_quiet(run, cause, options, allowed)
+    end
   end
   return { options = options, delay = delay }, patient
 end
@@ -150,12 +157,13 @@ end
 ---@return sim.Run? patient
 local function of_failure(run, decision, terms)
   local cause = assert(decision.cause)
-  local is_long = terms.is_long or run.opts.engine.is_script and timing.had_long_outage(run)
-  local is_stuck = cause.code == "stuck" or is_long and decision.valid == "unknown"
-    and run.opts.recovery ~= nil and ending.unchecked(run)[1] ~= nil
+  local is_long = terms.is_long or (run.opts.engine.is_script and timing.had_long_outage(run))
+  local has_no_final_answer = is_long and decision.valid == "unknown" and run.opts.recovery ~= nil
+    and ending.unchecked(run)[1] ~= nil
+  local is_stuck = cause.code == "stuck" or has_no_final_answer
+  local of_values = is_stuck and lists.find(run.findings, lacks.may_be)
   local lack = { answers = is_stuck, is_after_long_outage = is_long == true,
-    values = lacks.values(run,
-      is_stuck and lists.find(run.findings, lacks.may_be) or cause) }
+    values = lacks.values(run, of_values or cause) }
   if not (lack.answers or lack.values) then
     return nil
   end
@@ -166,7 +174,10 @@ local function of_failure(run, decision, terms)
   local allowed = terms.patience and allowance(run, terms, options) or 0
   local wait, patient = wait_longer(run, cause, options, allowed, terms.budget)
   wait.unreached = unreached
-  return wait, wait.delay and allowed > 0 and wait.delay.seconds <= allowed and patient or nil
+  if wait.delay and allowed > 0 and wait.delay.seconds <= allowed then
+    return wait, patient
+  end
+  return wait
 end
 
 -- Whether the first final reads also lack values in the same run without faults.
@@ -175,9 +186,10 @@ end
 local function is_late_anyway(run)
   local calm = reruns.run(run, { without_faults = true })
   local last = calm and calm.history[#calm.history]
-  return calm and last
-    and (last.round ~= nil or lacks.values(calm, lists.find(calm.findings, lacks.may_be)))
-    or false
+  if not (calm and last) then
+    return false
+  end
+  return last.round ~= nil or lacks.values(calm, lists.find(calm.findings, lacks.may_be))
 end
 
 -- With --strict it counts that values have come only in repeated final reads. Servers may take the

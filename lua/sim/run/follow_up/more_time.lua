@@ -41,12 +41,19 @@ local function extra_seconds(run, lack, terms)
   local seen = lists.append(lists.append({}, run.timers), terms.timers or {})
   local longest = timers.slowest(seen, timers.MAX)
   -- A back-off may only compare the clock, and set no timer.
-  local may_back_off = (lack.is_after_long_outage or engine.is_script and not lack.values)
-    and not (engine.server and terms.has_quiet_time)
-  if not (longest or may_back_off) or engine.server and terms.has_recovery then
+  local may_back_off = lack.is_after_long_outage or (engine.is_script and not lack.values)
+  if engine.server and terms.has_recovery then
+    return 0
+  elseif engine.server and terms.has_quiet_time then
+    may_back_off = false
+  end
+  if not (longest or may_back_off) then
     return 0
   end
-  local patience = terms.patience or terms.budget and timers.MAX or measure_patience(run)
+  local patience = terms.patience
+  if not patience then
+    patience = terms.budget and timers.MAX or measure_patience(run)
+  end
   local timer = timers.slowest(seen, patience)
   local firings = math.max(timers.FIRINGS, #run.opts.nodes) -- each may serve one peer
   local seconds = math.min(timers.MAX, firings * (timer or 0))
@@ -68,7 +75,8 @@ return function(run, lack, terms)
   local recovery = opts.recovery or MINUTE
   local extra, unreached = extra_seconds(run, lack, terms)
   local has_read_once = lack.values and not run.history[#run.history].round -- as Maelstrom does
-  local has_retried = lack.answers or not has_read_once or opts.idle and ending.unchecked(run)[1]
+  local has_retried_final_reads = opts.idle and ending.unchecked(run)[1]
+  local has_retried = lack.answers or not has_read_once or has_retried_final_reads
   if extra > 0 and has_retried then
     options.recovery = recovery + extra + MARGIN
   end

@@ -17,8 +17,10 @@ local PATIENCE = 120 -- seconds for a reply
 ---@return sim.Operation[]
 local function candidates(run, cause)
   return lists.filter(run.history, function(op)
-    return cause.code == "availability" and timeline.is_calm(run)
-      or op.final and finding.refutes_history(cause)
+    if cause.code == "availability" and timeline.is_calm(run) then
+      return true
+    end
+    return op.final and finding.refutes_history(cause)
   end)
 end
 

@@ -32,7 +32,9 @@ local function ask_nodes(run)
   local function ask(node, client, finish, last)
     local f, value = generate({ index = node })
     if not f or run:time_us() >= limit_us then
-      gap = (f or last and last.outcome ~= "ok") and node .. " did not list them all" or gap
+      if f or (last and last.outcome ~= "ok") then
+        gap = node .. " did not list them all"
+      end
       return finish()
     end
     local op = { f = f, value = value, node = node, worker = node, final = true,

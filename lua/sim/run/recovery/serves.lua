@@ -33,9 +33,13 @@ end
 local function is_excused(run, probe, probes)
   local has_refused = run.opts.may_refuse and probe.err and probe.err.definite
   local is_lenient = may_fail_by_design(run, probe)
-  for _, other in ipairs((is_lenient or has_refused) and probes or {}) do
-    if other.is_answered and (is_lenient and other.node == probe.node
-      or has_refused and (is_lenient or other.f == probe.f)) then
+  if not (is_lenient or has_refused) then
+    return probe.is_spent
+  end
+  for _, other in ipairs(probes) do
+    local excuses_node = is_lenient and other.node == probe.node
+    local excuses_refusal = has_refused and (is_lenient or other.f == probe.f)
+    if other.is_answered and (excuses_node or excuses_refusal) then
       return true
     end
   end
@@ -84,12 +88,16 @@ local function attempt(run, progress)
     run.pending = pending.read(run)
   end
   if stuck then
+    local last_reply = "no reply"
+    if stuck.err then
+      last_reply = getmetatable(stuck.err) and tostring(stuck.err)
+        or "this error: " .. stuck.err.text
+    end
     local problem = probing.add_stuck(run, stuck.node,
       ("no %s succeeds there, %g s after the %s"):format(stuck.f, seconds,
         timeline.is_calm(run) and "load" or "last fault"),
       ("no %s has succeeded for %g s without faults; the last one got %s"):format(stuck.f, seconds,
-        stuck.err and (getmetatable(stuck.err) and tostring(stuck.err)
-          or "this error: " .. stuck.err.text) or "no reply"))
+        last_reply))
     local is_served = probing.are_all_served({ stuck }, probes)
     problem.is_refusal = is_served and stuck.err and stuck.err.definite or nil
     run.unserved = { began_us = began_us, timers = set_timers, probe = stuck }
