@@ -18,6 +18,7 @@ local system = require "sim.base.system"
 ---@class sim.RepeatHow: sim.RunHow
 ---@field changes sim.Changes? of the options
 ---@field without_faults boolean?
+---@field max_work integer? the work at which the repeat is given up; default: no limit
 
 local reruns = {}
 
@@ -50,8 +51,8 @@ function reruns.run(run, how)
   local second
   local function on_world(world)
     second = world
-    if how.budget then
-      world:limit_work(how.budget.max_work)
+    if how.max_work then
+      world:limit_work(how.max_work)
     end
   end
   local ok, other = pcall(failure.catch, reruns.open, run,

@@ -24,10 +24,15 @@ local sources = require "sim.nemesis.sources"
 ---@field has_recovery boolean? the user has given --recovery
 ---@field has_quiet_time boolean? and --quiet-time
 ---@field budget sim.Budget? outside a search: the bound of the only repeat
+---@field max_work integer? outside a search: the work at which any repeat is given up
 
 local follow_up = {}
 
 local MAX_WORK = 1e6 -- of a run that is repeated outside a search, in turns of a script
+
+-- The extra work that a repeat gets if its delay is measured, in the units of `world:work`. A
+-- search waits for several timers of up to 100,000 turns each, and its commands need that room.
+local MEASURING_WORK = 10000000
 
 ---@param run sim.Run
 ---@return boolean
@@ -44,19 +49,21 @@ end
 ---@return sim.Wait? reason for a run that lacks values
 local function own_terms(run)
   local opts = run.opts
-  local is_printed = opts.load or opts.strict and (opts.recovery or opts.operations)
-  if opts.engine.server or not (opts.engine.is_script or opts.strict or is_printed) then
+  local measures_delay = opts.load or (opts.strict and (opts.recovery or opts.operations))
+  if opts.engine.server or not (opts.engine.is_script or opts.strict or opts.load) then
     return nil
   elseif run.turns * opts.engine.cost > MAX_WORK then
     return nil, { is_too_large = true }
-  elseif is_printed then
-    return {}
+  end
+  local budget = reruns.budget(run)
+  if measures_delay then
+    return { max_work = budget.max_work + MEASURING_WORK }
   elseif finding.first(run.findings, "script error") then
     return nil
   elseif has_own_code(run) then
     return nil, { gap = "own code" }
   end
-  return { budget = reruns.budget(run) }
+  return { budget = budget, max_work = budget.max_work }
 end
 
 --- Returns the record of a run with what further runs show. This may close the run's world.
@@ -82,7 +89,7 @@ function follow_up.of(run, terms)
     local _ <close> = run.world -- one world at a time
   end
   if slow_replies.may_explain(run, decision.cause) then
-    local slow_reply = slow_replies.find(run, decision.cause, terms.budget)
+    local slow_reply = slow_replies.find(run, decision.cause, terms)
     if slow_reply or terms.budget then
       return results.amend(run, { slow_reply = slow_reply })
     end

@@ -117,11 +117,13 @@ end
 ---@param cause sim.Finding
 ---@param options table<string, number>
 ---@param allowed number seconds, below which the delay is of no interest
----@param budget sim.Budget?
+---@param terms sim.Terms
 ---@return sim.Wait
 ---@return sim.Run? patient if it passes
-local function wait_longer(run, cause, options, allowed, budget)
-  local patient, gap = reruns.run(run, { changes = options, budget = budget })
+local function wait_longer(run, cause, options, allowed, terms)
+  local budget = terms.budget
+  local patient, gap = reruns.run(run,
+    { changes = options, budget = budget, max_work = terms.max_work })
   if not patient then
     return { gap = gap }
   elseif budget and budget.quiet_time and options["quiet-time"] then
@@ -172,7 +174,7 @@ local function of_failure(run, decision, terms)
     return { unreached = unreached }
   end
   local allowed = terms.patience and allowance(run, terms, options) or 0
-  local wait, patient = wait_longer(run, cause, options, allowed, terms.budget)
+  local wait, patient = wait_longer(run, cause, options, allowed, terms)
   wait.unreached = unreached
   if wait.delay and allowed > 0 and wait.delay.seconds <= allowed then
     return wait, patient

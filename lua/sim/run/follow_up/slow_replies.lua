@@ -38,13 +38,15 @@ end
 --- The reply whose time-out has caused such a finding, if there is one.
 ---@param run sim.Run
 ---@param cause sim.Finding
----@param budget sim.Budget?
+---@param terms sim.Terms
 ---@return sim.SlowReply?
-function slow_replies.find(run, cause, budget)
+function slow_replies.find(run, cause, terms)
   local first_us = run.start_us + candidates(run, cause)[1].invoke_us
-  local patient = reruns.run(run, { budget = budget, on_start = function(world, _, get_run)
+  local function raise_timeout(world, _, get_run)
     world:after((first_us - 1 - world:now_us()) / 1e6, function() get_run().timeout = PATIENCE end)
-  end })
+  end
+  local patient = reruns.run(run,
+    { budget = terms.budget, max_work = terms.max_work, on_start = raise_timeout })
   if not patient or reruns.shows(patient, cause) then
     return nil
   end
