@@ -130,7 +130,6 @@ describe("a workload's mistake", function()
 
   it("is only a warning if the run works all the same", function()
     for change, warning in pairs({ ["put.value = schema.int"] = "there is no schema.int",
-      ["put.request = nil"] = "operations.put does not send its value, since it has no request",
       ["put.request = tostring"] = "does not send its value, since its request does not return",
       ["w.finall = print"] = "finall has no effect; did you mean final",
       ["put.is_raed = true"] = "operations.put.is_raed has no effect" }) do
@@ -145,6 +144,12 @@ describe("a workload's mistake", function()
     local _, text = run('w.generator = function() return function() return "put" end end', nil,
       "env -u HEARSAY_CHECK_STORE ")
     assert.matches("operations.put has a schema for its value, but the generator gave it no", text)
+  end)
+
+  it("is not seen in a value that is meant only for the checker", function()
+    for _, change in ipairs({ "put.request = nil", "put.request = function() end" }) do
+      assert.not_matches("mistake", select(2, run(change)))
+    end
   end)
 
   it("is not seen in a correct workload with fields of its own", function()

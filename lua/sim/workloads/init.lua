@@ -194,9 +194,9 @@ function workloads.perform(workload, op, request, done, process)
     return mistakes.call(workload, op.f, "perform", op, ask, done, process)
   end
   local body = { type = op.f }
-  local fields = operation.request and mistakes.call(workload, op.f, "request", op.value)
-    or op.value
-  mistakes.check_request(workload, op, fields)
+  local returned = operation.request and mistakes.call(workload, op.f, "request", op.value)
+  mistakes.check_request(workload, op, returned)
+  local fields = returned or op.value
   for name, field in pairs(type(fields) == "table" and fields or {}) do
     body[name] = field
   end

@@ -183,8 +183,8 @@ end
 --- Notes a request that lacks the value of its operation. The node would get the blame for that.
 ---@param workload table
 ---@param op table with `f` and `value`
----@param fields_of_request any
-function mistakes.check_request(workload, op, fields_of_request)
+---@param returned any the result of the operation's `request`, if it has that function
+function mistakes.check_request(workload, op, returned)
   local found = found_in[workload]
   if not found or found.unsent[op.f] then
     return
@@ -193,9 +193,8 @@ function mistakes.check_request(workload, op, fields_of_request)
   if op.value == nil and operation.value and not why_no_schema(operation.value)
     and schema.object({ value = operation.value })({}) then
     why = "has a schema for its value, but the generator gave it no value"
-  elseif op.value ~= nil and type(fields_of_request) ~= "table" then
-    why = ("does not send its value, since %s a table such as { value = n }"):format(
-      operation.request and "its request does not return" or "it has no request that returns")
+  elseif returned and op.value ~= nil and type(returned) ~= "table" then
+    why = "does not send its value, since its request does not return a table such as { value = n }"
   end
   found.unsent[op.f] = why and ("operations.%s %s"):format(op.f, why)
 end
