@@ -131,6 +131,8 @@ describe("a workload's mistake", function()
   it("is only a warning if the run works all the same", function()
     for change, warning in pairs({ ["put.value = schema.int"] = "there is no schema.int",
       ["put.request = tostring"] = "does not send its value, since its request does not return",
+      ["function w:check() return { ['valid?'] = true } end"] = "check is written as a method",
+      ["w.generator = function() return function() end end"] = "generator returned no operation",
       ["w.finall = print"] = "finall has no effect; did you mean final",
       ["put.is_raed = true"] = "operations.put.is_raed has no effect" }) do
       local status, text = run(change, "test --no-report --strict")

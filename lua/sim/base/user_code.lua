@@ -67,6 +67,10 @@ end
 
 local CALLER = "local fn, pass = ... return function(...) return pass(fn(...)) end"
 
+--- The user's function behind each result of `keep_on_stack`.
+---@type table<function, function?>
+local originals = setmetatable({}, { __mode = "k" })
+
 ---@param ... any
 ---@return any ...
 local function pass(...)
@@ -84,7 +88,16 @@ function user_code.keep_on_stack(fn)
     return fn
   end
   local info = debug.getinfo(fn, "S")
-  return assert(load(("\n"):rep(info.linedefined - 1) .. CALLER, info.source))(fn, pass)
+  local caller = assert(load(("\n"):rep(info.linedefined - 1) .. CALLER, info.source))(fn, pass)
+  originals[caller] = fn
+  return caller
+end
+
+--- Whether a value is a user's function whose first parameter is `self`, as in `function t:f()`.
+---@param fn any
+---@return boolean
+function user_code.is_method(fn)
+  return user_code.has(fn) and debug.getlocal(originals[fn] or fn, 1) == "self"
 end
 
 --- Describes a mistake in what a user's function has returned, at the first line of that function.

@@ -306,7 +306,8 @@ function runner.run(opts, how)
   end
   run.probes = cluster.servers and opts.recovery and rules.checks_probes and {} or nil
   drive(run)
-  for _, mistake in ipairs(lists.append(mistakes.of(rules), mistakes.take_unsent(rules))) do
+  local of_workload = lists.append(mistakes.of(rules), mistakes.take_unsent(rules))
+  for _, mistake in ipairs(lists.append(of_workload, { mistakes.of_empty_history(run) })) do
     warnings.add(run.warnings, "workload mistakes", name, nil, mistake)
   end
   local lack = missing_parts.find(run)

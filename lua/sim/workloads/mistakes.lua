@@ -165,6 +165,10 @@ function mistakes.inspect(workload, path)
   for _, name in ipairs(names_in(operations)) do
     inspect_operation(name, operations[name], found)
   end
+  if user_code.is_method(workload.check) then
+    table.insert(found.others, "check is written as a method, so its self is the history. Write "
+      .. "check = function(history)")
+  end
   if workload.spreads and not operations[workload.spreads] then
     table.insert(found.others, "spreads has no effect, since it is not the name of an operation")
     workload.spreads = nil
@@ -210,6 +214,21 @@ function mistakes.take_unsent(workload)
   local unsent = found.unsent
   found.unsent = {}
   return lists.map(sorted.keys(unsent), function(name) return unsent[name] end)
+end
+
+--- Returns a warning if a user's workload had the chance to generate operations, and the history is
+--- empty all the same. A workload with a census may need no operations.
+---@param run sim.Driver a run that has ended
+---@return string?
+function mistakes.of_empty_history(run)
+  local opts = run.opts
+  local has_load = opts.rate > 0 and not (opts.load or opts.idle or opts.leave_out)
+    and opts.operations ~= 0
+  if found_in[run.rules] and has_load and run.has_begun and not run.history[1]
+    and not (run.rules.census or run.problems[1] or run.interrupted) then
+    return "the generator returned no operation, so the checker had nothing to check"
+  end
+  return nil
 end
 
 --- Ends the command with an error of the workload.
