@@ -34,7 +34,7 @@ local CASES = {
     ONE_NODE, 1, { "value 0: .- n0 still showed it at .- misses it%." } },
   { "a value that it has twice, which Maelstrom allows", STORE:format("array(values)", KEEP
     .. "if value == 5 then " .. KEEP .. "end"),
-    ONE_NODE, 0, { "twice in one read Twice value 5: 2 times in the read at n0" } },
+    ONE_NODE, 0, { "twice in one read Duplicate value 5 appears 2 times in the read at n0" } },
   { "a value that nobody sent, which Maelstrom allows",
     STORE:format('array(table.move(values, 1, #values, 2, { "made up" }))', KEEP), ONE_NODE, 0,
     { '1 value was read that nobody sent Never sent "made up"' } },
@@ -49,7 +49,7 @@ local CASES = {
       local n = 0
       node.on("generate", function() n = n + 1; return { type = "generate_ok", id = n } end)
     ]], "--time-limit 4 --rate 20", 1,
-    { "handed out more than once Twice %d+: 5 times, by n%d at " } },
+    { "handed out more than once Duplicate id %d+ was issued 5 times, by n%d at " } },
   { "another echo", ECHO:format('msg.body.echo = msg.body.echo:gsub("7$", "seven")'),
     "--time-limit 10", 1,
     { 'got "Please echo %d*7" at %d+%.%d+ s and replied "Please echo %d*seven"%.' } },

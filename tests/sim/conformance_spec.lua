@@ -34,7 +34,7 @@ local cases = {
   { "broadcast", "extra field", "broadcast", 2, INVALID, "message does not belong there" },
   { "broadcast", "extra in topology", "broadcast", 2, CRASH, "topology does not belong there" },
   { "broadcast", "topology twice", "broadcast", 2, VALID, "Second replies .-topology_ok" },
-  { "broadcast", "doubled", "broadcast", 2, VALID, "Twice" },
+  { "broadcast", "doubled", "broadcast", 2, VALID, "Duplicate" },
   { "broadcast", "late", "broadcast", 2, VALID,
     "it sent a message to c%d+, which has disconnected" },
   { "g_set", "refuses reads", "g-set", 2, VALID },

@@ -67,7 +67,7 @@ describe("a native program", function()
     local first, second = ran.out:match('first run: +at [%d.]+ s n0 sends c%d+ [^\n]*"inode (%d+)'
       .. '.*second run: at [%d.]+ s n0 sends c%d+ [^\n]*"inode (%d+)')
     assert.not_equal(assert(first, ran.out), second)
-    assert.matches("This program does not repeat", sh.sim("shrink --operations 2 " .. LEAKY).out)
+    assert.matches("is not deterministic", sh.sim("shrink --operations 2 " .. LEAKY).out)
   end)
 
   it("is replayed in virtual time, and tested in real time", function()
