@@ -127,7 +127,10 @@ function watch.run(opts, show)
   local run, message = failure.catch(make_run, opts)
   inputs.cancel_on_change(false)
   local _ <close> = run and run.world -- ends its processes
-  if inputs.changed()[1] or not machine.wait(0) and (not run or run.interrupted) then
+  local has_finished = run and not run.interrupted
+  if inputs.changed()[1] then
+    return nil
+  elseif not has_finished and not machine.wait(0) then
     return nil
   end
   local outcome
@@ -170,6 +173,14 @@ local function update_page(page, outcome, run)
   end
 end
 
+-- A run that a save or ^C has cancelled has no outcome, and has not failed.
+local function has_failed(outcome)
+  if not outcome then
+    return false
+  end
+  return outcome.problem ~= nil or outcome.verdict.mark ~= "VALID"
+end
+
 function watch.main(opts)
   local style, is_live = terminal.style(opts), terminal.is_live(1)
   local erase = is_live and "\r\27[K" or ""
@@ -202,8 +213,7 @@ function watch.main(opts)
     local outcome = watch.run(opts, show)
     collectgarbage() -- finalizes the run's world, whose callbacks hold the journal
     collectgarbage() -- frees them, which the next saves would otherwise pile up
-    local has_failed = outcome and (outcome.problem or outcome.verdict.mark ~= "VALID")
-    local saved = saves.await(has_failed and opts.run or nil)
+    local saved = saves.await(has_failed(outcome) and opts.run or nil)
     occasion = saved and table.concat(saved, ", ") .. " saved"
   end
   io.stdout:write(erase) -- the terminal shows ^C
