@@ -255,8 +255,12 @@ end
 function show.row(result, style, is_one_line)
   local mark, room = result.verdict.mark, (style.width or WIDTH) - #result.task.name - INDENT
   local cause = format.clean(result.verdict.headline)
-  return sign_of(result.task, mark, style) .. (is_one_line and format.cut(cause, room)
-      or table.concat(format.wrap(cause, room), "\n" .. (" "):rep(INDENT)))
+  local ends_with_figures = result.verdict.kind == "over the limits"
+  if is_one_line and not ends_with_figures then
+    return sign_of(result.task, mark, style) .. format.cut(cause, room)
+  end
+  return sign_of(result.task, mark, style)
+    .. table.concat(format.wrap(cause, room), "\n" .. (" "):rep(INDENT))
 end
 
 --- Returns the line for a pass that is not the verdict yet.

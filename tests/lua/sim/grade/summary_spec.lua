@@ -13,3 +13,13 @@ it("a challenge whose seeds were interrupted does not count as passed", function
   assert.matches("\n0 of 2 passed; 1 could not be judged.\n",
     summary({ graded = graded, light = {} }, {}))
 end)
+
+it("the row of a missed limit keeps its figures, where another row is cut", function()
+  local cause = "too many messages for challenge 3e: messages per operation 55.3 (limit 20)"
+  local function row(kind)
+    local result = { task = { name = "3e" }, verdict = verdicts.new("INVALID", kind, cause) }
+    return (require("sim.grade.show").row(result, { width = 60 }, true):gsub("%s+", " "))
+  end
+  assert.matches(cause, row("over the limits"), 1, true)
+  assert.not_matches("limit 20", row("history"))
+end)
