@@ -96,6 +96,17 @@ local function refuse_option(flag, command, commands)
       .. " lists them all")
 end
 
+-- Returns a hint if a word of an option's value names a Lua file without its extension.
+---@param option table an option that takes built-in names or the user's files
+---@param text string
+---@return string?
+local function suggest_file(option, text)
+  local word = lists.find(option.many and kinds.split(text) or { text }, function(name)
+    return not lists.contains(option.values or {}, name) and system.is_file(name .. ".lua")
+  end)
+  return word and ("did you mean %s.lua?"):format(word)
+end
+
 -- Sets an option from its text. A flag has no text.
 local function take_option(opts, option, text, command)
   local whole = text
@@ -128,6 +139,7 @@ local function take_option(opts, option, text, command)
     text = option.hide and option.hide(text) or text
   end
   if value == nil then
+    hint = option.load and suggest_file(option, text) or hint
     refuse("--%s %s: %s", option.name, kinds.quote(text), hint)
   end
   if option.repeats then

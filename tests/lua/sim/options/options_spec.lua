@@ -149,3 +149,11 @@ describe("options", function()
     assert.same({ opts.bin, opts.rate, opts.args }, { again.bin, again.rate, again.args })
   end)
 end)
+
+it("a Lua file that is named without its extension is suggested", function()
+  local file = "challenges/examples/cart_workload"
+  for option, text in pairs({ ["-w"] = file, ["--nemesis"] = "kill," .. file }) do
+    assert.matches(": did you mean " .. file .. ".lua?", select(2, parse(option, text)), 1, true)
+  end
+  assert.matches("expected one of echo, ", select(2, parse("-w", "no-such-file")))
+end)
