@@ -44,6 +44,8 @@ describe("an option without effect gets a warning, and the command works:", func
     ["test " .. ECHO .. " --nodes a --node-count 1"] = "--nodes has no effect: --node-count takes "
       .. "precedence",
     ["test " .. ECHO .. " --nodes 3"] = "--nodes 3 names one node; for 3 nodes use --node-count 3",
+    ["test " .. ECHO .. " --network world --latency 50"] = "--network world sets the latencies "
+      .. "between nodes, so --latency applies only to services such as lin-kv",
     ["challenge --json --seed 2"] = "--json and --seed have no effect: without a name, challenge "
       .. "only lists the challenges",
     ["topology ring --dot --json"] = "--json has no effect: --dot prints only the graph",

@@ -9,6 +9,7 @@ local extension = require "sim.base.extension"
 local format = require "sim.base.format"
 local graph = require "sim.graph"
 local lists = require "sim.base.lists"
+local network = require "sim.network"
 local probe = require "sim.program.probe"
 local sorted = require "hearsay.sorted"
 local sources = require "sim.nemesis.sources"
@@ -153,6 +154,20 @@ local function count_as_name(opts)
     :format(count, count, count) or nil
 end
 
+-- Warns if the latencies of --network replace --latency. The option is not unused, since it still
+-- applies to the services, and only the run can show whether the nodes call them.
+---@param opts sim.CommandLine
+---@return string?
+local function replaced_latency(opts)
+  local run = opts.run
+  if opts.merge or not (run and run.network and lists.contains(opts.typed, "latency")) then
+    return nil
+  end
+  return network.build(run.network, run.nodes).latencies[1]
+    and format.clean(("warning: --network %s sets the latencies between nodes, so --latency "
+      .. "applies only to services such as lin-kv"):format(run.network))
+end
+
 --- The warnings about a command line, once its program has been found.
 ---@param opts sim.CommandLine
 ---@param command sim.Command
@@ -165,9 +180,11 @@ function unused.of(opts, command)
       lists.add(flags_of, why, "--" .. name)
     end
   end
-  return lists.append(lists.map(sorted.keys(flags_of), function(why)
+  local warnings = lists.map(sorted.keys(flags_of), function(why)
     return unused.warning(flags_of[why], why)
-  end), { count_as_name(opts) })
+  end)
+  lists.append(warnings, { count_as_name(opts) })
+  return lists.append(warnings, { replaced_latency(opts) })
 end
 
 return unused
