@@ -91,21 +91,32 @@ function limits.cost(row, goal)
   return found, costlier
 end
 
---- Sorts rows by the worst value of their cost, the cheapest first.
+--- Sorts rows by the worst value of their cost, the cheapest first. Among rows of equal cost, the
+--- row with the lower median latency comes first, and then the row with the lower max latency.
 ---@param rows sim.compare.Row[]
 ---@param goal sim.compare.Goal
 function limits.sort(rows, goal)
-  local costs = {}
+  local function rank(row, figure)
+    local worst = limits.worst(row, figure, goal)
+    if not worst then
+      return math.huge
+    end
+    return figure.is_gain and -worst or worst
+  end
+  local keys = {}
   for _, row in ipairs(rows) do
-    local worst = limits.worst(row, goal.cost, goal)
-    costs[row] = worst and (goal.cost.is_gain and -worst or worst) or math.huge
+    keys[row] = { rank(row, goal.cost),
+      row.unused_topology and 1 or 0, -- a row whose --topology was used comes first
+      rank(row, figures.by_name.median), rank(row, figures.by_name.max),
+      row.script .. row.topology }
   end
   table.sort(rows, function(a, b)
-    if costs[a] == costs[b] and (a.unused_topology == nil) ~= (b.unused_topology == nil) then
-      return a.unused_topology == nil -- the row whose graph was used comes first
+    for i, key in ipairs(keys[a]) do
+      if key ~= keys[b][i] then
+        return key < keys[b][i]
+      end
     end
-    return costs[a] < costs[b]
-      or costs[a] == costs[b] and a.script .. a.topology < b.script .. b.topology
+    return false
   end)
 end
 

@@ -62,3 +62,18 @@ b.lua  tree4
     end
   end)
 end)
+
+it("among rows of equal cost, the quickest is the best", function()
+  local limits = require "sim.compare.limits"
+  local rows = {}
+  for i, case in ipairs({ { "line", 7, 266, 686 }, { "ring", 7, 0, 400 }, { "star", 7, 0, 199 },
+    { "total", 9, 0, 100 } }) do
+    rows[i] = require("sim.compare.output").decode({ script = "a.lua", topology = case[1],
+      msgs_per_op = case[2], median = case[3], most = case[4], valid = "valid" })
+  end
+  local goal = { bounds = {}, cost = require("sim.compare.figures").named("messages") }
+  limits.sort(rows, goal)
+  assert.same({ "star", "ring", "line", "total" },
+    require("sim.base.lists").map(rows, function(row) return row.topology end))
+  assert.equal("star", limits.mark(rows, goal).topology)
+end)
