@@ -18,6 +18,19 @@ describe("./sim compare", function()
     return ran.out, ran.status
   end
 
+  it("warns once of a mistake in the user's workload or fault", function()
+    local workload = sh:write("load.lua", [[
+      return { operations = { echo = { reply = {} } }, finall = print,
+        generator = function() return function() return "echo" end end,
+        check = function() return { ["valid?"] = true } end }]])
+    local fault = sh:write("fault.lua", [[
+      return { help = "nothing", begin = function() return "only a description" end }]])
+    local ran = sh:run(("./sim compare challenges/echo_1.lua -w %s --nemesis %s --seeds 2%s")
+      :format(workload, fault, OPTIONS))
+    assert.matches("^hearsay: warning: workload mistakes: [^\n]*finall has no effect[^\n]*\n"
+      .. "hearsay: warning: fault mistakes: [^\n]*fault.lua[^\n]*\n$", ran.err)
+  end)
+
   it("takes a measure called redundancy before our figure, also in --merge", function()
     local script = sh:write("own.lua", shell.read("challenges/echo_1.lua")
       .. 'node.every(1, function() node.measure("redundancy", 3) end)')

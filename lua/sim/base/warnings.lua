@@ -9,6 +9,9 @@ local lists = require "sim.base.lists"
 
 local warnings = {}
 
+--- The kinds of warnings that point to a mistake in the user's own workload or fault.
+warnings.MISTAKES = { "workload mistakes", "fault mistakes", "census" }
+
 --- Adds a warning to a list, or counts it.
 -- @tparam table list
 -- @tparam string kind a few words, such as "malformed replies"

@@ -17,6 +17,17 @@ local reach = require "sim.diagnosis.reach"
 local run_results = require "sim.run.results"
 local sources = require "sim.nemesis.sources"
 local verdicts = require "sim.show.verdict"
+local warnings = require "sim.base.warnings"
+
+-- Returns a sentence for each warning about the user's own workload or fault.
+---@param run sim.Run
+---@return string[]
+local function mistakes_of(run)
+  return lists.map(warnings.MISTAKES, function(kind)
+    local warning = warnings.find(run.warnings, kind)
+    return warning and ("warning: %s: %s: %s"):format(kind, warning.node, warning.text)
+  end)
+end
 
 -- Whether nothing is wrong with a run but that values missed some nodes.
 ---@param run sim.Run
@@ -68,7 +79,7 @@ return {
       end),
       unused_topology = own_topology.warning(run),
       policy = run.spread and run.spread.policy,
-      notes = notes,
+      notes = lists.append(notes, mistakes_of(run)),
       has_only_misses = has_only_misses(run) or verdict.mark == "VALID",
       failure = verdict.mark == "INVALID" and { seed = run.opts.seed, command = run.command,
         text = verdict.headline, faults = json.array(reach.kinds(run)) }

@@ -50,8 +50,6 @@ local warnings = require "sim.base.warnings"
 ---@field source string the path of the workload or fault, or the node that a census asked
 ---@field text string
 
-local MISTAKES = { "workload mistakes", "fault mistakes", "census" }
-
 local search ---@type sim.Plan? that of this thread
 local style ---@type sim.Style? that of its current seed
 
@@ -83,7 +81,7 @@ local function summarize(run)
   for _, statement in ipairs(run.world:facts("sometimes")) do
     outcome.sometimes[format.clean(statement.subject)] = statement.has_held
   end
-  local mistakes = lists.map(MISTAKES, function(kind)
+  local mistakes = lists.map(warnings.MISTAKES, function(kind)
     local warning = warnings.find(run.warnings, kind)
     return warning and { kind = kind, source = warning.node, text = warning.text }
   end)
