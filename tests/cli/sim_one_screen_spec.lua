@@ -264,6 +264,27 @@ describe("in a terminal", function()
     end)
   end)
 
+  it("challenge keeps the timeline and the cause on its last screen #full", function()
+    sh:write("blocking.lua", [[
+      local node = require "hearsay"
+      local values, graph = require("hearsay.seen").new(), nil
+      node.on("topology", function(msg)
+        graph = msg.body.topology
+        return { type = "topology_ok" }
+      end)
+      node.on("broadcast", function(msg)
+        local value = msg.body.message
+        for _, id in ipairs(values:add(value) and graph[node.id] or {}) do
+          if id ~= msg.src then node.rpc(id, { type = "broadcast", message = value }, 5) end
+        end
+        return { type = "broadcast_ok" }
+      end)
+      node.on("read", function() return { type = "read_ok", messages = values } end)]])
+    local rows = shell.lines((in_terminal("./sim challenge 3d blocking.lua --seeds 1")))
+    local screen = flat(table.concat(rows, "\n", math.max(1, #rows - 22)))
+    assert.matches("For example, value %d+ .* Stopped: .* Does a handler .* %./sim shrink", screen)
+  end)
+
   it("challenge gives the missed limit as its reason, and not a warning #full", function()
     sh:write("warned.lua", WARNED)
     local screen = flat(in_terminal("./sim challenge 3e warned.lua --seeds 1"))

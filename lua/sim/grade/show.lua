@@ -1,6 +1,7 @@
 -- Puts grades into words, and into JSON.
 
 local challenges = require "sim.options.challenges"
+local closing = require "sim.show.closing"
 local explanation = require "sim.show.explanation"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
@@ -13,6 +14,7 @@ local verdicts = require "sim.show.verdict"
 
 local WIDTH, INDENT = 80, 5 -- columns
 local MARGINS = 2 -- columns that a breakdown leaves free
+local FRAME = 4 -- rows around the details: the headline, a blank row and the next command
 local REASON = 400 -- columns of an early reason
 local HEAD, TAIL = 10, 2 -- lines of a long problem
 local REMARKS = { DOUBT = " (passed, with warnings)", UNKNOWN = " (cannot judge)" } -- by mark
@@ -109,22 +111,44 @@ local function figures(result, style, width)
       format.ratio(result.shown.figures.servers), format.ratio(result.ours.servers)) or nil }
 end
 
+-- Returns the timeline and the blocks of an explanation, for a terminal. If they need more than
+-- `room` rows, the warnings come first, so that the timeline and the errors do not scroll away.
+---@param explained sim.Explanation
+---@param style table see cli.terminal
+---@param width integer
+---@param room integer
+---@return string[]
+local function explained_lines(explained, style, width, room)
+  local errors = explained.timeline and loss_timeline.lines(explained.timeline, style, width) or {}
+  local warnings = {}
+  for _, block in ipairs(explained.blocks) do
+    if block.severity ~= "figure" then
+      explanation.shorten(block)
+      lists.append(block.severity == "error" and errors or warnings,
+        explanation.block(block, style, width))
+    end
+  end
+  if #errors + #warnings > room then
+    return lists.append(warnings, errors)
+  end
+  return lists.append(errors, warnings)
+end
+
 -- The evidence against a run that has not passed. A terminal gets the known cause or the timeline
 -- in place of the notes that they cover.
-local function evidence(attempt, style, width)
+local function evidence(attempt, style, width, room)
   local explained, lines = attempt.explanation, {}
   local is_replaced = style.is_terminal and (explained.cause or explained.timeline)
   for _, table_lines in ipairs(explanation.breakdowns(explained, attempt.figures.spread,
     { width = width + MARGINS, color = style.color })) do
     lists.append(lines, table_lines)
   end
-  if explained.timeline then
+  if is_replaced then
+    return lists.append(lines, explained_lines(explained, style, width, room - #lines))
+  elseif explained.timeline then
     lists.append(lines, loss_timeline.lines(explained.timeline, style, width))
   end
-  for _, block in ipairs(is_replaced and explained.blocks or {}) do
-    lists.append(lines, block.severity ~= "figure" and explanation.block(block, style, width) or {})
-  end
-  for _, note in ipairs(is_replaced and {} or attempt.notes) do
+  for _, note in ipairs(attempt.notes) do
     lists.append(lines, format.wrap(note, width))
   end
   return lines
@@ -168,7 +192,7 @@ local function details(result, style, is_alone)
   end
   lists.append(lines, table_lines)
   if not result.is_passed then
-    lists.append(lines, evidence(shown, style, width - INDENT))
+    lists.append(lines, evidence(shown, style, width - INDENT, closing.room(lines) - FRAME))
   end
   if not result.is_passed and shown.verdict.valid == true
     and shown.verdict.kind ~= "over the limits" then

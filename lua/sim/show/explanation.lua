@@ -134,6 +134,15 @@ function explanation.cause(explained, width, indent)
   return lines
 end
 
+--- Shortens the block about nodes that stopped answering, for a screen with few rows. The block
+--- keeps its first node, and the hint that comes last. Any other block stays as it is.
+---@param block sim.EvidenceBlock
+function explanation.shorten(block)
+  if block.kind == "silence" and block.texts[3] then
+    block.texts = { block.texts[1], block.texts[#block.texts] }
+  end
+end
+
 --- Returns the lines of a block: its label, and then each of its rows.
 ---@param block sim.EvidenceBlock
 ---@param style {color: boolean?}

@@ -149,9 +149,7 @@ local function evidence_parts(page, run, explained, more)
   local cause = run.decision.cause
   local needs_evidence = cause ~= nil and cause.code ~= "over the limits"
   for _, block in ipairs(explained.blocks) do
-    if block.kind == "silence" and block.texts[3] then -- one node, and the hint that comes last
-      block.texts = { block.texts[1], block.texts[#block.texts] }
-    end
+    explanation.shorten(block)
     add(rank_of(block, needs_evidence and not parts[1]),
       NAMES[block.severity],
       function(part) part:add(explanation.block(block, page, width)) end)
