@@ -251,7 +251,7 @@ math.random(1 << 40)
   end)
 
   it("says why it cannot start", function()
-    for arguments, why in pairs({ [""] = "expected a script", ["a.py"] = "no Lua script",
+    for arguments, why in pairs({ [""] = "expected a script", ["a.py"] = "not a Lua script",
       ["missing.lua"] = "missing.lua",
       [sh:write("bad.lua", "x = = 1")] = "bad.lua:1[^\n]*\n\t> bad.lua:1 | x = = 1",
       [odd .. " wrod=1"] = "wrod", [odd .. " --topology line"] = "topology",
