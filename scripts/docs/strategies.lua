@@ -6,7 +6,7 @@ local strategies = require "sim.explore.strategies"
 ---@type sim.Cost[]
 local COSTS = { "cheap", "moderate", "costly" }
 
----@param style sim.Style
+---@param style sim.Strategy
 ---@return string
 local function weights(style)
   local borrows = style.borrows

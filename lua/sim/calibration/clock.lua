@@ -14,7 +14,7 @@ local roles = require "sim.server.roles"
 ---@field scale number by which loads and faults are longer than for a quick program
 
 --- Runs the program without faults, but with these options. It closes the world.
----@alias sim.Calm fun(changes: sim.Changes): sim.Run
+---@alias sim.FaultFreeRunner fun(changes: sim.Changes): sim.Run
 
 local clock = {}
 
@@ -55,17 +55,17 @@ local function is_change_in(run)
 end
 
 -- Runs for ever longer times, until `measure` returns something.
----@param calm sim.Calm
+---@param run_fault_free sim.FaultFreeRunner
 ---@param waits number[]
 ---@param changes_for fun(seconds: number): sim.Changes
 ---@param measure fun(run: sim.Run): number?
 ---@return number?
-local function wait_for(calm, waits, changes_for, measure)
+local function wait_for(run_fault_free, waits, changes_for, measure)
   for _, seconds in ipairs(waits) do
     local changes = changes_for(seconds)
     changes.rate, changes["time-limit"] = OPERATIONS / seconds, seconds
     changes.concurrency, changes.recovery, changes["quiet-time"] = CLIENTS, false, 0
-    local run = calm(changes)
+    local run = run_fault_free(changes)
     local found = measure(run)
     if found or finding.fatal(run.findings) or run.interrupted then
       return found
@@ -74,7 +74,7 @@ local function wait_for(calm, waits, changes_for, measure)
 end
 
 ---@param self sim.Clock
-local function settle(self)
+local function update_scale(self)
   local slowest = math.max(self.first or 0, self.failover or 0)
   self.scale = math.max(1, math.floor(2 * slowest / QUICK + 0.5) / 2)
   self.warm_up = (self.first or 0) > QUICK and math.ceil(1.25 * self.first) or 0
@@ -82,9 +82,9 @@ end
 
 --- Finds the time to the first success.
 ---@param run sim.Run a short calm one, which may show it
----@param calm sim.Calm
+---@param run_fault_free sim.FaultFreeRunner
 ---@return sim.Clock
-function clock.start(run, calm)
+function clock.start(run, run_fault_free)
   local function measure(measured)
     return first_success(measured, is_change_in(measured))
   end
@@ -92,10 +92,10 @@ function clock.start(run, calm)
   self.first = measure(run)
   local has_failed = finding.fatal(run.findings) and not finding.first(run.findings, "stuck")
   if not self.first and run.history[1] and not has_failed and not run.interrupted then
-    self.first = wait_for(calm, run.opts.engine.is_virtual and WAITS or WAITS_IN_REAL_TIME,
-      function() return {} end, measure)
+    self.first = wait_for(run_fault_free,
+      run.opts.engine.is_virtual and WAITS or WAITS_IN_REAL_TIME, function() return {} end, measure)
   end
-  settle(self)
+  update_scale(self)
   return self
 end
 
@@ -104,9 +104,9 @@ end
 ---@param run sim.Run
 ---@param node string
 ---@param lost_at number seconds
----@param calm sim.Calm
+---@param run_fault_free sim.FaultFreeRunner
 ---@return number?
-local function failover(self, run, node, lost_at, calm)
+local function failover(self, run, node, lost_at, run_fault_free)
   local function changes_for(seconds)
     return { ["warm-up"] = run.opts.warm_up > 0 and run.opts.warm_up,
       faults = { { name = "partition", nodes = { node }, from = lost_at, to = 2 * seconds } } }
@@ -118,7 +118,7 @@ local function failover(self, run, node, lost_at, calm)
     end)
   end
   local waits = { table.unpack(WAITS, 1, self.scale > 1 and 3 or 2) }
-  local back = wait_for(calm, waits, changes_for, measure)
+  local back = wait_for(run_fault_free, waits, changes_for, measure)
   return back and back - lost_at
 end
 
@@ -126,8 +126,8 @@ end
 ---@param self sim.Clock
 ---@param run sim.Run a calm one after the warm-up
 ---@param sent table<string, integer> its messages from each node to the others
----@param calm sim.Calm
-function clock.add_failover(self, run, sent, calm)
+---@param run_fault_free sim.FaultFreeRunner
+function clock.add_failover(self, run, sent, run_fault_free)
   local nodes, busiest = run.opts.nodes, nil
   for _, id in ipairs(nodes) do
     if (sent[id] or 0) > (sent[busiest] or 0) then
@@ -139,13 +139,13 @@ function clock.add_failover(self, run, sent, calm)
   if not self.first or not busiest or #peers < 3 or not run.opts.engine.is_virtual then
     return
   end
-  local samples = { failover(self, run, busiest, LOST_AT[1], calm) }
+  local samples = { failover(self, run, busiest, LOST_AT[1], run_fault_free) }
   for i = 2, (samples[1] or 0) > QUICK and #LOST_AT or 0 do -- a split vote may have made it long
-    samples[#samples + 1] = failover(self, run, busiest, LOST_AT[i], calm)
+    samples[#samples + 1] = failover(self, run, busiest, LOST_AT[i], run_fault_free)
   end
   table.sort(samples)
   self.busiest, self.failover = busiest, samples[(#samples + 1) // 2]
-  settle(self)
+  update_scale(self)
 end
 
 --- The value of --warm-up, if a program needs that.
@@ -157,14 +157,14 @@ end
 
 --- Lengthens the load and the faults of a seed that was drawn for a quick program.
 ---@param self sim.Clock
----@param drawn sim.Changes
-function clock.fit(self, drawn)
+---@param changes sim.Changes
+function clock.fit(self, changes)
   if self.scale > 1 then
-    drawn.rate = tonumber(("%.2g"):format(drawn.rate / self.scale))
-    drawn["time-limit"] = math.ceil(drawn["time-limit"] * self.scale)
-    drawn["nemesis-interval"] = drawn["nemesis-interval"]
-      and tonumber(("%.2g"):format(drawn["nemesis-interval"] * self.scale))
-    drawn["fault-scale"] = (drawn.ambush or drawn.adversary) and self.scale
+    changes.rate = tonumber(("%.2g"):format(changes.rate / self.scale))
+    changes["time-limit"] = math.ceil(changes["time-limit"] * self.scale)
+    changes["nemesis-interval"] = changes["nemesis-interval"]
+      and tonumber(("%.2g"):format(changes["nemesis-interval"] * self.scale))
+    changes["fault-scale"] = (changes.ambush or changes.adversary) and self.scale
   end
 end
 

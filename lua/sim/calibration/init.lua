@@ -125,9 +125,9 @@ local function is_late_as_allowed(opts, changes, tick)
   if not (opts.given.recovery and opts.engine.is_virtual) or opts.given["quiet-time"] then
     return false
   end
-  local patient = plain_with(changes)
-  patient["quiet-time"] = opts.recovery
-  local run = run_plain(opts, patient, {}, tick)
+  local extended = plain_with(changes)
+  extended["quiet-time"] = opts.recovery
+  local run = run_plain(opts, extended, {}, tick)
   local _ <close> = run.world
   return not has_failed(run)
 end
@@ -245,14 +245,14 @@ end
 
 -- Calls `keep` with each better record, since the time may end at any step.
 local function learn(opts, tick, keep)
-  local function calm(changes)
+  local function run_fault_free(changes)
     local run = run_plain(opts, changes, {}, tick)
     local _ <close> = run.world
     return run
   end
   local found, run, seen, probe = observe(opts, {}, tick)
   keep(found)
-  local clock, changes = clocks.start(run, calm), {}
+  local clock, changes = clocks.start(run, run_fault_free), {}
   if clock.warm_up > 0 then
     changes = { ["warm-up"] = opts.warm_up + clock.warm_up,
       recovery = PLAIN.recovery * clock.scale }
@@ -279,7 +279,7 @@ local function learn(opts, tick, keep)
     end
   end
   if opts.engine.is_simulated and not finding.fatal(run.findings) and not run.interrupted then
-    clocks.add_failover(clock, run, seen.sent, calm)
+    clocks.add_failover(clock, run, seen.sent, run_fault_free)
     found.has_leader = has_leader(opts, found)
     for _, role in ipairs(found.roles) do
       measure_callers(opts, role, found, tick)

@@ -187,8 +187,9 @@ local function add_challenge(totals, opts, range, plan, shown)
 end
 
 local function origin_of(plan, seed)
-  local deal = schedule.deal(plan, seed)
-  return { style = deal.style.name, item = deal.style.item and deal.style.item(plan, deal.turn) }
+  local assignment = schedule.assignment(plan, seed)
+  return { style = assignment.strategy.name,
+    item = assignment.strategy.item and assignment.strategy.item(plan, assignment.index) }
 end
 
 local function run(opts)
@@ -196,7 +197,7 @@ local function run(opts)
   local range, plan = range_of(opts), plans.new(opts.run, opts, task and challenges.describe(task))
   local shown <close> = progress.eager("seeds", range.count ~= ENDLESS and range.count or nil,
     range.deadline)
-  plan.traits = calibration.run(plans.surveyed(plan, opts.run),
+  plan.traits = calibration.run(plans.for_calibration(plan, opts.run),
     range.first_grace and (machine.now() + range.deadline) / 2 or range.deadline,
     function() shown:step(0) end)
   local unsupported = plan.traits.unsupported

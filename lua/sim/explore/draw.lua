@@ -40,44 +40,45 @@ local function compares_replicas(seed, plan)
     and (seed <= COMPARED_FIRST or randoms.stream(seed, "converge"):unit() < COMPARED_SHARE)
 end
 
----@param drawn sim.Changes
+---@param changes sim.Changes
 ---@param seed integer
 ---@param plan sim.Plan
-local function add_checks(drawn, seed, plan)
+local function add_checks(changes, seed, plan)
   local traits = plan.traits
-  drawn.converge = traits.needs_converge and compares_replicas(seed, plan) or nil
-  drawn.strict = true
-  local recovery = math.max(drawn.recovery or 0, RECOVERY * math.ceil(traits.clock.scale / 2))
-  drawn.recovery = traits.is_known and recovery or nil
-  drawn["may-refuse"] = traits.may_refuse or nil
-  drawn["fast-start"] = traits.has_sockets and not traits.roles[1].name or nil
+  changes.converge = traits.needs_converge and compares_replicas(seed, plan) or nil
+  changes.strict = true
+  local recovery = math.max(changes.recovery or 0, RECOVERY * math.ceil(traits.clock.scale / 2))
+  changes.recovery = traits.is_known and recovery or nil
+  changes["may-refuse"] = traits.may_refuse or nil
+  changes["fast-start"] = traits.has_sockets and not traits.roles[1].name or nil
 end
 
 -- The user's options win over those that were drawn.
----@param drawn sim.Changes
+---@param changes sim.Changes
 ---@param opts sim.Description
 ---@param plan sim.Plan
----@param style sim.Style
-local function yield_to_user(drawn, opts, plan, style)
+---@param strategy sim.Strategy
+local function yield_to_user(changes, opts, plan, strategy)
   for _, fault in ipairs(opts.faults) do -- the load must outlast --faults
-    drawn["time-limit"] = math.max(drawn["time-limit"], fault.to)
+    changes["time-limit"] = math.max(changes["time-limit"], fault.to)
   end
-  if plan.time_limit and drawn.faults then
-    local in_time = lists.filter(drawn.faults, function(one) return one.from < plan.time_limit end)
-    drawn.faults = in_time[1] and in_time
+  if plan.time_limit and changes.faults then
+    local in_time = lists.filter(changes.faults,
+      function(one) return one.from < plan.time_limit end)
+    changes.faults = in_time[1] and in_time
   end
-  if not drawn.nemesis and not plan.fixed.nemesis then
-    drawn["nemesis-interval"] = nil
+  if not changes.nemesis and not plan.fixed.nemesis then
+    changes["nemesis-interval"] = nil
   end
   if plan.fixed.load then
-    drawn["load-style"], drawn["read-back"] = nil, nil
+    changes["load-style"], changes["read-back"] = nil, nil
   end
   for name in pairs(plan.fixed) do
-    if name ~= style.overrides then
-      drawn[name] = nil
+    if name ~= strategy.overrides then
+      changes[name] = nil
     end
   end
-  drawn["node-count"] = drawn["node-count"] and plans.node_count(plan, drawn["node-count"])
+  changes["node-count"] = changes["node-count"] and plans.node_count(plan, changes["node-count"])
 end
 
 ---@param opts sim.Description what the user gave
@@ -85,17 +86,18 @@ end
 ---@param plan sim.Plan
 ---@return sim.Description
 return function(opts, seed, plan)
-  local deal, traits = schedule.deal(plan, seed), plan.traits
-  local style = deal.style
-  seed = deal.seed or seed
-  local args, has_disk = draw_arguments(seed, traits, style.is_scheduled == true)
-  local drawn = style.draw({ seed = seed, turn = deal.turn, plan = plan, traits = traits,
-    has_disk = has_disk, faults = style.faults(plans.faults(plan, has_disk), plan) })
-  drawn["warm-up"] = drawn["warm-up"] or clock.warm_up(traits.clock)
-  drawn.args = lists.append(lists.append({}, opts.args), drawn.args or args)
-  add_checks(drawn, seed, plan)
-  local own_seed = drawn.seed -- of a run that the style repeats
-  yield_to_user(drawn, opts, plan, style)
-  drawn.seed = own_seed or seed
-  return description.vary(opts, drawn)
+  local assignment, traits = schedule.assignment(plan, seed), plan.traits
+  local strategy = assignment.strategy
+  seed = assignment.seed or seed
+  local args, has_disk = draw_arguments(seed, traits, strategy.is_scheduled == true)
+  local changes = strategy.draw({ seed = seed, index = assignment.index, plan = plan,
+    traits = traits, has_disk = has_disk,
+    faults = strategy.faults(plans.faults(plan, has_disk), plan) })
+  changes["warm-up"] = changes["warm-up"] or clock.warm_up(traits.clock)
+  changes.args = lists.append(lists.append({}, opts.args), changes.args or args)
+  add_checks(changes, seed, plan)
+  local own_seed = changes.seed -- of a run that the style repeats
+  yield_to_user(changes, opts, plan, strategy)
+  changes.seed = own_seed or seed
+  return description.vary(opts, changes)
 end

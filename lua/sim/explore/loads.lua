@@ -18,11 +18,11 @@ local EARLY_SHARE = 0.25
 local NO_READS = "writes-only" -- the style that reads during the load would spoil
 
 --- Adds --load-style and --read-back to the options of a seed, if the workload has them.
----@param drawn sim.Changes
+---@param changes sim.Changes
 ---@param seed integer
 ---@param traits sim.Traits
 ---@param preferred? {load_styles: string[], read_back: number[]} what suits the faults of the seed
-function loads.draw(drawn, seed, traits, preferred)
+function loads.draw(changes, seed, traits, preferred)
   local random = randoms.stream(seed, "load")
   local styles = lists.filter(preferred and preferred.load_styles or {}, function(name)
     return lists.contains(traits.load_styles, name)
@@ -30,11 +30,11 @@ function loads.draw(drawn, seed, traits, preferred)
   if not styles[1] and random:unit() < STYLE_SHARE then
     styles = lists.filter(traits.load_styles, function(name) return name ~= loads.WRITE_SKEW end)
   end
-  drawn["load-style"] = styles[1] and targets.pick(random, styles)
+  changes["load-style"] = styles[1] and targets.pick(random, styles)
   if traits.reads_back then
-    drawn["read-back"] = targets.pick(random, preferred and preferred.read_back or READ_BACK)
-    if drawn["load-style"] == NO_READS then
-      drawn["read-back"] = 0
+    changes["read-back"] = targets.pick(random, preferred and preferred.read_back or READ_BACK)
+    if changes["load-style"] == NO_READS then
+      changes["read-back"] = 0
     end
   end
 end
@@ -65,12 +65,13 @@ end
 
 --- Lets the load of some seeds end early, while the faults go on. Otherwise later operations repair
 --- what a lost message has left out. The reads of --read-back would count as operations too.
----@param drawn sim.Changes with a rate and a time limit
+---@param changes sim.Changes with a rate and a time limit
 ---@param seed integer
-function loads.end_early(drawn, seed)
+function loads.end_early(changes, seed)
   local random = randoms.stream(seed, "load's end")
-  if not drawn["read-back"] and random:unit() < EARLY_SHARE then
-    drawn.operations = math.ceil(drawn.rate * drawn["time-limit"] * (0.1 + 0.5 * random:unit()))
+  if not changes["read-back"] and random:unit() < EARLY_SHARE then
+    changes.operations =
+      math.ceil(changes.rate * changes["time-limit"] * (0.1 + 0.5 * random:unit()))
   end
 end
 

@@ -83,10 +83,10 @@ end
 
 --- Draws --ambush and --nemesis. Each seed leaves many kinds of faults out, since a mix of
 --- everything hides what a few kinds would show (Groce and others: "Swarm Testing", ISSTA 2012).
----@param drawn sim.Changes
+---@param changes sim.Changes
 ---@param seed integer
 ---@param names string[]
-function mixes.draw_faults(drawn, seed, names)
+function mixes.draw_faults(changes, seed, names)
   local random = randoms.stream(seed, "faults")
   local function is_aimed(name)
     return faults.get(name).ambush ~= nil
@@ -94,67 +94,67 @@ function mixes.draw_faults(drawn, seed, names)
   local aimed = random:unit() < AMBUSH_SHARE and some_of(random, lists.filter(names, is_aimed),
     function(name) return faults.get(name).explore.ambush_share or AIMED end, true)
   if aimed then
-    drawn.ambush = aimed
-    drawn.nemesis = some_of(random, names, function(name)
+    changes.ambush = aimed
+    changes.nemesis = some_of(random, names, function(name)
       return is_aimed(name) and 0 or BESIDE_AMBUSH
     end)
   else
-    drawn.nemesis = some_of(random, names, function() return ALONE end, random:unit() < 0.8)
+    changes.nemesis = some_of(random, names, function() return ALONE end, random:unit() < 0.8)
   end
 end
 
 --- Draws the nodes, the network and the load.
----@param hand sim.Hand
+---@param context sim.SeedContext
 ---@param how {is_small: boolean?, is_maelstrom: boolean?} with `is_maelstrom`, its network and load
 ---@return sim.Changes
-function mixes.draw_setting(hand, how)
-  local random, max_rate = randoms.stream(hand.seed, "style"), hand.plan.max_rate
-  local drawn = {} ---@type sim.Changes
+function mixes.draw_setting(context, how)
+  local random, max_rate = randoms.stream(context.seed, "style"), context.plan.max_rate
+  local changes = {} ---@type sim.Changes
   for _, option in ipairs(OPTIONS) do -- draws unused values too, so that they change no others
     local value = targets.pick(random, how.is_small and option.small or { table.unpack(option, 2) })
     if not (option.is_beyond_maelstrom and how.is_maelstrom
-      or option.needs_disk and not hand.has_disk) then
-      drawn[option[1]] = value or nil
+      or option.needs_disk and not context.has_disk) then
+      changes[option[1]] = value or nil
     end
   end
-  drawn.rate, drawn["time-limit"] =
+  changes.rate, changes["time-limit"] =
     table.unpack(targets.pick(random, how.is_small and LOADS.small or LOADS))
-  if max_rate and (random:unit() < 0.2 or drawn.rate > max_rate) then
-    drawn.rate = max_rate
-    drawn["time-limit"] = max_rate > 100 and 2 or drawn["time-limit"]
+  if max_rate and (random:unit() < 0.2 or changes.rate > max_rate) then
+    changes.rate = max_rate
+    changes["time-limit"] = max_rate > 100 and 2 or changes["time-limit"]
   end
   if not how.is_maelstrom then
-    loads.draw(drawn, hand.seed, hand.traits)
+    loads.draw(changes, context.seed, context.traits)
   end
-  return drawn
+  return changes
 end
 
 --- Completes such a seed, and fits it to the program's clock.
----@param drawn sim.Changes
----@param hand sim.Hand
+---@param changes sim.Changes
+---@param context sim.SeedContext
 ---@param is_small boolean?
 ---@return sim.Changes drawn
-function mixes.finish(drawn, hand, is_small)
-  local plan, seed = hand.plan, hand.seed
+function mixes.finish(changes, context, is_small)
+  local plan, seed = context.plan, context.seed
   local has_own_load = lists.find({ "rate", "time-limit", "load", "read-back" }, function(name)
     return plan.fixed[name]
   end)
   if not (is_small or plan.is_challenge or has_own_load) then
-    loads.end_early(drawn, seed)
+    loads.end_early(changes, seed)
   end
-  if hand.traits.has_sockets and not is_small then
-    drawn["client-latency"] =
+  if context.traits.has_sockets and not is_small then
+    changes["client-latency"] =
       targets.pick(randoms.stream(seed, "client latency"), CLIENT_LATENCIES) or nil
   end
   for _, name in ipairs(plans.names(plans.faults(plan), "added")) do
     local how = faults.get(name).explore
-    if not lists.contains(drawn.nemesis or {}, name)
+    if not lists.contains(changes.nemesis or {}, name)
       and randoms.stream(seed, name):unit() < (how.own_share or how.declared_share) then
-      drawn.nemesis = lists.append(drawn.nemesis or {}, { name })
+      changes.nemesis = lists.append(changes.nemesis or {}, { name })
     end
   end
-  clock.fit(hand.traits.clock, drawn)
-  return drawn
+  clock.fit(context.traits.clock, changes)
+  return changes
 end
 
 return mixes

@@ -89,7 +89,7 @@ end
 ---@param self sim.Plan
 ---@param opts sim.Description
 ---@return sim.Description
-function plan.surveyed(self, opts)
+function plan.for_calibration(self, opts)
   return description.vary(opts, { ["node-count"] = plan.node_count(self, plan.USUAL_NODES) })
 end
 

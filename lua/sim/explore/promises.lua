@@ -14,7 +14,7 @@ local sources = require "sim.nemesis.sources"
 ---@field checks_off sim.Omission[]
 ---@field cells sim.Cell[] of the checklist
 ---@field survey sim.SurveyGap?
----@field styles sim.StyleCount[]
+---@field styles sim.StrategyCount[]
 
 ---@param plan sim.Plan
 ---@param opts sim.Description
@@ -45,21 +45,23 @@ end
 ---@return sim.Promises
 return function(plan, opts)
   local left_out, styles, cells = plans.left_out(plan), {}, {}
-  for i, seat in ipairs(schedule.seats(plan)) do
-    styles[i] = { name = seat.style.name, seeds = 0, ["why-off"] = seat.why_off or seat.conflict }
-    if seat.conflict and not seat.why_off then
-      table.insert(left_out, { name = seat.style.noun or seat.style.name, why = seat.conflict })
+  for i, status in ipairs(schedule.statuses(plan)) do
+    styles[i] = { name = status.strategy.name, seeds = 0,
+      ["why-off"] = status.why_off or status.conflict }
+    if status.conflict and not status.why_off then
+      table.insert(left_out,
+        { name = status.strategy.noun or status.strategy.name, why = status.conflict })
     end
-    if seat.style.left_out and not seat.conflict then
-      lists.append(left_out, seat.style.left_out(plan))
+    if status.strategy.left_out and not status.conflict then
+      lists.append(left_out, status.strategy.left_out(plan))
     end
-    local is_promised = not seat.why_off and (seat.lacks_time or not seat.conflict)
-    if seat.style.item and is_promised then
+    local is_promised = not status.why_off and (status.lacks_time or not status.conflict)
+    if status.strategy.item and is_promised then
       cells = checklist.cells(plan)
     end
   end
-  local drawn = lists.map(plans.faults(plan), function(fault) return fault.name end)
-  return { faults = lists.append(sources.names(opts), drawn), left_out = left_out, cells = cells,
+  local usable = lists.map(plans.faults(plan), function(fault) return fault.name end)
+  return { faults = lists.append(sources.names(opts), usable), left_out = left_out, cells = cells,
     requested = plans.requested(plan, opts), checks_off = checks_off(plan, opts),
     styles = styles,
     survey = plan.traits.is_wrong and "failed" or plan.traits.is_unfinished and "unfinished" or nil,

@@ -51,7 +51,7 @@ local warnings = require "sim.base.warnings"
 ---@field text string
 
 local search ---@type sim.Plan? that of this thread
-local style ---@type sim.Style? that of its current seed
+local strategy ---@type sim.Strategy? that of its current seed
 
 -- A search prints only the first doubt of each kind, and a thread gets its seeds in order.
 local has_reviewed = {} ---@type table<string, boolean> by kind
@@ -61,7 +61,7 @@ local has_reviewed = {} ---@type table<string, boolean> by kind
 ---@param plan sim.Plan
 ---@return sim.Description
 local function vary(opts, seed, plan)
-  search, style = plan, schedule.deal(plan, seed).style
+  search, strategy = plan, schedule.assignment(plan, seed).strategy
   return draw(opts, seed, plan)
 end
 
@@ -133,11 +133,11 @@ end
 ---@return sim.Run
 local function followed_up(run)
   local known = search and search.traits.scales
-  local followed, patient = follow_up.of(run, search and known and {
+  local followed, extended = follow_up.of(run, search and known and {
     timers = known.timers, patience = known.patience,
-    is_long = style and style.may_be_late and run.faults[1] ~= nil,
+    is_long = strategy and strategy.may_be_late and run.faults[1] ~= nil,
     has_recovery = search.fixed.recovery, has_quiet_time = search.fixed["quiet-time"] })
-  return patient or followed
+  return extended or followed
 end
 
 -- The same run without its faults, if that has the same mark and code.
@@ -145,10 +145,10 @@ end
 ---@param decision sim.Decision
 ---@return sim.Run?
 local function same_without_faults(run, decision)
-  local calm = reruns.run(run, { without_faults = true })
-  local other = calm and decision_of(calm)
-  return other and other.mark == decision.mark and other.cause.code == decision.cause.code and calm
-    or nil
+  local fault_free = reruns.run(run, { without_faults = true })
+  local other = fault_free and decision_of(fault_free)
+  return other and other.mark == decision.mark and other.cause.code == decision.cause.code
+    and fault_free or nil
 end
 
 -- A search draws --topology and --key-count for every workload. Its commands leave out those that
@@ -221,10 +221,10 @@ local function review(run, summary)
   if first.valid ~= false and first.cause and outcome.doubt and run.faults[1]
     and aftermath.is_degraded_anyway and not has_reviewed[kind] then
     has_reviewed[kind] = true
-    local calm = same_without_faults(run, first)
-    if calm then
-      outcome.doubt = headline.reservation(calm, decision_of(calm))
-      outcome.command = command_of(calm)
+    local fault_free = same_without_faults(run, first)
+    if fault_free then
+      outcome.doubt = headline.reservation(fault_free, decision_of(fault_free))
+      outcome.command = command_of(fault_free)
     end
   end
   return outcome

@@ -25,7 +25,7 @@ local verdicts = require "sim.show.verdict"
 ---@field suspects sim.Suspect[]? its causes, as far as they are known without shrinking
 ---@field shrunk sim.Shrunk? of the first failure
 
----@class sim.StyleCount
+---@class sim.StrategyCount
 ---@field name string
 ---@field seeds integer
 ---@field why-off string? if it gets none
@@ -54,7 +54,7 @@ local verdicts = require "sim.show.verdict"
 ---@field doubts sim.Doubts[]
 ---@field checker-error string? with its seed
 ---@field checklist sim.Cell[]
----@field styles sim.StyleCount[]
+---@field styles sim.StrategyCount[]
 ---@field requested string[] the faults that the user has named
 ---@field survey sim.SurveyGap?
 ---@field tried sim.Tried
@@ -118,8 +118,8 @@ function totals.new(situations, planned)
   return self
 end
 
----@param sum sim.StyleCount[]
----@param more sim.StyleCount[]
+---@param sum sim.StrategyCount[]
+---@param more sim.StrategyCount[]
 local function add_styles(sum, more)
   for _, style in ipairs(more) do
     local same = lists.find(sum, function(other) return other.name == style.name end)

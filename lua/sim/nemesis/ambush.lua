@@ -48,7 +48,7 @@ function Ambush:count_open(name, change)
 end
 
 ---@param sighting sim.Sighting
-function Ambush:strike(sighting)
+function Ambush:inject(sighting)
   local random, world, nodes = self.random, self.cluster.world, self.cluster.nodes
   local name = pick(random, self.opts.ambush)
   local traits = assert(faults.get(name).ambush)
@@ -107,9 +107,9 @@ function Ambush:watch()
       self.weights[sighting.shape] = weight
       if now_us >= self.from_us and self.left > 0 and self.random:unit() < weight
         and self:make_room() then
-        self:strike(sighting)
+        self:inject(sighting)
         if self.random:unit() < self.doubles then -- such as a pause behind a cut
-          self:strike(sighting)
+          self:inject(sighting)
         end
       end
     end

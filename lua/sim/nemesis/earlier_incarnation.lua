@@ -3,9 +3,9 @@
 
 local targets = require "sim.nemesis.targets"
 
-local LIVES = 3 -- at most
+local MAX_RESTARTS = 3 -- at most
 local LAST_MOMENTS = 0.15 -- seconds before a kill, from which messages are held
-local MIN_LIFE, MAX_LIFE = 0.3, 1.2 -- seconds before those
+local MIN_UPTIME, MAX_UPTIME = 0.3, 1.2 -- seconds before those
 local HELD = 6 -- messages to each other node
 local MIN_DELAY, MAX_DELAY = 0.02, 1.5 -- seconds after the restart, until one of those arrives
 local REPEAT_DELAY = 0.001 -- the same for the copies; the node has its init by then
@@ -13,7 +13,7 @@ local REPEAT_DELAY = 0.001 -- the same for the copies; the node has its init by 
 -- A node that catches up gets its most unusual messages early.
 local COPY_TIMES = { 0.002, 0.004, 0.008, 0.016, 0.03, 0.05, 0.07, 0.1, 0.14, 0.2, 0.3 }
 
----@class sim.Lives
+---@class sim.Incarnations
 ---@field cluster table has `world` and `nodes`
 ---@field id string
 ---@field random hearsay.random.random
@@ -22,15 +22,15 @@ local COPY_TIMES = { 0.002, 0.004, 0.008, 0.016, 0.03, 0.05, 0.07, 0.1, 0.14, 0.
 ---@field is_over boolean
 ---@field late integer[] holds of what the node has sent
 ---@field copies integer[] holds of what it has got in this life
-local Lives = {}
-Lives.__index = Lives
+local Incarnations = {}
+Incarnations.__index = Incarnations
 
 local earlier_incarnation = {}
 
 ---@package
 ---@param seconds number
 ---@param fn fun()
-function Lives:after(seconds, fn)
+function Incarnations:after(seconds, fn)
   self.cluster.world:after(seconds, function()
     if not self.is_over then
       fn()
@@ -39,7 +39,7 @@ function Lives:after(seconds, fn)
 end
 
 ---@package
-function Lives:copy_next()
+function Incarnations:copy_next()
   for _, other in ipairs(targets.others(self.cluster.nodes, { self.id })) do
     table.insert(self.copies, self.cluster.world:hold(other, self.id, "copy"))
   end
@@ -47,7 +47,7 @@ end
 
 ---@package
 ---@param holds integer[]
-function Lives:release(holds)
+function Incarnations:release(holds)
   for _, hold in ipairs(holds) do
     self.cluster.world:release(hold)
   end
@@ -55,7 +55,7 @@ end
 
 ---@package
 ---@param late integer[] the holds of the life that ends
-function Lives:begin_next(late)
+function Incarnations:begin_next(late)
   local copies = self.copies
   self.count, self.copies = self.count + 1, {}
   self.restart()
@@ -64,16 +64,17 @@ function Lives:begin_next(late)
     self:after(MIN_DELAY * (MAX_DELAY / MIN_DELAY) ^ self.random:unit(),
       function() self:release({ hold }) end)
   end
-  if self.count < LIVES then
+  if self.count < MAX_RESTARTS then
     for _, seconds in ipairs(COPY_TIMES) do
       self:after(seconds, function() self:copy_next() end)
     end
-    self:after(MIN_LIFE + (MAX_LIFE - MIN_LIFE) * self.random:unit(), function() self:end_one() end)
+    self:after(MIN_UPTIME + (MAX_UPTIME - MIN_UPTIME) * self.random:unit(),
+      function() self:end_current() end)
   end
 end
 
 ---@package
-function Lives:end_one()
+function Incarnations:end_current()
   local late = {}
   self:copy_next()
   for _, other in ipairs(targets.others(self.cluster.nodes, { self.id })) do
@@ -86,7 +87,7 @@ function Lives:end_one()
 end
 
 --- Restarts the node if that has not happened yet, and delivers all that is still held.
-function Lives:stop()
+function Incarnations:stop()
   self.is_over = true
   if self.count == 0 then
     self:begin_next({})
@@ -100,11 +101,11 @@ end
 ---@param id string
 ---@param random hearsay.random.random
 ---@param restart fun() kills the node, and starts it again
----@return sim.Lives
+---@return sim.Incarnations
 function earlier_incarnation.start(cluster, id, random, restart)
   local self = setmetatable({ cluster = cluster, id = id, random = random, restart = restart,
-    count = 0, is_over = false, late = {}, copies = {} }, Lives)
-  self:end_one()
+    count = 0, is_over = false, late = {}, copies = {} }, Incarnations)
+  self:end_current()
   return self
 end
 

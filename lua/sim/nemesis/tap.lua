@@ -18,17 +18,17 @@ end
 ---@param listener sim.TapListener
 function tap.listen(cluster, listener)
   local world = cluster.world
-  local function tell()
+  local function notify()
     local messages = world:tapped()
     if cluster.servers then
       messages = lists.filter(messages, is_programs)
     end
     cluster.listeners = lists.filter(cluster.listeners, function(each) return each(messages) end)
-    world:tap(cluster.listeners[1] and tell)
+    world:tap(cluster.listeners[1] and notify)
   end
   cluster.listeners = lists.append(cluster.listeners or {}, { listener })
   if not cluster.listeners[2] then
-    world:tap(tell)
+    world:tap(notify)
   end
 end
 

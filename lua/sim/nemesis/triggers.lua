@@ -91,7 +91,7 @@ function triggers.at_disk_call(stop)
 end
 
 --- The nodes that come and go in one window.
----@class sim.Rota
+---@class sim.Rotation
 ---@field absences sim.Absence[]
 ---@field forced string[] the nodes that had to be killed after SIGTERM
 ---@field is_over boolean
@@ -99,20 +99,20 @@ end
 ---@field stop sim.Stop
 ---@field began_us integer
 ---@field away table<string, {stopped: sim.Stopped, absence: sim.Absence}>
-local Rota = {}
-Rota.__index = Rota
+local Rotation = {}
+Rotation.__index = Rotation
 
 ---@param cluster table
 ---@param stop sim.Stop
----@return sim.Rota
-local function new_rota(cluster, stop)
+---@return sim.Rotation
+local function new_rotation(cluster, stop)
   return setmetatable({ cluster = cluster, stop = stop, absences = json.array(), away = {},
-    began_us = cluster.world:now_us(), forced = {}, is_over = false }, Rota)
+    began_us = cluster.world:now_us(), forced = {}, is_over = false }, Rotation)
 end
 
 ---@param id string
 ---@param on_down fun()? see lifecycle.stop
-function Rota:leave(id, on_down)
+function Rotation:leave(id, on_down)
   local absence = { node = id, from_us = self.cluster.world:now_us() - self.began_us,
     text = self.stop.is_graceful and self.stop.verb or nil }
   table.insert(self.absences, absence)
@@ -121,7 +121,7 @@ function Rota:leave(id, on_down)
 end
 
 ---@param id string
-function Rota:come_back(id)
+function Rotation:come_back(id)
   local away = self.away[id]
   self.away[id] = nil
   if away then
@@ -137,7 +137,7 @@ end
 ---@param text string
 ---@param ids string[]
 ---@return string, function, nil, nil, table
-function Rota:window(text, ids)
+function Rotation:window(text, ids)
   local function finish()
     self.is_over = true
     for _, id in ipairs(ids) do
@@ -160,18 +160,18 @@ end
 ---@return sim.Begin
 function triggers.at_random(stop)
   return function(cluster, random, nodes)
-    local world, ids, rota = cluster.world, nodes or cluster.nodes, new_rota(cluster, stop)
+    local world, ids, rotation = cluster.world, nodes or cluster.nodes, new_rotation(cluster, stop)
     local rate = cluster.opts.churn_rate or CHURN_RATE * #ids
     local mean_away = AWAY * #ids / rate
     local function leave(id)
-      if not rota.away[id] and world:is_running(id) then
-        rota:leave(id)
-        world:after(exponential(random, mean_away), function() rota:come_back(id) end)
+      if not rotation.away[id] and world:is_running(id) then
+        rotation:leave(id)
+        world:after(exponential(random, mean_away), function() rotation:come_back(id) end)
       end
     end
     local function leave_later()
       world:after(exponential(random, 1 / rate), function()
-        if not rota.is_over then
+        if not rotation.is_over then
           leave(ids[random:upto(#ids)])
           leave_later()
         end
@@ -182,7 +182,7 @@ function triggers.at_random(stop)
       leave(late[i])
     end
     leave_later()
-    return rota:window(
+    return rotation:window(
       ("%.3g nodes leave each second, for %.3g s on average"):format(rate, mean_away), ids)
   end
 end
@@ -192,27 +192,27 @@ end
 ---@return sim.Begin
 function triggers.in_turn(stop)
   return function(cluster, _, nodes)
-    local ids, rota = nodes or cluster.nodes, new_rota(cluster, stop)
+    local ids, rotation = nodes or cluster.nodes, new_rotation(cluster, stop)
     local function restart_from(place)
-      if ids[place] and not rota.is_over then
-        rota:leave(ids[place], function()
-          rota:come_back(ids[place])
+      if ids[place] and not rotation.is_over then
+        rotation:leave(ids[place], function()
+          rotation:come_back(ids[place])
           cluster.world:after(triggers.ROLLING_GAP, function() restart_from(place + 1) end)
         end)
       end
     end
     restart_from(1)
     local who = nodes and (nodes["name"] or table.concat(nodes, ", ")) or "all nodes"
-    local text, finish, _, _, details = rota:window("a rolling restart of " .. who, ids)
+    local text, finish, _, _, details = rotation:window("a rolling restart of " .. who, ids)
     return text, function()
       finish()
-      details.is_cut_short, details.ending = #rota.absences < #ids or nil, ""
+      details.is_cut_short, details.ending = #rotation.absences < #ids or nil, ""
       if details.is_cut_short then
-        details.ending = (", which reached only %d of %d nodes"):format(#rota.absences, #ids)
+        details.ending = (", which reached only %d of %d nodes"):format(#rotation.absences, #ids)
       end
-      if rota.forced[1] then
+      if rotation.forced[1] then
         details.ending = ("%s; %s had to be killed"):format(details.ending,
-          format.nodes(rota.forced))
+          format.nodes(rotation.forced))
       end
     end, nil, nil, details
   end

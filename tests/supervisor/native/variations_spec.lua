@@ -28,10 +28,10 @@ local function mark_of(case, mistake)
   local line = arguments.read({ SERVICE, "writes=" .. (case.writes or "plain"),
     "mistake=" .. mistake }, "explore")
   local plan = plans.new(line.run, line)
-  plan.traits = calibration.run(plans.surveyed(plan, line.run), nil, function() end)
+  plan.traits = calibration.run(plans.for_calibration(plan, line.run), nil, function() end)
   for seed = 1, 50 do
-    local deal = schedule.deal(plan, seed)
-    local item = deal.style.item and deal.style.item(plan, deal.turn)
+    local assignment = schedule.assignment(plan, seed)
+    local item = assignment.strategy.item and assignment.strategy.item(plan, assignment.index)
     if item and item.column .. " of " .. item.role == case.cell
       and (item.variation or ""):find(case.value) then
       local run = assert(runner.run(draw(line.run, seed, plan)))

@@ -108,9 +108,9 @@ describe("a search of a service", function()
   local function search(words, style)
     local line, runs = arguments.read(words, "explore"), {}
     local plan = plans.new(line.run, line)
-    plan.traits = calibration.run(plans.surveyed(plan, line.run), nil, function() end)
+    plan.traits = calibration.run(plans.for_calibration(plan, line.run), nil, function() end)
     for seed = 1, 50 do
-      if schedule.deal(plan, seed).style.name == style then
+      if schedule.assignment(plan, seed).strategy.name == style then
         table.insert(runs, draw(line.run, seed, plan))
       end
     end

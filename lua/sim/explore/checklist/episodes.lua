@@ -62,21 +62,21 @@ end
 ---@param role sim.RoleTraits
 ---@param count integer of targets
 ---@return {target: integer, seconds: number}[]
-local function strikes_of(variation, role, count)
+local function injections_of(variation, role, count)
   local is_aimed = variation.length == "a few seconds" and variation.load == "sparse load"
   local lengths = is_aimed and timeouts.lengths(role, REQUEST_AFTER)
     or { LENGTHS[variation.length] }
-  local strikes = {}
+  local injections = {}
   for _, seconds in ipairs(lengths) do
     for target = 1, count do
-      table.insert(strikes, { target = target, seconds = seconds })
+      table.insert(injections, { target = target, seconds = seconds })
     end
   end
   if variation.ends_long then
     local long = { target = count, seconds = LENGTHS.long }
-    lists.append(strikes, variation.when == "twice" and { long, long } or { long })
+    lists.append(injections, variation.when == "twice" and { long, long } or { long })
   end
-  return strikes
+  return injections
 end
 
 -- The seconds before a fault in which a drawn load rests, or a crowd gathers. The first fault of a
@@ -102,11 +102,11 @@ function episodes.of(variation, role, traits)
   local list, name, when = {}, episodes.fault_of(variation), variation.when
   local from = variation.load == "long load" and LONG_LOAD[traits.cost] or START
   local targets = targets_of(variation, role, traits)
-  for at, strike in ipairs(strikes_of(variation, role, #targets)) do
-    local i = strike.target
+  for at, injection in ipairs(injections_of(variation, role, #targets)) do
+    local i = injection.target
     local nodes, lead = targets[i], lead_of(variation, traits, at)
     from = from + (when == "crowded" and math.max(0, lead - episodes.GATHERING) or lead)
-    local window = { name = name, nodes = nodes, from = from, to = from + strike.seconds }
+    local window = { name = name, nodes = nodes, from = from, to = from + injection.seconds }
     local episode = { window = window, request_at = from + REQUEST_AFTER }
     if when == "at each step" then -- the request of that round trip is half way
       local step = (i - 1) % traits.steps
@@ -117,7 +117,7 @@ function episodes.of(variation, role, traits)
       window.kind = AT_DISK_CALL[variation.fault] and CALLS[(i - 1) % #CALLS + 1]
     elseif when == "crowded" and lead > 0 then
       episode.gathers_from = from - lead
-      episode.idle = strike.seconds > 2 * CROWD_STAYS
+      episode.idle = injection.seconds > 2 * CROWD_STAYS
         and { from = from + CROWD_STAYS, to = window.to - CROWD_STAYS } or nil
     elseif lead > 0 then -- a node that still runs gets its first requests during the fault
       episode.idle = { from = from - lead,

@@ -156,12 +156,12 @@ end
 
 --- The item of a turn of the style.
 ---@param plan sim.Plan
----@param turn integer from 0
+---@param index integer from 0
 ---@return sim.Item
 ---@return integer lap how often all items have come before
-function checklist.item_at(plan, turn)
+function checklist.item_at(plan, index)
   local items = checklist.items(plan)
-  return items[turn % #items + 1], turn // #items
+  return items[index % #items + 1], index // #items
 end
 
 --- The cells of a search that has not begun.

@@ -90,8 +90,8 @@ end
 ---@return sim.VariedItem?
 local function item_of(plan, nesting, role, other)
   if not (is_related(role, other, nesting.relation)
-    and variations.may_strike(plan, role, nesting.outer)
-    and variations.may_strike(plan, other, nesting.inner)) then
+    and variations.may_target(plan, role, nesting.outer)
+    and variations.may_target(plan, other, nesting.inner)) then
     return nil
   end
   local outer, inner = windows_of(nesting, role, other)

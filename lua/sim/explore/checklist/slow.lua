@@ -66,7 +66,7 @@ end
 --- The options of the run without faults; nil if the program has no slow timer.
 ---@param plan sim.Plan
 ---@return sim.Changes?
-function slow.calm(plan)
+function slow.fault_free(plan)
   local timers = scales.split(plan.traits.scales)
   if not timers[1] then
     return nil
@@ -91,7 +91,7 @@ local function fault_for(plan, role)
   end
   local is_called = plan.traits.roles[2] and (role.callers or {})[1]
   return lists.find(is_called and { "kill", "partition" } or { "partition" }, function(name)
-    return variations.may_strike(plan, role, name)
+    return variations.may_target(plan, role, name)
   end)
 end
 

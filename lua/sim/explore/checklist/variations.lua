@@ -40,7 +40,7 @@ local NAMES = { crowded = "crowd of clients", idle = "idle run" } -- if not the 
 ---@param role sim.RoleTraits
 ---@param name string of a fault
 ---@return boolean
-function variations.may_strike(plan, role, name)
+function variations.may_target(plan, role, name)
   return lists.contains(plans.names(plans.faults(plan), "mixed", "disks"), name)
     and not (role.is_spared and faults.get(name).strikes ~= "links")
     and (name ~= "partition" or role.has_traffic) and (name ~= "reset" or role.has_connections)
@@ -55,7 +55,7 @@ end
 ---@param from number seconds
 ---@return sim.Scheduled?
 function variations.last_power(plan, role, nodes, from)
-  return role.writes_data and variations.may_strike(plan, role, "power")
+  return role.writes_data and variations.may_target(plan, role, "power")
     and { name = "power", nodes = nodes, from = from, to = from + DOWN } or nil
 end
 
@@ -101,10 +101,10 @@ local function applies(plan, role, variation)
     and not traits.roles[2] then
     return false
   elseif when == "while starting"
-    and (variation.fault == "pause" or not variations.may_strike(plan, role, "kill")) then
+    and (variation.fault == "pause" or not variations.may_target(plan, role, "kill")) then
     return false -- a node that is down cannot be paused
   end
-  return variations.may_strike(plan, role, episodes.fault_of(variation))
+  return variations.may_target(plan, role, episodes.fault_of(variation))
 end
 
 --- The clients of a node that are more than any pool or queue holds which the survey has seen.
@@ -164,7 +164,7 @@ local function windows_of(plan, role, episode)
   local window, from = episode.window, episode.gathers_from
   if from and window.name == "pause" then
     return { { name = "pause", nodes = window.nodes, from = from, to = window.to } }
-  elseif from and variations.may_strike(plan, role, "pause") then
+  elseif from and variations.may_target(plan, role, "pause") then
     return { { name = "pause", nodes = window.nodes, from = from, to = window.from + DOWN },
       window }
   end
@@ -311,18 +311,18 @@ end
 ---@param plan sim.Plan
 ---@return sim.VariedItem[]
 function variations.of_all_pairs(plan)
-  local by_turn, items = {}, {}
+  local by_round, items = {}, {}
   for _, role in ipairs(plan.traits.roles) do
     local possible = lists.filter(dimensions.product(), function(variation)
       local item = item_of(plan, role, variation)
       return item and variations.fits(plan, item)
     end)
-    for turn, variation in ipairs(dimensions.cover(possible)) do
-      lists.add(by_turn, turn, item_of(plan, role, variation))
+    for round, variation in ipairs(dimensions.cover(possible)) do
+      lists.add(by_round, round, item_of(plan, role, variation))
     end
   end
-  for _, of_turn in ipairs(by_turn) do
-    lists.append(items, of_turn)
+  for _, of_round in ipairs(by_round) do
+    lists.append(items, of_round)
   end
   return items
 end

@@ -62,14 +62,14 @@ local CLIENTS = { count = 6, per_node = true } -- so that late replies do not ho
 ---@param allowed string[]
 ---@return string[]
 local function draw_faults(random, setting, allowed)
-  local is_drawn, chosen, may_erase = {}, {}, false
+  local is_chosen, chosen, may_erase = {}, {}, false
   for _, name in ipairs(allowed) do
     local role = faults.get(name).adversary
-    if role and is_drawn[role] == nil then
-      is_drawn[role] = random:unit() < (setting.roles[role] or 0)
+    if role and is_chosen[role] == nil then
+      is_chosen[role] = random:unit() < (setting.roles[role] or 0)
     end
     local is_erasing = faults.get(name).erases_memory
-    if is_drawn[role] and (role ~= "stopped" or is_erasing or random:unit() < 0.4) then
+    if is_chosen[role] and (role ~= "stopped" or is_erasing or random:unit() < 0.4) then
       chosen[#chosen + 1], may_erase = name, may_erase or is_erasing
     end
   end
@@ -79,27 +79,28 @@ local function draw_faults(random, setting, allowed)
 end
 
 -- The faults of --also that an adversary cannot use come at random times beside it.
----@param hand sim.Hand
+---@param context sim.SeedContext
 ---@return string[]?
-local function draw_others(hand)
-  return mixes.some(randoms.stream(hand.seed, "also"), lists.map(hand.plan.faults, function(fault)
-    return fault.is_asked and not faults.get(fault.name).adversary and fault.name or nil
-  end))
+local function draw_others(context)
+  return mixes.some(randoms.stream(context.seed, "also"),
+    lists.map(context.plan.faults, function(fault)
+      return fault.is_asked and not faults.get(fault.name).adversary and fault.name or nil
+    end))
 end
 
----@param hand sim.Hand
+---@param context sim.SeedContext
 ---@return sim.Changes
-local function draw(hand)
-  local random, traits = randoms.stream(hand.seed, "adversarial"), hand.traits
+local function draw(context)
+  local random, traits = randoms.stream(context.seed, "adversarial"), context.traits
   local function pick(list)
     return targets.pick(random, list) or nil
   end
   local setting = targets.pick(random, SETTINGS)
-  local rate, names = pick(setting.rate), draw_faults(random, setting, hand.faults)
-  if not names[1] and hand.faults[1] then
-    names = { pick(hand.faults) }
+  local rate, names = pick(setting.rate), draw_faults(random, setting, context.faults)
+  if not names[1] and context.faults[1] then
+    names = { pick(context.faults) }
   end
-  local drawn = {
+  local changes = {
     adversary = names[1] and names, ["node-count"] = pick(setting.nodes), concurrency = CLIENTS,
     latency = pick(setting.latency) * (setting.scales_latency and traits.clock.scale or 1),
     rate = rate, ["time-limit"] = math.ceil(pick(setting.operations) / rate),
@@ -107,13 +108,13 @@ local function draw(hand)
     ["latency-dist"] = "exact", ["no-head-of-line"] = true,
     ["key-count"] = pick({ 1, 2, 4, 8, 16 }),
     topology = pick({ "line", "tree", "total" }),
-    nemesis = draw_others(hand), ["nemesis-interval"] = 1,
+    nemesis = draw_others(context), ["nemesis-interval"] = 1,
   }
-  loads.draw(drawn, hand.seed, traits, setting)
-  return mixes.finish(drawn, hand)
+  loads.draw(changes, context.seed, traits, setting)
+  return mixes.finish(changes, context)
 end
 
----@type sim.Style
+---@type sim.Strategy
 return {
   name = "adversary",
   help = "[an adversary](#the-adversary) decides the fate of each message, on 3 to 5 "

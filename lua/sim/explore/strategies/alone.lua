@@ -2,7 +2,7 @@
 
 local swarm = require "sim.explore.strategies.swarm"
 
----@type sim.Style
+---@type sim.Strategy
 return {
   name = "one node alone",
   noun = "run on one node alone",
@@ -16,9 +16,9 @@ return {
     local counts = plan.node_counts
     return not (counts[1] == 1 and counts[2]) and "the number of nodes is fixed" or nil
   end,
-  draw = function(hand)
-    local drawn = swarm.draw(hand)
-    drawn["node-count"] = 1
-    return drawn
+  draw = function(context)
+    local changes = swarm.draw(context)
+    changes["node-count"] = 1
+    return changes
   end,
 }

@@ -18,10 +18,10 @@ local MAX_DOUBLINGS = 2
 
 -- Most bugs of drivers and pools need a database that is gone for long.
 ---@param plan sim.Plan
----@param turn integer
+---@param index integer
 ---@return boolean
-local function is_promising(plan, turn)
-  local roles, item, lap = plan.traits.roles, checklist.item_at(plan, turn)
+local function is_promising(plan, index)
+  local roles, item, lap = plan.traits.roles, checklist.item_at(plan, index)
   local is_database = roles[2] and lists.find(roles, function(role)
     return role.name == item.role and (role.synced_files or {})[1]
   end)
@@ -29,7 +29,7 @@ local function is_promising(plan, turn)
     and (item.window.name == "kill" or item.window.name == "power")
 end
 
----@type sim.Style
+---@type sim.Strategy
 return {
   name = checklist.NAME,
   help = "[one fault affects one role](explore.md#the-checklist), and the load goes on",
@@ -41,11 +41,11 @@ return {
     return lists.map(checklist.all_items(plan), function(item) return item.window.name end)
   end,
   why_not = function(_, names) return not names[1] and "no common fault applies" or nil end,
-  item = function(plan, turn) return (checklist.item_at(plan, turn)) end,
+  item = function(plan, index) return (checklist.item_at(plan, index)) end,
   is_promising = is_promising,
-  draw = function(hand)
-    local traits, item, lap = hand.traits, checklist.item_at(hand.plan, hand.turn)
-    local random, window = randoms.stream(hand.seed, "checklist"), item.window
+  draw = function(context)
+    local traits, item, lap = context.traits, checklist.item_at(context.plan, context.index)
+    local random, window = randoms.stream(context.seed, "checklist"), item.window
     local shift = lap > 0 and random:upto(9) / 10 or 0
     local nodes = lap > 0 and item.any_of and { targets.pick(random, item.any_of) } or window.nodes
     local after = item.after * 2 ^ math.min(lap, MAX_DOUBLINGS)
@@ -53,16 +53,16 @@ return {
       return { name = one.name, kind = one.kind, nodes = nodes, from = one.from + shift,
         to = one.to + shift }
     end)
-    local drawn = loads.steady(hand.plan, window.name,
+    local changes = loads.steady(context.plan, window.name,
       item.restart and FILLING_RATE or loads.served(traits, RATE, traits.client_nodes))
-    drawn["node-count"], drawn.faults = plans.USUAL_NODES, windows
-    drawn["time-limit"] = math.ceil(checklist.end_of(item) + after)
-    drawn["outlast-timers"] = lap == 0 and traits.is_virtual and item.outlasts_timers or nil
+    changes["node-count"], changes.faults = plans.USUAL_NODES, windows
+    changes["time-limit"] = math.ceil(checklist.end_of(item) + after)
+    changes["outlast-timers"] = lap == 0 and traits.is_virtual and item.outlasts_timers or nil
     if not item.restart then
-      drawn.latency = episodes.LATENCY
+      changes.latency = episodes.LATENCY
     elseif not (traits.roles[2] or traits.roles[1].nodes[2]) then
-      drawn.concurrency = FILLING_CLIENTS
+      changes.concurrency = FILLING_CLIENTS
     end
-    return drawn
+    return changes
   end,
 }

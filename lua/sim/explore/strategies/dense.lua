@@ -10,38 +10,38 @@ local CLIENTS = 10 -- at least
 local SKEWED_KEYS, SKEWED_WRITES = 5, 5 -- live keys, and the writes of each
 
 -- Every other seed of transactions looks for write skew. That needs several keys and steps.
----@param hand sim.Hand
+---@param context sim.SeedContext
 ---@return boolean
-local function is_skewed(hand)
-  local fixed = hand.plan.fixed
-  return hand.turn % 2 == 1 and lists.contains(hand.traits.load_styles, loads.WRITE_SKEW)
+local function is_skewed(context)
+  local fixed = context.plan.fixed
+  return context.index % 2 == 1 and lists.contains(context.traits.load_styles, loads.WRITE_SKEW)
     and not (fixed["key-count"] or fixed["max-txn-length"])
 end
 
----@param hand sim.Hand
+---@param context sim.SeedContext
 ---@return sim.Changes
-local function draw(hand)
-  local random, nodes = randoms.stream(hand.seed, "dense"), 0
-  for _, role in ipairs(hand.traits.roles) do
+local function draw(context)
+  local random, nodes = randoms.stream(context.seed, "dense"), 0
+  for _, role in ipairs(context.traits.roles) do
     nodes = nodes + #role.nodes
   end
   local rate, seconds = nodes == 1 and 300 or 200, nodes == 1 and 3 or 1
-  local drawn = { rate = rate, ["time-limit"] = seconds,
-    operations = hand.plan.time_limit and rate * seconds,
+  local changes = { rate = rate, ["time-limit"] = seconds,
+    operations = context.plan.time_limit and rate * seconds,
     ["node-count"] = nodes, concurrency = { count = math.max(CLIENTS, nodes) },
     ["client-latency"] = targets.pick(random, { 2, 5 }), latency = 1,
-    ["latency-dist"] = hand.traits.roles[1].name and "exponential",
+    ["latency-dist"] = context.traits.roles[1].name and "exponential",
     ["key-count"] = targets.pick(random, { 3, 8, 8 }),
     ["max-writes-per-key"] = targets.pick(random, { 3, 3, false }) or nil, -- more keys are new
     contention = targets.pick(random, { false, 0.3 }) or nil }
-  if is_skewed(hand) then
-    drawn["load-style"], drawn["client-latency"] = loads.WRITE_SKEW, 5
-    drawn["key-count"], drawn["max-writes-per-key"] = SKEWED_KEYS, SKEWED_WRITES
+  if is_skewed(context) then
+    changes["load-style"], changes["client-latency"] = loads.WRITE_SKEW, 5
+    changes["key-count"], changes["max-writes-per-key"] = SKEWED_KEYS, SKEWED_WRITES
   end
-  return drawn
+  return changes
 end
 
----@type sim.Style
+---@type sim.Strategy
 return {
   name = "dense load",
   help = "ten clients send 200 to 300 operations a second on a few keys, without faults. For "
@@ -56,8 +56,8 @@ return {
     end
     return plan.traits.needs_outages and "the workload needs long outages" or nil
   end,
-  is_promising = function(plan, turn) -- for a database with transactions
-    return turn < 2 and lists.contains(plan.traits.load_styles, loads.WRITE_SKEW)
+  is_promising = function(plan, index) -- for a database with transactions
+    return index < 2 and lists.contains(plan.traits.load_styles, loads.WRITE_SKEW)
   end,
   draw = draw,
 }

@@ -11,14 +11,14 @@ local LENGTHS = { 0.3, 0.3, 0.6, 1 } -- seconds
 local OWN_LENGTHS = { ["stuck-disk"] = { 0.02, 0.1, 0.3, 1, 3, 8 },
   ["full-disk"] = { 1, 3, 8 } } -- a file has to fill its last block first
 
----@param hand sim.Hand
+---@param context sim.SeedContext
 ---@return sim.Changes
-local function draw(hand)
-  local asked = lists.map(hand.plan.faults, function(fault)
-    return fault.is_asked and lists.contains(hand.faults, fault.name) and fault.name or nil
+local function draw(context)
+  local asked = lists.map(context.plan.faults, function(fault)
+    return fault.is_asked and lists.contains(context.faults, fault.name) and fault.name or nil
   end)
-  local names = asked[1] and hand.turn % 2 == 0 and asked or hand.faults
-  local random, scale = randoms.stream(hand.seed, "disks"), math.ceil(hand.traits.clock.scale)
+  local names = asked[1] and context.index % 2 == 0 and asked or context.faults
+  local random, scale = randoms.stream(context.seed, "disks"), math.ceil(context.traits.clock.scale)
   local windows, time = {}, GAP
   for i = 1, WINDOWS do
     local name = targets.pick(random, names)
@@ -33,7 +33,7 @@ local function draw(hand)
     ["sync-time"] = targets.pick(random, { 1, 10 }) }
 end
 
----@type sim.Style
+---@type sim.Strategy
 return {
   name = "disk faults",
   help = "six [disk faults](faults.md#disks-that-fail) in a row. Every second seed uses only "

@@ -15,8 +15,8 @@ local function groups_of(plan)
   for _, item in ipairs(checklist.items(plan)) do
     is_listed[item.window.name] = true
   end
-  local drawn = lists.filter(plans.faults(plan), function(one) return one.use ~= "checklist" end)
-  for _, fault in ipairs(drawn) do
+  local usable = lists.filter(plans.faults(plan), function(one) return one.use ~= "checklist" end)
+  for _, fault in ipairs(usable) do
     if fault.is_asked then
       table.insert(groups, { fault.name })
     elseif not is_listed[fault.name] then
@@ -29,7 +29,7 @@ local function groups_of(plan)
   return groups
 end
 
----@type sim.Style
+---@type sim.Strategy
 return {
   name = "each fault",
   noun = "run for each fault",
@@ -46,10 +46,11 @@ return {
     return names
   end,
   why_not = function(_, names) return not names[1] and "the checklist has them all" or nil end,
-  draw = function(hand)
-    return mixes.finish({ nemesis = groups_of(hand.plan)[hand.turn + 1], ["nemesis-interval"] = 0.7,
-      ["node-count"] = 3, rate = math.min(10, hand.plan.max_rate or 10), ["time-limit"] = 6,
+  draw = function(context)
+    return mixes.finish({ nemesis = groups_of(context.plan)[context.index + 1],
+      ["nemesis-interval"] = 0.7, ["node-count"] = 3,
+      rate = math.min(10, context.plan.max_rate or 10), ["time-limit"] = 6,
       latency = 20, concurrency = { count = 2, per_node = true },
-      ["read-back"] = hand.traits.reads_back and 0 or nil }, hand, true)
+      ["read-back"] = context.traits.reads_back and 0 or nil }, context, true)
   end,
 }

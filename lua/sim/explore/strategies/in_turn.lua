@@ -29,28 +29,28 @@ local function exposed(traits, name)
   return ids
 end
 
----@param hand sim.Hand
+---@param context sim.SeedContext
 ---@return sim.Changes
-local function draw(hand)
-  local turn, random = hand.turn, randoms.stream(hand.seed, "application")
-  local name, lap = hand.faults[turn % #hand.faults + 1], turn // #hand.faults
-  local nodes = random:shuffle(exposed(hand.traits, name))
+local function draw(context)
+  local index, random = context.index, randoms.stream(context.seed, "application")
+  local name, lap = context.faults[index % #context.faults + 1], index // #context.faults
+  local nodes = random:shuffle(exposed(context.traits, name))
   local lengths = faults.get(name).erases_memory and RESTARTS or LENGTHS
   local windows, time, length = {}, GAP, lengths[lap % #lengths + 1]
   for i = 1, math.max(MIN_WINDOWS, math.min(#nodes, MAX_WINDOWS)) do
     windows[i] = { name = name, nodes = { nodes[i % #nodes + 1] }, from = time, to = time + length }
     time = time + length + GAP
   end
-  local may_overtake = (turn + lap) % 2 == 1 -- one request another
+  local may_overtake = (index + lap) % 2 == 1 -- one request another
   return { faults = windows, ["time-limit"] = math.ceil(time), rate = length > 2 and 10 or 20,
     latency = targets.pick(random, { 10, 30 }), ["key-count"] = targets.pick(random, { 1, 2 }),
     ["latency-dist"] = may_overtake and "exponential" or nil,
-    ["load-style"] = lists.contains(hand.traits.load_styles, "unique-values") and "unique-values"
+    ["load-style"] = lists.contains(context.traits.load_styles, "unique-values") and "unique-values"
       or nil,
     concurrency = { count = targets.pick(random, { 2, 3 }), per_node = true } }
 end
 
----@type sim.Style
+---@type sim.Strategy
 return {
   name = "each node in turn",
   noun = "faults at each node in turn",

@@ -2,9 +2,9 @@
 --- faults of a seed. Each is a file in this folder; sim.explore.schedule gives them their seeds.
 
 --- What a style gets for one seed.
----@class sim.Hand
+---@class sim.SeedContext
 ---@field seed integer for its random streams
----@field turn integer how many earlier seeds have had this style
+---@field index integer how many earlier seeds have had this style
 ---@field plan sim.Plan
 ---@field traits sim.Traits
 ---@field has_disk boolean with the parameters of this seed
@@ -16,15 +16,15 @@
 ---@field step integer
 ---@field count integer? default: no end
 
----@class sim.Style
+---@class sim.Strategy
 ---@field name string
 ---@field noun string? stands for it after "No", if its name cannot
 ---@field help string what happens in its seeds, for the manual
 ---@field needs string? what it needs of a program, for the manual
----@field opening? fun(plan: sim.Plan, players: sim.Style[]): integer how many seeds it gets before
---- the rotation begins; `players` are all styles of the search
----@field is_promising? fun(plan: sim.Plan, turn: integer): boolean for servers, it runs first
----@field item? fun(plan: sim.Plan, turn: integer): sim.Item? of the checklist, for a run
+---@field opening? fun(plan: sim.Plan, enabled: sim.Strategy[]): integer how many seeds it gets
+--- before the rotation begins; `enabled` are all styles of the search
+---@field is_promising? fun(plan: sim.Plan, index: integer): boolean for servers, it runs first
+---@field item? fun(plan: sim.Plan, index: integer): sim.Item? of the checklist, for a run
 ---@field left_out? fun(plan: sim.Plan): sim.Omission[] its required runs that cannot be made
 ---@field weight table<sim.Cost, integer> its seeds in each round of the rotation
 ---@field borrows sim.Borrowed?
@@ -40,10 +40,10 @@
 ---@field min_seconds? fun(traits: sim.Traits, plan: sim.Plan): number the --time-limit it needs
 ---@field conflicts string[]? other options with which it is off
 ---@field suits_challenge boolean? it keeps to what Maelstrom can do
----@field draw fun(hand: sim.Hand): sim.Changes
+---@field draw fun(context: sim.SeedContext): sim.Changes
 
 --- In the order of their openings.
----@type sim.Style[]
+---@type sim.Strategy[]
 return {
   (require "sim.explore.strategies.survey"),
   (require "sim.explore.strategies.checklist"),

@@ -8,7 +8,7 @@ local SECONDS = 20
 local NODES = { 5, 3, 2 } -- by turn
 local RATE = 10 -- operations a second
 
----@type sim.Style
+---@type sim.Strategy
 return {
   name = "last partition", noun = "partition of 20 s at the end of the load",
   help = "a partition of 20 s ends with the load",
@@ -27,8 +27,8 @@ return {
     end
     return not names[1] and "its faults are all off" or nil
   end,
-  draw = function(hand)
-    return { ["node-count"] = NODES[hand.turn + 1], rate = RATE, ["time-limit"] = SECONDS,
+  draw = function(context)
+    return { ["node-count"] = NODES[context.index + 1], rate = RATE, ["time-limit"] = SECONDS,
       faults = { { name = "partition", from = 0, to = SECONDS } } }
   end,
 }

@@ -6,7 +6,7 @@ local swarm = require "sim.explore.strategies.swarm"
 local LATENCIES = { 20, 5, 50 } -- milliseconds, by turn
 local BUSY_RATE, BUSY_SECONDS = 100, 3
 
----@type sim.Style
+---@type sim.Strategy
 return {
   name = "added latency",
   help = "as swarm, with a latency of 5 to 50 ms. A wrong result gets `!`, and a slow one "
@@ -18,12 +18,12 @@ return {
   why_not = function(plan)
     return not plan.adds_latency and "only a challenge without latency needs it" or nil
   end,
-  draw = function(hand)
-    local drawn = swarm.draw(hand)
-    drawn.latency = LATENCIES[hand.turn % #LATENCIES + 1]
-    if hand.turn % 2 == 0 then -- requests must overlap
-      drawn.rate, drawn["time-limit"] = math.min(BUSY_RATE, hand.plan.max_rate), BUSY_SECONDS
+  draw = function(context)
+    local changes = swarm.draw(context)
+    changes.latency = LATENCIES[context.index % #LATENCIES + 1]
+    if context.index % 2 == 0 then -- requests must overlap
+      changes.rate, changes["time-limit"] = math.min(BUSY_RATE, context.plan.max_rate), BUSY_SECONDS
     end
-    return drawn
+    return changes
   end,
 }

@@ -9,7 +9,7 @@ local lists = require "sim.base.lists"
 local MESSAGES = 300 -- in the log
 local RATE, SECONDS = 200, 4 -- half of the operations are sends
 
----@type sim.Style
+---@type sim.Strategy
 return {
   name = "long log",
   noun = ("log of %d messages"):format(MESSAGES),

@@ -12,19 +12,19 @@ local function fitting(plan, items)
   return lists.filter(items, function(item) return variations.fits(plan, item) end)
 end
 
----@param hand sim.Hand
+---@param context sim.SeedContext
 ---@return sim.Changes
-local function draw(hand)
-  local plan, drawn = hand.plan, {}
+local function draw(context)
+  local plan, changes = context.plan, {}
   local first, later = fitting(plan, nested.required(plan)), fitting(plan, nested.all(plan))
-  local item = first[hand.turn + 1] or later[(hand.turn - #first) % #later + 1]
+  local item = first[context.index + 1] or later[(context.index - #first) % #later + 1]
   for name, value in pairs(item.changes) do
-    drawn[name] = value
+    changes[name] = value
   end
-  return drawn
+  return changes
 end
 
----@type sim.Style
+---@type sim.Strategy
 return {
   name = "nested faults",
   help = "[a role restarts](#a-fault-inside-a-fault) while one that it talks to is down, paused or "
@@ -43,6 +43,6 @@ return {
     return lists.map(nested.required(plan), function(item) return item.window.name end)
   end,
   why_not = function(_, names) return not names[1] and "no role calls another" or nil end,
-  item = function(plan, turn) return fitting(plan, nested.required(plan))[turn + 1] end,
+  item = function(plan, index) return fitting(plan, nested.required(plan))[index + 1] end,
   draw = draw,
 }

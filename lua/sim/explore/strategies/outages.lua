@@ -13,27 +13,27 @@ local LATEST = 10 -- seconds until the last outage begins
 -- Seconds before the load. A counter that starts again must not catch up within --recovery.
 local UPTIME = 120
 
----@param hand sim.Hand
+---@param context sim.SeedContext
 ---@return sim.Changes
-local function draw(hand)
-  local random = randoms.stream(hand.seed, "outages")
-  local drawn = { faults = {}, rate = 1, ["time-limit"] = 1,
+local function draw(context)
+  local random = randoms.stream(context.seed, "outages")
+  local changes = { faults = {}, rate = 1, ["time-limit"] = 1,
     ["node-count"] = targets.pick(random, { 3, 5, 7, 7 }),
     latency = targets.pick(random, { 1, 20, 100 }) }
   for i = 1, targets.pick(random, { 1, 1, 2 }) do
-    local name, from = targets.pick(random, hand.faults), random:upto(LATEST)
+    local name, from = targets.pick(random, context.faults), random:upto(LATEST)
     local to = from + targets.pick(random, LENGTHS)
-    drawn.faults[i] = { name = name, from = from, to = to }
-    drawn["time-limit"] = math.max(drawn["time-limit"], to)
+    changes.faults[i] = { name = name, from = from, to = to }
+    changes["time-limit"] = math.max(changes["time-limit"], to)
     local fault = faults.get(name)
-    if fault.erases_memory and not fault.is_permanent and hand.traits.is_virtual then
-      drawn["warm-up"] = UPTIME * math.ceil(hand.traits.clock.scale / 2)
+    if fault.erases_memory and not fault.is_permanent and context.traits.is_virtual then
+      changes["warm-up"] = UPTIME * math.ceil(context.traits.clock.scale / 2)
     end
   end
-  return drawn
+  return changes
 end
 
----@type sim.Style
+---@type sim.Strategy
 return {
   name = "long outages",
   help = "one or two faults of up to 20 s, on up to 7 nodes",

@@ -40,25 +40,26 @@ local function cover(count)
   return triples
 end
 
----@param hand sim.Hand
+---@param context sim.SeedContext
 ---@return sim.Changes
-local function draw(hand)
-  local allowed, turn, random = hand.faults, hand.turn, randoms.stream(hand.seed, "overlaps")
+local function draw(context)
+  local allowed, index, random = context.faults, context.index,
+    randoms.stream(context.seed, "overlaps")
   local triples = cover(#allowed)
   local names = not triples[1] and allowed -- this seed's parameters have taken the disk away
-    or lists.map(triples[turn // 2 % #triples + 1], function(at) return allowed[at] end)
+    or lists.map(triples[index // 2 % #triples + 1], function(at) return allowed[at] end)
   if random:unit() < PARTITION_SHARE and lists.contains(allowed, "partition")
     and not lists.contains(names, "partition") then
     table.insert(names, "partition")
   end
-  local drawn = mixes.draw_setting(hand, {})
-  drawn.nemesis, drawn["node-count"] = names[1] and names, turn % 2 == 0 and 5 or 3
-  drawn.rate, drawn["time-limit"] = table.unpack(LOADS[random:upto(#LOADS)])
-  drawn["nemesis-interval"] = random:upto(2) / 2
-  return mixes.finish(drawn, hand)
+  local changes = mixes.draw_setting(context, {})
+  changes.nemesis, changes["node-count"] = names[1] and names, index % 2 == 0 and 5 or 3
+  changes.rate, changes["time-limit"] = table.unpack(LOADS[random:upto(#LOADS)])
+  changes["nemesis-interval"] = random:upto(2) / 2
+  return mixes.finish(changes, context)
 end
 
----@type sim.Style
+---@type sim.Strategy
 return {
   name = "overlapping faults",
   help = "three faults overlap. The seeds go through all pairs of faults, on three nodes and on "

@@ -11,8 +11,8 @@ local NAMED = 4 -- timers
 ---@param plan sim.Plan
 ---@return {changes: sim.Changes, item: sim.Item?}[]
 local function runs_of(plan)
-  local calm, retrying = slow.calm(plan), slow.retrying(plan)
-  local runs = { calm and { changes = calm } }
+  local fault_free, retrying = slow.fault_free(plan), slow.retrying(plan)
+  local runs = { fault_free and { changes = fault_free } }
   for _, item in ipairs(slow.outages(plan)) do
     table.insert(runs, { changes = item.changes, item = item })
   end
@@ -35,7 +35,7 @@ local function left_out(plan)
       format.list(missed, NAMED, tostring)) } }
 end
 
----@type sim.Style
+---@type sim.Strategy
 return {
   name = "slow timers", noun = "run around slow timers",
   help = "requests arrive while [each slow timer](#slow-timers) fires, first without faults and "
@@ -51,7 +51,7 @@ return {
   why_not = function(plan)
     return slow.why_not(plan) or not runs_of(plan)[1] and "none applies" or nil
   end,
-  item = function(plan, turn) return runs_of(plan)[turn + 1].item end,
+  item = function(plan, index) return runs_of(plan)[index + 1].item end,
   left_out = left_out,
-  draw = function(hand) return runs_of(hand.plan)[hand.turn + 1].changes end,
+  draw = function(context) return runs_of(context.plan)[context.index + 1].changes end,
 }

@@ -6,15 +6,15 @@ local variations = require "sim.explore.strategies.variations"
 
 local SEEDS = { cheap = 24, moderate = 3, costly = 0 } -- a slow program gets few seeds in all
 
----@type sim.Style
+---@type sim.Strategy
 return {
   name = "small runs",
   help = "a short load on 2 to 5 nodes, with Maelstrom's network and its partitions",
-  opening = function(plan, players) -- slow timers and a script's variations take some of the seeds
+  opening = function(plan, enabled) -- slow timers and a script's variations take some of the seeds
     local count = SEEDS[plan.traits.cost]
-    for _, style in ipairs(players) do
-      if style == slow or style == variations and plan.traits.cost == "cheap" then
-        count = count - style.opening(plan, players)
+    for _, strategy in ipairs(enabled) do
+      if strategy == slow or strategy == variations and plan.traits.cost == "cheap" then
+        count = count - strategy.opening(plan, enabled)
       end
     end
     return count
@@ -23,9 +23,9 @@ return {
   conflicts = { "adversary" }, suits_challenge = true,
   faults = function(allowed, plan) return mixes.of_maelstrom(mixes.faults(allowed), plan) end,
   why_not = function(plan) return SEEDS[plan.traits.cost] == 0 and "each run is costly" or nil end,
-  draw = function(hand)
-    local drawn = mixes.draw_setting(hand, { is_small = true, is_maelstrom = true })
-    mixes.draw_faults(drawn, hand.seed, hand.faults)
-    return mixes.finish(drawn, hand, true)
+  draw = function(context)
+    local changes = mixes.draw_setting(context, { is_small = true, is_maelstrom = true })
+    mixes.draw_faults(changes, context.seed, context.faults)
+    return mixes.finish(changes, context, true)
   end,
 }

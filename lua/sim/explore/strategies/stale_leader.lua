@@ -21,16 +21,16 @@ local function failover_of(traits)
   return math.max(traits.clock.failover or 0, USUAL_FAILOVER)
 end
 
----@param hand sim.Hand
+---@param context sim.SeedContext
 ---@return sim.Changes
-local function draw(hand)
-  local random, allowed = randoms.stream(hand.seed, "stale leader"), hand.faults
-  local failover, nodes = failover_of(hand.traits), {}
-  for _, role in ipairs(hand.traits.roles) do
+local function draw(context)
+  local random, allowed = randoms.stream(context.seed, "stale leader"), context.faults
+  local failover, nodes = failover_of(context.traits), {}
+  for _, role in ipairs(context.traits.roles) do
     lists.append(nodes, role.nodes)
   end
   local latency, windows, from = targets.pick(random, { 5, 20 }), {}, FIRST
-  local kind = KINDS[hand.turn % #KINDS + 1]
+  local kind = KINDS[context.index % #KINDS + 1]
   local name = lists.contains(allowed, kind) and kind or "pause"
   for _ = 1, OUTAGES do
     local to = from + math.ceil(10 * failover * targets.pick(random, LENGTHS[name])) / 10
@@ -46,11 +46,11 @@ local function draw(hand)
   return { faults = windows, ["time-limit"] = math.ceil(from), ["node-count"] = #nodes,
     rate = tonumber(("%.2g"):format(6 / failover)), concurrency = { count = 4, per_node = true },
     latency = latency, ["latency-dist"] = "exact", ["no-head-of-line"] = true, ["key-count"] = 2,
-    ["load-style"] = lists.contains(hand.traits.load_styles, "unique-values") and "unique-values"
+    ["load-style"] = lists.contains(context.traits.load_styles, "unique-values") and "unique-values"
       or nil }
 end
 
----@type sim.Style
+---@type sim.Strategy
 return {
   name = "stale leader",
   help = "four times, [the leader](faults.md#faults-at-the-leader) is paused or its disk is stuck "
@@ -70,6 +70,6 @@ return {
     end
     return not lists.contains(names, "pause") and "it needs pause" or nil
   end,
-  is_promising = function(_, turn) return turn < 2 end,
+  is_promising = function(_, index) return index < 2 end,
   draw = draw,
 }

@@ -4,7 +4,7 @@
 local lists = require "sim.base.lists"
 local plans = require "sim.explore.plan"
 
----@type sim.Style
+---@type sim.Strategy
 return {
   name = "survey",
   help = "the first seed repeats the [calibration run](explore.md#calibration) that failed",
@@ -22,11 +22,11 @@ return {
     return failing.faults and kill and kill.why_off or nil
   end,
   is_promising = function() return true end,
-  draw = function(hand)
-    local drawn = { ["node-count"] = plans.USUAL_NODES, args = {} }
-    for name, value in pairs(hand.traits.failing) do
-      drawn[name] = value or nil
+  draw = function(context)
+    local changes = { ["node-count"] = plans.USUAL_NODES, args = {} }
+    for name, value in pairs(context.traits.failing) do
+      changes[name] = value or nil
     end
-    return drawn
+    return changes
   end,
 }

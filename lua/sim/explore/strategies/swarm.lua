@@ -5,7 +5,7 @@ local randoms = require "hearsay.random"
 
 local MAELSTROM_SHARE = 0.06 -- of these seeds have only what Maelstrom has
 
----@type sim.Style
+---@type sim.Strategy
 return {
   name = "swarm",
   help = "a few kinds of faults, mostly [set off by unusual messages]"
@@ -13,12 +13,12 @@ return {
   weight = { cheap = 12, moderate = 12, costly = 2 },
   conflicts = { "adversary" }, suits_challenge = true,
   faults = mixes.faults,
-  draw = function(hand)
-    local is_maelstrom = hand.plan.is_challenge
-      or randoms.stream(hand.seed, "Maelstrom"):unit() < MAELSTROM_SHARE
-    local drawn = mixes.draw_setting(hand, { is_maelstrom = is_maelstrom })
-    mixes.draw_faults(drawn, hand.seed,
-      is_maelstrom and mixes.of_maelstrom(hand.faults, hand.plan) or hand.faults)
-    return mixes.finish(drawn, hand)
+  draw = function(context)
+    local is_maelstrom = context.plan.is_challenge
+      or randoms.stream(context.seed, "Maelstrom"):unit() < MAELSTROM_SHARE
+    local changes = mixes.draw_setting(context, { is_maelstrom = is_maelstrom })
+    mixes.draw_faults(changes, context.seed,
+      is_maelstrom and mixes.of_maelstrom(context.faults, context.plan) or context.faults)
+    return mixes.finish(changes, context)
   end,
 }

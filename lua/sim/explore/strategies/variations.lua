@@ -15,22 +15,22 @@ local function first_items(plan)
   end)
 end
 
----@param hand sim.Hand
+---@param context sim.SeedContext
 ---@return sim.Changes
-local function draw(hand)
-  local plan, first = hand.plan, first_items(hand.plan)
-  local item, drawn = first[hand.turn + 1], {}
+local function draw(context)
+  local plan, first = context.plan, first_items(context.plan)
+  local item, changes = first[context.index + 1], {}
   if not item then
     later_items[plan] = later_items[plan] or variations.of_all_pairs(plan)
-    item = later_items[plan][(hand.turn - #first) % #later_items[plan] + 1]
+    item = later_items[plan][(context.index - #first) % #later_items[plan] + 1]
   end
   for name, value in pairs(item.changes) do
-    drawn[name] = value
+    changes[name] = value
   end
-  return drawn
+  return changes
 end
 
----@type sim.Style
+---@type sim.Strategy
 return {
   name = "variations",
   help = "[the checklist](#variations) with other targets, moments, lengths and loads",
@@ -48,7 +48,7 @@ return {
     return lists.map(variations.required(plan), function(item) return item.window.name end)
   end,
   why_not = function(_, names) return not names[1] and "none applies" or nil end,
-  item = function(plan, turn) return first_items(plan)[turn + 1] end,
+  item = function(plan, index) return first_items(plan)[index + 1] end,
   left_out = variations.left_out,
   draw = draw,
 }

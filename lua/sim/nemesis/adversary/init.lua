@@ -36,7 +36,7 @@ function adversary.start(cluster, opts, switch)
   local seen = traffic.new(cluster.nodes, injector)
   local moves = { messages.new(injector), nodes.new(injector) }
   tap.listen(cluster, function(sent)
-    if not injector:may_strike() then
+    if not injector:may_inject() then
       return false
     end
     for _, message in ipairs(seen:study(sent)) do

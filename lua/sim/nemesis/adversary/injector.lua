@@ -86,7 +86,7 @@ end
 --- Whether a fault may still begin.
 ---@param wait number? after so many seconds
 ---@return boolean
-function Injector:may_strike(wait)
+function Injector:may_inject(wait)
   return self.left > 0 and self.world:now_us() + ((wait or 0) + 2 * MOMENT) * 1e6 < self.to_us
 end
 
@@ -95,8 +95,8 @@ end
 ---@param seconds number that it lasts
 ---@param wait number? seconds before it begins
 ---@return fun()
-function Injector:strike(fault, seconds, wait)
-  if not fault.name or not self:may_strike(wait) then
+function Injector:inject(fault, seconds, wait)
+  if not fault.name or not self:may_inject(wait) then
     return function() end
   end
   self.left = self.left - 1

@@ -107,21 +107,22 @@ end
 ---@private
 ---@param message sim.Sent
 ---@param role sim.Role
-function Moves:strike(message, role)
+function Moves:inject(message, role)
   local injector = self.injector
   local fault = { name = injector:fault_for(role), nodes = { message.src },
     others = { message.dest }, kind = message.kind }
-  local way = 2 * injector.latency -- time enough for it to arrive
+  local travel_time = 2 * injector.latency -- time enough for it to arrive
   if role == "lost" then
-    injector:strike(fault, way)
+    injector:inject(fault, travel_time)
   elseif injector:happens(self.swarm.held_share) then
     local is_answer = not message.is_broadcast and message.asked_by and injector:happens(0.7)
     local awaited = is_answer and link_key(message.dest, message.src, message.asked_by)
       or receiver_key(message)
     lists.add(self.held, awaited, { skips = injector:any({ 0, 0, 0, 1 }),
-      release = injector:strike(fault, way + MAX_HOLD * injector.gap) })
+      release = injector:inject(fault, travel_time + MAX_HOLD * injector.gap) })
   else
-    injector:strike(fault, way + (0.3 + injector.random:unit() * self.swarm.reach) * injector.gap)
+    injector:inject(fault,
+      travel_time + (0.3 + injector.random:unit() * self.swarm.reach) * injector.gap)
   end
 end
 
@@ -158,7 +159,7 @@ function Moves:consider(message)
     role = self:draw_fate(message)
   end
   if role and injector:has(role) then
-    self:strike(message, role)
+    self:inject(message, role)
   elseif next(self.held) then
     self:wake(link_key(message.src, message.dest, message.shape))
     self:wake(receiver_key(message))

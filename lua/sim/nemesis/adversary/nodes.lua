@@ -29,13 +29,13 @@ local BLINK = 0.002 -- seconds
 function nodes.new(injector)
   local swarm = {
     span = injector:any({ 0.6, 1.2 }) * injector.scale, -- mean seconds from one cut to the next
-    turn = injector:any({ 0, 0.2 }), -- how often a rare message moves the cut early
+    early_cut = injector:any({ 0, 0.2 }), -- how often a rare message moves the cut early
     stop = injector:any({ 0.03, 0.1, 0.3 }), -- how often one sets off a stop
   }
   local has_slow_disks = injector:has("slow") and injector:happens(2 / 3)
   for _, id in ipairs(has_slow_disks and injector.nodes or {}) do
     if injector:happens(0.5) then
-      injector:strike({ name = injector:fault_for("slow"), nodes = { id } }, injector:time_left())
+      injector:inject({ name = injector:fault_for("slow"), nodes = { id } }, injector:time_left())
     end
   end
   return setmetatable({ injector = injector, swarm = swarm, chances = {}, stops = 0, heals = {},
@@ -82,10 +82,10 @@ function Moves:cut_off(center)
     local start = wait
     if fault.name and faults.get(fault.name).adversary == "held" then -- what is under way is late
       local late = injector.scale / LATE_RANGE ^ injector.random:unit()
-      table.insert(self.heals, injector:strike(fault, late, wait))
+      table.insert(self.heals, injector:inject(fault, late, wait))
       start = wait + late + injector.latency
     end
-    table.insert(self.heals, injector:strike(fault, span + self.swarm.span, start))
+    table.insert(self.heals, injector:inject(fault, span + self.swarm.span, start))
   end
 end
 
@@ -100,7 +100,7 @@ function Moves:stop(message)
     and injector:any({ { src }, { src }, { src }, { src, peer }, injector.nodes })
   local is_blink = is_restart and injector:happens(0.7)
   self.stops = self.stops + 1
-  injector:strike({ name = name, nodes = group or { src } },
+  injector:inject({ name = name, nodes = group or { src } },
     is_blink and BLINK or injector.random:unit() * self.swarm.span,
     injector:happens(0.7) and 0 or injector.random:unit() * 3 * injector.latency)
 end
@@ -109,8 +109,9 @@ end
 ---@param message sim.Sent
 function Moves:consider(message)
   local injector, swarm = self.injector, self.swarm
-  local chances = self.chances[message.shape] or { cut = swarm.turn * injector:any({ 0, 1, 2 }),
-    stop = swarm.stop * injector:any({ 0, 0, 1, 3 }) }
+  local chances = self.chances[message.shape]
+    or { cut = swarm.early_cut * injector:any({ 0, 1, 2 }),
+      stop = swarm.stop * injector:any({ 0, 0, 1, 3 }) }
   self.chances[message.shape] = chances
   if injector:has("stopped") and self.stops < 1 + (STOPS - 1) * injector:progress()
     and injector:happens(chances.stop * message.rarity) then

@@ -5,10 +5,10 @@ local targets = require "sim.nemesis.targets"
 
 ---@type sim.Aim
 local function aim(random, nodes, message)
-  local sender, way = { message.src }, message.peer and random:upto(5)
-  if way == 1 then
+  local sender, choice = { message.src }, message.peer and random:upto(5)
+  if choice == 1 then
     return targets.others(nodes, sender), sender
-  elseif way == 2 or way == 3 then
+  elseif choice == 2 or choice == 3 then
     return sender, targets.others(nodes, sender)
   end
   return targets.link(random, nodes, message)

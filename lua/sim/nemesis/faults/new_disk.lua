@@ -46,9 +46,9 @@ return {
     end
     local text = ids[1] and "new disks at " .. table.concat(ids, ", ") or "no disk to replace"
     return text, function()
-      for _, lives in ipairs(all) do
-        lives:stop()
-        count = count + lives.count
+      for _, incarnations in ipairs(all) do
+        incarnations:stop()
+        count = count + incarnations.count
       end
     end, ids[1] and ids, nil, { effects = function() return count end }
   end,

@@ -70,7 +70,7 @@ local function plan_of(program, wanted, changes)
   opts = description.vary(opts, changes or {})
   local plan = plans.new(opts, { also = wanted.also or {}, without = wanted.without or {},
     asked = {} })
-  plan.traits = traits_of.blank(plans.surveyed(plan, opts))
+  plan.traits = traits_of.blank(plans.for_calibration(plan, opts))
   for name, value in pairs(program.traits or {}) do
     plan.traits[name] = value
   end
@@ -81,13 +81,13 @@ end
 local function dealt(plan, opts, seeds)
   local is_dealt, drawn = {}, {}
   for seed = 1, seeds do
-    is_dealt[schedule.deal(plan, seed).style] = true
+    is_dealt[schedule.assignment(plan, seed).strategy] = true
     for _, name in ipairs(nemesis.names(draw(opts, seed, plan))) do
       drawn[name] = true
     end
   end
-  return lists.map(schedule.seats(plan), function(seat)
-    return is_dealt[seat.style] and seat.style.name
+  return lists.map(schedule.statuses(plan), function(status)
+    return is_dealt[status.strategy] and status.strategy.name
   end), drawn
 end
 
@@ -97,9 +97,10 @@ local function assert_keeps_promises(plan, opts, seeds)
   for _, name in ipairs(promised.faults) do
     assert(drawn[name], name .. " is promised, and not drawn")
   end
-  for _, seat in ipairs(schedule.seats(plan)) do
-    assert(seat.why_off or seat.conflict or seat.style.is_late
-      or lists.contains(styles, seat.style.name), seat.style.name .. " is promised, and not dealt")
+  for _, status in ipairs(schedule.statuses(plan)) do
+    assert(status.why_off or status.conflict or status.strategy.is_late
+      or lists.contains(styles, status.strategy.name),
+      status.strategy.name .. " is promised, and gets no seed")
   end
   return promised
 end
@@ -119,7 +120,7 @@ describe("the dealer", function()
       plan.traits.roles[2].callers = callers
       local texts = {}
       for seed = 1, 50 do
-        if schedule.deal(plan, seed).style.name == "nested faults" then
+        if schedule.assignment(plan, seed).strategy.name == "nested faults" then
           table.insert(texts, fault_schedule.format(draw(opts, seed, plan).faults))
         end
       end
@@ -202,8 +203,8 @@ describe("the dealer", function()
       plan.traits.roles[2].synced_files = { "wal/*", "*.db" }
       local texts = {}
       for seed = 1, #checklist.items(plan) do
-        local deal = schedule.deal(plan, seed)
-        if deal.style.item(plan, deal.turn).file then
+        local assignment = schedule.assignment(plan, seed)
+        if assignment.strategy.item(plan, assignment.index).file then
           table.insert(texts, fault_schedule.format(draw(opts, seed, plan).faults))
         end
       end
@@ -225,7 +226,7 @@ describe("the dealer", function()
         local ahead = program.ahead or 0
         for seed = ahead + 1, ahead + #checklist.items(plan) do
           assert.equal(1, #draw(opts, seed, plan).faults)
-          assert.equal("checklist", schedule.deal(plan, seed).style.name)
+          assert.equal("checklist", schedule.assignment(plan, seed).strategy.name)
         end
       end)
 
@@ -261,7 +262,7 @@ describe("the dealer", function()
       it("draws commands that can be read again, also for the first and the last seed", function()
         local plan, opts = plan_of(program, {}, { seed = 7 })
         for _, seed in ipairs({ 0, 1, 101, 150, 999999, math.maxinteger }) do
-          assert.equal(schedule.deal(plan, seed).seed or seed,
+          assert.equal(schedule.assignment(plan, seed).seed or seed,
             assert(parser.parse_run(printer.words(draw(opts, seed, plan)))).seed)
         end
       end)
@@ -273,9 +274,9 @@ describe("the dealer", function()
   it("shares the later seeds by weight, and counts the turns of each style", function()
     local plan, turns = plan_of(CLUSTER, {}), {}
     for seed = 1, 2200 do
-      local deal = schedule.deal(plan, seed)
-      assert.equal(turns[deal.style.name] or 0, deal.turn)
-      turns[deal.style.name] = deal.turn + 1
+      local assignment = schedule.assignment(plan, seed)
+      assert.equal(turns[assignment.strategy.name] or 0, assignment.index)
+      turns[assignment.strategy.name] = assignment.index + 1
     end
     assert.near(2, turns["stale leader"] / turns["dense load"], 0.05)
   end)
@@ -287,8 +288,8 @@ describe("the dealer", function()
       local turns = {}
       for seed = 1, 35 do
         if draw(opts, seed, plan).load_style then
-          local deal = schedule.deal(plan, seed)
-          table.insert(turns, deal.style.name .. " " .. deal.turn)
+          local assignment = schedule.assignment(plan, seed)
+          table.insert(turns, assignment.strategy.name .. " " .. assignment.index)
         end
       end
       return turns
@@ -317,8 +318,8 @@ describe("the dealer", function()
 
     local plan = plan_of(PROGRAMS[5], {})
     plan.traits.load_styles = { "write-skew" }
-    assert.equal("dense load", schedule.deal(plan, 1).style.name)
-    assert.equal("stale leader", schedule.deal(plan_of(CLUSTER, {}), 1).style.name)
+    assert.equal("dense load", schedule.assignment(plan, 1).strategy.name)
+    assert.equal("stale leader", schedule.assignment(plan_of(CLUSTER, {}), 1).strategy.name)
   end)
 
   it("covers each pair of the checklist's values with few variations", function()

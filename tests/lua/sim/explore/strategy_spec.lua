@@ -16,7 +16,7 @@ local function plan_of(text, challenge)
   local line = require("sim.cli.arguments").read(lists.matches(text, "%S+"), "explore")
   local plan = plans.new(line.run, line,
     challenge and parser.parse_run(lists.matches(challenge, "%S+")))
-  plan.traits = calibration.run(plans.surveyed(plan, line.run), nil, function() end)
+  plan.traits = calibration.run(plans.for_calibration(plan, line.run), nil, function() end)
   plan.opts = line.run
   return plan
 end
@@ -55,7 +55,7 @@ describe("the style of a seed", function()
   it("has only Maelstrom's faults in the small runs, and then all but kill and loss", function()
     local plan = plan_of(RAFT)
     local last = 20
-    while schedule.deal(plan, last + 1).style.name == "small runs" do
+    while schedule.assignment(plan, last + 1).strategy.name == "small runs" do
       last = last + 1
     end
     assert_has(drawn_in(plan, 5, last), "partition strict recovery",

@@ -88,10 +88,10 @@ describe("a fault at the leader", function()
   it("is drawn for a script that needs time to replace its busiest node", function()
     local opts = describe_run("challenges/lin_kv.lua")
     local plan = plans.new(opts, { also = {}, without = {} })
-    plan.traits = traits.blank(plans.surveyed(plan, opts))
+    plan.traits = traits.blank(plans.for_calibration(plan, opts))
     plan.traits.has_leader, plan.traits.clock.failover = true, 0.5
     local seed = 1
-    while schedule.deal(plan, seed).style.name ~= "stale leader" do
+    while schedule.assignment(plan, seed).strategy.name ~= "stale leader" do
       seed = seed + 1
     end
     local drawn = draw(opts, seed, plan)

@@ -205,7 +205,7 @@ describe("a search of runs that all pass", function()
   local function plan_of(changes, has_disk)
     local opts = description.vary(ECHO, changes)
     local plan = plans.new(opts, { also = {}, without = {} })
-    plan.traits = traits.blank(plans.surveyed(plan, opts))
+    plan.traits = traits.blank(plans.for_calibration(plan, opts))
     plan.traits.has_disk = has_disk
     return plan, opts
   end
@@ -219,9 +219,9 @@ describe("a search of runs that all pass", function()
         ["time-limit"] = pick(random, { 1, 2, 8, 30, 50, 50 }) }, has_disk)
       local sum, is_tried = totals.new({}, promises(plan, opts)), {}
       for number = first, first + pick(random, { 0, 2, 5, 29, 40, 40 }) do
-        local deal = schedule.deal(plan, number)
-        local item = deal.style.item and deal.style.item(plan, deal.turn)
-        totals.add(sum, number, PASSED, { style = deal.style.name, item = item })
+        local assignment = schedule.assignment(plan, number)
+        local item = assignment.strategy.item and assignment.strategy.item(plan, assignment.index)
+        totals.add(sum, number, PASSED, { style = assignment.strategy.name, item = item })
         if item then
           is_tried[item.column .. tostring(item.variation or item.is_long)] = true
         end
