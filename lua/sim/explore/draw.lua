@@ -1,5 +1,5 @@
---- Draws the run of a seed: its style's options, and those that all seeds have. The run depends on
---- nothing but the seed and the plan.
+--- Generates the run for a seed: the options that its strategy chooses, plus the checks that all
+--- seeds get. The run depends only on the seed and the plan.
 
 local clock = require "sim.calibration.clock"
 local schedule = require "sim.explore.schedule"
@@ -9,10 +9,13 @@ local plans = require "sim.explore.plan"
 local randoms = require "hearsay.random"
 
 local RECOVERY = 60 -- seconds
--- Comparing replicas is costly, so a plain search does it in its first seeds, and then in a few.
+-- Comparing replicas is costly. So a search without --challenge does it in the first COMPARED_FIRST
+-- seeds, and then in a share of the seeds.
 local COMPARED_FIRST, COMPARED_SHARE = 60, 0.1
 
--- Returns more arguments for the script, and whether the nodes have a disk with them.
+-- Chooses random values for the script's parameters. Returns them as arguments, and whether the
+-- nodes use a disk with those values. With `keeps_disk`, values that change the use of a disk are
+-- skipped.
 ---@param seed integer
 ---@param traits sim.Traits
 ---@param keeps_disk boolean
@@ -21,7 +24,8 @@ local COMPARED_FIRST, COMPARED_SHARE = 60, 0.1
 local function draw_arguments(seed, traits, keeps_disk)
   local random, args, has_disk = randoms.stream(seed, "parameters"), {}, traits.has_disk
   for _, choice in ipairs(traits.choices) do
-    local value = choice.values[random:upto(#choice.values + 1)] -- or the default
+    -- nil keeps the parameter's default
+    local value = choice.values[random:upto(#choice.values + 1)]
     if value and not (keeps_disk and choice.changes_disk[value]) then
       table.insert(args, choice.name .. "=" .. value)
       if choice.changes_disk[value] then
@@ -53,7 +57,7 @@ local function add_checks(changes, seed, plan)
   changes["fast-start"] = traits.has_sockets and not traits.roles[1].name or nil
 end
 
--- The user's options win over those that were drawn.
+-- Removes the generated options that conflict with the user's options.
 ---@param changes sim.Changes
 ---@param opts sim.Description
 ---@param plan sim.Plan
@@ -96,7 +100,7 @@ return function(opts, seed, plan)
   changes["warm-up"] = changes["warm-up"] or clock.warm_up(traits.clock)
   changes.args = lists.append(lists.append({}, opts.args), changes.args or args)
   add_checks(changes, seed, plan)
-  local own_seed = changes.seed -- of a run that the style repeats
+  local own_seed = changes.seed -- set if the strategy repeats an earlier run
   yield_to_user(changes, opts, plan, strategy)
   changes.seed = own_seed or seed
   return description.vary(opts, changes)

@@ -1,6 +1,7 @@
---- Draws a load that lets damage reach a client. A search triggers a bug far more often than
---- Maelstrom's load shows it: the next write hides a lost one, and nobody asks the replica that is
---- wrong. Some seeds keep Maelstrom's load, since other bugs need its conflicts, reads and cas.
+--- Chooses a load under which clients can see the damage that a bug does. A search triggers a bug
+--- far more often than Maelstrom's load reveals it: the next write hides a lost write, and nobody
+--- reads from the replica that is wrong. Some seeds keep Maelstrom's load, since other bugs need
+--- its conflicts, reads and cas operations.
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
@@ -9,19 +10,23 @@ local targets = require "sim.nemesis.targets"
 
 local loads = {}
 
---- The style for dense loads only. Its transactions write one key, so a fault cannot split them.
+--- Only dense loads use this load style. Its transactions write one key, so a fault cannot leave
+--- one half applied.
 loads.WRITE_SKEW = "write-skew"
 
-local STYLE_SHARE = 0.7 -- of the seeds that prefer none of the workload's styles
-local READ_BACK = { 0, 0, 0, 0.3 } -- with 0, the changes are read only in the end
+-- The share of seeds that get a load style, among those that prefer none of the workload's styles.
+local STYLE_SHARE = 0.7
+-- values of --read-back; with 0, writes are read back only at the end
+local READ_BACK = { 0, 0, 0, 0.3 }
 local EARLY_SHARE = 0.25
-local NO_READS = "writes-only" -- the style that reads during the load would spoil
+local NO_READS = "writes-only" -- reads during the load would defeat this load style
 
 --- Adds --load-style and --read-back to the options of a seed, if the workload has them.
 ---@param changes sim.Changes
 ---@param seed integer
 ---@param traits sim.Traits
----@param preferred? {load_styles: string[], read_back: number[]} what suits the faults of the seed
+---@param preferred? {load_styles: string[], read_back: number[]} the values that suit the seed's
+---   faults
 function loads.draw(changes, seed, traits, preferred)
   local random = randoms.stream(seed, "load")
   local styles = lists.filter(preferred and preferred.load_styles or {}, function(name)
@@ -39,7 +44,8 @@ function loads.draw(changes, seed, traits, preferred)
   end
 end
 
---- The rate at which a cluster serves so many operations, even if only its leader serves any.
+--- Returns the rate to request so that a cluster serves `rate` operations per second, even if only
+--- its leader accepts requests.
 ---@param traits sim.Traits
 ---@param rate number
 ---@param nodes integer
@@ -48,11 +54,12 @@ function loads.served(traits, rate, nodes)
   return traits.may_refuse and not traits.has_sockets and rate * nodes or rate
 end
 
---- The load of a run of the checklist. Some of its clients may wait for a time-out. If its fault
---- restarts nodes, each key is written once: a later write would hide a lost one.
+--- Returns the load for a run of the checklist. Each node gets several clients, since some may be
+--- waiting for a time-out. If the fault restarts nodes, each key is written only once, because a
+--- later write would hide a lost write.
 ---@param plan sim.Plan
 ---@param fault string
----@param rate number for a quick program
+---@param rate number operations per second for a fast program; a slow program gets fewer
 ---@return sim.Changes
 function loads.steady(plan, fault, rate)
   local traits = plan.traits
@@ -63,8 +70,9 @@ function loads.steady(plan, fault, rate)
     ["read-back"] = traits.reads_back and 0 or nil }
 end
 
---- Lets the load of some seeds end early, while the faults go on. Otherwise later operations repair
---- what a lost message has left out. The reads of --read-back would count as operations too.
+--- Ends the load early in some seeds, while the faults continue. Otherwise later operations would
+--- repair the damage of a lost message. Seeds with --read-back are left alone, since its reads
+--- would count towards --operations.
 ---@param changes sim.Changes with a rate and a time limit
 ---@param seed integer
 function loads.end_early(changes, seed)

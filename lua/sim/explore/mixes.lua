@@ -1,5 +1,5 @@
---- What the styles share whose faults come at random times: their nodes, network and load, and the
---- choice of a few faults.
+--- Helpers for the strategies whose faults come at random times. They choose the nodes, the
+--- network, the load and a few kinds of faults.
 
 local clock = require "sim.calibration.clock"
 local faults = require "sim.nemesis.faults"
@@ -13,8 +13,9 @@ local mixes = {}
 
 local TWO_EACH, FOUR_EACH = { count = 2, per_node = true }, { count = 4, per_node = true }
 
--- An option and its values; a value that is there twice is twice as likely. False leaves the option
--- out. Small seeds draw from `small`, if it is there.
+-- Each row is an option, followed by the values to choose from. A value that is listed twice is
+-- twice as likely, and false leaves the option out. Small runs use the list `small`, if there is
+-- one.
 local OPTIONS = {
   { "node-count", 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7, small = { 2, 3, 3, 4, 5 } },
   { "concurrency", TWO_EACH, TWO_EACH, TWO_EACH, TWO_EACH, FOUR_EACH, false, false },
@@ -28,7 +29,8 @@ local OPTIONS = {
   { "sync-time", false, 10, 50, 200, needs_disk = true },
 }
 
--- Rates and time limits. A busy run is short, so that all cost about the same.
+-- Pairs of a rate and a time limit. A run with a high rate is short, so that all runs cost about
+-- the same.
 local LOADS = { { 2, 15 }, { 5, 6 }, { 5, 12 }, { 10, 8 }, { 20, 4 }, { 20, 8 }, { 50, 3 },
   { 50, 6 }, small = { { 5, 4 }, { 10, 3 }, { 20, 2 }, { 50, 2 } } }
 
@@ -36,20 +38,21 @@ local LOADS = { { 2, 15 }, { 5, 6 }, { 5, 12 }, { 10, 8 }, { 20, 4 }, { 20, 8 },
 -- transaction before the next one begins.
 local CLIENT_LATENCIES = { false, 1, 5, 20 } -- milliseconds
 
--- How likely a seed is to have a fault, as an ambush or at random times.
-local AMBUSH_SHARE = 0.85 -- of the seeds
-local AIMED = 0.3 -- unless the fault has its own share
+-- The chances that a seed gets a fault. AIMED applies to --ambush. BESIDE_AMBUSH and ALONE apply to
+-- --nemesis, in seeds with and without an ambush.
+local AMBUSH_SHARE = 0.85 -- the share of seeds that have --ambush
+local AIMED = 0.3 -- unless the fault sets its own ambush_share
 local BESIDE_AMBUSH, ALONE = 0.08, 0.35
 
---- The `faults` of a style that takes all that can be mixed.
+--- The `faults` function of a strategy that can use every fault whose use is "mixed".
 ---@param allowed sim.PlannedFault[]
 ---@return string[]
 function mixes.faults(allowed)
   return plans.names(allowed, "mixed")
 end
 
---- Those of some faults that a run under Maelstrom can have. What a challenge or --nemesis names
---- stays, and so does all that the user adds to that.
+--- Filters a list of faults to those that Maelstrom can inject. If a challenge or --nemesis has
+--- chosen the faults, all are kept, including any that the user has added.
 ---@param names string[]
 ---@param plan sim.Plan
 ---@return string[]
@@ -73,7 +76,7 @@ local function some_of(random, names, chance_of, is_needed)
   return chosen[1] and chosen
 end
 
---- Draws some faults for --nemesis, or none.
+--- Chooses a random subset of the faults for --nemesis. Returns nil if the subset is empty.
 ---@param random hearsay.random.random
 ---@param names string[]
 ---@return string[]?
@@ -81,8 +84,9 @@ function mixes.some(random, names)
   return some_of(random, names, function() return ALONE end)
 end
 
---- Draws --ambush and --nemesis. Each seed leaves many kinds of faults out, since a mix of
---- everything hides what a few kinds would show (Groce and others: "Swarm Testing", ISSTA 2012).
+--- Chooses the faults for --ambush and --nemesis. Each seed leaves out many kinds of faults, since
+--- a mix of all kinds hides bugs that a few kinds would show (Groce and others: "Swarm Testing",
+--- ISSTA 2012).
 ---@param changes sim.Changes
 ---@param seed integer
 ---@param names string[]
@@ -103,14 +107,17 @@ function mixes.draw_faults(changes, seed, names)
   end
 end
 
---- Draws the nodes, the network and the load.
+--- Chooses random options for the nodes, the network and the load.
 ---@param context sim.SeedContext
----@param how {is_small: boolean?, is_maelstrom: boolean?} with `is_maelstrom`, its network and load
+---@param how {is_small: boolean?, is_maelstrom: boolean?} `is_maelstrom` keeps to the network and
+---   the load that Maelstrom has
 ---@return sim.Changes
 function mixes.draw_setting(context, how)
   local random, max_rate = randoms.stream(context.seed, "style"), context.plan.max_rate
   local changes = {} ---@type sim.Changes
-  for _, option in ipairs(OPTIONS) do -- draws unused values too, so that they change no others
+  -- Unused options also consume a random number, so that leaving one out does not change the
+  -- others.
+  for _, option in ipairs(OPTIONS) do
     local value = targets.pick(random, how.is_small and option.small or { table.unpack(option, 2) })
     if not (option.is_beyond_maelstrom and how.is_maelstrom
       or option.needs_disk and not context.has_disk) then
@@ -129,11 +136,12 @@ function mixes.draw_setting(context, how)
   return changes
 end
 
---- Completes such a seed, and fits it to the program's clock.
+--- Adds the last options to a seed's run: an early end of the load, a client latency, and the
+--- faults that are added to a share of all seeds. Then scales the run to the program's speed.
 ---@param changes sim.Changes
 ---@param context sim.SeedContext
 ---@param is_small boolean?
----@return sim.Changes drawn
+---@return sim.Changes changes
 function mixes.finish(changes, context, is_small)
   local plan, seed = context.plan, context.seed
   local has_own_load = lists.find({ "rate", "time-limit", "load", "read-back" }, function(name)

@@ -1,5 +1,5 @@
---- What a search may do: the options that are fixed, and the faults that it may draw. A plan is
--- plain data, so that each thread can get a copy.
+--- The plan of a search: the options that are fixed, and the faults that the search may use. A plan
+--- is plain data, so that each thread can get a copy.
 
 local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
@@ -12,28 +12,32 @@ local nemesis = require "sim.nemesis"
 local options = require "sim.options"
 local sources = require "sim.nemesis.sources"
 
---- Which styles may draw a fault. mixed: any. adversary, disks, checklist: only that style. added:
---- it comes on top of some seeds, by its `own_share`. given: none, since the user's options put it
---- in each seed.
+--- Which strategies may use a fault. Any strategy may use a "mixed" fault. "adversary", "disks" and
+--- "checklist" reserve the fault for that strategy. An "added" fault is added to a share of the
+--- seeds, on top of their other faults. A "given" fault is in every seed, because the user's
+--- options put it there.
 ---@alias sim.FaultUse "mixed"|"adversary"|"disks"|"checklist"|"added"|"given"
 
 ---@class sim.PlannedFault
 ---@field name string
 ---@field use sim.FaultUse
----@field is_asked boolean? the user or the server file has named it
----@field needs "disk"|"workload"|nil it is drawn only with a disk, or if the workload names it
----@field why_off string? why it is never drawn, and how to change that
+---@field is_asked boolean? whether --also or the server file names the fault
+---@field needs "disk"|"workload"|nil the fault is used only if the nodes have a disk, or only if
+---   the workload asks for it
+---@field why_off string? why the fault is never used, and how to change that
 
 ---@class sim.Plan
----@field fixed table<string, true> options that are not drawn
+---@field fixed table<string, true> the options that the search must not vary
 ---@field first_seed integer
----@field time_limit number? if it is fixed
----@field faults sim.PlannedFault[] all that mean something to the program, by rank
----@field is_challenge boolean it keeps to the network of Maelstrom
----@field adds_latency boolean? some seeds have a latency, which its challenge lacks
----@field why_no_others string? if a challenge or --nemesis names all faults
----@field node_counts integer[] those that the network and the topology allow, in order
----@field large_count integer? the nodes of a large cluster, if the search may have one
+---@field time_limit number? the user's --time-limit, if given
+---@field faults sim.PlannedFault[] all faults that are relevant to the program, by rank
+---@field is_challenge boolean with --challenge, the search keeps to Maelstrom's network
+---@field adds_latency boolean? whether some seeds add latency to a challenge that has none
+---@field why_no_others string? set if a challenge or --nemesis chooses the faults; it explains why
+---   other faults are not tried
+---@field node_counts integer[] the cluster sizes that the network and the topology allow, in order;
+---   empty if the user has fixed the nodes
+---@field large_count integer? the size of the large cluster, if the search may use one
 ---@field max_rate number? the rate of the challenge
 ---@field traits sim.Traits
 
@@ -42,7 +46,8 @@ local plan = { USUAL_NODES = 3 }
 -- A challenge fixes these, even where it leaves them at their defaults.
 local CONDITIONS = { "latency", "latency-dist", "topology", "concurrency" }
 
-local MAX_NODES, LARGE_NODES = 7, 12 -- if all nodes talk to all, the cost grows with the square
+-- Clusters stay small, since all-to-all traffic grows with the square of their size.
+local MAX_NODES, LARGE_NODES = 7, 12
 
 ---@type table<string, sim.FaultUse>
 local USES = { ["always"] = "mixed", ["with a disk"] = "mixed", ["by the adversary"] = "adversary",
@@ -51,7 +56,8 @@ local USES = { ["always"] = "mixed", ["with a disk"] = "mixed", ["by the adversa
 local NO_DISK = "no disk use was seen; add --also kill"
 local ONLY_ASKED = "off by default; add them with --also"
 
--- A network or a graph may name nodes, or need a number of them.
+-- Whether the options are valid with `count` nodes. A network or a graph may name particular nodes,
+-- or need a certain number.
 ---@param opts sim.Description
 ---@param count integer
 ---@return any
@@ -73,7 +79,8 @@ local function possible_node_counts(opts)
   return counts
 end
 
---- The possible number of nodes that is next to a wish; nil if the run must keep its own nodes.
+--- Returns the smallest allowed cluster size of at least `wish`, or else the largest allowed size.
+--- Returns nil if the user has fixed the nodes.
 ---@param self sim.Plan
 ---@param wish integer
 ---@return integer?
@@ -85,7 +92,8 @@ function plan.node_count(self, wish)
   return lists.find(counts, function(count) return count >= wish end) or counts[#counts]
 end
 
---- The run of the survey. Faults that are planned for its nodes fit every seed with as many.
+--- Returns the options for calibration. It uses the usual number of nodes, so faults that are
+--- planned for its nodes fit every seed with that number.
 ---@param self sim.Plan
 ---@param opts sim.Description
 ---@return sim.Description
@@ -93,7 +101,7 @@ function plan.for_calibration(self, opts)
   return description.vary(opts, { ["node-count"] = plan.node_count(self, plan.USUAL_NODES) })
 end
 
--- Whether a list names a fault. A file may have several names.
+-- Whether a list names a fault. The path of a user's fault matches with or without a leading "./".
 ---@param names string[]
 ---@param name string
 ---@return boolean
@@ -112,8 +120,8 @@ local function faults_of_server(opts)
     or {}
 end
 
--- Whether a fault would mean anything to a program. A script has no threads and no sockets, and
--- each kill is a power failure for it.
+-- Whether a fault can affect this kind of program. A script has no threads and no sockets, and for
+-- a script a kill already acts as a power failure.
 ---@param fault sim.Fault
 ---@param opts sim.Description
 ---@return boolean
@@ -121,7 +129,7 @@ local function is_relevant(fault, opts)
   local only_for = fault.explore.engines or fault.strikes == "threads" and fault.engines
   return not (only_for and opts.engine.is_script or fault.needs_servers and not opts.engine.server)
     and not (fault.explore.skips_servers and opts.engine.server)
-    and not (fault.why_not and not opts.network) -- region
+    and not (fault.why_not and not opts.network) -- the fault "region" needs --network
 end
 
 ---@class sim.Wishes
@@ -130,7 +138,8 @@ end
 ---@field only string[]? the faults of a challenge, or of --nemesis
 ---@field why_no_others string?
 
--- What a search does with one fault; nil if that is not worth a word.
+-- Decides how the search uses one fault. Returns nil if the fault is irrelevant to the program, so
+-- that the screen does not mention it.
 ---@param name string
 ---@param opts sim.Description
 ---@param wishes sim.Wishes
@@ -148,7 +157,7 @@ local function plan_fault(name, opts, wishes)
   elseif is_asked then
     planned.is_asked = true
     if how.needs_grace and has_fault(wishes.without, "kill") then
-      planned.use = "checklist" -- the other styles draw short windows
+      planned.use = "checklist" -- other strategies choose short faults, which would end in a kill
     end
   elseif wishes.only and has_fault(wishes.only, name) then
     planned.use = opts.given.nemesis and not fault.ambush and "given" or planned.use
@@ -180,12 +189,13 @@ local function plan_faults(opts, wishes)
   return lists.map(names, function(name) return plan_fault(name, opts, wishes) end)
 end
 
---- Makes the plan of a search. The caller adds `traits`, see sim.calibration. Raises a
---- failure if a run cannot have a fault that is asked for.
+--- Makes the plan of a search. The caller must add `traits`, from sim.calibration. Raises a failure
+--- if the user asks for a fault that this program cannot have.
 ---@param opts sim.Description what the user gave
----@param wanted {also: string[], without: string[], asked: table?, challenge: string?} faults;
---- the options that the user gave, if others were chosen since; and the name of the challenge
----@param challenge? sim.Description the run of the challenge to keep to
+---@param wanted {also: string[], without: string[], asked: table?, challenge: string?} the faults
+---   of --also and --without; the options that the user typed, if defaults were added to them; and
+---   the name of the challenge
+---@param challenge? sim.Description the challenge's run, whose conditions the search must keep
 ---@return sim.Plan
 function plan.new(opts, wanted, challenge)
   local self = { fixed = {}, is_challenge = challenge ~= nil, first_seed = opts.seed,
@@ -226,7 +236,8 @@ function plan.new(opts, wanted, challenge)
   return self
 end
 
--- A program that survives a kill without a disk survives the other faults that take its memory.
+-- Says why the search leaves a fault out; nil if it uses the fault. With --also kill, nodes without
+-- a disk also get the other node faults that erase their memory, since they must survive those too.
 ---@param self sim.Plan
 ---@param fault sim.PlannedFault
 ---@param has_disk boolean
@@ -249,7 +260,7 @@ local function why_left_out(self, fault, has_disk)
   return nil
 end
 
---- Says why the search kills nodes, if a file is the only reason.
+--- Returns a note for the user if the search kills nodes only because they use a file.
 ---@param self sim.Plan
 ---@return string?
 function plan.why_kills(self)
@@ -262,9 +273,9 @@ function plan.why_kills(self)
   return nil
 end
 
---- The faults that may be drawn.
+--- Returns the faults that the search may use.
 ---@param self sim.Plan
----@param has_disk boolean? default: as in the survey
+---@param has_disk boolean? whether the nodes have a disk; by default, as calibration found
 ---@return sim.PlannedFault[]
 function plan.faults(self, has_disk)
   if has_disk == nil then
@@ -275,7 +286,7 @@ function plan.faults(self, has_disk)
   end)
 end
 
---- The names of the faults that have one of some uses.
+--- Returns the names of the faults in `list` that have one of the given uses.
 ---@param list sim.PlannedFault[]
 ---@param ... sim.FaultUse
 ---@return string[]
@@ -288,13 +299,13 @@ end
 
 --- The faults that a search may use, for the shrinker.
 ---@param self sim.Plan
----@param failing sim.Description the run that it has found
+---@param failing sim.Description the failing run that will be shrunk
 ---@return string[]
 function plan.allowed(self, failing)
   return lists.append(nemesis.names(failing), plan.names(plan.faults(self), "mixed"))
 end
 
---- The faults that the user has named. A search is not complete until each has struck.
+--- Returns the faults that the user has named. A search is incomplete until each has had an effect.
 ---@param self sim.Plan
 ---@param opts sim.Description
 ---@return string[]
@@ -304,9 +315,9 @@ function plan.requested(self, opts)
   end))
 end
 
---- The amendments to the policy of a search for one of its runs.
+--- Returns the amendments to the verdict policy (sim.verdict.policy) for one run of the search.
 ---@param self sim.Plan
----@param opts sim.Description of that run
+---@param opts sim.Description the options of that run
 ---@return sim.Amendment[]
 function plan.amendments(self, opts)
   local amendments = {}
@@ -319,7 +330,7 @@ function plan.amendments(self, opts)
   return amendments
 end
 
---- The faults that are never drawn, and why.
+--- Returns the faults that the search never uses, each with its reason.
 ---@param self sim.Plan
 ---@return sim.Omission[]
 function plan.left_out(self)

@@ -1,5 +1,5 @@
---- What a search promises to try, and what it leaves out, as far as that is known before the first
---- seed runs.
+--- Lists what a search will try and what it will leave out, as far as the plan shows that before
+--- the first seed runs. The totals of the search start from this list.
 
 local checklist = require "sim.explore.checklist"
 local schedule = require "sim.explore.schedule"
@@ -8,11 +8,11 @@ local plans = require "sim.explore.plan"
 local sources = require "sim.nemesis.sources"
 
 ---@class sim.Promises
----@field faults string[] those that may be drawn
----@field requested string[] those that the user has named
----@field left_out sim.Omission[] faults and styles
+---@field faults string[] the faults that the search may use
+---@field requested string[] the faults that the user has named
+---@field left_out sim.Omission[] the faults and strategies that will not be tried
 ---@field checks_off sim.Omission[]
----@field cells sim.Cell[] of the checklist
+---@field cells sim.Cell[] the cells of the checklist
 ---@field survey sim.SurveyGap?
 ---@field styles sim.StrategyCount[]
 
@@ -40,7 +40,7 @@ local function checks_off(plan, opts)
   return list
 end
 
----@param plan sim.Plan with its traits
+---@param plan sim.Plan a plan whose `traits` are set
 ---@param opts sim.Description what the user gave
 ---@return sim.Promises
 return function(plan, opts)

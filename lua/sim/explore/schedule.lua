@@ -1,11 +1,13 @@
---- Maps seeds to styles. Nothing else does.
+--- Assigns a strategy to each seed. No other module makes that choice.
 ---
---- First each style gets its opening seeds, in the order of the table. Then the styles take turns
---- by their weights, evenly spread. The style of a seed depends only on its number and the plan, so
---- threads and machines can share the seeds. Some styles borrow turns of the style swarm instead.
+--- First each strategy gets its opening seeds, in the order of sim.explore.strategies. Then the
+--- strategies rotate in proportion to their weights, evenly spread. The strategy of a seed depends
+--- only on the seed and the plan, so threads and machines can share the seeds. Some strategies have
+--- no weight, and instead borrow seeds from the strategy swarm.
 ---
---- A run of servers takes seconds, so their first runs are sorted: the promising ones, the other
---- openings, the rotation. Each run keeps its own --seed, so the order cannot change what it finds.
+--- A run of servers takes seconds, so their first runs are reordered: promising runs, then the
+--- other openings, then the rotation. Each run keeps its original --seed, so the order cannot
+--- change what the run finds.
 
 local lists = require "sim.base.lists"
 local plans = require "sim.explore.plan"
@@ -13,22 +15,22 @@ local sources = require "sim.nemesis.sources"
 local strategies = require "sim.explore.strategies"
 local swarm = require "sim.explore.strategies.swarm"
 
---- A style in one search.
+--- Whether a strategy takes part in a search. It does unless `why_off` or `conflict` is set.
 ---@class sim.StrategyStatus
 ---@field strategy sim.Strategy
----@field why_off string? why it does not suit the program
----@field conflict string? which option of the user turns it off
----@field lacks_time boolean that option is --time-limit
+---@field why_off string? why the strategy does not suit the program
+---@field conflict string? says which of the user's options turns the strategy off
+---@field lacks_time boolean whether that option is --time-limit
 
 ---@class sim.Assignment
 ---@field strategy sim.Strategy
----@field index integer from 0
----@field seed integer? of its run, if the deals are sorted
+---@field index integer how many earlier seeds this strategy has had
+---@field seed integer? the --seed of the run, if the runs were reordered
 
---- The deals of the first seeds, and of the round that repeats after them.
+--- The assignments of the first seeds, and of the round that repeats after them.
 ---@class sim.SeedOrder
 ---@field first sim.Assignment[]
----@field round sim.Assignment[] of its first pass
+---@field round sim.Assignment[] the first pass of the repeating round
 ---@field per_round table<sim.Strategy, integer>
 ---@field borrowers sim.Strategy[]
 
@@ -64,7 +66,7 @@ local function why_off(strategy, plan)
   return strategy.why_not and strategy.why_not(plan, strategy.faults(plans.faults(plan), plan))
 end
 
---- All styles, and why some get no seeds.
+--- Returns the status of every strategy, which says why some get no seeds.
 ---@param plan sim.Plan
 ---@return sim.StrategyStatus[]
 function schedule.statuses(plan)
@@ -75,7 +77,7 @@ function schedule.statuses(plan)
   end)
 end
 
--- One round of the smooth weighted round-robin that nginx uses.
+-- Returns one round of the rotation, using nginx's smooth weighted round-robin.
 ---@param enabled sim.Strategy[]
 ---@param cost sim.Cost
 ---@return sim.Strategy[]
@@ -95,7 +97,8 @@ local function round_of(enabled, cost)
   return round
 end
 
--- Numbers the deals, those of late styles last, and moves the promising ones to the front.
+-- Gives each assignment its --seed, with late strategies numbered last. Then moves the promising
+-- assignments to the front.
 ---@param assignments sim.Assignment[]
 ---@param plan sim.Plan
 ---@return sim.Assignment[]
@@ -151,7 +154,7 @@ local function new_order(plan)
   return order
 end
 
--- Passes a deal on to the style that borrows it, if there is one.
+-- Hands a seed of the strategy swarm to the strategy that borrows it, if any.
 ---@param order sim.SeedOrder
 ---@param assignment sim.Assignment
 ---@return sim.Assignment
@@ -173,8 +176,9 @@ end
 ---@type table<sim.Plan, sim.SeedOrder>
 local orders = setmetatable({}, { __mode = "k" })
 
---- The style of a seed.
----@param plan sim.Plan with its traits, which must not change afterwards
+--- Returns the strategy of a seed, and the seed's position among the runs of that strategy.
+---@param plan sim.Plan a plan whose `traits` are set; the result is cached, so they must not change
+---   afterwards
 ---@param seed integer
 ---@return sim.Assignment
 function schedule.assignment(plan, seed)
@@ -185,7 +189,7 @@ function schedule.assignment(plan, seed)
   elseif order.first[seed] then
     return lend(order, order.first[seed])
   end
-  local place = math.max(0, seed - #order.first - 1) -- seed 0 is dealt as the first of a round
+  local place = math.max(0, seed - #order.first - 1) -- seed 0 counts as the first seed of a round
   local assignment = order.round[place % #order.round + 1]
   return lend(order, { strategy = assignment.strategy,
     index = assignment.index + place // #order.round * order.per_round[assignment.strategy] })

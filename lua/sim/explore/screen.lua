@@ -19,10 +19,11 @@ local verdicts = require "sim.show.verdict"
 local screen = {}
 
 local COLUMNS, NARROW = 100, 78
-local LONGER, LONG = 4, 600 -- a longer search: times the user's --for, and seconds at least
+-- The suggested longer search takes LONGER times the user's --for, and at least LONG seconds.
+local LONGER, LONG = 4, 600
 
 ---@param failed sim.Failure
----@param opts table of the command
+---@param opts table the options of the command
 ---@param has_command boolean?
 function screen.failure(failed, opts, has_command)
   if not opts.json then
@@ -85,7 +86,8 @@ end
 ---@param verdict sim.Verdict
 ---@param look table
 local function print_tried(totals, verdict, look)
-  for at = verdict.kind == "doubt" and 2 or 1, #totals.doubts do -- else the mark has the first
+  -- If the verdict is a doubt, its headline already shows the first doubt.
+  for at = verdict.kind == "doubt" and 2 or 1, #totals.doubts do
     local of = totals.doubts[at]
     print_wrapped(("In %s, first in seed %d: %s."):format(format.count(of.seeds, "seed"), of.seed,
       format.clean(of.text)), look)
@@ -115,7 +117,7 @@ local function print_tried(totals, verdict, look)
   end
 end
 
----@param totals sim.Totals of a search that has judged runs, and found no failure
+---@param totals sim.Totals the totals of a search that has judged runs, and found no failure
 ---@param opts table
 local function print_rest(totals, opts)
   if totals["seconds-needed"] then
@@ -130,7 +132,7 @@ local function print_rest(totals, opts)
   end
 end
 
--- The user's own command, with more time.
+-- Suggests the user's own command again, with more time.
 ---@param opts table
 ---@return sim.NextStep
 local function longer_search(opts)
@@ -147,7 +149,7 @@ local function longer_search(opts)
     presets = opts.challenge and challenges.search_presets(opts.challenge, opts.asked) }) }
 end
 
----@param totals sim.Totals without a failure
+---@param totals sim.Totals the totals of a search that found no failure
 ---@param verdict sim.Verdict
 ---@param opts table
 ---@return string[] lines
@@ -173,7 +175,7 @@ local function closing_of_search(totals, verdict, opts)
     step = step, width = look.width })
 end
 
----@param failed sim.Failure that is not shrunk
+---@param failed sim.Failure a failure that was not shrunk
 ---@return string[] lines
 local function step_after(failed)
   local heading, command = "To find the smallest run that still fails:", " shrink"
@@ -187,8 +189,8 @@ end
 
 ---@param totals sim.Totals
 ---@param verdict sim.Verdict
----@param opts table of the command
----@param caveat string? about the program
+---@param opts table the options of the command
+---@param caveat string? a note about the program, see sim.program.find.age
 function screen.totals(totals, verdict, opts, caveat)
   local failed, look = totals.failures[1], terminal.style(opts)
   if totals["cannot-judge"] then

@@ -1,5 +1,5 @@
---- Searches on when a finding shrinks badly. One bug often shows in many ways, and a run that needs
---- exact timing may stay large where the next one shrinks to three faults.
+--- Continues the search when a failure does not shrink well. One bug often causes many failures. A
+--- run that needs exact timing may stay large, while the next failing run shrinks to three faults.
 
 local draw = require "sim.explore.draw"
 local sweep = require "sim.batch.sweep"
@@ -7,9 +7,11 @@ local verdicts = require "sim.show.verdict"
 
 local smallest = {}
 
-local LARGE = 8 -- more faults or operations than this
-local MAX_FINDINGS = { cheap = 3, moderate = 3, costly = 1 } -- beside the first
-local MIN_SEEDS = 200 -- that it tries for each; or twice as many as the first one took
+local LARGE = 8 -- a shrunk run is large if it has more faults or operations than this
+local MAX_FINDINGS = { cheap = 3, moderate = 3, costly = 1 } -- further failures to look at
+-- Seeds to search for each further failure, or twice as many as the first failure took if that is
+-- more.
+local MIN_SEEDS = 200
 
 ---@param shrunk sim.Shrunk
 ---@return boolean
@@ -18,9 +20,9 @@ local function is_large(shrunk)
     and not shrunk.parting
 end
 
--- Returns the next seed that fails, and its kind; nil if there is none.
+-- Returns the next seed that fails, and the kind of its failure; nil if none does.
 ---@param job sim.Job
----@param range sim.Range of the whole search
+---@param range sim.Range the range of the whole search
 ---@param from integer
 ---@param count integer
 ---@param tick fun()
@@ -41,9 +43,10 @@ local function next_failure(job, range, from, count, tick)
   return found, kind
 end
 
---- Shrinks a finding, and later ones of its kind while the result is large. Returns the smallest.
+--- Shrinks a failure. While the result is large, it looks for more failures of the same kind and
+--- shrinks them too. Returns the smallest result.
 ---@param failed sim.Failure
----@param job sim.Job of the search; its `data` is the plan
+---@param job sim.Job the job of the search, whose `data` is the plan
 ---@param range sim.Range
 ---@param shrink fun(failing: sim.Description, how: table): sim.Shrunk?, sim.Description? see
 --- sim.shrink; `how` may have `gives_up`

@@ -1,4 +1,5 @@
---- The task of a search, see sim.batch.worker: it draws the run of a seed, and sums it up.
+--- The task that each thread of a search runs (see sim.batch.worker). It generates the run for a
+--- seed, and turns the finished run into an outcome.
 
 local cells = require "sim.verdict.cells"
 local schedule = require "sim.explore.schedule"
@@ -24,25 +25,25 @@ local warnings = require "sim.base.warnings"
 
 ---@class sim.Outcome
 ---@field verdict sim.Verdict under the policy of a search
----@field doubt string? why its mark is "!"
----@field outage integer? seconds for which nodes were down or cut off without a break
+---@field doubt string? why the run's mark is "!"
+---@field outage integer? the longest time for which nodes were down or cut off, in seconds
 ---@field aftermath sim.Aftermath?
----@field suspects sim.Suspect[]? if it is invalid
----@field unplanned sim.Omission? a timer of the run for which the search has no runs
----@field checker_error string? the checker raised it, which ends the search
----@field parting sim.Parting? it is invalid, and a second run of a native program differed
----@field may_not_repeat boolean? it is invalid, and ran in real time or had no second run
----@field provenance sim.Provenance? if it is invalid
+---@field suspects sim.Suspect[]? the faults that may have caused an invalid run
+---@field unplanned sim.Omission? set if the run had a slow timer that the search does not test
+---@field checker_error string? an error that the checker raised, which ends the search
+---@field parting sim.Parting? where a repeat of an invalid run of a native program differed
+---@field may_not_repeat boolean? the run is invalid, and it ran in real time or was not repeated
+---@field provenance sim.Provenance? set only for an invalid run
 ---@field command string?
----@field is_invalid_in_test true? that command fails, whatever the search makes of the run
+---@field is_invalid_in_test true? `command` reports INVALID, whatever verdict the search gives
 ---@field fingerprint string?
 ---@field nodes integer?
 ---@field operations integer
 ---@field messages integer
----@field sometimes table<string, boolean>? whether each situation happened
----@field goes_on boolean? it had one node alone, so the search goes on with larger clusters
+---@field sometimes table<string, boolean>? whether each situation of node.sometimes happened
+---@field goes_on boolean? the run had a single node, so a failure does not end the search
 ---@field mistakes sim.Mistake[]? the warnings about the user's workload or faults
----@field is_slow boolean? it was given up, see sim.batch.sweep
+---@field is_slow boolean? the run took too long and was stopped, see sim.batch.sweep
 
 --- A warning about a file of the user, which `test` would show.
 ---@class sim.Mistake
@@ -50,10 +51,11 @@ local warnings = require "sim.base.warnings"
 ---@field source string the path of the workload or fault, or the node that a census asked
 ---@field text string
 
-local search ---@type sim.Plan? that of this thread
-local strategy ---@type sim.Strategy? that of its current seed
+local search ---@type sim.Plan? the plan of this thread's search
+local strategy ---@type sim.Strategy? the strategy of the current seed
 
--- A search prints only the first doubt of each kind, and a thread gets its seeds in order.
+-- A search prints only the first doubt of each kind, and a thread gets its seeds in order. So each
+-- thread repeats only its first doubtful run of a kind without faults.
 local has_reviewed = {} ---@type table<string, boolean> by kind
 
 ---@param opts sim.Description
@@ -65,7 +67,8 @@ local function vary(opts, seed, plan)
   return draw(opts, seed, plan)
 end
 
--- What only the open world of a run can tell, and its size. `review` adds the verdict.
+-- Collects the size of a run, and the facts that can be read only while its world is open. `review`
+-- adds the verdict later.
 ---@param run sim.Run
 ---@return table
 local function summarize(run)
@@ -89,7 +92,8 @@ local function summarize(run)
   return outcome
 end
 
--- Names what the search has added to a run; nil if the user or a challenge has chosen it all.
+-- Names the latency or the size that the search chose for a run, which may explain slow replies.
+-- Returns nil if the user or a challenge chose those conditions.
 ---@param run sim.Run
 ---@param plan sim.Plan
 ---@return string?
@@ -105,7 +109,7 @@ local function added_to(run, plan)
   return nil
 end
 
--- Whether a delay exceeds a time that the user or a challenge demands.
+-- Whether a late run misses a deadline that the user or a challenge has set.
 ---@param run sim.Run
 ---@param plan sim.Plan
 ---@return any
@@ -127,8 +131,8 @@ local function decision_of(run)
   return decide(run.findings, policy.of(run, table.unpack(amendments)))
 end
 
--- The run that stands for a seed, once it is followed up. If the search allows its delay, that is
--- the one that has waited long enough.
+-- Repeats a run with more time if it needs that (sim.run.follow_up), and returns the run to judge.
+-- If the search allows the delay, that is the extended run.
 ---@param run sim.Run
 ---@return sim.Run
 local function followed_up(run)
@@ -140,7 +144,7 @@ local function followed_up(run)
   return extended or followed
 end
 
--- The same run without its faults, if that has the same mark and code.
+-- Repeats a run without its faults. Returns the repeat if it gets the same mark and code.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return sim.Run?
@@ -151,8 +155,8 @@ local function same_without_faults(run, decision)
     and fault_free or nil
 end
 
--- A search draws --topology and --key-count for every workload. Its commands leave out those that
--- the workload does not read, since `test` would warn about them.
+-- A search sets --topology and --key-count for every workload. The printed command leaves out the
+-- options that the workload does not read, since `test` would warn about them.
 ---@param run sim.Run
 ---@return string
 local function command_of(run)
@@ -189,7 +193,8 @@ local function outcome_of(run, summary)
   return outcome
 end
 
--- A failure must repeat. The checklist blames no fault for one that also happens without it.
+-- Checks that a failure repeats, and adds its suspected faults to the outcome. If the failure also
+-- happens without faults, it blames no fault and returns true.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@param outcome sim.Outcome

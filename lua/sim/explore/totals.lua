@@ -17,42 +17,43 @@ local verdicts = require "sim.show.verdict"
 ---@field seed integer
 ---@field verdict string
 ---@field command string
----@field style string? that drew the seed
----@field our-limits string[]? that its run met, see sim.diagnosis.our_limits
+---@field style string? the name of the strategy that generated the run
+---@field our-limits string[]? the simulator limits that the run hit, see sim.diagnosis.our_limits
 ---@field provenance sim.Provenance?
 ---@field parting sim.Parting? where a second run of the seed differed
----@field may-not-repeat boolean? it ran in real time, or had no second run
----@field suspects sim.Suspect[]? its causes, as far as they are known without shrinking
----@field shrunk sim.Shrunk? of the first failure
+---@field may-not-repeat boolean? the run was in real time, or was not repeated
+---@field suspects sim.Suspect[]? the likely causes, as far as they are known without shrinking
+---@field shrunk sim.Shrunk? set only for the first failure
 
 ---@class sim.StrategyCount
 ---@field name string
 ---@field seeds integer
----@field why-off string? if it gets none
+---@field why-off string? why the strategy gets no seeds
 
 --- The seeds that have the mark "!" for one kind of reason.
 ---@class sim.Doubts
 ---@field kind string see sim.Verdict
 ---@field seeds integer
----@field seed integer the first
----@field text string of that one
+---@field seed integer the first of these seeds
+---@field text string the reason in that first seed
 ---@field command string
----@field remedy string? names the option with which a user says that it is by design
+---@field remedy string? names the option that tells Hearsay that this behaviour is intended
 
 ---@class sim.Totals
 ---@field seeds integer
 ---@field operations integer
 ---@field messages integer
 ---@field largest {nodes: integer, operations: integer}? the maxima of the valid runs
----@field longest-outage integer? seconds, of those runs
+---@field longest-outage integer? the longest outage in a valid run, in seconds
 ---@field challenge-seeds integer? the runs with the options of --challenge, after the search
----@field fingerprint string the sum of those of all runs, so it is the same on any threads
+---@field fingerprint string the sum of the fingerprints of all runs, so it does not depend on the
+---   number of threads
 ---@field failures sim.Failure[]
 ---@field sometimes table<string, integer> each situation, and in how many seeds it happened
----@field cannot-judge string? the first seed that a limit of ours ended, and why
+---@field cannot-judge string? the first seed that hit a simulator limit, and which limit
 ---@field doubt string? the first reason for the mark "!"
 ---@field doubts sim.Doubts[]
----@field checker-error string? with its seed
+---@field checker-error string? an error that the checker raised, with its seed
 ---@field checklist sim.Cell[]
 ---@field styles sim.StrategyCount[]
 ---@field requested string[] the faults that the user has named
@@ -81,7 +82,7 @@ local SHRUNK = schema.object({
   parting = PARTING, ["go-on"] = text, ["from-seed"] = integer, ["look-inside"] = text,
   suspects = cells.suspects_schema }, any)
 
--- The figures in a file for --merge.
+-- The schema of a file that --merge reads.
 local PART = schema.object({
   seeds = integer, ["valid-count"] = integer, ["invalid-count"] = integer,
   ["unknown-count"] = integer, operations = integer, messages = integer, fingerprint = hexadecimal,
@@ -97,8 +98,8 @@ local PART = schema.object({
   doubts = schema.list(schema.object({ kind = text, seeds = integer, seed = integer, text = text,
     command = text }, { remedy = text })) }, any)
 
---- Totals of no seeds.
----@param situations string[] the names of those that should sometimes happen
+--- Returns the totals before any seed has run.
+---@param situations string[] the names that the script passes to node.sometimes
 ---@param planned sim.Promises?
 ---@return sim.Totals
 function totals.new(situations, planned)
@@ -201,9 +202,9 @@ end
 ---@param self sim.Totals
 ---@param seed integer
 ---@param outcome sim.Outcome
----@param origin {style: string, item: sim.Item?} the style of the seed, and its item of the
---- checklist
----@return sim.Failure? failure if it is one
+---@param origin {style: string, item: sim.Item?} the name of the seed's strategy, and its checklist
+---   item
+---@return sim.Failure? failure nil unless the run is invalid
 function totals.add(self, seed, outcome, origin)
   if outcome.is_slow then
     outcome = { verdict = verdicts.given_up("too slow", "the run took too long, and was stopped"),
@@ -247,8 +248,8 @@ end
 
 --- Adds the grade of the runs with a challenge's own options.
 ---@param self sim.Totals
----@param graded sim.Grade? nil if no run has ended in time
----@return sim.Failure? failure if it is one
+---@param graded sim.Grade? nil if no run finished in time
+---@return sim.Failure? failure nil unless the challenge failed
 function totals.add_grade(self, graded)
   if not (graded and graded.shown) then
     self.doubt = self.doubt or "time ran out before the challenge's own test finished"
@@ -295,17 +296,17 @@ function totals.merge(line)
   return self
 end
 
---- A search with fewer seeds says what so many would take.
+--- If a search runs out of time before this many seeds, it tells the user how long they would take.
 totals.THOROUGH = 300
 
---- Shrinking needs runs that repeat.
+--- Whether a failure can be shrunk. The shrinker needs runs that repeat exactly.
 ---@param failed sim.Failure
 ---@return boolean
 function totals.can_shrink(failed)
   return not failed.parting and not failed["may-not-repeat"]
 end
 
---- Says why nothing was judged; nil if a run was.
+--- Says why no run could be judged; nil if at least one was judged.
 ---@param self sim.Totals
 ---@return string?
 function totals.why_unjudged(self)
@@ -316,7 +317,7 @@ function totals.why_unjudged(self)
   return self.operations == 0 and not self.failures[1] and "they had no operations" or nil
 end
 
---- What a search has covered.
+--- Returns which checklist cells and requested faults the search has covered.
 ---@param self sim.Totals
 ---@return sim.Coverage
 function totals.coverage(self)
@@ -340,7 +341,7 @@ local SURVEY_GAPS = {
   unfinished = "time ran out before the calibration runs had shown which faults apply",
 }
 
--- Says what a search had to try and has not.
+-- Describes what a search was required to try, but did not.
 ---@param covered sim.Coverage
 ---@return string
 local function describe_gaps(covered)

@@ -1,4 +1,4 @@
---- The columns of the checklist: the everyday faults, and the errors of disks on request.
+--- The columns of the checklist: the common faults, and the disk errors that --also can add.
 
 local lifecycle = require "sim.nemesis.lifecycle"
 local lists = require "sim.base.lists"
@@ -7,16 +7,18 @@ local triggers = require "sim.nemesis.triggers"
 --- One run of a column.
 ---@class sim.ColumnRun
 ---@field fault string
----@field seconds_each number? that its window lasts for each node of the role
----@field is_long boolean? it outlasts the usual time-outs
----@field start number? seconds, if not the usual time
----@field reads_disks boolean? it strikes all nodes of the role, which are then restarted
----@field file string? the pattern of the files whose syncs it strikes
+---@field seconds_each number? the fault lasts this many seconds for each node of the role
+---@field is_long boolean? whether the fault outlasts the usual time-outs
+---@field start number? when the fault begins, in seconds, if not at the usual time
+---@field reads_disks boolean? the fault affects all nodes of the role, which are then restarted so
+---   that they read their disks
+---@field file string? a pattern for the files whose syncs fail
 
 ---@class sim.Column
----@field name string its heading
+---@field name string the heading of the column
 ---@field runs sim.ColumnRun[]|fun(role: sim.RoleTraits): sim.ColumnRun[]
----@field applies? fun(role: sim.RoleTraits): boolean default: to all that the fault may strike
+---@field applies? fun(role: sim.RoleTraits): boolean whether a role gets this column. By default,
+---   every role does that the fault may target
 
 ---@param fault string
 ---@return sim.ColumnRun[]
@@ -28,7 +30,8 @@ end
 return {
   { name = "restart", runs = { { fault = "kill" } } },
   { name = "long outage", runs = { { fault = "kill", is_long = true } } },
-  -- Many programs sync once a second, so the two failures come at different points of that cycle.
+  -- Many programs sync once a second, so the two power failures come at different points of that
+  -- cycle.
   { name = "power",
     runs = { { fault = "power", start = 2.5 }, { fault = "power", is_long = true } } },
   { name = "cut off", runs = brief_and_long("partition"),
@@ -36,7 +39,8 @@ return {
   { name = "pause", runs = brief_and_long("pause") },
   { name = "reset", runs = brief_and_long("reset"),
     applies = function(role) return role.has_connections end },
-  -- Both grant the whole grace period. In the first, a node restarts as soon as it has ended.
+  -- Both runs give the server its whole grace period after SIGTERM. In the first run, a node
+  -- restarts as soon as it has exited.
   { name = "term", runs = {
     { fault = "rolling-term", seconds_each = lifecycle.GRACE + triggers.ROLLING_GAP },
     { fault = "term", is_long = true } } },

@@ -1,6 +1,7 @@
---- The dimensions of the checklist. A variation has one value of each. For its ✔, a search must
---- try each value on each role, and each value of "when" with a long outage. Later seeds try other
---- variations, until each pair of values has met.
+--- The dimensions along which a search varies the faults of the checklist. A variation has one
+--- value in each dimension. For a ✔, the search must try each value on each role, and each value of
+--- "when" with a long outage. Later seeds try other variations, until every pair of values has been
+--- tried together.
 
 local lists = require "sim.base.lists"
 
@@ -10,14 +11,14 @@ local lists = require "sim.base.lists"
 ---@field when "under load"|"idle"|"crowded"|"at each step"|"while starting"|"twice"
 ---@field length "brief"|"a few seconds"|"long"
 ---@field load "steady load"|"sparse load"|"dense load"|"long load"|"large cluster"
----@field ends_long boolean? its last fault then comes again, for long
+---@field ends_long boolean? whether the last fault is then repeated as a long outage
 
 ---@alias sim.RoleNeed "replicas"|"cluster"|"data"|"callers"
 
---- The run for one value.
+--- The variations that can test one value of a dimension.
 ---@class sim.Requirement
----@field choices sim.Variation[] a role gets the first that applies to it
----@field needs sim.RoleNeed? without that, the value means nothing for a role
+---@field choices sim.Variation[] a role gets the first of these variations that applies to it
+---@field needs sim.RoleNeed? a role that lacks this property is not tested with the value
 
 local dimensions = {}
 
@@ -32,17 +33,18 @@ dimensions.ALL = {
     values = { "steady load", "sparse load", "dense load", "long load", "large cluster" } },
 }
 
--- The runs of the columns have these values, or any variation does. A long load is dense too.
+-- These values need no run of their own, since the plain checklist or the other variations cover
+-- them. A long load also counts as dense.
 local COVERED = { "kill", "power", "partition", "pause", "reset", "all at once", "under load",
   "brief", "a few seconds", "long", "steady load", "dense load" }
 
--- The run for a value has these in its other dimensions, in order of preference. The roles of a
--- service go down, and the nodes of a cluster are cut off.
+-- The run that tests one value uses these defaults in its other dimensions, in order of preference.
+-- The preferred fault is a kill for a service with roles, and a partition for a cluster.
 local USUAL = { who = { "all at once", "each replica" }, when = { "under load" },
   length = { "a few seconds" }, load = { "steady load" } }
 local DOWN, CUT_OFF = { "kill", "partition", "pause" }, { "partition", "pause", "kill" }
 
--- What a value needs instead, to have an effect at a low cost.
+-- Overrides of the other dimensions, without which a value would be ineffective or slow.
 local EACH, BRIEF = { "each replica" }, { "brief" }
 local SETTINGS = {
   skew = { who = EACH, when = { "twice" }, length = BRIEF, needs = "replicas" },
@@ -65,8 +67,8 @@ function dimensions.describe(variation)
   return table.concat({ variation.who, variation.when, length, variation.load }, ", ")
 end
 
---- Every combination of values.
----@param values table<string, string[]>? by dimension; default: all of its values
+--- Returns every combination of values, as variations.
+---@param values table<string, string[]>? the values to use for each dimension; by default all
 ---@return sim.Variation[]
 function dimensions.product(values)
   local all = { {} }
@@ -82,9 +84,9 @@ function dimensions.product(values)
   return all
 end
 
----@param name string of a dimension
+---@param name string the name of a dimension
 ---@param value string
----@param outages string[] faults
+---@param outages string[] the faults to use if the value does not need a particular fault
 ---@return sim.Requirement
 local function requirement_of(name, value, outages)
   local setting, values = SETTINGS[value] or {}, {}
@@ -99,7 +101,7 @@ local function requirement_of(name, value, outages)
   return { choices = choices, needs = setting.needs }
 end
 
---- A run for each value that the columns lack.
+--- Returns a requirement for each value that the plain checklist does not cover.
 ---@param is_service boolean whether the program has several roles
 ---@return sim.Requirement[]
 function dimensions.required(is_service)
@@ -127,7 +129,8 @@ function dimensions.pairs_of(variation)
   return keys
 end
 
---- Greedily chooses few variations that have every pair of the candidates.
+--- Greedily chooses a few candidates that together contain every pair of values that occurs in any
+--- candidate.
 ---@param candidates sim.Variation[]
 ---@return sim.Variation[]
 function dimensions.cover(candidates)

@@ -1,4 +1,4 @@
---- Lays out the faults of a variation in time. An episode is one strike, and the rest after it.
+--- Schedules the faults of a variation. An episode is one fault and the quiet time after it.
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
@@ -6,37 +6,44 @@ local timeouts = require "sim.calibration.timeouts"
 
 ---@class sim.Episode
 ---@field window sim.Scheduled
----@field restart sim.Scheduled? it ends within the window
----@field gathers_from number? when a pause begins, in which a crowd's requests pile up
----@field idle sim.IdleTime? when a drawn load rests
----@field request_at number when a sparse load sends the request that the fault shall meet
+---@field restart sim.Scheduled? a short kill that ends inside the window, so that the fault hits a
+---   starting node
+---@field gathers_from number? the start of a pause before the fault, during which the requests of
+---   many clients pile up
+---@field idle sim.IdleTime? a period in which a generated load sends nothing
+---@field request_at number when a sparse load sends the request that the fault should hit
 
 local episodes = {
-  LATENCY = 30, -- milliseconds, so that a fault meets requests under way
-  GATHERING = 1.5, -- seconds of the pause before a crowded fault, for a quick program
+  LATENCY = 30, -- milliseconds, so that a fault hits requests in flight
+  GATHERING = 1.5, -- seconds that a role is paused before a crowded fault, for a fast program
 }
 
 local START = 2 -- seconds
 local LONG_LOAD = { cheap = 30, moderate = 5, costly = 5 } -- seconds before the first fault
 local LENGTHS = { brief = 1, ["a few seconds"] = 4, long = 12 } -- seconds
-local REST, IDLE_REST = 3, 15 -- seconds; in the second, pools close their idle connections
-local DOWN = 0.2 -- seconds before a start that is struck
+-- Seconds between two faults. IDLE_REST is long enough for pools to close their idle connections.
+local REST, IDLE_REST = 3, 15
+local DOWN = 0.2 -- seconds of the kill whose restart a fault should hit
 local REQUEST_AFTER = 0.25 -- seconds from the start of a fault to the request that it blocks
-local CROWD_STAYS = 2 -- seconds at each end of a long fault, since so many requests are costly
-local MAX_REPLICAS = 5 -- that are struck
+-- Many clients are costly to simulate, so they send only for this many seconds at each end of a
+-- long fault.
+local CROWD_STAYS = 2
+local MAX_REPLICAS = 5 -- the most replicas of a role that get the fault
 
--- A stop at a disk call meets the steps of a recovery, however fast they are.
+-- A fault that is triggered by a disk call hits the steps of a node's recovery, however fast those
+-- steps are.
 local AT_DISK_CALL = { kill = "kill-at", power = "power-at" }
 local CALLS = { "write", "write2", "rename", "sync" }
 
---- The fault that the windows of a variation have.
+--- Returns the name of the fault that a variation injects.
 ---@param variation sim.Variation
 ---@return string
 function episodes.fault_of(variation)
   return variation.when == "while starting" and AT_DISK_CALL[variation.fault] or variation.fault
 end
 
--- The words of --faults for each episode. Replicas are alike, so they share the moments.
+-- Returns the target of each episode, as node ids or a role name for --faults. Replicas are alike,
+-- so the moments to test are spread over them, and not repeated for each replica.
 ---@param variation sim.Variation
 ---@param role sim.RoleTraits
 ---@param traits sim.Traits
@@ -57,10 +64,11 @@ local function targets_of(variation, role, traits)
   return targets
 end
 
--- Each target gets each length. A sparse load lets a fault end just after a request has given up.
+-- Returns the faults to inject: each length at each target. Under a sparse load, the lengths are
+-- chosen so that a fault ends just after a request has timed out.
 ---@param variation sim.Variation
 ---@param role sim.RoleTraits
----@param count integer of targets
+---@param count integer the number of targets
 ---@return {target: integer, seconds: number}[]
 local function injections_of(variation, role, count)
   local is_aimed = variation.length == "a few seconds" and variation.load == "sparse load"
@@ -79,11 +87,11 @@ local function injections_of(variation, role, count)
   return injections
 end
 
--- The seconds before a fault in which a drawn load rests, or a crowd gathers. The first fault of a
--- long load meets that load as it is.
+-- Returns the seconds before a fault in which a generated load is idle, or in which requests pile
+-- up. The first fault of a long load needs no pile-up, since that load is already heavy.
 ---@param variation sim.Variation
 ---@param traits sim.Traits
----@param at integer the place of the episode
+---@param at integer the position of the episode, from 1
 ---@return number
 local function lead_of(variation, traits, at)
   if variation.when == "idle" and variation.load ~= "sparse load" then
@@ -108,7 +116,8 @@ function episodes.of(variation, role, traits)
     from = from + (when == "crowded" and math.max(0, lead - episodes.GATHERING) or lead)
     local window = { name = name, nodes = nodes, from = from, to = from + injection.seconds }
     local episode = { window = window, request_at = from + REQUEST_AFTER }
-    if when == "at each step" then -- the request of that round trip is half way
+    -- The fault begins while the request of this round trip is halfway to its receiver.
+    if when == "at each step" then
       local step = (i - 1) % traits.steps
       episode.request_at = from - (2 * step + 0.5) * episodes.LATENCY / 1000
     elseif when == "while starting" then
@@ -119,7 +128,7 @@ function episodes.of(variation, role, traits)
       episode.gathers_from = from - lead
       episode.idle = injection.seconds > 2 * CROWD_STAYS
         and { from = from + CROWD_STAYS, to = window.to - CROWD_STAYS } or nil
-    elseif lead > 0 then -- a node that still runs gets its first requests during the fault
+    elseif lead > 0 then -- If the node keeps running, the load resumes in the middle of the fault.
       episode.idle = { from = from - lead,
         to = faults.get(name).erases_memory and window.to + 1 or (from + window.to) / 2 }
     end
@@ -130,7 +139,7 @@ function episodes.of(variation, role, traits)
   return list
 end
 
---- When the last requests of a sparse load may begin.
+--- Returns the time at which a sparse load may send its last requests.
 ---@param variation sim.Variation
 ---@param list sim.Episode[]
 ---@return number seconds

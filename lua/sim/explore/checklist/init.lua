@@ -1,7 +1,9 @@
---- The checklist: each role is struck alone by each everyday fault that it must survive, briefly
---- and for long. An item is one such run, and a cell (sim.verdict.cells) has the items of one role
---- and one column. Its variations (sim.explore.checklist.dimensions) add more items, and so
---- do a fault inside a fault (sim.explore.checklist.nested) and the outages around slow timers
+--- The checklist tests each role alone with each common fault that the role must survive, once
+--- briefly and once for a long time. An item is one such run. A cell (sim.verdict.cells) holds the
+--- items of one role and one column.
+---
+--- More items come from variations (sim.explore.checklist.dimensions), from a fault inside another
+--- fault (sim.explore.checklist.nested), and from the outages around slow timers
 --- (sim.explore.checklist.slow).
 
 local cells_of = require "sim.verdict.cells"
@@ -20,22 +22,25 @@ local variations = require "sim.explore.checklist.variations"
 ---@field column string
 ---@field is_long boolean
 ---@field window sim.Scheduled
----@field any_of string[]? the window strikes one of these nodes, and any other would do
----@field file string? the kind of file that the window strikes
----@field restart sim.Scheduled? it follows the window, so that the nodes read from their disks
----@field variation string? in words
----@field outlasts_timers boolean? its run goes on for several of the program's longest timers
+---@field any_of string[]? equivalent nodes; the fault targets one, and later seeds pick others
+---@field file string? a pattern for the files that the fault affects
+---@field restart sim.Scheduled? a kill after the fault, so that the nodes read from their disks
+---@field variation string? a description of the variation, if the item is one
+---@field outlasts_timers boolean? whether the run continues for several periods of the program's
+---   longest timer
 ---@field after number seconds of load after the last window
 
 local checklist = { NAME = "checklist" }
 
 local START, BRIEF, LONG = 2, 1, 12 -- seconds
-local FAILOVERS = 3 -- that a long fault lasts at least
-local AFTER_BRIEF, AFTER_LONG = 4, 6 -- seconds; after a long one, clients and TCP have backed off
+local FAILOVERS = 3 -- a long fault lasts at least this many failover times
+-- Seconds of load after a fault. A long fault gets more, since clients and TCP have backed off.
+local AFTER_BRIEF, AFTER_LONG = 4, 6
 
--- The words of --faults for a role. If it is the whole cluster, one of its nodes stands for it.
+-- Returns the target of a role's fault, as --faults would name it. If the role is the whole
+-- cluster, the fault targets one node, and the second result lists the nodes that would do as well.
 ---@param role sim.RoleTraits
----@param name string of the fault
+---@param name string the name of the fault
 ---@param traits sim.Traits
 ---@return string[] nodes
 ---@return string[]? any_of
@@ -48,8 +53,9 @@ local function target_of(role, name, traits)
   return { traits.has_leader and leader.WORD or traits.clock.busiest or role.nodes[1] }, role.nodes
 end
 
--- A replica would hide the loss, so the fault strikes all nodes. Before the restart, a later sync
--- has time to succeed: a program may trust that one.
+-- Adapts an item to a disk fault. A healthy replica would hide the loss, so the fault affects all
+-- nodes of the role. The restart waits until a later sync has had time to succeed, since a program
+-- may wrongly trust that sync.
 ---@param item sim.Item
 ---@param role sim.RoleTraits
 ---@param file string?
@@ -69,7 +75,7 @@ end
 ---@param role sim.RoleTraits
 ---@param column sim.Column
 ---@param run sim.ColumnRun
----@param allowed string[] faults
+---@param allowed string[] the faults that the search may use
 ---@return sim.Item?
 local function item_of(plan, role, column, run, allowed)
   local traits, name = plan.traits, run.fault
@@ -92,7 +98,7 @@ local function item_of(plan, role, column, run, allowed)
   return item
 end
 
---- When the last window of an item ends.
+--- Returns the time at which the last fault of an item ends.
 ---@param item sim.Item
 ---@return number seconds
 function checklist.end_of(item)
@@ -115,8 +121,9 @@ function checklist.all_items(plan)
   return items
 end
 
--- An outage ends connections, and with them the threads that renew a lease.
----@param items sim.Item[] of one role
+-- Chooses the item whose run will outlast the program's timers. It prefers a long kill or
+-- partition, which ends connections, and with them the threads that renew a lease.
+---@param items sim.Item[] the items of one role
 ---@return sim.Item?
 local function longest_outage(items)
   local long = lists.filter(items, function(item) return item.is_long end)
@@ -125,7 +132,8 @@ local function longest_outage(items)
   end) or long[1] or items[1]
 end
 
---- Those that fit into --time-limit, in the order in which they run: the brief ones first.
+--- Returns the items that fit into --time-limit, in the order in which they run: brief faults
+--- first.
 ---@param plan sim.Plan
 ---@return sim.Item[]
 function checklist.items(plan)
@@ -143,7 +151,7 @@ function checklist.items(plan)
     lists.filter(items, function(item) return item.is_long end))
 end
 
---- A --time-limit into which some item fits.
+--- Returns a --time-limit that is long enough for at least one item.
 ---@param plan sim.Plan
 ---@return number
 function checklist.min_seconds(plan)
@@ -154,17 +162,17 @@ function checklist.min_seconds(plan)
   return math.max(2 * BRIEF, checklist.end_of(first) + first.after)
 end
 
---- The item of a turn of the style.
+--- Returns the item for a run of the checklist strategy, which cycles through all items.
 ---@param plan sim.Plan
----@param index integer from 0
+---@param index integer how many runs the strategy has had before
 ---@return sim.Item
----@return integer lap how often all items have come before
+---@return integer lap how many full passes over the items came before
 function checklist.item_at(plan, index)
   local items = checklist.items(plan)
   return items[index % #items + 1], index // #items
 end
 
---- The cells of a search that has not begun.
+--- Returns the cells of the checklist before the search begins, with every run marked as untried.
 ---@param plan sim.Plan
 ---@return sim.Cell[]
 function checklist.cells(plan)

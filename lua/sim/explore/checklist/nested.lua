@@ -1,6 +1,7 @@
---- A fault inside a fault, for a service of several roles. While one role is down, paused or cut
---- off, a role that talks to it restarts, or the same role does. The survey has seen who talks to
---- whom. If the restarted role has files, it loses power in the end.
+--- Runs with one fault inside another, for a service of several roles. While one role is down,
+--- paused or cut off, a role that talks to it restarts, or the same role restarts. Calibration has
+--- recorded which roles talk to each other. If the restarted role has files, it also loses power at
+--- the end.
 
 local episodes = require "sim.explore.checklist.episodes"
 local lists = require "sim.base.lists"
@@ -9,11 +10,11 @@ local plans = require "sim.explore.plan"
 local timeouts = require "sim.calibration.timeouts"
 local variations = require "sim.explore.checklist.variations"
 
---- Whom the inner fault strikes, as seen from the role of the outer one.
+--- The target of the inner fault, relative to the target of the outer fault.
 ---@alias sim.Relation "caller"|"callee"|"itself"
 
 ---@class sim.Nesting
----@field outer string a fault
+---@field outer string the name of the fault that is already on when the inner fault begins
 ---@field inner string
 ---@field relation sim.Relation
 
@@ -24,10 +25,12 @@ local OUTER, INNER = { "kill", "pause", "partition" }, { "kill", "power" }
 local RELATIONS = { "caller", "callee", "itself" }
 
 local START, DOWN, AFTER = 2, 0.5, 5 -- seconds
-local INSIDE, REST = 2, 12 -- seconds of the outer fault before the inner one, and after it at least
+-- The outer fault begins INSIDE seconds before the inner fault. If a caller restarts, the outer
+-- fault continues for at least REST seconds afterwards.
+local INSIDE, REST = 2, 12
 local RATE = 5 -- operations a second
 
---- Those that a search must try for its ✔.
+--- The combinations that a search must try for its ✔.
 ---@type sim.Nesting[]
 local REQUIRED = {
   { outer = "kill", inner = "kill", relation = "caller" },
@@ -37,7 +40,8 @@ local REQUIRED = {
   { outer = "pause", inner = "kill", relation = "itself" },
 }
 
--- Only a role that others call has requests to answer.
+-- Whether `other` has the given relation to `role`. The relation "itself" applies only to a role
+-- that has callers, since only such a role has requests to answer.
 ---@param role sim.RoleTraits
 ---@param other sim.RoleTraits
 ---@param relation sim.Relation
@@ -51,8 +55,9 @@ local function is_related(role, other, relation)
   return role ~= other and lists.contains(other.callers or {}, role.name)
 end
 
--- A restarted role must find the other one gone until its own time-outs have passed. A role that is
--- hit again comes back with the end of both faults, so its callers still wait for their answers.
+-- Returns the two faults. A restarted caller must find its callee unavailable until the caller's
+-- time-outs have passed. If both faults target the same role, they end together, so that its
+-- callers are still waiting for their answers when it comes back.
 ---@param nesting sim.Nesting
 ---@param role sim.RoleTraits
 ---@param other sim.RoleTraits
@@ -67,13 +72,14 @@ local function windows_of(nesting, role, other)
   else
     outer.to = inner.to + (nesting.relation == "caller" and timeouts.outlast(role, REST) or INSIDE)
   end
-  if role == other and nesting.relation ~= "itself" then -- its replicas call each other
+  if role == other and nesting.relation ~= "itself" then -- the role's replicas call each other
     outer.nodes, inner.nodes = { role.nodes[1] }, { role.nodes[2] }
   end
   return outer, inner
 end
 
--- A caller has unsynced data while the other role is gone, and a callee after new requests.
+-- Returns when the restarted role should lose power. A caller has unsynced data while its callee is
+-- unavailable, and a callee has some after it has served new requests.
 ---@param nesting sim.Nesting
 ---@param outer sim.Scheduled
 ---@param inner sim.Scheduled

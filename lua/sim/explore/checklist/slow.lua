@@ -1,6 +1,6 @@
---- The runs around a program's time scales (sim.calibration.scales): one without faults, and an
---- outage of each role that outlasts them all. Idle time is cheap, so the load rests between the
---- timers.
+--- Runs that reach a program's slow timers (sim.calibration.scales): one run without faults, and
+--- for each role an outage that outlasts all those timers. Idle time is cheap to simulate, so
+--- clients send nothing between the timers.
 
 local cells = require "sim.verdict.cells"
 local episodes = require "sim.explore.checklist.episodes"
@@ -16,26 +16,31 @@ local slow = {
   NEEDS_FREE = { "rate", "operations", "concurrency", "idle", "time-limit" },
 }
 
-local START, CROWDED, AFTER = 2, 12, 4 -- seconds of load before an outage, in it, and after it
-local MARGIN, MAX_EARLY = 2, 5 -- seconds of load around a timer, and more for slow servers
-local RATE = 10 -- operations a second; in so long an outage, even they fill the pools of servers
+local START, CROWDED, AFTER = 2, 12, 4 -- seconds of load before, during and after an outage
+-- Clients send for MARGIN seconds after a timer is due. For servers, they begin at most MAX_EARLY
+-- seconds before it.
+local MARGIN, MAX_EARLY = 2, 5
+-- Operations per second. In so long an outage, even this rate fills the pools of servers.
+local RATE = 10
 
--- Seconds that an outage lasts at least. A deadline that the program compares with the clock, as a
--- circuit breaker does, shows as no timer.
+-- The minimum length of an outage, in seconds. Calibration cannot see a deadline that the program
+-- compares with the clock, as a circuit breaker does, since that deadline is not a timer.
 local UNSEEN = 60
 
--- Callers that back off need up to an outage's length to return. TCP waits 120 s at most.
+-- Callers that back off may need as long as the outage lasted to retry. TCP waits at most 120 s.
 local MAX_RECOVERY = 150 -- seconds
 
--- Seconds of the outage for hundreds of retries. Busy nodes get less, and retry more often anyway.
+-- The outage that causes hundreds of retries lasts OF_PATIENCE of the idle time that a run can
+-- afford, within these limits in seconds. Busy nodes get less time, but they retry more often.
 local MIN_RETRYING, MAX_RETRYING, OF_PATIENCE = 120, 600, 0.1
-local FEW = 5 -- operations a second; nodes may repeat each of them for the whole outage
+local FEW = 5 -- operations per second; few, since nodes may retry each for the whole outage
 
--- The rests of a load that meets each timer, whether the nodes set it at their start, at the first
--- request, or at the fault. It goes on until the work of that timer has ended.
+-- Returns the idle periods of a load that is active when each timer fires, whether the nodes set
+-- the timer at their start, at the first request, or at the fault. The load stays active until the
+-- work that the timer started has ended.
 ---@param traits sim.Traits
 ---@param timers integer[] seconds, in order
----@param busy_to number seconds for which the load runs at first
+---@param busy_to number seconds for which the load runs before its first idle period
 ---@return sim.IdleTime[]? rests
 ---@return number seconds when the last timer has fired
 local function rests_between(traits, timers, busy_to)
@@ -72,7 +77,8 @@ function slow.fault_free(plan)
     return nil
   end
   local changes = loads.steady(plan, "pause", RATE)
-  if plan.traits.cost == "cheap" then -- a script that starts slowly may still have a short job
+  -- a script that starts slowly may still have a short job, so keep the rate up
+  if plan.traits.cost == "cheap" then
     changes.rate = loads.served(plan.traits, RATE, plan.traits.client_nodes)
   end
   changes["node-count"], changes.latency = plans.USUAL_NODES, episodes.LATENCY
@@ -80,8 +86,8 @@ function slow.fault_free(plan)
   return changes
 end
 
--- A role that is cut off keeps its own timers. One that others call goes down, so that their
--- requests fail fast and often.
+-- Chooses the fault for a role's outage. A partition keeps the role's own timers running. A role
+-- that has callers is killed instead, so that their requests fail fast and often.
 ---@param plan sim.Plan
 ---@param role sim.RoleTraits
 ---@return string?
@@ -116,7 +122,8 @@ local function outage_of(plan, role)
   changes["node-count"], changes.latency = plans.USUAL_NODES, episodes.LATENCY
   changes.faults, changes.idle, changes["time-limit"] = { window }, rests, window.to + after
   changes.recovery = math.min(MAX_RECOVERY, window.to)
-  changes["quiet-time"] = not traits.has_sockets and changes.recovery or nil -- they are read once
+  -- Nodes other than servers get their final read only once, so they need time to recover first.
+  changes["quiet-time"] = not traits.has_sockets and changes.recovery or nil
   return { role = role.name or cells.ONLY_ROLE, window = window, is_long = true, after = after,
     column = name == "kill" and "long outage" or "cut off", changes = changes,
     variation = ("crowded, for %d s"):format(window.to - START) }
@@ -141,14 +148,14 @@ function slow.retrying(plan)
   return changes
 end
 
---- An outage of each role that talks to others.
+--- Returns an outage for each role that talks to other nodes.
 ---@param plan sim.Plan
 ---@return sim.VariedItem[]
 function slow.outages(plan)
   return lists.map(plan.traits.roles, function(role) return outage_of(plan, role) end)
 end
 
---- Those that a search must try for its ✔.
+--- Returns the outages that a search must try for its ✔.
 ---@param plan sim.Plan
 ---@return sim.VariedItem[]
 function slow.required(plan)

@@ -6,10 +6,11 @@ local load = require "sim.options.load"
 
 local sparse = {}
 
-local CLIENTS = 6 -- of each node; some wait for a time-out
-local LAST_CHANGES = 4 -- a second apart
+local CLIENTS = 6 -- per node; several, since some clients are waiting for a time-out
+local LAST_CHANGES = 4 -- writes at the end of the load, one second apart
 
---- The options of such a load; nil if the sample has too few changes.
+--- Returns the options of a sparse load around the episodes, or nil if the sample has too few
+--- writes.
 ---@param list sim.Episode[]
 ---@param rested_at number seconds
 ---@param sample sim.Sample
@@ -28,7 +29,9 @@ function sparse.options(list, rested_at, sample)
     used = used + 1
     send(changes[used], time, place)
   end
-  local function read(time, place) -- the one that followed the last change is likely about it
+  -- Sends the read that followed the last write in the sample, since it probably reads the same
+  -- key.
+  local function read(time, place)
     local since_us = (changes[used] or {}).time_us or 0
     send(lists.find(reads, function(one) return one.time_us > since_us end) or reads[#reads], time,
       place)
@@ -38,7 +41,7 @@ function sparse.options(list, rested_at, sample)
     for at, id in ipairs(nodes) do
       place = id == window.nodes[1] and at or place
     end
-    change(window.from - 1.25, place) -- it opens the connections
+    change(window.from - 1.25, place) -- this first write opens the connections
     change(episode.request_at, place)
     if nodes[2] then
       change(window.to - 0.6, place + 1)

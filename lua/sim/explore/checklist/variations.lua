@@ -1,4 +1,5 @@
---- Fits the variations of sim.explore.checklist.dimensions to a program, and makes their runs.
+--- Selects the variations (sim.explore.checklist.dimensions) that apply to a program, and builds
+--- the options of their runs.
 
 local cells = require "sim.verdict.cells"
 local dimensions = require "sim.explore.checklist.dimensions"
@@ -10,8 +11,8 @@ local plans = require "sim.explore.plan"
 local sparse = require "sim.explore.checklist.sparse"
 
 ---@class sim.VariedItem: sim.Item
----@field changes sim.Changes the options of its run
----@field is_shortened boolean? it lacks its long outage
+---@field changes sim.Changes the options of the item's run
+---@field is_shortened boolean? whether the final long outage was left out
 
 local variations = {}
 
@@ -21,11 +22,13 @@ local COLUMNS = { kill = "restart", ["kill-at"] = "starting", power = "power",
 local AFTER = 5 -- seconds of load after the last fault
 local STEADY_RATE, HIGH_RATE = 10, 100 -- operations a second
 
-local MIN_CROWD, MAX_CROWD = 24, 128 -- clients of a node; most pools have 10 or 20 connections
-local OVERFLOW = 8 -- clients of a node that find its queue full
-local DOWN = 0.5 -- seconds of a last power failure, which comes twice as long after a restart
+local MIN_CROWD, MAX_CROWD = 24, 128 -- clients per node; most pools have 10 or 20 connections
+local OVERFLOW = 8 -- extra clients per node, beyond what its queue can hold
+-- The last power failure lasts this many seconds, and begins twice as long after the last restart.
+local DOWN = 0.5
 
--- If the user gives one of these options, a run cannot be what its name says.
+-- The options that each kind of variation must set itself. If the user has set one, the variation
+-- is skipped.
 local NEEDS_FREE = {
   ["sparse load"] = { "rate", "operations", "concurrency", "load-style", "read-back", "contention",
     "idle", "latency", "latency-dist", "client-latency", "network" },
@@ -33,12 +36,13 @@ local NEEDS_FREE = {
   crowded = { "rate", "operations", "concurrency" }, idle = { "operations", "idle" },
 }
 
-local NAMES = { crowded = "crowd of clients", idle = "idle run" } -- if not the value itself
+-- How the screen names a skipped variation, if not by its value.
+local NAMES = { crowded = "crowd of clients", idle = "idle run" }
 
 --- Whether a search may aim a fault at a role.
 ---@param plan sim.Plan
 ---@param role sim.RoleTraits
----@param name string of a fault
+---@param name string the name of the fault
 ---@return boolean
 function variations.may_target(plan, role, name)
   return lists.contains(plans.names(plans.faults(plan), "mixed", "disks"), name)
@@ -47,11 +51,12 @@ function variations.may_target(plan, role, name)
     and (faults.get(name).strikes ~= "disks" or (role.synced_files or {})[1] ~= nil)
 end
 
---- A power failure that ends a series of faults. A program may write some files only while it
---- lacks another role, where the survey cannot see it, so any file of its own is reason enough.
+--- Returns a power failure to end a series of faults, or nil if the role writes no data. A program
+--- may write some files only while another role is down, which calibration cannot see. So any data
+--- file is reason enough, even if the role never synced it.
 ---@param plan sim.Plan
 ---@param role sim.RoleTraits
----@param nodes string[] of that role
+---@param nodes string[] the nodes of that role that should lose power
 ---@param from number seconds
 ---@return sim.Scheduled?
 function variations.last_power(plan, role, nodes, from)
@@ -59,7 +64,7 @@ function variations.last_power(plan, role, nodes, from)
     and { name = "power", nodes = nodes, from = from, to = from + DOWN } or nil
 end
 
--- Says why a search cannot give a run its load or its moment; nil if it can.
+-- Says why the search cannot give a variation the load or the timing that it needs; nil if it can.
 ---@param plan sim.Plan
 ---@param variation sim.Variation
 ---@return sim.Omission?
@@ -85,7 +90,7 @@ local function obstacle_of(plan, variation)
   return nil
 end
 
--- Whether a variation means anything for a role.
+-- Whether a variation makes sense for a role.
 ---@param plan sim.Plan
 ---@param role sim.RoleTraits
 ---@param variation sim.Variation
@@ -107,7 +112,8 @@ local function applies(plan, role, variation)
   return variations.may_target(plan, role, episodes.fault_of(variation))
 end
 
---- The clients of a node that are more than any pool or queue holds which the survey has seen.
+--- Returns a number of clients per node that overflows every pool and queue that calibration has
+--- seen, up to MAX_CROWD.
 ---@param traits sim.Traits
 ---@return integer
 function variations.crowd(traits)
@@ -119,7 +125,7 @@ function variations.crowd(traits)
   return math.min(MAX_CROWD, math.ceil(count))
 end
 
---- The rate at which all these clients soon wait for a role that does not answer.
+--- Returns a rate at which all clients of a crowd soon wait for a role that does not answer.
 ---@param traits sim.Traits
 ---@return number
 function variations.crowded_rate(traits)
@@ -155,7 +161,8 @@ local function generated_load(plan, variation, list, ends)
   return changes
 end
 
--- A pause before a fault fills all pools and queues, at a far lower rate than a load would need.
+-- Returns the faults of an episode. For a crowded episode, a pause comes first. It fills all pools
+-- and queues at a far lower rate than a load alone would need.
 ---@param plan sim.Plan
 ---@param role sim.RoleTraits
 ---@param episode sim.Episode
@@ -182,7 +189,8 @@ local function item_of(plan, role, variation)
   end
   local list = episodes.of(variation, role, plan.traits)
   local last = list[#list].window
-  local is_repeated = list[2] and variation.load ~= "sparse load" -- its requests are aimed
+  -- A sparse load gets no final power failure, since its requests are timed for the faults.
+  local is_repeated = list[2] and variation.load ~= "sparse load"
   local power = is_repeated and last.name == "kill"
     and variations.last_power(plan, role, last.nodes, last.to + 2 * DOWN) or nil
   local changes ---@type sim.Changes?
@@ -205,7 +213,8 @@ local function item_of(plan, role, variation)
     variation = dimensions.describe(variation), changes = changes }
 end
 
--- If no role syncs a file, any may have the data. Only a service tells who has callers.
+-- Whether a role has the property that a requirement needs. If no role syncs a file, any role may
+-- hold the data. Callers are known only for a service with several roles.
 ---@param traits sim.Traits
 ---@param role sim.RoleTraits
 ---@param needs sim.RoleNeed?
@@ -222,12 +231,13 @@ local function has(traits, role, needs)
   return needs ~= "replicas" or role.nodes[2] ~= nil
 end
 
--- What stands in for a variation that a search cannot make; nil if nothing does.
+-- Returns a substitute for a variation that the search cannot run, or nil if there is none.
 ---@param variation sim.Variation
 ---@return sim.Variation?
 local function stand_in(variation)
   local changes
-  if variation.when == "at each step" then -- a steady load has to meet the steps
+  -- without a sparse load, a steady load has to hit the steps by chance
+  if variation.when == "at each step" then
     changes = { when = "twice", load = "steady load" }
   elseif variation.load == "sparse load" then
     changes = { load = "steady load" }
@@ -235,7 +245,8 @@ local function stand_in(variation)
   return changes and setmetatable(changes, { __index = variation })
 end
 
--- The required variations that apply, each as the first of its choices that does.
+-- Returns the variation that each role should get for each requirement: the first choice that
+-- applies to the role.
 ---@param plan sim.Plan
 ---@return {role: sim.RoleTraits, variation: sim.Variation}[]
 local function wishes_of(plan)
@@ -250,7 +261,8 @@ local function wishes_of(plan)
   return wishes
 end
 
--- A variation keeps its shorter faults if the long one exceeds --time-limit.
+-- Builds the item for a variation. If its final long outage exceeds --time-limit, the item keeps
+-- only the shorter faults.
 ---@param plan sim.Plan
 ---@param role sim.RoleTraits
 ---@param variation sim.Variation
@@ -307,7 +319,8 @@ function variations.fits(plan, item)
   return item.window.to + item.after <= (plan.time_limit or math.huge)
 end
 
---- For each role, runs that have every possible pair of values. The roles take turns.
+--- Returns runs that cover every possible pair of values for each role. The list alternates between
+--- the roles.
 ---@param plan sim.Plan
 ---@return sim.VariedItem[]
 function variations.of_all_pairs(plan)

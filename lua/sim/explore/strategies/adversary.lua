@@ -1,8 +1,8 @@
---- The style with an adversary: a few nodes, a short load that makes damage
---- visible, and a network that adds no chance of its own.
+--- The strategy that runs an adversary (sim.nemesis.adversary). It uses a few nodes, a short load
+--- that makes damage visible, and a network without random latency.
 ---
---- With an exact latency, the adversary's faults are all that disturbs the order of messages. So
---- when the shrinker takes one away, the other messages keep their times.
+--- With an exact latency, only the adversary's faults reorder messages. So when the shrinker
+--- removes one fault, the other messages keep their times.
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
@@ -12,19 +12,20 @@ local plans = require "sim.explore.plan"
 local randoms = require "hearsay.random"
 local targets = require "sim.nemesis.targets"
 
----@class sim.Setting lists of values; a value that is there twice is twice as likely
----@field roles table<sim.Role, number> how likely the adversary may use the faults of a role
+---@class sim.Setting lists of values to choose from; a value that is listed twice is twice as
+---   likely
+---@field roles table<sim.Role, number> the chance that a seed allows the faults of each role
 ---@field nodes integer[]
 ---@field latency number[] milliseconds
 ---@field operations integer[]
 ---@field rate number[]
 ---@field contention (number|false)[]
 ---@field read_back number[]
----@field load_styles string[] that suit it, if the workload has them
+---@field load_styles string[] the preferred load styles, if the workload has them
 ---@field batch_time (number|false)[]
----@field scales_latency boolean? the network is slow beside the program's own timers
+---@field scales_latency boolean? whether the latency grows with the program's own time scale
 
--- Operations follow each other, and each broadcast reaches a bare majority at best.
+-- Operations rarely overlap, and each broadcast reaches at most a bare majority.
 ---@type sim.Setting
 local QUORUMS = { roles = { late = 1, lost = 0.7, copied = 0.3, stopped = 0.5 },
   nodes = { 3, 3, 3, 3, 3, 4, 5 }, latency = { 1, 1, 5 }, operations = { 20, 30, 40 },
@@ -32,7 +33,8 @@ local QUORUMS = { roles = { late = 1, lost = 0.7, copied = 0.3, stopped = 0.5 },
   load_styles = { "unique-values", "unique-values", "writes-only", "short-keys" },
   batch_time = { false } }
 
--- Clients of different nodes ask at once, and late answers arrive in later rounds.
+-- Clients of different nodes send requests at the same time, and late replies arrive in later
+-- rounds.
 ---@type sim.Setting
 local CONFLICTS = { roles = { late = 1, lost = 0.5, copied = 0.6, stopped = 0.4 },
   nodes = { 3, 3, 3, 3, 5 }, latency = { 2, 5, 20 }, operations = { 8, 16 }, rate = { 3, 5, 10 },
@@ -46,7 +48,7 @@ local LEADERS = { roles = { cut = 1, deaf = 1, held = 1, late = 1, stopped = 0.7
   contention = { false }, read_back = { 0.3, 1 }, batch_time = { false, 10, 50 },
   load_styles = { "write-once", "writes-only", "short-keys", "unique-values" } }
 
--- The same on a slow network, on which elections overlap.
+-- Like LEADERS, but on a slow network, so that elections overlap.
 ---@type sim.Setting
 local RACES = { roles = { cut = 1, deaf = 1, held = 1, late = 1, copied = 0.7, lost = 0.5,
   stopped = 0.7 }, nodes = { 3, 3, 5 }, latency = { 20, 40 }, scales_latency = true,
@@ -56,7 +58,8 @@ local RACES = { roles = { cut = 1, deaf = 1, held = 1, late = 1, copied = 0.7, l
 local SETTINGS = { QUORUMS, QUORUMS, CONFLICTS, LEADERS, LEADERS, RACES }
 local CLIENTS = { count = 6, per_node = true } -- so that late replies do not hold up the load
 
--- Slow disks matter only to a fault that takes what was not synced.
+-- Chooses the faults that the adversary may use. Slow disks are added only beside a fault that
+-- erases memory, since they matter only if unsynced data can be lost.
 ---@param random hearsay.random.random
 ---@param setting sim.Setting
 ---@param allowed string[]
@@ -78,7 +81,8 @@ local function draw_faults(random, setting, allowed)
   end))
 end
 
--- The faults of --also that an adversary cannot use come at random times beside it.
+-- Chooses faults for --nemesis among those of --also that the adversary cannot use. They come at
+-- random times during the same run.
 ---@param context sim.SeedContext
 ---@return string[]?
 local function draw_others(context)

@@ -1,4 +1,5 @@
---- The style of one node alone. Many programs get only that case wrong, so it comes late.
+--- The strategy that runs a single node. Many programs fail only in that case, so it starts late,
+--- after larger clusters have been searched.
 
 local swarm = require "sim.explore.strategies.swarm"
 

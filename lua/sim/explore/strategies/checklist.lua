@@ -1,5 +1,5 @@
---- The style of the checklist (sim.explore.checklist). Its items come first. Later seeds go through
---- them again, at other nodes and times, and with a longer load afterwards.
+--- The strategy that runs the checklist (sim.explore.checklist). Its items open the search. Later
+--- seeds repeat them at other nodes and times, and with a longer load after the fault.
 
 local checklist = require "sim.explore.checklist"
 local episodes = require "sim.explore.checklist.episodes"
@@ -11,12 +11,12 @@ local targets = require "sim.nemesis.targets"
 
 local RATE = 10 -- operations a second
 
--- A page that failed is only lost if the program writes to it no more, and a full disk only strikes
--- a new block. So the load must fill pages.
+-- The load for disk faults must fill whole pages. A page whose sync failed is lost only if the
+-- program never writes to it again, and a full disk refuses only new blocks.
 local FILLING_RATE, FILLING_CLIENTS = 100, { count = 12, per_node = true }
 local MAX_DOUBLINGS = 2
 
--- Most bugs of drivers and pools need a database that is gone for long.
+-- A long outage of a database runs first, since most bugs in drivers and pools need one.
 ---@param plan sim.Plan
 ---@param index integer
 ---@return boolean

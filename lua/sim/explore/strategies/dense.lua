@@ -1,13 +1,13 @@
---- The style that lets the operations of servers overlap. It has no faults, which would only keep
---- operations from meeting.
+--- The strategy that makes operations on servers overlap. It injects no faults, since faults would
+--- only keep operations apart.
 
 local lists = require "sim.base.lists"
 local loads = require "sim.explore.loads"
 local randoms = require "hearsay.random"
 local targets = require "sim.nemesis.targets"
 
-local CLIENTS = 10 -- at least
-local SKEWED_KEYS, SKEWED_WRITES = 5, 5 -- live keys, and the writes of each
+local CLIENTS = 10 -- at least this many; one per node in a larger cluster
+local SKEWED_KEYS, SKEWED_WRITES = 5, 5 -- keys in use at a time, and writes to each key
 
 -- Every other seed of transactions looks for write skew. That needs several keys and steps.
 ---@param context sim.SeedContext
@@ -32,7 +32,8 @@ local function draw(context)
     ["client-latency"] = targets.pick(random, { 2, 5 }), latency = 1,
     ["latency-dist"] = context.traits.roles[1].name and "exponential",
     ["key-count"] = targets.pick(random, { 3, 8, 8 }),
-    ["max-writes-per-key"] = targets.pick(random, { 3, 3, false }) or nil, -- more keys are new
+    -- A low limit makes more operations hit a key that is new.
+    ["max-writes-per-key"] = targets.pick(random, { 3, 3, false }) or nil,
     contention = targets.pick(random, { false, 0.3 }) or nil }
   if is_skewed(context) then
     changes["load-style"], changes["client-latency"] = loads.WRITE_SKEW, 5

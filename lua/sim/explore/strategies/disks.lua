@@ -1,4 +1,4 @@
---- The style in which faults of the disks follow each other under a steady load.
+--- The strategy that injects a sequence of disk faults under a steady load.
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
@@ -9,7 +9,7 @@ local WINDOWS = 6
 local GAP = 0.7 -- seconds between two windows, and before the first
 local LENGTHS = { 0.3, 0.3, 0.6, 1 } -- seconds
 local OWN_LENGTHS = { ["stuck-disk"] = { 0.02, 0.1, 0.3, 1, 3, 8 },
-  ["full-disk"] = { 1, 3, 8 } } -- a file has to fill its last block first
+  ["full-disk"] = { 1, 3, 8 } } -- longer, since a file has to fill its last block first
 
 ---@param context sim.SeedContext
 ---@return sim.Changes

@@ -1,4 +1,5 @@
---- The style that draws every fault early. Chance alone would leave some out of a short search.
+--- The strategy that tries every fault early. Random choice alone would leave some faults out of a
+--- short search.
 
 local checklist = require "sim.explore.checklist"
 local lists = require "sim.base.lists"
@@ -7,7 +8,8 @@ local plans = require "sim.explore.plan"
 
 local TOGETHER = 4 -- faults in one seed, unless the user has named them
 
--- The faults of each seed: those that the user has named come first, and alone.
+-- Returns the faults for each seed. Faults that the user has named come first, one per seed. The
+-- other faults that the checklist lacks follow in groups.
 ---@param plan sim.Plan
 ---@return string[][]
 local function groups_of(plan)

@@ -1,8 +1,8 @@
---- The style for an application with roles: under a steady load, one kind of fault strikes one node
---- after the other.
+--- The strategy for an application with roles. Under a steady load, one kind of fault affects one
+--- node after another.
 ---
 --- An application has no elections for an ambush to aim at. Its bugs need a fault that begins while
---- a request is under way, and often one that outlasts a time-out, a lease or a cache entry.
+--- a request is in flight, and often a fault that outlasts a time-out, a lease or a cache entry.
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
@@ -10,12 +10,15 @@ local plans = require "sim.explore.plan"
 local randoms = require "hearsay.random"
 local targets = require "sim.nemesis.targets"
 
-local KINDS = { "pause", "power", "hold", "kill", "partition", "reset" } -- in turn
+-- seeds cycle through these
+local KINDS = { "pause", "power", "hold", "kill", "partition", "reset" }
 local MIN_WINDOWS, MAX_WINDOWS = 3, 5
-local LENGTHS, RESTARTS = { 1.5, 3, 6, 0.7 }, { 0.1, 1.5 } -- seconds, in turn for each kind
+-- Each kind of fault cycles through these lengths, in seconds. RESTARTS is for faults that erase
+-- memory.
+local LENGTHS, RESTARTS = { 1.5, 3, 6, 0.7 }, { 0.1, 1.5 }
 local GAP = 1 -- second between two windows, and before the first
 
--- The nodes that a fault may strike.
+-- Returns the nodes that a fault may affect. Spared roles get only link faults.
 ---@param traits sim.Traits
 ---@param name string
 ---@return string[]
@@ -41,7 +44,8 @@ local function draw(context)
     windows[i] = { name = name, nodes = { nodes[i % #nodes + 1] }, from = time, to = time + length }
     time = time + length + GAP
   end
-  local may_overtake = (index + lap) % 2 == 1 -- one request another
+  -- with a random latency, one request may overtake another
+  local may_overtake = (index + lap) % 2 == 1
   return { faults = windows, ["time-limit"] = math.ceil(time), rate = length > 2 and 10 or 20,
     latency = targets.pick(random, { 10, 30 }), ["key-count"] = targets.pick(random, { 1, 2 }),
     ["latency-dist"] = may_overtake and "exponential" or nil,

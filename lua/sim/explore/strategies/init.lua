@@ -1,48 +1,54 @@
---- The styles of a search. A style is one way to draw the nodes, the load, the network and the
---- faults of a seed. Each is a file in this folder; sim.explore.schedule gives them their seeds.
+--- The strategies of a search. A strategy is one way to choose the nodes, the load, the network and
+--- the faults for a seed. Each is a file in this folder, and sim.explore.schedule assigns them
+--- their seeds. JSON results call a strategy a "style".
 
---- What a style gets for one seed.
+--- The input from which a strategy generates the run for one seed.
 ---@class sim.SeedContext
----@field seed integer for its random streams
----@field index integer how many earlier seeds have had this style
+---@field seed integer the seed for the strategy's random streams
+---@field index integer how many earlier seeds this strategy has had
 ---@field plan sim.Plan
 ---@field traits sim.Traits
----@field has_disk boolean with the parameters of this seed
----@field faults string[] those of the style's `faults`
+---@field has_disk boolean whether the nodes use a disk with this seed's script parameters
+---@field faults string[] the result of the strategy's `faults` function
 
---- The turns of the style swarm that another style takes over. All other seeds keep their runs.
+--- The runs of the strategy swarm that another strategy takes over: from index `first`, every
+--- `step`-th run. Borrowing leaves the runs of all other seeds unchanged.
 ---@class sim.Borrowed
 ---@field first integer
 ---@field step integer
----@field count integer? default: no end
+---@field count integer? how many runs are borrowed; by default there is no limit
 
 ---@class sim.Strategy
 ---@field name string
----@field noun string? stands for it after "No", if its name cannot
----@field help string what happens in its seeds, for the manual
----@field needs string? what it needs of a program, for the manual
+---@field noun string? replaces the name after "Not tried:", if the name would not fit there
+---@field help string what happens in the strategy's runs, for the manual
+---@field needs string? what the strategy requires of a program, for the manual
 ---@field opening? fun(plan: sim.Plan, enabled: sim.Strategy[]): integer how many seeds it gets
---- before the rotation begins; `enabled` are all styles of the search
----@field is_promising? fun(plan: sim.Plan, index: integer): boolean for servers, it runs first
----@field item? fun(plan: sim.Plan, index: integer): sim.Item? of the checklist, for a run
----@field left_out? fun(plan: sim.Plan): sim.Omission[] its required runs that cannot be made
----@field weight table<sim.Cost, integer> its seeds in each round of the rotation
+--- before the rotation begins; `enabled` lists all strategies that the search uses
+---@field is_promising? fun(plan: sim.Plan, index: integer): boolean whether a run is likely to find
+---   a bug. For servers, such runs move to the front
+---@field item? fun(plan: sim.Plan, index: integer): sim.Item? the checklist item that a run tests
+---@field left_out? fun(plan: sim.Plan): sim.Omission[] the required runs that cannot be made
+---@field weight table<sim.Cost, integer> how many seeds the strategy gets in each round
 ---@field borrows sim.Borrowed?
----@field overrides string? an option that it sets although the challenge fixes it
----@field opens_any_search boolean? it gets the first seed, whatever --seed says
----@field is_late boolean? it joins the rotation only after a hundred seeds
----@field may_be_late boolean? its outages are so long that any failure may only need more time
----@field is_extra boolean? for servers, the number of its runs does not shift the --seed of others
----@field faults fun(allowed: sim.PlannedFault[], plan: sim.Plan): string[] those that it may draw
----@field why_not? fun(plan: sim.Plan, faults: string[]): string? why it does not suit a program
----@field is_scheduled boolean? it plans its load and its faults together, in the program's own
---- time. So it gives way to the user's own faults or load
----@field min_seconds? fun(traits: sim.Traits, plan: sim.Plan): number the --time-limit it needs
----@field conflicts string[]? other options with which it is off
----@field suits_challenge boolean? it keeps to what Maelstrom can do
+---@field overrides string? an option that the strategy sets, although the challenge fixes it
+---@field opens_any_search boolean? the strategy gets the first seed, whatever --seed is
+---@field is_late boolean? the strategy joins the rotation only after a hundred seeds
+---@field may_be_late boolean? the outages are so long that a failed run may only need more time
+---@field is_extra boolean? for servers, the strategy's runs do not shift the --seed of other runs
+---@field faults fun(allowed: sim.PlannedFault[], plan: sim.Plan): string[] selects the faults that
+---   the strategy may use
+---@field why_not? fun(plan: sim.Plan, faults: string[]): string? why the strategy does not suit the
+---   program
+---@field is_scheduled boolean? the strategy times its load and its faults itself, so it is turned
+---   off if the user gives faults or --load
+---@field min_seconds? fun(traits: sim.Traits, plan: sim.Plan): number the shortest --time-limit
+---   that the strategy can use
+---@field conflicts string[]? other options that turn the strategy off if the user sets them
+---@field suits_challenge boolean? whether the strategy also runs with --challenge
 ---@field draw fun(context: sim.SeedContext): sim.Changes
 
---- In the order of their openings.
+--- The strategies get their opening seeds in this order.
 ---@type sim.Strategy[]
 return {
   (require "sim.explore.strategies.survey"),

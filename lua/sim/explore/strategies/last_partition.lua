@@ -1,11 +1,12 @@
---- The style with the hardest partition that Maelstrom can make: its longest, just before the
---- final reads. No later request repairs a loss, and a back-off has had time to grow.
+--- The strategy with the hardest partition that Maelstrom can make: its longest partition, just
+--- before the final reads. No later request repairs a loss, and retry back-offs have had time to
+--- grow.
 
 local lists = require "sim.base.lists"
 local mixes = require "sim.explore.mixes"
 
 local SECONDS = 20
-local NODES = { 5, 3, 2 } -- by turn
+local NODES = { 5, 3, 2 } -- the cluster size of each run
 local RATE = 10 -- operations a second
 
 ---@type sim.Strategy

@@ -1,9 +1,10 @@
---- The style that adds latency to a challenge that has none. Without latency, a node's requests
---- end before the next client asks, which hides races. sim.verdict.policy has the marks for it.
+--- The strategy that adds latency to a challenge that has none. Without latency, each request
+--- finishes before the next begins, which hides races. sim.verdict.policy decides the marks of
+--- these runs.
 
 local swarm = require "sim.explore.strategies.swarm"
 
-local LATENCIES = { 20, 5, 50 } -- milliseconds, by turn
+local LATENCIES = { 20, 5, 50 } -- milliseconds; the runs cycle through these
 local BUSY_RATE, BUSY_SECONDS = 100, 3
 
 ---@type sim.Strategy
@@ -21,7 +22,7 @@ return {
   draw = function(context)
     local changes = swarm.draw(context)
     changes.latency = LATENCIES[context.index % #LATENCIES + 1]
-    if context.index % 2 == 0 then -- requests must overlap
+    if context.index % 2 == 0 then -- every other run has a high rate, so that requests overlap
       changes.rate, changes["time-limit"] = math.min(BUSY_RATE, context.plan.max_rate), BUSY_SECONDS
     end
     return changes

@@ -1,8 +1,8 @@
---- The style with one long log. Maelstrom replaces a key after 16 messages, so no other seed
---- reaches the end of a page or of a segment.
+--- The strategy that builds one long Kafka log. Maelstrom retires a key after 16 messages, so no
+--- other seed reaches the end of a page or of a segment.
 ---
---- Its load stays below that of the kafka challenges, and it has no faults and no latency.
---- Otherwise the final polls of a correct node with small pages would run out of time.
+--- The load stays below that of the kafka challenges, and there are no faults and no latency.
+--- Otherwise a correct node with small pages would run out of time in the final polls.
 
 local lists = require "sim.base.lists"
 

@@ -1,5 +1,6 @@
---- The style of a fault inside a fault (sim.explore.checklist.nested). The required runs come
---- first, and count for their cells. Later seeds go through all pairs of faults.
+--- The strategy that injects one fault inside another (sim.explore.checklist.nested). The required
+--- runs come first, and count towards their checklist cells. Later seeds go through all pairs of
+--- faults.
 
 local lists = require "sim.base.lists"
 local nested = require "sim.explore.checklist.nested"

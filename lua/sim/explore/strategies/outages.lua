@@ -1,5 +1,5 @@
---- The style with long outages, for workloads whose nodes act on time-outs of
---- several seconds. The usual faults end before a failure detector notices them.
+--- The strategy with long outages, for workloads whose nodes act on time-outs of several seconds.
+--- The usual faults end before a failure detector notices them.
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
@@ -9,8 +9,9 @@ local targets = require "sim.nemesis.targets"
 
 local KINDS = { "partition", "partition", "kill", "kill", "crash", "crash", "one-way", "pause" }
 local LENGTHS = { 1, 5, 10, 20 } -- seconds
-local LATEST = 10 -- seconds until the last outage begins
--- Seconds before the load. A counter that starts again must not catch up within --recovery.
+local LATEST = 10 -- the latest time at which an outage begins, in seconds
+-- Seconds that the nodes run before the load. A counter that a restart resets must not be able to
+-- reach its old value within --recovery.
 local UPTIME = 120
 
 ---@param context sim.SeedContext

@@ -1,15 +1,17 @@
---- The style whose faults last and overlap. Chance alone leaves holes: most pairs of faults would
---- hardly ever be on together. So these seeds go through triples of faults that hold every pair, as
---- in pairwise testing, and take each triple with five nodes and with three.
+--- The strategy whose faults overlap. With random choice alone, most pairs of faults would hardly
+--- ever be on together. So these seeds go through triples of faults that cover every pair, as in
+--- pairwise testing. Each triple runs with five nodes and with three.
 
 local lists = require "sim.base.lists"
 local mixes = require "sim.explore.mixes"
 local randoms = require "hearsay.random"
 
-local PARTITION_SHARE = 0.6 -- of these seeds have partitions too, which most bugs of quorums need
+-- The share of these seeds that also get partitions, which most quorum bugs need.
+local PARTITION_SHARE = 0.6
 local LOADS = { { 10, 6 }, { 20, 4 }, { 10, 4 } } -- rates and time limits
 
--- Returns triples of the numbers from 1 to `count` that hold every pair of them. It is greedy.
+-- Greedily chooses triples of the numbers from 1 to `count`, such that every pair is in some
+-- triple.
 ---@param count integer
 ---@return integer[][]
 local function cover(count)
@@ -46,7 +48,8 @@ local function draw(context)
   local allowed, index, random = context.faults, context.index,
     randoms.stream(context.seed, "overlaps")
   local triples = cover(#allowed)
-  local names = not triples[1] and allowed -- this seed's parameters have taken the disk away
+  -- There may be no pair, if this seed's parameters have turned the disk off.
+  local names = not triples[1] and allowed
     or lists.map(triples[index // 2 % #triples + 1], function(at) return allowed[at] end)
   if random:unit() < PARTITION_SHARE and lists.contains(allowed, "partition")
     and not lists.contains(names, "partition") then

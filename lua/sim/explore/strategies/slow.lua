@@ -1,12 +1,12 @@
---- The style of the runs around slow timers (sim.explore.checklist.slow). Its outages count for
---- their cells.
+--- The strategy that runs loads and outages around slow timers (sim.explore.checklist.slow). Its
+--- outages count towards their checklist cells.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local scales = require "sim.calibration.scales"
 local slow = require "sim.explore.checklist.slow"
 
-local NAMED = 4 -- timers
+local NAMED = 4 -- the most timers that the screen lists
 
 ---@param plan sim.Plan
 ---@return {changes: sim.Changes, item: sim.Item?}[]

@@ -1,16 +1,19 @@
---- The style small. Its findings are short, and Maelstrom could produce them.
+--- The strategy of small runs. Its failures are short, and can also happen under Maelstrom.
 
 local mixes = require "sim.explore.mixes"
 local slow = require "sim.explore.strategies.slow"
 local variations = require "sim.explore.strategies.variations"
 
-local SEEDS = { cheap = 24, moderate = 3, costly = 0 } -- a slow program gets few seeds in all
+-- Opening seeds, by the cost of a run. A slow program gets fewer, since its whole search is short
+-- of seeds.
+local SEEDS = { cheap = 24, moderate = 3, costly = 0 }
 
 ---@type sim.Strategy
 return {
   name = "small runs",
   help = "a short load on 2 to 5 nodes, with Maelstrom's network and its partitions",
-  opening = function(plan, enabled) -- slow timers and a script's variations take some of the seeds
+  -- The openings of slow timers, and of a script's variations, count against these seeds.
+  opening = function(plan, enabled)
     local count = SEEDS[plan.traits.cost]
     for _, strategy in ipairs(enabled) do
       if strategy == slow or strategy == variations and plan.traits.cost == "cheap" then

@@ -1,6 +1,7 @@
---- The style in which the leader is paused, or its disk stuck, until the others have replaced it.
---- Its links then come back one by one, so it acts on old news before it hears of the new leader.
---- A run repeats that, since its start is what costs. sim.run.load.leader adds the requests.
+--- The strategy that pauses the leader, or hangs its disk, until the other nodes have replaced it.
+--- After a pause its links come back one by one, so it handles old messages before it hears of the
+--- new leader. A run has several outages, since starting the nodes is the costly part.
+--- sim.run.load.leader adds the requests.
 
 local leader = require "sim.nemesis.leader"
 local lists = require "sim.base.lists"
@@ -9,11 +10,11 @@ local randoms = require "hearsay.random"
 local targets = require "sim.nemesis.targets"
 
 local OUTAGES = 4
--- In multiples of the failover. The longest ones outlast most leases.
+-- The lengths of an outage, in multiples of the failover time. The longest outlast most leases.
 local LENGTHS = { pause = { 2, 2, 2, 3, 6 }, ["stuck-disk"] = { 2, 8, 8 } }
 local USUAL_FAILOVER = 1 -- second
 local FIRST, GAP = 1, 1.5 -- seconds before the first outage, and between two
-local KINDS = { "pause", "stuck-disk", "pause", "pause" } -- in turn
+local KINDS = { "pause", "stuck-disk", "pause", "pause" } -- seeds cycle through these
 
 ---@param traits sim.Traits
 ---@return number seconds

@@ -1,5 +1,5 @@
---- The style that repeats a failed run of the survey, so that it is reported and shrunk like any
---- other.
+--- The strategy that repeats a failed calibration run, so that its failure is reported and shrunk
+--- like any other.
 
 local lists = require "sim.base.lists"
 local plans = require "sim.explore.plan"

@@ -1,9 +1,10 @@
---- The style swarm. It suits every program and every option but --adversary.
+--- The swarm strategy gives each seed a few random kinds of faults. It works with every program,
+--- and with every option except --adversary.
 
 local mixes = require "sim.explore.mixes"
 local randoms = require "hearsay.random"
 
-local MAELSTROM_SHARE = 0.06 -- of these seeds have only what Maelstrom has
+local MAELSTROM_SHARE = 0.06 -- the share of these seeds that use only Maelstrom's features
 
 ---@type sim.Strategy
 return {

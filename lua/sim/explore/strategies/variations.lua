@@ -1,5 +1,6 @@
---- The style of the checklist's variations (sim.explore.checklist.dimensions). The required ones
---- come first, and count for their cells. Later seeds go through all pairs of values.
+--- The strategy that runs the checklist's variations (sim.explore.checklist.dimensions). The
+--- required variations come first, and count towards their checklist cells. Later seeds go through
+--- all pairs of values.
 
 local lists = require "sim.base.lists"
 local variations = require "sim.explore.checklist.variations"
