@@ -1,8 +1,9 @@
---- Counts the syncs or the stalls of some nodes, for the faults that cause or slow them.
+--- Counts the syncs or the stalls of some nodes. The faults slow-disk and stall report that count
+--- as their effect.
 
 local activity = {}
 
---- Returns a function that counts them from now on.
+--- Returns a function that says how many syncs or stalls the nodes have had since this call.
 ---@param cluster table
 ---@param ids string[]
 ---@param what "syncs"|"stalls" see world:activity

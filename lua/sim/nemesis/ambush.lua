@@ -1,11 +1,11 @@
---- Ambushes: short faults that messages set off.
---
--- The world sights messages that are unusual for their sender (core/sim/network/lookout.h), such
--- as a vote or the first word of a new leader. An ambush strikes the sender, the receiver or their
--- link right then. It knows no protocol. Each seed draws its own parameters: which shapes of
--- messages it spares, how often it strikes, and for how long.
---
--- An ambush is an ordinary fault with a time and nodes, so --faults can repeat it.
+--- Implements --ambush: short faults that are triggered by messages.
+---
+--- The world reports messages that are unusual for their sender (core/sim/network/lookout.h), such
+--- as a vote or the first message of a new leader. An ambush then injects a fault at the sender,
+--- the receiver or their link. It knows no protocol. Each seed has its own random parameters: which
+--- shapes of messages it ignores, how often it injects a fault, and for how long.
+---
+--- An ambush is an ordinary fault with a time and nodes, so --faults can repeat it.
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
@@ -19,7 +19,7 @@ local targets = require "sim.nemesis.targets"
 ---@field shape integer
 
 local ambush = {
-  --- The faults that an ambush can be.
+  --- The names of the built-in faults that --ambush accepts.
   names = faults.ranked(function(fault) return fault.ambush end),
 }
 
@@ -35,7 +35,7 @@ function ambush.load(path)
 end
 
 local MOMENT = 1e-6 -- seconds; a fault begins after the event that sent the message
-local AGE_US = 200000 -- of a fault that may make room for another
+local AGE_US = 200000 -- a fault must be this old before it is ended to make room for another
 
 local pick = targets.pick
 
@@ -57,7 +57,7 @@ function Ambush:inject(sighting)
   if not group or traits.is_exclusive and self.is_on[name] then
     return
   end
-  -- At once, or when the message may have had its effect.
+  -- The fault begins at once, or after the receiver may have acted on the message.
   local delay = (traits.catches or random:unit() < 0.5) and 0
     or random:unit() * (0.002 + 0.003 * self.cluster.max_latency)
   local is_blink = random:unit() < (traits.blink_share or 0.1)
@@ -81,8 +81,8 @@ function Ambush:inject(sighting)
   world:after(3 * MOMENT + delay + duration, fault.finish)
 end
 
--- Whether another fault may begin. Some seeds end the oldest one for it, so that the trouble moves
--- on from node to node, and each sees a part of what happens.
+-- Whether another fault may begin. If too many faults are on, some seeds end the oldest fault to
+-- make room. The faults then move from node to node, and each node sees only part of what happens.
 function Ambush:make_room()
   local world = self.cluster.world
   while self.faults[1] and self.faults[1].is_over do
@@ -108,7 +108,7 @@ function Ambush:watch()
       if now_us >= self.from_us and self.left > 0 and self.random:unit() < weight
         and self:make_room() then
         self:inject(sighting)
-        if self.random:unit() < self.doubles then -- such as a pause behind a cut
+        if self.random:unit() < self.doubles then -- a second fault, such as a pause during a cut
           self:inject(sighting)
         end
       end
@@ -119,7 +119,7 @@ function Ambush:watch()
   end)
 end
 
---- Lies in wait for as long as the load lasts.
+--- Starts to watch for unusual messages, and injects faults until the load ends.
 ---@param cluster table see sim.run.cluster
 ---@param opts table ambush (names of faults), seed, time_limit and fault_scale
 ---@param switch sim.Switch
@@ -132,8 +132,8 @@ function ambush.start(cluster, opts, switch)
     gap = pick(random, { 1, 2, 3, 6 }) * scale, -- seconds, see world:watch
     longest = pick(random, { 1, 2, 3 }) * scale, -- seconds that a fault lasts at most
     max_open = pick(random, { 1, 2, 2, #cluster.nodes }),
-    left = pick(random, { 8, math.huge, math.huge, math.huge }), -- faults
-    doubles = pick(random, { 0, 0.3, 0.7 }), -- how often a message sets off two faults
+    left = pick(random, { 8, math.huge, math.huge, math.huge }), -- how many more faults may begin
+    doubles = pick(random, { 0, 0.3, 0.7 }), -- the chance that a message triggers two faults
     from_us = now_us + pick(random, { 0, 0.1, 0.5 }) * math.min(opts.time_limit, 2 * scale) * 1e6,
     to_us = now_us + opts.time_limit * 1e6,
   }, Ambush)

@@ -1,10 +1,10 @@
---- What the faults of clocks share: windows that may overlap, and a count of what the programs did
---- with their wrong clocks. A clock that nobody uses is no fault.
+--- Code that the clock faults share. It handles overlapping windows, and counts how often the
+--- programs used their wrong clocks. A fault has no effect if no program uses the clock.
 
 local overlap = require "sim.nemesis.overlap"
 
 ---@class sim.ClockFault
----@field name "skew"|"drift" the world's method that sets it
+---@field name "skew"|"drift" the method of the world that sets the clock
 ---@field normal number the value of a correct clock
 ---@field counted "wall_readings"|"uses" see world:clock_counts
 
@@ -17,7 +17,7 @@ clocks.WALL = { name = "skew", normal = 0, counted = "wall_readings" }
 ---@param fault sim.ClockFault
 ---@param cluster table
 ---@param group string[]
----@param values number[] for each of those nodes
+---@param values number[] the offset or the rate for each node of the group
 ---@return function finish
 ---@return table more see sim.Begin
 function clocks.begin(fault, cluster, group, values)

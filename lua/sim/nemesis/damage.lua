@@ -1,4 +1,5 @@
---- What the faults share that damage a file. The node restarts at once, so that it reads the file.
+--- Code that the faults flip-bit and cut-file share. They damage a file and restart the node at
+--- once, so that the node reads the damaged file.
 
 local disks = require "sim.nemesis.disks"
 local files = require "sim.nemesis.files"
@@ -6,7 +7,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 
 local damage = {
-  --- For a fault's `effect`.
+  --- The `effect` field of these faults.
   EFFECT = { verb = "damaged", noun = "file",
     idle = "it needs a file that has reached the disk, and at least 3 nodes unless --faults names "
       .. "a node" },
@@ -14,7 +15,7 @@ local damage = {
 
 local FILES, BITS = 1 << 16, 1 << 35 -- see struct disk_damage
 
---- Draws one node, such that only a minority of its role ever loses data in a run.
+--- Picks a random node to damage, such that only a minority of each role ever loses data in a run.
 ---@param cluster table
 ---@param random table
 ---@return string[]
@@ -25,16 +26,16 @@ function damage.draw_node(cluster, random)
   local allowed = {}
   for _, role in ipairs(cluster.servers and cluster.servers.roles or { cluster }) do
     local damaged = lists.filter(role.nodes, was_damaged)
-    if lists.contains(cluster.nodes, role.nodes[1]) then -- or else it is spared
+    if lists.contains(cluster.nodes, role.nodes[1]) then -- a spared role is not in cluster.nodes
       lists.append(allowed, #damaged < (#role.nodes - 1) // 2 and role.nodes or damaged)
     end
   end
   return { random:shuffle(allowed)[1] }
 end
 
---- Returns the `begin` of such a fault.
+--- Returns the `begin` function of a fault that damages one file on each of its nodes.
 ---@param kind "flip"|"cut"
----@param text string for its description, with a place for the files
+---@param text string the format of the fault's description; %s becomes the damaged files
 ---@return sim.Begin
 function damage.of_file(kind, text)
   return function(cluster, random, nodes, _, pattern)

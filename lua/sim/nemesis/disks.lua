@@ -1,9 +1,9 @@
 --- Decides what the disks of a cluster do. The engines only look up the outcome of each call, see
 --- core/disk/disk_rules.h.
 ---
---- A node may give up after an error or damage of its disk: a program exits, or a script raises an
---- error. It is restarted once no such fault is on, after a repair of the damage. A script runs on
---- until then, as it would on a real machine.
+--- A node may give up after a disk error or damaged data: a program exits, or a script raises an
+--- error. Once no such fault is on, the damage is repaired and the node is restarted. A script
+--- keeps running until then, as it would on a real machine.
 
 local files = require "sim.nemesis.files"
 local format = require "sim.base.format"
@@ -14,12 +14,12 @@ local stops = require "sim.nemesis.stops"
 ---@alias sim.DiskCall "overwrite"|"append"|"truncate"|"sync"|"rename"
 ---@alias sim.DiskOutcome "hangs"|"fails"|"full"|"watched"
 
---- What one window does to the disks of some nodes.
+--- The disk calls that one window of a fault affects, and the outcome of those calls.
 ---@class sim.DiskRule
 ---@field calls sim.DiskCall[]
 ---@field outcome sim.DiskOutcome?
 ---@field file string? a pattern: see sim.nemesis.files
----@field excuses boolean? the nodes may give up
+---@field excuses boolean? whether the nodes may exit or raise errors without failing the run
 ---@field on_call? fun(id: string) runs after each watched call, and perhaps more often
 
 ---@class sim.DiskWindow
@@ -28,28 +28,30 @@ local stops = require "sim.nemesis.stops"
 ---@field rule sim.DiskRule
 ---@field absences sim.Absence[]
 ---@field package began_us integer
----@field package before table<string, table<string, integer>> the counts when it began, by node and
---- path
+---@field package before table<string, table<string, integer>> the counts of calls when the window
+---   began, by node and path
 local Window = {}
 Window.__index = Window
 
 ---@class sim.Disk
 ---@field cluster table
 ---@field id string
----@field windows sim.DiskWindow[] that are open
----@field blamed sim.DiskWindow? the latest that excuses the node
----@field revive function? while the node is down since it has given up
+---@field windows sim.DiskWindow[] the windows that are open on this disk
+---@field blamed sim.DiskWindow? the latest window that allows the node to give up
+---@field revive function? restarts the node; set while the node is down because it gave up
 ---@field was_damaged boolean?
----@field has_lost_data boolean? it was replaced
+---@field has_lost_data boolean? whether new-disk has replaced the disk
 local Disk = {}
 Disk.__index = Disk
 
 local disks = {}
 
-local PRECEDENCE = { "hangs", "fails", "full", "watched" } -- where windows overlap
+-- Where windows overlap, the first of these outcomes wins.
+local PRECEDENCE = { "hangs", "fails", "full", "watched" }
 local RESTART_DELAY = 0.1 -- seconds, for a node that gives up after the fault
 
---- Sets the outcomes for the calls and the files of a rule.
+--- Tells the world the outcome of each call that a rule covers, taking all open windows into
+--- account.
 ---@param rule sim.DiskRule
 function Disk:decide(rule)
   for _, call in ipairs(rule.calls) do
@@ -69,7 +71,7 @@ function Disk:is_faulty()
   return lists.find(self.windows, function(window) return window.rule.excuses end) ~= nil
 end
 
---- Takes the node away if it has given up.
+--- Kills the node if it has given up after a disk fault, and returns whether it did so.
 ---@return boolean
 function Disk:stop_if_given_up()
   local world, id = self.cluster.world, self.id
@@ -100,7 +102,8 @@ function Disk:revive_if_healed()
   end
 end
 
---- When a call of the running node last failed; nil if none has since it started.
+--- Returns when a disk call of the running node last failed; nil if none has since the node
+--- started.
 ---@return integer?
 function Disk:failed_us()
   local world, id, last_us = self.cluster.world, self.id, 0
@@ -117,7 +120,7 @@ function Disk:failed_us()
   return last_us
 end
 
---- Restarts a node that runs on after such a failure.
+--- Restarts a node that is still running after one of its disk calls failed.
 function Disk:restart()
   local restart = self.blamed:take_away(self.id, "killed, since its disk had failed")
   restart()
@@ -153,7 +156,8 @@ function disks.of(cluster, id)
   return cluster.disks[id]
 end
 
--- The calls of a node that have had the outcome of a rule so far, by path; and these paths.
+-- Counts a node's disk calls that have had a rule's outcome so far, by path. Also returns those
+-- paths, in a fixed order.
 ---@param world table
 ---@param id string
 ---@param rule sim.DiskRule
@@ -172,7 +176,7 @@ local function count_by_path(world, id, rule)
   return counts, paths
 end
 
---- The calls of a node that have had the window's outcome since it began, and their files.
+--- Counts a node's disk calls that the window has affected, and returns their files.
 ---@param id string
 ---@return integer
 ---@return string[] paths
@@ -191,7 +195,7 @@ end
 
 --- Kills a node unless it is down, and keeps it down.
 ---@param id string
----@param text string what has happened to it
+---@param text string describes what happened to the node, for the story
 ---@return fun() restart
 ---@return sim.Absence
 function Window:take_away(id, text)
@@ -216,8 +220,8 @@ function Window:close()
   end
 end
 
---- The last result of a fault's `begin`.
----@param effects? fun(): integer default: the calls that it has struck
+--- Returns the table of details that is the fifth result of a fault's `begin`.
+---@param effects? fun(): integer counts the effects; by default, the disk calls that were affected
 ---@return table
 function Window:details(effects)
   local function count_calls()
@@ -230,8 +234,8 @@ function Window:details(effects)
   return { struck = self.ids, absences = self.absences, effects = effects or count_calls }
 end
 
---- All results of a fault's `begin`. Once the window has ended, its description names the files
---- that it has struck.
+--- Returns all results of a fault's `begin`. Once the window has ended, its description names the
+--- files that the fault affected.
 ---@param describe fun(files: string?): string
 ---@return string, function, nil, nil, table
 function Window:results(describe)
@@ -247,7 +251,7 @@ function Window:results(describe)
   return describe(self.rule.file), finish, nil, nil, details
 end
 
---- Puts the disks of some nodes under a rule.
+--- Applies a rule to the disks of some nodes, until the returned window is closed.
 ---@param cluster table
 ---@param ids string[]
 ---@param rule sim.DiskRule

@@ -1,16 +1,21 @@
---- Restarts a node a few times, and lets each life meet messages of the one before: copies of some
---- that the node got then and, at the other nodes, the last ones that it sent.
+--- Restarts a node a few times for the fault new-disk, and delivers messages from each incarnation
+--- during the next. The node gets copies of some messages that it received before the restart. The
+--- other nodes get the last messages that it sent before the restart, late.
 
 local targets = require "sim.nemesis.targets"
 
-local MAX_RESTARTS = 3 -- at most
-local LAST_MOMENTS = 0.15 -- seconds before a kill, from which messages are held
-local MIN_UPTIME, MAX_UPTIME = 0.3, 1.2 -- seconds before those
-local HELD = 6 -- messages to each other node
-local MIN_DELAY, MAX_DELAY = 0.02, 1.5 -- seconds after the restart, until one of those arrives
-local REPEAT_DELAY = 0.001 -- the same for the copies; the node has its init by then
--- Seconds after a start at which the next message from each other node is copied for the next life.
--- A node that catches up gets its most unusual messages early.
+local MAX_RESTARTS = 3 -- per window
+-- messages that the node sends in this many seconds before a kill are held
+local LAST_MOMENTS = 0.15
+-- seconds that an incarnation runs before those last moments
+local MIN_UPTIME, MAX_UPTIME = 0.3, 1.2
+local HELD = 6 -- messages held on the link to each other node
+local MIN_DELAY, MAX_DELAY = 0.02, 1.5 -- seconds after the restart until a held message arrives
+-- Seconds after the restart until the copies arrive. The node has received its init by then.
+local REPEAT_DELAY = 0.001
+-- At each of these times after a start, in seconds, the next message from each other node is copied
+-- for the next incarnation. The times are early, since a node that catches up gets its most unusual
+-- messages then.
 local COPY_TIMES = { 0.002, 0.004, 0.008, 0.016, 0.03, 0.05, 0.07, 0.1, 0.14, 0.2, 0.3 }
 
 ---@class sim.Incarnations
@@ -18,10 +23,10 @@ local COPY_TIMES = { 0.002, 0.004, 0.008, 0.016, 0.03, 0.05, 0.07, 0.1, 0.14, 0.
 ---@field id string
 ---@field random hearsay.random.random
 ---@field restart fun()
----@field count integer of the restarts so far
+---@field count integer the number of restarts so far
 ---@field is_over boolean
----@field late integer[] holds of what the node has sent
----@field copies integer[] holds of what it has got in this life
+---@field late integer[] the holds (see world:hold) on messages that the node has sent
+---@field copies integer[] the holds that copy messages to the current incarnation
 local Incarnations = {}
 Incarnations.__index = Incarnations
 
@@ -54,7 +59,7 @@ function Incarnations:release(holds)
 end
 
 ---@package
----@param late integer[] the holds of the life that ends
+---@param late integer[] the holds on the last messages of the incarnation that ends
 function Incarnations:begin_next(late)
   local copies = self.copies
   self.count, self.copies = self.count + 1, {}
@@ -96,7 +101,7 @@ function Incarnations:stop()
   self:release(self.copies)
 end
 
---- Begins with the last moments of the node's present life.
+--- Starts the series of restarts. The first kill comes LAST_MOMENTS seconds from now.
 ---@param cluster table
 ---@param id string
 ---@param random hearsay.random.random

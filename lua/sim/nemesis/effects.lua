@@ -1,29 +1,31 @@
---- What faults really did: the messages that they lost, the nodes that they killed. A fault without
---- any effect is idle.
+--- Counts what faults really did, such as the messages that they lost and the nodes that they
+--- killed. The code calls a fault without any effect "idle".
 
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 
---- What one kind of fault did in a run, or in several.
+--- The effects of one kind of fault, in one run or summed over several runs.
 ---@class sim.Effects
----@field fault string its name
----@field windows integer how often it began
----@field effects integer? in the unit of the fault; nil if it does not count them
----@field seeds integer? of several runs, those in which it struck
+---@field fault string the name of the fault
+---@field windows integer how often the fault began
+---@field effects integer? a count of the fault's `effect.noun`; nil if the fault does not count
+---@field seeds integer? in a sum of several runs, the number of runs in which it had an effect
 
 local effects = {}
 
---- Whether a fault has had its own effect, as far as anybody knows. A power failure that loses no
---- write has none, although it strikes its node (sim.record.timeline).
+--- Whether a fault has had the effect that it counts. A fault that counts nothing is assumed to
+--- have had one if it began. A power failure that loses no write has no effect in this sense,
+--- although it stops its node (see sim.record.timeline).
 ---@param of sim.Effects
 ---@return boolean
 function effects.has_any(of)
   return of.windows > 0 and of.effects ~= 0
 end
 
---- Says what a fault did that has stopped nodes without its own effect; nil for any other.
+--- Describes a fault that stopped nodes, but did not have the effect that it counts. Returns nil
+--- for any other fault.
 ---@param of sim.Effects
 ---@return string?
 function effects.stop_only(of)
@@ -36,7 +38,7 @@ function effects.stop_only(of)
 end
 
 --- Adds up the windows of a run.
----@param names string[] the faults that its options ask for
+---@param names string[] the faults that the run's options ask for
 ---@param windows sim.Window[]
 ---@return sim.Effects[] in the order of the names
 function effects.of(names, windows)
@@ -57,7 +59,7 @@ function effects.of(names, windows)
   return list
 end
 
---- Adds the effects of a run, or of several, to a sum. The sum is in the order of the names.
+--- Adds the effects of one or more runs to a sum, which stays sorted by the name of the fault.
 ---@param sum sim.Effects[]
 ---@param more sim.Effects[]
 function effects.add(sum, more)
@@ -74,12 +76,12 @@ function effects.add(sum, more)
   table.sort(sum, function(a, b) return a.fault < b.fault end)
 end
 
---- Says how often a fault struck, as in "partition lost 120 messages".
+--- Describes the effects of a fault, as in "partition lost 120 messages".
 ---@param of sim.Effects
 ---@return string
 function effects.describe(of)
   local name, effect = format.clean(of.fault), faults.traits(of.fault).effect
-  if of.effects and effect and effect.noun == "node" then -- it may strike one node many times
+  if of.effects and effect and effect.noun == "node" then -- the same node may be counted many times
     return ("nodes were %s %s%s"):format(effect.verb,
       of.effects == 1 and "once" or format.count(of.effects, "time"),
       effect.verb:sub(1, #name) == name and "" or " by " .. name)

@@ -1,5 +1,5 @@
---- Names the files of a node, in stories and in --faults. A pattern matches the last names of a
---- path, and a star in it stands for any part of one name.
+--- Names the files of a node, in stories and in --faults. A pattern matches the last components of
+--- a path, and a star in it matches any part of one component.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -15,7 +15,8 @@ function files.is_pattern(text)
   return text:find("^[%w_.*/+-]*[%w_.*+-]$") ~= nil and not text:find("//", 1, true)
 end
 
---- The end of a path that says what the file is: from the last name with a word in it.
+--- Shortens a path to the part that says what the file is. That part begins at the last component
+--- with a lower-case letter.
 ---@param path string
 ---@return string
 function files.shorten(path)
@@ -28,7 +29,8 @@ function files.shorten(path)
   return names[#names] or ""
 end
 
---- The pattern for all files of the same kind, such as pg_wal/* or *.sst. They differ in numbers.
+--- Returns a pattern for all files whose names differ from this path only in numbers, such as
+--- pg_wal/* or *.sst.
 ---@param path string
 ---@return string
 function files.kind_of(path)

@@ -1,5 +1,5 @@
---- The groups of nodes that --faults can name beside single ones: a region, as in kill:tokyo@4-9,
--- a role of a server file, as in power:db@3-4, and a share of all nodes, as in kill:20%@4-9.
+--- Resolves the groups of nodes that --faults can name: a region, as in kill:tokyo@4-9, a role of a
+--- server file, as in power:db@3-4, and a share of all nodes, as in kill:20%@4-9.
 -- @module sim.nemesis.groups
 
 local failure = require "sim.base.failure"
@@ -11,7 +11,8 @@ local services = require "sim.services"
 
 local groups = {}
 
---- Whether a word that is not a node may be a group. Regions are known only when a run begins.
+--- Whether a word in --faults that is not a node's id may name a group. With --network any word
+--- may, since the regions are known only when a run begins.
 ---@param word string
 ---@param opts sim.Description
 ---@return boolean
@@ -40,7 +41,7 @@ local function nodes_of(word, cluster, random)
     local ids = groups.of_region(word, cluster.nodes, cluster.net)
     failure.need(ids[1], ("no node is in the region %s"):format(word))
     return ids
-  elseif word == leader.WORD then -- it is known only when the fault begins
+  elseif word == leader.WORD then -- the leader is known only when the fault begins
     return { word }
   end
   local names = lists.append({}, regions)
@@ -59,7 +60,8 @@ local function nodes_of(word, cluster, random)
   return table.move(random:shuffle(lists.append({}, cluster.nodes)), 1, count, 1, {})
 end
 
--- The nodes that some words name. If one is a group, the list has the words in `name`.
+-- Expands the words of a fault into node ids. If a word is a group, the list also has the field
+-- `name`, which holds the original words for descriptions.
 ---@param words string[]
 ---@param cluster table
 ---@param random hearsay.random.random
@@ -78,8 +80,8 @@ local function expand(words, cluster, random)
     or words
 end
 
---- Returns the faults of --faults with the nodes of their groups. Raises a failure if a word names
---- nothing.
+--- Returns the faults of --faults, with each group replaced by its nodes. Raises a failure if a
+--- word names neither a node nor a group.
 ---@param opts sim.Description
 ---@param net sim.network.Network?
 ---@return sim.Scheduled[]

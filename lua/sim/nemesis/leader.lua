@@ -1,13 +1,13 @@
---- The word `leader` in --faults. It stands for the node that a server file names when the fault
---- begins, or else for the one that has lately sent to most others.
+--- Resolves the word `leader` in --faults when the fault begins. The leader is the node that the
+--- server file reports, or else the node that has recently sent to the most other nodes.
 
 local lists = require "sim.base.lists"
 local tap = require "sim.nemesis.tap"
 
 ---@class sim.Leader
 ---@field private cluster table
----@field private recent table<string, table<string, integer[]>> by sender and receiver, when the
---- last few messages were sent
+---@field private recent table<string, table<string, integer[]>> the times of the last few messages,
+---   by sender and receiver
 ---@field private span_us number
 ---@field private latest {time_us: integer, id: string?}?
 local Leader = {}
@@ -15,18 +15,21 @@ Leader.__index = Leader
 
 local leader = { WORD = "leader" }
 
-local SPAN = 0.5 -- seconds before the latest message, times --fault-scale
-local KEPT = 4 -- messages of a link, so that one busy link does not outweigh several
+-- A message is recent if it was sent within this many seconds of the latest message, times
+-- --fault-scale.
+local SPAN = 0.5
+local KEPT = 4 -- messages counted per link, so that one busy link does not outweigh several
 
---- Whether a fault of --faults aims at the leader. A node of that name is just a node.
+--- Whether a group of a fault in --faults contains the word `leader`. If a node has that id, the
+--- word means that node instead.
 ---@param opts sim.Description
----@param words string[]? its nodes, or its second group
+---@param words string[]? the fault's first or second group of nodes
 ---@return boolean
 function leader.is_in(opts, words)
   return lists.contains(words or {}, leader.WORD) and not lists.contains(opts.nodes, leader.WORD)
 end
 
---- Whether some fault does.
+--- Whether any of the scheduled faults targets the leader.
 ---@param opts sim.Description
 ---@param scheduled sim.Scheduled[]
 ---@return boolean
@@ -36,7 +39,7 @@ function leader.is_named(opts, scheduled)
   end) ~= nil
 end
 
---- Begins to follow the messages of a cluster.
+--- Starts to watch the messages of a cluster, so that its leader can be named at any time.
 ---@param cluster table
 ---@param opts sim.Description
 ---@return sim.Leader
@@ -85,7 +88,8 @@ function Leader:busiest()
   return best.id
 end
 
---- The leader; nil if there is none. Faults that begin at one instant get the same one.
+--- Returns the current leader, or nil if there is none. Faults that begin at the same instant get
+--- the same node.
 ---@return string?
 function Leader:now()
   local cluster, now_us = self.cluster, self.cluster.world:now_us()
@@ -97,9 +101,9 @@ function Leader:now()
   return self.latest.id
 end
 
---- Puts the leader's id in place of the word.
+--- Replaces the word `leader` in a list of nodes with the current leader's id.
 ---@param words string[]?
----@return string[]? ids empty if they name only a leader, and there is none
+---@return string[]? ids empty if the list names only the leader, and there is no leader
 function Leader:resolve(words)
   if not words or not lists.contains(words, leader.WORD) then
     return words

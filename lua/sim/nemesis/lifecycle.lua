@@ -1,8 +1,8 @@
 --- The life cycle of a node under faults: it runs, perhaps shuts down, is down, and restarts.
 ---
---- Every fault that takes a node's memory goes through here. Such a fault is a stop, which says how
---- the node ends, and a trigger (sim.nemesis.triggers), which says when. Several faults may hold
---- one node down; it restarts when the last one lets go.
+--- Every fault that erases a node's memory goes through this module. Such a fault combines a stop,
+--- which says how the node ends, with a trigger (sim.nemesis.triggers), which says when. Several
+--- faults may hold the same node down, and it restarts when the last of them ends.
 
 local files = require "sim.nemesis.files"
 local format = require "sim.base.format"
@@ -14,9 +14,9 @@ local overlap = require "sim.nemesis.overlap"
 ---@class sim.Stop
 ---@field verb string for descriptions, such as "killed"
 ---@field halt fun(world: table, id: string): integer? ends a running node at once. It may return
---- the effects of that; by default the node is the one effect
----@field damage string? what an effect leaves on the disk, for descriptions
----@field cuts_power boolean? it also strikes a machine whose process is down
+---   its number of effects, which is 1 by default
+---@field damage string? describes the damage that the stop leaves on the disk
+---@field cuts_power boolean? the stop also powers off a machine whose process is already down
 ---@field is_graceful boolean? SIGTERM and a grace period come before `halt`
 ---@field is_final boolean? the node never restarts
 
@@ -26,7 +26,7 @@ local overlap = require "sim.nemesis.overlap"
 ---@field effects integer 0 if the node was down already
 ---@field lost_writes integer
 ---@field is_down boolean false during the grace period
----@field was_forced boolean? it was still running when the grace period ended
+---@field was_forced boolean? whether the node was still running when the grace period ended
 ---@field package cluster table
 ---@field package stop sim.Stop
 ---@field package release fun(): any
@@ -37,10 +37,11 @@ local lifecycle = {
   GRACE = 10, -- seconds from SIGTERM to SIGKILL, as in `docker stop`
 }
 
-local LOOK = 0.05 -- seconds between two looks at a node that shuts down
-local SHOWN = 3 -- losses
+local LOOK = 0.05 -- seconds between two checks of a node that is shutting down
+local SHOWN = 3 -- the most losses that a description lists
 
--- The notes of an engine, see world:notes.
+-- The kinds of notes in which an engine reports lost data (see world:notes), and how to describe
+-- each.
 local LOSSES = {
   { kind = "lost writes", text = "unsynced writes to %s" },
   { kind = "lost name", text = "the name %s (no sync of its folder)" },
@@ -68,7 +69,8 @@ lifecycle.STOPS = {
     end },
 }
 
---- The writes that a node's disk has lost so far. Real machines do not tell.
+--- Returns how many writes a node's disk has lost so far. This is 0 on real machines, which do not
+--- report lost writes.
 ---@param world table
 ---@param id string
 ---@return integer
@@ -120,7 +122,8 @@ function Stopped:shut_down(on_down)
   world:after(LOOK, look)
 end
 
---- Lets go of the node, and cuts its grace period short. It restarts unless another fault holds it.
+--- Ends this fault's hold on the node, cutting any grace period short. The node restarts, unless
+--- the stop is final or another fault still holds it down.
 function Stopped:restart()
   if not self.is_down then
     self:halt()
@@ -169,7 +172,8 @@ function lifecycle.sum(all, field)
   return sum
 end
 
---- Says what nodes have lost that were stopped just now, as in ", and with it 2 unsynced writes".
+--- Describes the data that some just-stopped nodes have lost, as in ", and with it 2 unsynced
+--- writes".
 ---@param world table
 ---@param all sim.Stopped[]
 ---@return string text empty if they have lost nothing

@@ -1,5 +1,6 @@
---- What the faults of single links share. Each takes two groups, as in `hold:n0/n1+n2`. Without the
---- second group it strikes the links to all other nodes, and without the first it draws a node.
+--- Code that the faults of individual links share. Such a fault takes two groups of nodes, as in
+--- `hold:n0/n1+n2`. Without the second group it affects the links to all other nodes, and without
+--- the first it picks a random node.
 
 local lists = require "sim.base.lists"
 local overlap = require "sim.nemesis.overlap"
@@ -9,7 +10,7 @@ local targets = require "sim.nemesis.targets"
 
 local links = {}
 
---- Completes the two groups.
+--- Fills in the groups that --faults did not name: a random node, and all other nodes.
 ---@param cluster table
 ---@param random table
 ---@param from string[]?
@@ -21,9 +22,10 @@ function links.ends(cluster, random, from, to)
   return from, to or targets.others(cluster.nodes, from)
 end
 
---- Returns the `begin` of a fault that keeps messages back.
+--- Returns the `begin` function of a fault that holds, drops or copies messages on some links.
 ---@param which string see world:hold
----@param text string its description, with places for what it strikes and for the two groups
+---@param text string the format of the description, with a %s each for the affected messages, the
+---   senders and the receivers
 ---@return sim.Begin
 function links.holding(which, text)
   return function(cluster, random, nodes, others, kind)
@@ -56,13 +58,13 @@ function links.holding(which, text)
   end
 end
 
--- Begins a fault of messages on some links, in both directions.
+-- Starts a message fault, such as loss, on the links between two groups, in both directions.
 ---@param cluster table
 ---@param name string
 ---@param amount number
 ---@param nodes string[]
 ---@param others string[]? default: all links of these nodes, also those to services
----@return fun(): integer finish returns the messages that it struck
+---@return fun(): integer finish ends the fault, and returns how many messages it affected
 local function weaken(cluster, name, amount, nodes, others)
   local world, rest = cluster.world, targets.others(others or cluster.nodes, nodes)
   lists.append(rest, others and {} or services.names)
@@ -72,11 +74,11 @@ local function weaken(cluster, name, amount, nodes, others)
   return function() return world:restore(name, inward) + world:restore(name, outward) end
 end
 
---- Returns the `begin` of a fault that may strike any message between servers, or only those on the
---- links that --faults names.
+--- Returns the `begin` function of a fault that affects messages at random. It covers the whole
+--- network, or only the links that --faults names.
 ---@param name string see world:fault
 ---@param amount number
----@param text string its description
+---@param text string the description of the fault
 ---@return sim.Begin
 function links.disturbing(name, amount, text)
   return function(cluster, _, nodes, others)

@@ -1,5 +1,6 @@
---- Windows of one fault may overlap, as in `--faults loss@1-5,loss@3-8`. The end of the first must
--- not end the second, so each window holds what it has changed, and the last one restores it.
+--- Tracks overlapping windows of one fault, as in `--faults loss@1-5,loss@3-8`. The end of the
+--- first window must not end the second. So each window registers a hold on the setting that it
+--- changes, and the setting is restored only when the last hold is released.
 
 local overlap = {}
 
@@ -12,7 +13,7 @@ local function holds_of(cluster, key)
   return holds[key]
 end
 
---- Whether a window holds something.
+--- Whether any open window holds a key.
 ---@param cluster table
 ---@param key string such as "kill n1"
 ---@return boolean
@@ -20,12 +21,12 @@ function overlap.is_held(cluster, key)
   return holds_of(cluster, key)[1] ~= nil
 end
 
---- Holds something for a window.
+--- Registers a window's hold on a key, and returns the function that releases the hold.
 ---@generic T
 ---@param cluster table
 ---@param key string
----@param value T what the window has set
----@return fun(): T? release returns the value of the latest window that still holds it, or nil
+---@param value T the value that the window has set
+---@return fun(): T? release returns the value of the latest window that still holds the key, or nil
 function overlap.hold(cluster, key, value)
   local holds, own = holds_of(cluster, key), { value = value }
   holds[#holds + 1] = own

@@ -24,7 +24,7 @@ local function is_text(value)
   return type(value) == "string" or type(value) == "number"
 end
 
--- Says what is wrong with results with which no run could go on.
+-- Checks the results of `begin` for errors that would break the run. Returns a message, or nil.
 ---@param text any
 ---@param finish any
 ---@param cut any
@@ -46,11 +46,12 @@ local function why_unusable(text, finish, cut, more)
   return nil
 end
 
--- Says what is doubtful about results with which a run can go on.
+-- Checks the results of `begin` for likely mistakes that the run can survive. Returns a warning, or
+-- nil.
 ---@param text any
 ---@param finish any
 ---@param cut table?
----@param ids string[] of the nodes
+---@param ids string[] the ids of the nodes
 ---@return string?
 local function why_doubtful(text, finish, cut, ids)
   if finish and not is_text(text) then
@@ -67,7 +68,8 @@ local function why_doubtful(text, finish, cut, ids)
   return nil
 end
 
---- Returns the fault, whose `begin` now checks its results. A sixth result is a warning about them.
+--- Wraps a user's `begin` so that its results are checked, and returns the fault. The wrapper
+--- returns any warning as a sixth result.
 ---@param fault table
 ---@return table
 function own.checked(fault)

@@ -1,81 +1,96 @@
---- The record of a fault. Built-in faults and those of users have the same form, and everything
---- that depends on the kind of a fault reads it here.
+--- Defines the fields of a fault. Built-in faults and users' faults have the same form, and all
+--- code that depends on the kind of a fault reads these fields.
 
 ---@alias sim.Grudge table<string, string[]> for each receiver, the senders that it does not hear
 
---- Starts a fault. It returns a description, the function that ends the fault, the nodes that
---- cannot reply meanwhile, the links that it cuts, and a table that may have `struck` and
---- `absences` of its window (see sim.nemesis), and `effects`, a function that counts them once the
---- window has ended; or nothing if it has nothing to strike. The function that ends it may put
---- `ending` there, which is added to the description, or `text`, which replaces it. If the fault
---- takes a kind, that function returns the id of the message that it has caught, if any.
+--- Starts a fault. It returns nothing if it finds no target. Otherwise it returns a description,
+--- the function that ends the fault, the nodes that cannot reply meanwhile, the links that it cuts,
+--- and a table of details.
+---
+--- The details may have the window's `struck` and `absences` (see sim.nemesis), and `effects`, a
+--- function that counts the fault's effects once the window has ended. The function that ends the
+--- fault may set `ending` in the details, which is appended to the description, or `text`, which
+--- replaces the description. If the fault has `takes_kind`, that function returns the id of the
+--- message that the fault caught, if any.
 ---@alias sim.Begin fun(cluster: table, random: table, nodes: string[]?, others: string[]?,
 ---  kind: string?): string?, function?, string[]?, sim.Grudge?, table?
 
---- What a fault does for an adversary: one message is late, lost or copied; links are cut or held;
---- nodes are deaf or stopped; a disk is slow.
+--- The purpose for which an adversary uses a fault: to delay, lose or copy one message; to cut or
+--- hold links; to keep nodes from receiving, or to stop them; or to slow a disk.
 ---@alias sim.Role "late"|"lost"|"copied"|"cut"|"held"|"deaf"|"stopped"|"slow"
 
---- Chooses the one or two groups of nodes to strike for a message, or nothing to let it pass.
+--- Chooses the one or two groups of nodes that an ambush targets after a message. It returns
+--- nothing to let the message pass.
 ---@alias sim.Aim fun(random: table, nodes: string[], message: sim.Sighting): string[]?, string[]?
 
---- How a fault strikes right after a message, see sim.nemesis.ambush.
+--- How --ambush injects the fault after a message, see sim.nemesis.ambush.
 ---@class sim.AmbushTraits
 ---@field aim sim.Aim
----@field catches boolean? it begins at once, so that it catches that message
----@field weight number? how much it counts towards the faults that may be on at a time; default 1
----@field blink_share number? how often it lasts only for an instant; default 0.1
----@field is_exclusive boolean? only one of its kind is on at a time
+---@field catches boolean? the fault always begins at once, so that it affects the triggering
+---   message
+---@field weight number? how much the fault counts towards the limit on simultaneous faults; default
+---   1
+---@field blink_share number? the chance that the fault lasts only an instant; default 0.1
+---@field is_exclusive boolean? at most one fault of this kind is on at a time
 
---- How explore draws a fault.
+--- How explore uses a fault.
 ---@class sim.ExploreTraits
----@field drawn "always"|"with a disk"|"for programs with a disk"|"by the adversary"|nil by default
---- it is drawn only when --also names it
----@field ambush_share number? of the seeds with ambushes that have it; default 0.3
----@field own_share number? it is added to this share of all seeds, whatever else they draw
----@field declared_share number? the same, but only if the workload names the fault, or a script
---- says that it survives it: see sim.nemesis.tolerances
----@field skips_servers boolean? servers get it only when asked
----@field engines string[]? those for which it is drawn by default; default: all that can do it
----@field needs_grace boolean? a short window of it ends with a kill
----@field implies string? a fault that it includes, so that --without leaves both out
+---@field drawn "always"|"with a disk"|"for programs with a disk"|"by the adversary"|nil when
+---   explore uses the fault unasked. By default, it does so only if --also names the fault
+---@field ambush_share number? the chance that a seed with --ambush includes the fault; default 0.3
+---@field own_share number? the fault is added to this share of the seeds, on top of their other
+---   faults
+---@field declared_share number? like `own_share`, but only if the workload names the fault, or if
+---   the script declares that it survives the fault (see sim.nemesis.tolerances)
+---@field skips_servers boolean? servers get the fault only when the user asks for it
+---@field engines string[]? the engines that get the fault unasked; by default all that support it
+---@field needs_grace boolean? the fault ends in a kill if its window is shorter than the grace
+---   period
+---@field implies string? another fault that this fault includes. Naming the other fault in
+---   --without turns this fault off too
 
 --- How the shrinker may simplify a fault.
 ---@class sim.ShrinkTraits
----@field simpler string|false? a fault of the same nodes to try in its place; default: partition
----@field nodes_of? fun(window: sim.Window, nodes: string[]): string[]? the nodes that it drew, if
---- naming them in --faults repeats it
+---@field simpler string|false? a fault to try in its place, on the same nodes; default: partition
+---@field nodes_of? fun(window: sim.Window, nodes: string[]): string[]? returns the nodes that a
+---   window chose at random, if naming them in --faults repeats the window
 
 ---@class sim.Fault
 ---@field begin sim.Begin
 ---@field help string? one line for the manual
----@field strikes "links"|"messages"|"nodes"|"clocks"|"threads"|"disks"? default: links. A fault of
---- "messages" strikes all of them alike, unless --faults names its links; it draws nothing
----@field effect {verb: string, noun: string, idle: string?}? what `effects` counts, as in "lost"
---- and "message"; and why it may have none
----@field takes_nodes boolean? --faults may name its nodes
----@field takes_others boolean? and a second group
----@field takes_services boolean? and services among them
----@field takes_kind boolean? it strikes one message on each link, and --faults may name its kind
----@field calls string[]? to the disk. `begin` gets one as its kind: from --faults, or a random one
----@field takes_file boolean? its kind may be a pattern of files, after a call and a slash if it has
---- `calls`: see sim.nemesis.files
----@field is_lasting boolean? under --nemesis it has one window, as long as the load
----@field is_permanent boolean? its nodes stay down when its window ends
----@field is_special boolean? it suits only some runs, so "all faults" leaves it out
----@field variant_of string? the fault of which it is a narrower form
----@field maelstrom "nemesis"|"by chance"|nil whether a run under Maelstrom can have it
----@field engines string[]? those that can do it, see sim.engines; default: all but live
----@field needs_servers boolean? only the nodes of a server file can have it
----@field stopped string? what it has done to nodes that cannot reply; default: "stopped"
----@field erases_memory boolean? of the nodes that it stops
----@field loses_messages boolean? at random, beside those on the links that it cuts
+---@field strikes "links"|"messages"|"nodes"|"clocks"|"threads"|"disks"? what the fault affects;
+---   default: links. A fault of "messages" chooses no targets: it affects all links alike, unless
+---   --faults names some
+---@field effect {verb: string, noun: string, idle: string?}? the words for what `effects` counts,
+---   such as "lost" and "message". `idle` explains a count of 0
+---@field takes_nodes boolean? --faults may name the fault's nodes
+---@field takes_others boolean? --faults may also name a second group of nodes
+---@field takes_services boolean? those groups may include services
+---@field takes_kind boolean? the fault affects one message on each link, and --faults may name the
+---   kind of that message
+---@field calls string[]? the disk calls that the fault can target. `begin` gets one as its `kind`,
+---   either from --faults or at random
+---@field takes_file boolean? `kind` may be a file pattern (see sim.nemesis.files). If the fault has
+---   `calls`, the pattern follows a call and a slash
+---@field is_lasting boolean? under --nemesis, the fault has one window that lasts for the whole
+---   load
+---@field is_permanent boolean? the nodes stay down after the window ends
+---@field is_special boolean? the fault suits only some runs, so `faults.names` leaves it out
+---@field variant_of string? the more general fault of which this fault is a special case
+---@field maelstrom "nemesis"|"by chance"|nil whether and how the fault can happen under Maelstrom
+---@field engines string[]? the engines that support the fault (sim.engines); default: all but live
+---@field needs_servers boolean? the fault works only on the nodes of a server file
+---@field stopped string? the word for nodes that the fault keeps from replying; default: "stopped"
+---@field erases_memory boolean? the nodes that the fault stops lose their memory
+---@field loses_messages boolean? the fault loses messages on links that are not cut
 ---@field copies_messages boolean? a message may arrive more than once
----@field needs_traffic boolean? it has no effect unless servers send each other messages
+---@field needs_traffic boolean? the fault has no effect unless nodes send messages to each other or
+---   to services
 ---@field repeats_setup boolean? a node that starts again gets the workload's setup again
----@field why_not? fun(layout: sim.Layout): string? why a run cannot have it
----@field why_not_on? fun(chosen: string[], nodes: string[]): string? why --faults cannot name these
----@field rank integer? its place among the faults that explore and --ambush draw; default: last
+---@field why_not? fun(layout: sim.Layout): string? says why a run cannot have the fault
+---@field why_not_on? fun(chosen: string[], nodes: string[]): string? says why --faults cannot name
+---   the chosen nodes
+---@field rank integer? the position in the list of faults for explore and --ambush; default: last
 ---@field ambush sim.AmbushTraits? without it, --ambush does not take the fault
 ---@field adversary sim.Role? without it, --adversary does not take the fault
 ---@field explore sim.ExploreTraits?

@@ -1,15 +1,16 @@
---- The sources of faults: the options that make a nemesis cause some. Whatever must know of all of
---- them asks here.
+--- The sources of faults are the options that make the nemesis inject them: --nemesis, --faults,
+--- --ambush and --adversary. Code that must cover all those options uses this module.
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 
 ---@class sim.FaultSource
----@field option string its name, and its field in a description. The value is a list
----@field name_of fun(item: any): string the fault of an item in that list
----@field is_in_time? fun(item: any, opts: sim.Description): boolean whether it can begin before the
---- load ends; default: always
----@field describe fun(opts: sim.Description): string for the heading of a run
+---@field option string the option's name, which is also its field in a description. Its value is a
+---   list
+---@field name_of fun(item: any): string returns the name of the fault for an item of that list
+---@field is_in_time? fun(item: any, opts: sim.Description): boolean whether the item's fault can
+---   begin before the load ends; by default it always can
+---@field describe fun(opts: sim.Description): string describes the option for the heading of a run
 
 local sources = {}
 
@@ -56,7 +57,7 @@ sources.options = lists.map(sources.all, function(source) return source.option e
 
 --- The faults that a run asks for. A name may be there more than once.
 ---@param opts sim.Description
----@param how? {in_time: boolean} only those that can begin before the load ends
+---@param how? {in_time: boolean} with `in_time`, only faults that can begin before the load ends
 ---@return string[]
 function sources.names(opts, how)
   local names = {}
@@ -70,15 +71,15 @@ function sources.names(opts, how)
   return names
 end
 
---- Whether the user has given one of the options.
+--- Whether the user has given any option that injects faults.
 ---@param opts sim.Description
 ---@return boolean
 function sources.is_given(opts)
   return lists.filter(sources.options, function(option) return opts.given[option] end)[1] ~= nil
 end
 
---- Returns changes to the options that also take all faults away.
----@param changes sim.Changes? they may name faults anew
+--- Returns changes to a run's options that remove all its faults, and then apply `changes`.
+---@param changes sim.Changes? further changes, which may add new faults
 ---@return sim.Changes
 function sources.none(changes)
   local all = { ["fault-windows"] = false } ---@type sim.Changes
@@ -91,7 +92,7 @@ function sources.none(changes)
   return all
 end
 
---- A few words for each source that a run has.
+--- Returns a short description of each fault option that a run has.
 ---@param opts sim.Description
 ---@return string[]
 function sources.describe(opts)

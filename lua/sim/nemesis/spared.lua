@@ -1,5 +1,5 @@
---- Keeps faults away from the roles that a server file spares. The world itself protects the links
---- between their nodes. Their links to other nodes can still fail.
+--- Keeps faults away from the roles that a server file marks as `spared`. The world itself protects
+--- the links between spared nodes. Their links to other nodes can still fail.
 
 local lists = require "sim.base.lists"
 
@@ -7,10 +7,10 @@ local spared = {}
 
 local OF_NODES = { nodes = true, clocks = true, threads = true, disks = true }
 
---- The spared role that keeps a fault from a node, if any.
+--- Returns the spared role that protects a node from a fault, or nil if the node is not protected.
 ---@param opts sim.Description
 ---@param fault sim.Fault
----@param id string or the name of a role
+---@param id string a node's id, or the name of a role
 ---@return sim.RoleNodes?
 function spared.role_of(opts, fault, id)
   for _, role in ipairs(opts.roles or {}) do
@@ -21,7 +21,7 @@ function spared.role_of(opts, fault, id)
   end
 end
 
---- Those of some nodes that a fault may strike.
+--- Filters a list of nodes to those that a fault may affect.
 ---@param opts sim.Description
 ---@param fault sim.Fault
 ---@param ids string[]
@@ -34,7 +34,7 @@ function spared.without(opts, fault, ids)
   return #exposed == #ids and ids or exposed
 end
 
---- The `begin` of a fault, which sees no spared nodes.
+--- Wraps a fault's `begin`, so that the cluster and the nodes that it gets contain no spared nodes.
 ---@param opts sim.Description
 ---@param fault sim.Fault
 ---@return sim.Begin

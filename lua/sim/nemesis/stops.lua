@@ -1,5 +1,5 @@
---- Stops nodes for a fault that has its own `begin`: a pause, a fault of a disk, or a user's copy
---- of one of ours.
+--- Helpers that stop nodes for faults that do not use sim.nemesis.triggers: pause, the disk faults,
+--- and users' copies of our faults.
 
 local lifecycle = require "sim.nemesis.lifecycle"
 local overlap = require "sim.nemesis.overlap"
@@ -11,7 +11,7 @@ local stops = {}
 ---@param name string windows with the same name may overlap
 ---@param verb string for its description, such as "killed"
 ---@param stop fun(cluster: table, id: string)
----@param go_on fun(cluster: table, id: string) ends that
+---@param go_on fun(cluster: table, id: string) resumes or restarts a node that `stop` has stopped
 ---@return sim.Begin
 function stops.for_a_while(name, verb, stop, go_on)
   return function(cluster, random, nodes)
@@ -19,7 +19,7 @@ function stops.for_a_while(name, verb, stop, go_on)
     local stopped, releases, count = {}, {}, 0
     for _, id in ipairs(group) do
       local key = name .. " " .. id
-      local is_running = cluster.world:is_running(id) -- another fault may have killed it
+      local is_running = cluster.world:is_running(id) -- another fault may have killed the node
       if is_running then
         stop(cluster, id)
         count = count + 1

@@ -1,5 +1,5 @@
---- The faults of a run as a workload gets them: what struck which nodes, and when. The page
---- lua/docs/extending.md describes the fields.
+--- Lists the faults of a run in the form that a workload gets: which fault affected which nodes,
+--- and when. The page lua/docs/extending.md describes the fields.
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
@@ -12,7 +12,7 @@ local partition = require "sim.nemesis.partition"
 ---@field from_us integer since the load began
 ---@field to_us number infinite if the nodes never return, or while the fault is still on
 ---@field is_down boolean the nodes cannot reply meanwhile
----@field erases_memory boolean? of the nodes that are down
+---@field erases_memory boolean? whether the nodes that are down lose their memory
 ---@field cut sim.Grudge?
 
 ---@class sim.Strikes
@@ -22,7 +22,8 @@ Strikes.__index = Strikes
 
 --- The nodes that cannot reply at a time.
 ---@param time_us integer
----@return table<string, integer> since by id, when the earliest fault that holds it began
+---@return table<string, integer> since for each such node, when the earliest fault that holds it
+---   down began
 function Strikes:down_at(time_us)
   local since = {}
   for _, strike in ipairs(self) do
@@ -57,7 +58,8 @@ local function nodes_of(window, ids)
   return lists.filter(ids, function(id) return is_cut[id] end)
 end
 
---- Lists the faults so far. A window in which nodes come and go has a strike for each absence.
+--- Lists the faults so far. If nodes leave and return during a window, each absence gets its own
+--- entry.
 ---@param windows sim.Window[]
 ---@param ids string[]
 ---@return sim.Strikes

@@ -2,12 +2,13 @@
 
 local lists = require "sim.base.lists"
 
---- Gets the latest messages, see world:tapped. Returns whether it wants more.
+--- Receives the latest messages (see world:tapped). It returns true to keep listening.
 ---@alias sim.TapListener fun(messages: table[]): boolean
 
 local tap = {}
 
--- The acknowledgements of a server's kernel say nothing.
+-- Whether a message comes from the program. TCP acknowledgements and probes come from a server's
+-- kernel, and say nothing about the program.
 ---@param message table
 ---@return boolean
 local function is_programs(message)

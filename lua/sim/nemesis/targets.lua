@@ -1,4 +1,4 @@
---- Draws the nodes that a fault strikes.
+--- Chooses the nodes that a fault affects.
 -- @module sim.nemesis.targets
 
 local lists = require "sim.base.lists"
@@ -15,7 +15,7 @@ local GROUPS = {
   { "some nodes", function(n, random) return random:upto(n) end },
 }
 
---- Draws a group of a random size.
+--- Chooses a random group of nodes, of a random size.
 ---@param ids string[] node ids
 ---@param random table a stream, see hearsay.random
 ---@return string[] # at least one of the ids
@@ -52,7 +52,7 @@ function targets.others(ids, group)
   return lists.filter(ids, function(id) return not is_in[id] end)
 end
 
---- Draws an item of a list.
+--- Picks a random item of a list.
 ---@generic T
 ---@param random table
 ---@param list T[]
@@ -75,7 +75,7 @@ function targets.either_end(random, _, message)
   return { targets.pick(random, { message.src, message.peer }) }
 end
 
---- Aims at the link of a message, or less often at that of its answer.
+--- Aims at the link that a message takes, or less often at the link that its reply will take.
 ---@type sim.Aim
 function targets.link(random, _, message)
   if random:unit() < 0.3 then

@@ -1,12 +1,12 @@
---- The faults that the library says a script survives, although most programs do not. Then explore
---- draws them unasked. It says so with statements of the kind "has".
+--- Finds the unusual faults that a script survives, so that explore can use them without --also.
+--- The library declares those faults through statements of the kind "has".
 
 local tolerances = {}
 
 local FILE = "a replaceable file at "
 local FAULTS = { ["replaceable files"] = "new-disk", ["recovery from low memory"] = "low-memory" }
 
---- The file that each node may lose, once it has said so.
+--- Returns the file that each node may lose, for the nodes that have declared one so far.
 ---@param world table
 ---@return table<string, string> names by node
 function tolerances.replaceable_files(world)
@@ -19,7 +19,7 @@ function tolerances.replaceable_files(world)
   return files
 end
 
---- The names of those faults.
+--- Returns the names of the faults that the script has declared that it survives.
 ---@param world table
 ---@return string[]
 function tolerances.faults(world)

@@ -1,5 +1,6 @@
---- When a fault stops nodes. Each function takes a stop (sim.nemesis.lifecycle), and returns the
---- `begin` of a fault. All nodes that it still holds restart when its window ends.
+--- Triggers decide when a fault stops its nodes. Each takes a stop (sim.nemesis.lifecycle), and
+--- returns the `begin` function of a fault. When the window ends, the nodes that the fault still
+--- holds down restart.
 
 local disks = require "sim.nemesis.disks"
 local files = require "sim.nemesis.files"
@@ -10,7 +11,7 @@ local lists = require "sim.base.lists"
 local targets = require "sim.nemesis.targets"
 
 local triggers = {
-  --- For a fault's `calls`. "write2" is the second write in the window.
+  --- The values for a fault's `calls`. "write2" is the second write in the window.
   CALLS = { "write", "write2", "write3", "sync", "sync2", "sync3", "rename" },
   ROLLING_GAP = 2, -- seconds from the restart of one node until the next is stopped
 }
@@ -19,15 +20,15 @@ local WATCHED = { write = { "overwrite", "append", "truncate" }, sync = { "sync"
   rename = { "rename" } }
 local ORDINALS = { "next", "second", "third" }
 
-local AWAY = 0.1 -- of the nodes are away at a time under churn, on average
-local CHURN_RATE = 0.02 -- of the nodes leave each second, by default
+local AWAY = 0.1 -- the average share of the nodes that is down under churn
+local CHURN_RATE = 0.02 -- the default share of the nodes that leaves each second
 
 ---@alias sim.Choose fun(ids: string[], random: table, chosen: string[]?): string[], string
 
 --- Stops the nodes when the window begins.
 ---@param stop sim.Stop
----@param how? {choose: sim.Choose?, counts: "effects"|"lost_writes"|nil} how it draws and names
---- its nodes, and what its effects are
+---@param how? {choose: sim.Choose?, counts: "effects"|"lost_writes"|nil} `choose` picks and
+---   describes the nodes, and `counts` is the field of sim.Stopped to report as the effects
 ---@return sim.Begin
 function triggers.at_once(stop, how)
   how = how or {}
@@ -71,7 +72,8 @@ function triggers.at_disk_call(stop)
       end
       local stopped = lifecycle.stop(cluster, id, stop)
       table.insert(all, stopped)
-      local name = #paths == 1 and files.describe(paths) -- of several, any may have been the last
+      -- If several files were affected, we do not know which the last call used.
+      local name = #paths == 1 and files.describe(paths)
       local damage = stopped.effects > 0 and stop.damage
       table.insert(restarts, (window:take_away(id, ("%s %s a %s%s%s%s"):format(stop.verb,
         call == "sync" and "during" or "after", call, name and " of " .. name or "",
@@ -90,7 +92,7 @@ function triggers.at_disk_call(stop)
   end
 end
 
---- The nodes that come and go in one window.
+--- Tracks the nodes that leave and return during one window of churn or of a rolling restart.
 ---@class sim.Rotation
 ---@field absences sim.Absence[]
 ---@field forced string[] the nodes that had to be killed after SIGTERM
@@ -133,7 +135,7 @@ function Rotation:come_back(id)
   end
 end
 
--- The results of a `begin`.
+-- Returns the results of the fault's `begin`. Ending the fault brings all nodes back.
 ---@param text string
 ---@param ids string[]
 ---@return string, function, nil, nil, table
@@ -188,7 +190,7 @@ function triggers.at_random(stop)
 end
 
 --- Restarts the nodes one after the other, by default all of them.
----@param stop sim.Stop a graceful one
+---@param stop sim.Stop must be a graceful stop
 ---@return sim.Begin
 function triggers.in_turn(stop)
   return function(cluster, _, nodes)
@@ -218,7 +220,8 @@ function triggers.in_turn(stop)
   end
 end
 
---- The nodes that a window has stopped, or else watched, for `shrink.nodes_of`.
+--- Returns the nodes that a window stopped, for `shrink.nodes_of`. If it stopped none, returns the
+--- nodes whose disks it watched.
 ---@param window sim.Window
 ---@return string[]?
 function triggers.nodes_of(window)

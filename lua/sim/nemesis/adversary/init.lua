@@ -1,8 +1,9 @@
---- Implements --adversary: it sees every message that a node sends, and decides its fate.
+--- Implements --adversary. The adversary sees every message that a node sends, and decides what
+--- happens to it.
 ---
 --- It knows no protocol, only the shapes of messages (core/sim/network/shape.h). Its moves are in
 --- sim.nemesis.adversary.messages and sim.nemesis.adversary.nodes. Each decision is an ordinary
---- fault with a time and nodes, so --faults can repeat it and the shrinker can take it away.
+--- fault with a time and nodes, so --faults can repeat it and the shrinker can remove it.
 
 local faults = require "sim.nemesis.faults"
 local injectors = require "sim.nemesis.adversary.injector"
@@ -12,7 +13,7 @@ local tap = require "sim.nemesis.tap"
 local traffic = require "sim.nemesis.adversary.traffic"
 
 local adversary = {
-  --- The faults that it can use.
+  --- The names of the built-in faults that an adversary can use.
   names = faults.ranked(function(fault) return fault.adversary end),
 }
 
@@ -27,7 +28,7 @@ function adversary.load(path)
   return fault, why
 end
 
---- Watches and strikes for as long as the load lasts.
+--- Starts the adversary, which watches messages and injects faults until the load ends.
 ---@param cluster table see sim.run.cluster
 ---@param opts sim.Description
 ---@param switch sim.Switch

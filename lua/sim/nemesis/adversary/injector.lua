@@ -11,12 +11,12 @@ local targets = require "sim.nemesis.targets"
 ---@field random hearsay.random.random
 ---@field latency number seconds that a message takes, roughly
 ---@field gap number seconds from one operation to the next, on average
----@field scale number of the program's own times, see --fault-scale
+---@field scale number the factor by which the program's timers are slow, see --fault-scale
 ---@field private roles table<sim.Role, string[]>
 ---@field private switch sim.Switch
 ---@field private from_us integer
 ---@field private to_us number
----@field private left integer faults
+---@field private left integer how many more faults may be injected
 local Injector = {}
 Injector.__index = Injector
 
@@ -24,7 +24,9 @@ local injectors = {}
 
 local MOMENT = 1e-6 -- seconds; a fault begins after the event that sent the message
 local LEAST_LATENCY = 0.001 -- seconds
-local MAX_FAULTS, SHORT_LOAD = 2000, 20 -- in a load of up to so many seconds; a longer one has more
+-- A load of up to SHORT_LOAD seconds gets at most MAX_FAULTS faults. A longer load gets
+-- proportionally more.
+local MAX_FAULTS, SHORT_LOAD = 2000, 20
 
 ---@param cluster table see sim.run.cluster
 ---@param opts sim.Description
@@ -58,7 +60,7 @@ function Injector:happens(chance)
   return self.random:unit() < chance
 end
 
---- Draws one of the faults that play a role; nil if it may use none.
+--- Picks a random fault among the allowed faults that have this role; nil if there is none.
 ---@param role sim.Role
 ---@return string?
 function Injector:fault_for(role)
@@ -71,7 +73,7 @@ function Injector:has(role)
   return self.roles[role] ~= nil
 end
 
---- The part of the load that is over, from 0 to 1.
+--- Returns the fraction of the load's time that has passed, from 0 to 1.
 ---@return number
 function Injector:progress()
   return (self.world:now_us() - self.from_us) / (self.to_us - self.from_us)
@@ -84,15 +86,16 @@ function Injector:time_left()
 end
 
 --- Whether a fault may still begin.
----@param wait number? after so many seconds
+---@param wait number? seconds from now at which the fault would begin
 ---@return boolean
 function Injector:may_inject(wait)
   return self.left > 0 and self.world:now_us() + ((wait or 0) + 2 * MOMENT) * 1e6 < self.to_us
 end
 
---- Causes a fault, if there is one. Returns a function that ends it early.
+--- Injects a fault, unless it has no name or no more faults may begin. Returns a function that ends
+--- the fault early.
 ---@param fault {name: string?, nodes: string[], others: string[]?, kind: string?}
----@param seconds number that it lasts
+---@param seconds number how long the fault lasts
 ---@param wait number? seconds before it begins
 ---@return fun()
 function Injector:inject(fault, seconds, wait)

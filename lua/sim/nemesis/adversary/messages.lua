@@ -9,24 +9,24 @@
 local lists = require "sim.base.lists"
 local targets = require "sim.nemesis.targets"
 
---- A message that is kept until another one passes.
+--- A message that is held back until a certain other message is sent.
 ---@class sim.HeldMessage
----@field skips integer messages that it lets pass first
+---@field skips integer how many of the awaited messages must pass before the one that releases it
 ---@field release fun()
 
 ---@class sim.MessageMoves
 ---@field private injector sim.Injector
----@field private swarm table what this seed has drawn
+---@field private swarm table the random parameters of this seed
 ---@field private chances table<integer, table<sim.Role, number>> by shape
 ---@field private left_out table<sim.Burst, string[]>
----@field private held table<string, sim.HeldMessage[]> by what they wait for
+---@field private held table<string, sim.HeldMessage[]> keyed by the message that they wait for
 local Moves = {}
 Moves.__index = Moves
 
 local messages = {}
 
 local ROLES = { "lost", "late", "copied" }
-local MAX_HOLD = 12 -- operations, at most
+local MAX_HOLD = 12 -- a message is held for at most this many gaps between operations
 
 ---@param src string
 ---@param dest string
@@ -47,19 +47,24 @@ end
 function messages.new(injector)
   local has_quorums = not injector:has("cut") or injector:happens(0.2)
   local swarm = {
-    bare = has_quorums and injector:any({ 0.7, 1, 1, 1 }) or 0, -- of the broadcasts
-    short = has_quorums and injector:any({ 0, 0.1, 0.25 }) or 0, -- those that reach no majority
-    lost = injector:any({ 0, 0.5 }), -- of the messages that a broadcast leaves out
-    reach = injector:any({ 2, 2, 5 }), -- operations by which the others are late, at most
+    -- The chance that a broadcast reaches only a bare majority.
+    bare = has_quorums and injector:any({ 0.7, 1, 1, 1 }) or 0,
+    -- The chance that a broadcast reaches less than a majority.
+    short = has_quorums and injector:any({ 0, 0.1, 0.25 }) or 0,
+    -- The chance that a node which a broadcast leaves out loses the message, and does not get it
+    -- late.
+    lost = injector:any({ 0, 0.5 }),
+    reach = injector:any({ 2, 2, 5 }), -- roughly the longest delay, in gaps between operations
     level = has_quorums and injector:any({ 0, 0, 0.05, 0.15 }) or injector:any({ 0.02, 0.1, 0.3 }),
     is_by_shape = injector:happens(0.5),
-    held_share = injector:any({ 0.2, 0.5, 0.5, 1 }), -- of the late messages
+    -- The chance that a late message waits for another message, and not for a fixed time.
+    held_share = injector:any({ 0.2, 0.5, 0.5, 1 }),
   }
   return setmetatable({ injector = injector, swarm = swarm, chances = {}, held = {},
     left_out = setmetatable({}, { __mode = "k" }) }, Moves)
 end
 
--- The nodes that a broadcast does not reach in time.
+-- Chooses the nodes that a broadcast from `src` will not reach in time.
 ---@private
 ---@param src string
 ---@return string[]
@@ -87,7 +92,7 @@ function Moves:is_left_out(message)
   return lists.contains(self.left_out[burst], message.dest)
 end
 
--- What happens to a message by chance, if anything.
+-- Decides at random whether a message is lost, late or copied. Returns nil if it passes unharmed.
 ---@private
 ---@param message sim.Sent
 ---@return sim.Role?
@@ -111,7 +116,7 @@ function Moves:inject(message, role)
   local injector = self.injector
   local fault = { name = injector:fault_for(role), nodes = { message.src },
     others = { message.dest }, kind = message.kind }
-  local travel_time = 2 * injector.latency -- time enough for it to arrive
+  local travel_time = 2 * injector.latency -- long enough for the message to arrive
   if role == "lost" then
     injector:inject(fault, travel_time)
   elseif injector:happens(self.swarm.held_share) then
@@ -126,8 +131,8 @@ function Moves:inject(message, role)
   end
 end
 
--- Releases the messages that have waited for one that is sent now. They arrive after that one, and
--- before the answer to it.
+-- Releases the held messages that were waiting for the message that is being sent now. They arrive
+-- after that message, and before the reply to it.
 ---@private
 ---@param awaited string
 function Moves:wake(awaited)

@@ -10,17 +10,18 @@ local targets = require "sim.nemesis.targets"
 
 ---@class sim.NodeMoves
 ---@field private injector sim.Injector
----@field private swarm table what this seed has drawn
+---@field private swarm table the random parameters of this seed
 ---@field private chances table<integer, {cut: number, stop: number}> by shape
----@field private stops integer so far
----@field private next_cut_us number the first broadcast from then on moves the cut
----@field private heals fun()[] end the faults of the present cut
+---@field private stops integer how many stops have been injected so far
+---@field private next_cut_us number the first broadcast after this time cuts off its sender
+---@field private heals fun()[] the functions that end the faults of the current cut
 local Moves = {}
 Moves.__index = Moves
 
 local nodes = {}
 
-local STOPS = 7 -- in a run, spread over its load; a restart costs as much as many messages
+-- The most stops in a run, spread over its load. A restart costs as much as many messages.
+local STOPS = 7
 local LATE_RANGE = 6 -- held messages wait from a sixth of a second to a whole one
 local BLINK = 0.002 -- seconds
 
@@ -29,8 +30,8 @@ local BLINK = 0.002 -- seconds
 function nodes.new(injector)
   local swarm = {
     span = injector:any({ 0.6, 1.2 }) * injector.scale, -- mean seconds from one cut to the next
-    early_cut = injector:any({ 0, 0.2 }), -- how often a rare message moves the cut early
-    stop = injector:any({ 0.03, 0.1, 0.3 }), -- how often one sets off a stop
+    early_cut = injector:any({ 0, 0.2 }), -- the chance that a rare message causes an early cut
+    stop = injector:any({ 0.03, 0.1, 0.3 }), -- the chance that a rare message triggers a stop
   }
   local has_slow_disks = injector:has("slow") and injector:happens(2 / 3)
   for _, id in ipairs(has_slow_disks and injector.nodes or {}) do
@@ -42,7 +43,7 @@ function nodes.new(injector)
     next_cut_us = injector.world:now_us() + injector.random:unit() * swarm.span * 1e6 }, Moves)
 end
 
--- The faults that cut some nodes off from the others.
+-- Chooses the faults that cut the nodes of `side` off from the other nodes.
 ---@private
 ---@param side string[]
 ---@return table[]
@@ -76,11 +77,13 @@ function Moves:cut_off(center)
     side[2] = injector:any(targets.others(injector.nodes, side))
   end
   local span = injector.random:unit() * 2 * self.swarm.span
-  local wait = injector:happens(0.8) and 1.5 * injector.latency or 0 -- the message gets through
+  -- The cut usually waits until the triggering message has arrived.
+  local wait = injector:happens(0.8) and 1.5 * injector.latency or 0
   self.heals, self.next_cut_us = {}, injector.world:now_us() + span * 1e6
   for _, fault in ipairs(self:draw_cut(side)) do
     local start = wait
-    if fault.name and faults.get(fault.name).adversary == "held" then -- what is under way is late
+    -- A short first hold delays the messages in flight, and then delivers them.
+    if fault.name and faults.get(fault.name).adversary == "held" then
       local late = injector.scale / LATE_RANGE ^ injector.random:unit()
       table.insert(self.heals, injector:inject(fault, late, wait))
       start = wait + late + injector.latency
@@ -105,7 +108,7 @@ function Moves:stop(message)
     injector:happens(0.7) and 0 or injector.random:unit() * 3 * injector.latency)
 end
 
---- Decides whether a message sets off a fault of its sender.
+--- Decides whether a message triggers a stop or a cut, usually of its sender.
 ---@param message sim.Sent
 function Moves:consider(message)
   local injector, swarm = self.injector, self.swarm

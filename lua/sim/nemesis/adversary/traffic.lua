@@ -1,26 +1,26 @@
---- What an adversary can tell about a message from those before it: whether it is part of a
---- broadcast, what it answers, and how rare it is.
+--- Classifies each message for the adversary, using the messages before it: whether it is part of a
+--- broadcast, which message it answers, and how rare it is.
 
---- Messages of one shape that a node sends to different nodes at nearly the same time. Threads of a
---- native program do not send them at one instant.
+--- Messages of one shape that a node sends to different nodes at nearly the same time. The times
+--- may differ slightly, since the threads of a native program do not send at the same instant.
 ---@class sim.Burst
 ---@field at_us integer
 ---@field receivers table<string, true>
 ---@field size integer
 
 ---@class sim.Sent: sim.Sighting
----@field kind string? its field `kind` or `type`, if --faults can name that
----@field burst sim.Burst? if it goes to a node
+---@field kind string? the message's field `kind` or `type`, if --faults can name that value
+---@field burst sim.Burst? set only if the receiver is a node
 ---@field is_broadcast boolean
----@field asked_by integer? the shape of what its receiver has last sent to its sender
----@field rarity number from 0 to 1: how long its link has not carried its shape
+---@field asked_by integer? the shape of the last message in the opposite direction
+---@field rarity number from 0 to 1; it grows with the time since the link last carried this shape
 
 ---@class sim.ShapeHistory
 ---@field kind string?
----@field bursts table<string, sim.Burst> the latest of each sender
----@field count integer of bursts
----@field wide integer those with several receivers
----@field seen_us table<string, integer> by link
+---@field bursts table<string, sim.Burst> the latest burst of each sender
+---@field count integer the number of bursts
+---@field wide integer the number of bursts with several receivers
+---@field seen_us table<string, integer> when each link last carried the shape
 
 local schedule = require "sim.nemesis.schedule"
 
@@ -34,7 +34,7 @@ Traffic.__index = Traffic
 
 local traffic = {}
 
-local RARE_US = 300000 -- a shape that a link has not carried for so long is as rare as can be
+local RARE_US = 300000 -- a shape that a link has not carried for this long has rarity 1
 local BURST_US = 3000
 
 ---@param nodes string[]
@@ -85,7 +85,7 @@ function Traffic:note(message, now_us)
   end
 end
 
---- Completes messages that were sent just now, and returns them.
+--- Adds the fields of sim.Sent to the messages that were just sent, and returns those messages.
 ---@param messages table[] see world:tapped
 ---@return sim.Sent[]
 function Traffic:study(messages)

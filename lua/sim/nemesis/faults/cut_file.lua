@@ -1,4 +1,4 @@
---- The fault cut-file. It finds programs that take lost data for a torn write.
+--- The fault cut-file truncates a file. It finds programs that mistake lost data for a torn write.
 
 local damage = require "sim.nemesis.damage"
 local record = require "sim.nemesis.record"
@@ -11,5 +11,7 @@ return {
   stopped = "killed", erases_memory = true,
   effect = damage.EFFECT,
   begin = damage.of_file("cut", "the end of %s is lost"),
-  shrink = { simpler = false }, -- without named nodes, it keeps to a minority in a smaller cluster
+  -- There is no nodes_of: with its nodes unnamed, the fault still damages only a minority when the
+  -- shrinker makes the cluster smaller.
+  shrink = { simpler = false },
 }

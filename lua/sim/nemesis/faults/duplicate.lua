@@ -1,4 +1,5 @@
---- The fault duplicate. Services get each request once, as in Maelstrom.
+--- The fault duplicate delivers some messages twice. Services still get each request once, as in
+--- Maelstrom.
 
 local links = require "sim.nemesis.links"
 

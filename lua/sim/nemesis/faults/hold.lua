@@ -1,4 +1,4 @@
---- The fault hold: a link stands still, and loses nothing.
+--- The fault hold: messages on a link are delayed until the fault ends, and none is lost.
 
 local links = require "sim.nemesis.links"
 local targets = require "sim.nemesis.targets"

@@ -1,4 +1,5 @@
---- The fault kill. It clears a node's memory, so explore draws it only for nodes with a disk.
+--- The fault kill. It clears a node's memory, so by default explore uses it only for nodes with a
+--- disk.
 
 local lifecycle = require "sim.nemesis.lifecycle"
 local record = require "sim.nemesis.record"

@@ -1,4 +1,5 @@
---- The fault loss. It also strikes messages of services, so explore does not draw it by default.
+--- The fault loss. It also drops messages to and from services, so explore does not use it by
+--- default.
 
 local links = require "sim.nemesis.links"
 

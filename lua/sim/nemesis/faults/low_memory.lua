@@ -4,7 +4,7 @@ local format = require "sim.base.format"
 local stops = require "sim.nemesis.stops"
 local targets = require "sim.nemesis.targets"
 
-local ONE_IN = { 30, 100, 300, 1000 } -- allocations
+local ONE_IN = { 30, 100, 300, 1000 } -- one in this many allocations fails
 
 ---@type sim.Fault
 return {
@@ -22,10 +22,12 @@ return {
     return ("one allocation in %d fails at %s"):format(one_in, who), function()
       local restarted = {}
       for i, id in ipairs(group) do
-        local failed = math.max(0, world:low_memory(id, 0) - before[i]) -- it may have restarted
+        -- The count starts again from 0 if the node has restarted.
+        local failed = math.max(0, world:low_memory(id, 0) - before[i])
         count = count + failed
         if failed > 0 and world:is_running(id) and world:files(id)[1] then
-          stops.take_away(cluster, id)() -- as an operator does who raises the limit
+          -- kill and restart, as an operator would to raise the limit
+          stops.take_away(cluster, id)()
           table.insert(restarted, id)
         end
       end

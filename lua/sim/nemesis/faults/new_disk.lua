@@ -1,4 +1,5 @@
---- The fault new-disk: a node restarts on an empty disk, and meets messages of its earlier life.
+--- The fault new-disk: a node restarts on an empty disk, and messages from its earlier incarnation
+--- still arrive.
 
 local damage = require "sim.nemesis.damage"
 local disks = require "sim.nemesis.disks"
@@ -19,7 +20,8 @@ local function replace(cluster, id)
   restart()
 end
 
--- Where nodes say when they can lose a file, all must have done so.
+-- Whether a disk may be replaced yet. If the script declares replaceable files (see
+-- sim.nemesis.tolerances), every node must have declared its file.
 ---@param cluster table
 ---@return boolean
 local function is_ready(cluster)
@@ -53,5 +55,7 @@ return {
     end, ids[1] and ids, nil, { effects = function() return count end }
   end,
   explore = { declared_share = 0.25 },
-  shrink = { simpler = false }, -- without named nodes, it keeps to a minority in a smaller cluster
+  -- There is no nodes_of: with its nodes unnamed, the fault still damages only a minority when the
+  -- shrinker makes the cluster smaller.
+  shrink = { simpler = false },
 }

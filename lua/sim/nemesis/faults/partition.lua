@@ -1,4 +1,5 @@
---- The fault partition, the only one of Maelstrom's nemesis. sim.nemesis.partition has its shapes.
+--- The fault partition, which is the only fault that Maelstrom's nemesis has. Its shapes are in
+--- sim.nemesis.partition.
 
 local lists = require "sim.base.lists"
 local partition = require "sim.nemesis.partition"
@@ -57,7 +58,7 @@ return {
     end
   end,
   rank = 1,
-  ambush = { aim = aim, is_exclusive = true }, -- Maelstrom has one at a time
+  ambush = { aim = aim, is_exclusive = true }, -- Maelstrom has one partition at a time
   explore = { drawn = "always", ambush_share = 0.2 },
   shrink = { simpler = false, nodes_of = smaller_side },
 }

@@ -1,5 +1,5 @@
---- The fault power: a kill that also takes what a program has not synced. For a script every kill
---- does that, so explore draws this one only for programs.
+--- The fault power: a kill that also discards the writes that a program has not synced. For a
+--- script every kill does that, so explore uses this fault only for other programs.
 
 local kill = require "sim.nemesis.faults.kill"
 local lifecycle = require "sim.nemesis.lifecycle"

@@ -1,4 +1,4 @@
---- The fault replay: the next message on a link comes twice.
+--- The fault replay: the next message on a link is delivered twice.
 
 local links = require "sim.nemesis.links"
 

@@ -1,4 +1,4 @@
---- The fault reset. core/supervisor/net/resets.h says which connections it strikes, and when.
+--- The fault reset. core/supervisor/net/resets.h says which TCP connections are reset, and when.
 
 local json = require "hearsay.json"
 local overlap = require "sim.nemesis.overlap"

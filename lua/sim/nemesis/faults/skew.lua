@@ -1,11 +1,12 @@
---- The fault skew. A process in real time has the clock of this machine, and cannot have it.
+--- The fault skew shifts wall clocks. It needs virtual time, since a process that runs in real time
+--- reads the machine's own clock.
 
 local clocks = require "sim.nemesis.clocks"
 local lists = require "sim.base.lists"
 local record = require "sim.nemesis.record"
 local targets = require "sim.nemesis.targets"
 
-local SKEW = 120 -- seconds at most
+local SKEW = 120 -- the largest offset, in seconds
 
 ---@type sim.Fault
 return {

@@ -1,4 +1,5 @@
---- The fault slow-disk. It widens the time in which a kill takes what a node has not synced.
+--- The fault slow-disk makes syncs slow. That widens the window in which a kill loses unsynced
+--- data.
 
 local activity = require "sim.nemesis.activity"
 local overlap = require "sim.nemesis.overlap"

@@ -1,4 +1,4 @@
---- The fault spike: messages are late.
+--- The fault spike: latencies rise tenfold for a while.
 
 local links = require "sim.nemesis.links"
 

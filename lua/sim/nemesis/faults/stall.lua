@@ -4,7 +4,7 @@ local activity = require "sim.nemesis.activity"
 local overlap = require "sim.nemesis.overlap"
 local targets = require "sim.nemesis.targets"
 
-local STALLS = { 4, 16, 64 } -- one in so many writes stalls its thread
+local STALLS = { 4, 16, 64 } -- one in this many writes stalls its thread
 
 ---@type sim.Fault
 return {

@@ -1,4 +1,5 @@
---- The fault stuck-disk. Unlike in a pause, the node's other work goes on, such as its heartbeats.
+--- The fault stuck-disk makes syncs hang. Unlike in a pause, the node's other work continues, such
+--- as its heartbeats.
 
 local disks = require "sim.nemesis.disks"
 local record = require "sim.nemesis.record"

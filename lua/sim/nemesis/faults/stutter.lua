@@ -1,5 +1,5 @@
---- The fault stutter. After one jump of `skew`, a node hardly ever reads the same millisecond
---- again. Here it does so all the time, which shows ids that rely on the clock.
+--- The fault stutter makes a node read the same wall-clock times again and again, which exposes ids
+--- that rely on the clock. The single jump of `skew` hardly ever repeats a millisecond.
 
 local clocks = require "sim.nemesis.clocks"
 local lists = require "sim.base.lists"
