@@ -1,21 +1,26 @@
---- Measures how many requests a service takes on at once. The survey pauses a role that others
---- call, and sends a burst. If more requests wait than a caller has connections, the rest are in
---- the queue of its pool. If the service refuses all the last ones, that queue is full.
+--- Measures how many requests a service accepts at once. Calibration pauses a role that other roles
+--- call, and sends a burst of requests. If more requests are waiting than a caller has connections,
+--- the rest are queued in the caller's pool. If the service refuses all the last requests, that
+--- queue is full.
 
 local lists = require "sim.base.lists"
 
---- Both count for one node with clients. Each is nil if the burst met no such limit.
+--- Both limits are per node with clients. A limit is nil if the burst did not reach it.
 ---@class sim.Capacity
----@field pool number? the connections that the callers have open at most
----@field queue number? the requests that may wait, before others are refused
+---@field pool number? the most connections that a caller opens
+---@field queue number? how many requests can wait before further requests are refused
 
 local capacity = {}
 
-local BURST, RATE = 80, 400 -- requests to each node with clients, and how many come in a second
-local REFUSALS = 8 -- in a row; a service that sheds a share of its load has fewer
-local LOOK_AT, PAUSE = 0.4, 0.5 -- seconds; TCP repeats a handshake only later
+local BURST, RATE = 80, 400 -- requests to each node with clients, and their rate per second
+-- This many refusals in a row mean a full queue. A service that sheds only a share of its load has
+-- fewer.
+local REFUSALS = 8
+-- Seconds at which the requests are counted, and at which the pause ends. Both come before TCP
+-- retries a handshake.
+local LOOK_AT, PAUSE = 0.4, 0.5
 
---- The options of the run that measures it.
+--- Returns the options of the run that measures the capacity of a role's callers.
 ---@param opts sim.Description
 ---@param role sim.RoleTraits
 ---@return sim.Changes
@@ -27,7 +32,7 @@ function capacity.options(opts, role)
     recovery = false, ["quiet-time"] = 0 }
 end
 
--- The connections that some nodes have opened and not closed.
+-- Counts the connections that some nodes have opened, and not closed, by `until_us`.
 ---@param segments sim.SentSegment[]
 ---@param ids string[]
 ---@param until_us number
@@ -46,10 +51,10 @@ local function count_connections(segments, ids, until_us)
   return count
 end
 
---- The limits that a run has met.
----@param run sim.Run with capacity.options
----@param segments sim.SentSegment[] those to the paused role
----@param callers sim.RoleTraits[] of that role
+--- Returns the pool and queue limits that the burst reached.
+---@param run sim.Run a run with the options of capacity.options
+---@param segments sim.SentSegment[] the TCP segments that were sent to the paused role
+---@param callers sim.RoleTraits[] the roles that call the paused role
 ---@return sim.Capacity
 function capacity.of(run, segments, callers)
   local waiting, refused, found = 0, 0, {}

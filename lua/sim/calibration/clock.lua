@@ -1,5 +1,5 @@
---- Measures a program's own clock, so that a search can fit its runs to it: how long the program
---- takes to its first success, and to recover from losing its busiest node.
+--- Measures how fast a program is, so that a search can scale its runs to match. It measures the
+--- time until the first request succeeds, and the time to recover from losing the busiest node.
 
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
@@ -8,29 +8,30 @@ local roles = require "sim.server.roles"
 
 ---@class sim.Clock
 ---@field first number? seconds until the first success, if there was one
----@field busiest string? the node that sends most
----@field failover number? seconds from its loss until a change succeeds, if one did
----@field warm_up number seconds before a load begins
----@field scale number by which loads and faults are longer than for a quick program
+---@field busiest string? the node that sends the most messages
+---@field failover number? seconds from cutting off that node until a write succeeds, if one did
+---@field warm_up number seconds that the nodes run before a load begins
+---@field scale number the factor by which loads and faults are lengthened; 1 for a fast program
 
---- Runs the program without faults, but with these options. It closes the world.
+--- Runs the program without the user's faults, and with the given changes to its options. The world
+--- of the returned run is closed.
 ---@alias sim.FaultFreeRunner fun(changes: sim.Changes): sim.Run
 
 local clock = {}
 
-local QUICK = 0.75 -- seconds of an election for which the usual loads and faults are made
-local OPERATIONS = 100 -- of a run that waits for a success
-local WAITS, WAITS_IN_REAL_TIME = { 4, 16, 64 }, { 6 } -- seconds
-local CLIENTS = { count = 8, per_node = true } -- most of them wait for a time-out
-local LOST_AT = { 1, 0.37, 0.71 } -- seconds, for each sample
+local QUICK = 0.75 -- the usual loads and faults assume an election of this many seconds
+local OPERATIONS = 100 -- operations in each run that waits for a success
+local WAITS, WAITS_IN_REAL_TIME = { 4, 16, 64 }, { 6 } -- seconds of the successive runs
+local CLIENTS = { count = 8, per_node = true } -- many, since most of them wait for a time-out
+local LOST_AT = { 1, 0.37, 0.71 } -- when the node is cut off in each sample, in seconds
 
---- The clock of a program of which nothing is known.
+--- Returns the clock to assume for a program that has not been measured.
 ---@return sim.Clock
 function clock.usual()
   return { warm_up = 0, scale = 1 }
 end
 
--- The seconds until the first operation succeeded that passes a test.
+-- Returns when the first successful operation that passes `test` completed, in seconds.
 ---@param run sim.Run
 ---@param test fun(op: sim.Operation): boolean
 ---@return number?
@@ -44,7 +45,8 @@ local function first_success(run, test)
   return first_us and first_us / 1e6
 end
 
--- Whether an operation needs the cluster. A read may be answered by one node alone.
+-- Returns a test for operations that need the whole cluster. Those are the writes, since one node
+-- may answer a read alone. If the run has only reads, every operation passes.
 ---@param run sim.Run
 ---@return fun(op: sim.Operation): boolean
 local function is_change_in(run)
@@ -54,7 +56,7 @@ local function is_change_in(run)
   return lists.filter(run.history, is_change)[1] and is_change or function() return true end
 end
 
--- Runs for ever longer times, until `measure` returns something.
+-- Runs the program for each time in `waits`, until `measure` returns a value for a run.
 ---@param run_fault_free sim.FaultFreeRunner
 ---@param waits number[]
 ---@param changes_for fun(seconds: number): sim.Changes
@@ -80,8 +82,8 @@ local function update_scale(self)
   self.warm_up = (self.first or 0) > QUICK and math.ceil(1.25 * self.first) or 0
 end
 
---- Finds the time to the first success.
----@param run sim.Run a short calm one, which may show it
+--- Measures the time until the first request succeeds, and returns the program's clock.
+---@param run sim.Run a short fault-free run that may already contain a success
 ---@param run_fault_free sim.FaultFreeRunner
 ---@return sim.Clock
 function clock.start(run, run_fault_free)
@@ -99,7 +101,7 @@ function clock.start(run, run_fault_free)
   return self
 end
 
--- The seconds from the loss of a node until a change succeeds at another.
+-- Cuts a node off, and returns the seconds until a write succeeds at another node.
 ---@param self sim.Clock
 ---@param run sim.Run
 ---@param node string
@@ -122,10 +124,11 @@ local function failover(self, run, node, lost_at, run_fault_free)
   return back and back - lost_at
 end
 
---- Cuts the busiest node off, and adds the median time until the others succeed again.
+--- Measures the failover: the median time after cutting off the busiest node until a write succeeds
+--- at another node.
 ---@param self sim.Clock
----@param run sim.Run a calm one after the warm-up
----@param sent table<string, integer> its messages from each node to the others
+---@param run sim.Run a fault-free run that includes the warm-up
+---@param sent table<string, integer> how many messages each node sent to other nodes in that run
 ---@param run_fault_free sim.FaultFreeRunner
 function clock.add_failover(self, run, sent, run_fault_free)
   local nodes, busiest = run.opts.nodes, nil
@@ -135,12 +138,13 @@ function clock.add_failover(self, run, sent, run_fault_free)
     end
   end
   local role = busiest and roles.find(run.opts.roles, busiest)
-  local peers = role and role.nodes or nodes -- that could take its place
+  local peers = role and role.nodes or nodes -- the nodes that could replace the busiest
   if not self.first or not busiest or #peers < 3 or not run.opts.engine.is_virtual then
     return
   end
   local samples = { failover(self, run, busiest, LOST_AT[1], run_fault_free) }
-  for i = 2, (samples[1] or 0) > QUICK and #LOST_AT or 0 do -- a split vote may have made it long
+  -- A slow first sample may be due to a split vote, so take more samples.
+  for i = 2, (samples[1] or 0) > QUICK and #LOST_AT or 0 do
     samples[#samples + 1] = failover(self, run, busiest, LOST_AT[i], run_fault_free)
   end
   table.sort(samples)
@@ -148,14 +152,14 @@ function clock.add_failover(self, run, sent, run_fault_free)
   update_scale(self)
 end
 
---- The value of --warm-up, if a program needs that.
+--- Returns the value for --warm-up, or nil if the program needs no warm-up.
 ---@param self sim.Clock
 ---@return number?
 function clock.warm_up(self)
   return self.warm_up > 0 and self.warm_up or nil
 end
 
---- Lengthens the load and the faults of a seed that was drawn for a quick program.
+--- Lengthens the load and the faults of a run, whose options were chosen for a fast program.
 ---@param self sim.Clock
 ---@param changes sim.Changes
 function clock.fit(self, changes)
@@ -168,7 +172,7 @@ function clock.fit(self, changes)
   end
 end
 
---- Says how a search is fitted to a clock; nil if the usual runs fit.
+--- Tells the user how the search adapts to a slow program. Returns nil if the usual runs fit.
 ---@param self sim.Clock
 ---@return string?
 function clock.describe(self)

@@ -1,4 +1,4 @@
---- Finds out whether the nodes keep state on disk. Only then does explore kill them.
+--- Finds out whether the nodes keep state on disk. By default, explore kills nodes only if they do.
 
 local files = require "sim.nemesis.files"
 local json = require "hearsay.json"
@@ -8,7 +8,8 @@ local written_files = require "sim.program.written_files"
 
 local disk = {}
 
--- One node of each group, since a kill may strike any group. Each server may have its own programs.
+-- Returns the nodes to inspect: one node of each group, since a kill may hit any group. Of servers
+-- it returns all nodes, since each may run different programs.
 ---@param run sim.Run
 ---@return string[]
 local function samples_of(run)
@@ -18,12 +19,13 @@ local function samples_of(run)
   return lists.map(run.layout.groups or { run.opts }, function(group) return group.nodes[1] end)
 end
 
--- The rule for a disk. A script has one if it has a file. A program has one if it reads back what
--- it wrote before a restart, syncs a file during the load, or writes a file that it has looked for;
--- loggers look for theirs too. A server need only write data. A runtime's caches never count.
+-- Decides whether a node keeps state on disk. A script does if it has a file. Another program does
+-- if it reads back what it wrote before a restart, syncs a file during the load, or writes a file
+-- that it first looked for. The last rule excludes *.log, since loggers look for their files too. A
+-- server only has to write data. A runtime's caches never count.
 ---@param run sim.Run
 ---@param id string
----@return string? file that holds the node's state
+---@return string? file a file that holds the node's state
 local function state_file(run, id)
   local world, engine = run.world, run.opts.engine
   if not engine.server and run.layout:engine_of(id).is_script then
@@ -38,7 +40,7 @@ local function state_file(run, id)
     end)
 end
 
---- Whether a native program has created or changed a file that is no log or cache.
+--- Whether a native program has created or changed a file that is neither a log nor a cache.
 ---@param world table
 ---@param id string
 ---@return boolean
@@ -48,7 +50,7 @@ function disk.writes_data(world, id)
   end) ~= nil
 end
 
--- What the program says itself, if it does.
+-- Returns the program's own statement on whether it has a disk; nil if it made none.
 ---@param run sim.Run
 ---@return boolean?
 local function stated(run)
@@ -59,17 +61,17 @@ local function stated(run)
   end
 end
 
---- Whether a run shows that all groups of nodes have a disk. Of servers, one that writes files is
---- enough: the others may keep their state there.
----@param run sim.Run its world is open
+--- Whether a run shows that every group of nodes has a disk. For servers, one node that writes
+--- files is enough, since the other nodes may keep their state in that node.
+---@param run sim.Run a run whose world is still open
 ---@return boolean
----@return string? file that shows it
+---@return string? file a file that holds state
 function disk.is_shown(run)
   local says = stated(run)
   if says ~= nil then
     return says
   elseif lists.find(run.opts.roles or {}, function(role) return role.spared end) then
-    return true -- what it keeps is as safe as on a disk
+    return true -- state in a spared role is as safe as state on a disk
   end
   local ids = samples_of(run)
   local found = lists.map(ids, function(id) return state_file(run, id) end)
@@ -79,8 +81,8 @@ function disk.is_shown(run)
   return false
 end
 
---- The kinds of files that some nodes have synced since the load began, the busiest first. Under
---- the supervisor that leaves out folders.
+--- Returns the kinds of files that some nodes have synced since the load began, the most often
+--- synced first. For programs under the supervisor, folders are left out.
 ---@param run sim.Run in virtual time; its world is open
 ---@param ids string[]
 ---@return string[] patterns see sim.nemesis.files
@@ -105,8 +107,8 @@ function disk.synced_files(run, ids)
   return kinds
 end
 
---- Returns the options for a run that restarts the programs, if only that can show their disks. A
---- program may read its files only as it starts, or only if they are there.
+--- Returns the options for a run that restarts the programs, if only a restart can show whether
+--- they use a disk. A program may read its files only when it starts, or only if they exist.
 ---@param run sim.Run a run without faults; its world is open
 ---@return sim.Changes?
 function disk.probe(run)

@@ -1,4 +1,5 @@
---- Learns the traits of a program from short runs, before the search begins.
+--- Calibration learns the traits of a program (sim.calibration.traits) from short runs, before the
+--- search begins.
 
 local bytecode = require "sim.run.servers.bytecode"
 local capacity = require "sim.calibration.capacity"
@@ -37,7 +38,7 @@ local PLAIN = sources.none({ load = false, operations = false, converge = false,
   availability = false, strict = false, latency = false, seed = 1, rate = 40, ["time-limit"] = 2,
   recovery = 10, idle = false, ["outlast-timers"] = false })
 local TICK = 0.05 -- simulated seconds between two calls of `tick`
-local MIN_FAILOVER = 0.2 -- seconds; a program that needs less has no leader
+local MIN_FAILOVER = 0.2 -- seconds; a program that fails over faster is assumed to have no leader
 
 ---@param changes sim.Changes
 ---@return sim.Changes
@@ -58,8 +59,8 @@ local function keep_ticking(world, tick)
   world:after(TICK, function() keep_ticking(world, tick) end)
 end
 
--- Returns a run without faults, with some more options and arguments, and its traffic. The caller
--- closes its world.
+-- Makes a short run without the user's faults, with extra options and script arguments. Returns the
+-- run and its traffic. The caller must close the run's world.
 local function run_plain(opts, changes, args, tick)
   local all, seen = plain_with(changes), nil
   all.args = lists.append(lists.append({}, opts.args), args)
@@ -72,8 +73,8 @@ local function run_plain(opts, changes, args, tick)
   return run, assert(seen)
 end
 
--- Finds the calls of node.sometimes with a literal name, so that the summary also lists those that
--- never run.
+-- Finds the calls of node.sometimes with a literal name in the source files, so that the summary
+-- also lists calls that never run.
 local function declared_in(paths)
   local names = json.array()
   for _, path in ipairs(paths) do
@@ -116,7 +117,8 @@ local function has_failed(run)
   return decide(run.findings, policy.of(run, "strict", "search")).valid == false
 end
 
--- Whether a failed run passes if its values get the time that the user's --recovery allows.
+-- Whether a failed run passes when it waits before its final reads for as long as the user's
+-- --recovery allows.
 ---@param opts sim.Description
 ---@param changes sim.Changes
 ---@param tick fun()
@@ -132,7 +134,9 @@ local function is_late_as_allowed(opts, changes, tick)
   return not has_failed(run)
 end
 
--- Reading a change back proves nothing under a model that allows stale reads.
+-- Whether only --converge can show that the nodes agree in the end. That is so if the workload has
+-- no final reads, and cannot read its writes back either. Reading a write back proves nothing under
+-- a model that allows stale reads.
 ---@param run sim.Run
 ---@return boolean
 local function needs_converge(run)
@@ -144,8 +148,8 @@ local function needs_converge(run)
     and not models.forbidden(run.opts.consistency_models)["G-single-realtime"]
 end
 
--- What a run without faults shows; its world is closed afterwards. The last result is that of
--- disk.probe.
+-- Makes a fault-free run, and derives traits from it. Returns the traits, the run with its world
+-- closed, its traffic, and the result of disk.probe.
 local function observe(opts, changes, tick)
   local run, seen = run_plain(opts, changes, {}, tick)
   local _ <close> = run.world
@@ -183,7 +187,8 @@ local function observe(opts, changes, tick)
     and lists.append({ opts.program.words[1] }, run.world:sources()) or {})
   if opts.engine.is_simulated and found.is_known then
     if found.is_virtual and opts.nodes[2] and not (found.has_sockets or next(seen.sent)) then
-      run.world:run(math.max(0, timers.SLOW - run.world:now_us() / 1e6)) -- they may send on a timer
+      -- The nodes have been silent so far, but they may send messages on a timer.
+      run.world:run(math.max(0, timers.SLOW - run.world:now_us() / 1e6))
     end
     traffic.describe(seen, run.start_us, found)
   end
@@ -203,7 +208,8 @@ local function observe(opts, changes, tick)
   return found, run, seen, probe
 end
 
--- In a cluster of like servers the busiest one leads, however quickly the others replace it.
+-- Whether the cluster has a leader. In a cluster of identical servers the busiest node counts as
+-- the leader, however quickly the others replace it.
 ---@param opts sim.Description
 ---@param found sim.Traits
 ---@return boolean
@@ -214,7 +220,7 @@ local function has_leader(opts, found)
     and (is_expected or (found.clock.failover or 0) >= MIN_FAILOVER) and true or false
 end
 
--- Measures the time-outs, pools and queues that the other roles have for one role.
+-- Measures the time-outs, pools and queues that a role's callers use for that role.
 ---@param opts sim.Description
 ---@param role sim.RoleTraits
 ---@param found sim.Traits
@@ -243,7 +249,8 @@ local function measure_callers(opts, role, found, tick)
   end
 end
 
--- Calls `keep` with each better record, since the time may end at any step.
+-- Makes all calibration runs. It passes the traits to `keep` after each stage, since time may run
+-- out at any step.
 local function learn(opts, tick, keep)
   local function run_fault_free(changes)
     local run = run_plain(opts, changes, {}, tick)
@@ -258,7 +265,7 @@ local function learn(opts, tick, keep)
       recovery = PLAIN.recovery * clock.scale }
     found, run, seen, probe = observe(opts, changes, tick)
   end
-  if finding.first(run.findings, "stuck") then -- perhaps only followers refuse
+  if finding.first(run.findings, "stuck") then -- perhaps only followers refuse requests
     changes["may-refuse"] = true
     local lenient = table.pack(observe(opts, changes, tick))
     if not finding.first(lenient[2].findings, "stuck") then
@@ -287,9 +294,9 @@ local function learn(opts, tick, keep)
   end
 end
 
---- Surveys a program. Raises a failure if it cannot run.
+--- Calibrates a program, and returns its traits. Raises a failure if the program cannot run.
 ---@param opts sim.Description
----@param deadline number? by machine.now
+---@param deadline number? when to stop, on the clock of machine.now
 ---@param tick fun() called now and then, to show progress
 ---@return sim.Traits
 function calibration.run(opts, deadline, tick)

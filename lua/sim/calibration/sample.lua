@@ -1,15 +1,16 @@
---- Takes operations for a load whose requests a search places one by one.
+--- Generates sample operations for sparse loads (sim.explore.checklist.sparse), in which the search
+--- times each request itself.
 
 local generated_load = require "sim.run.load.generated"
 local extension = require "sim.base.extension"
 local lists = require "sim.base.lists"
 local load = require "sim.options.load"
 
---- Operations as texts of --load. Their times only give their order.
+--- Writes and reads, each list in the format of --load. Their times only give their order.
 ---@class sim.Sample
 ---@field changes string
 ---@field reads string
----@field nodes string[] those that have clients
+---@field nodes string[] the nodes that have clients
 
 local sample = {}
 
@@ -22,15 +23,16 @@ local function is_read(run, f)
   return f == "read" or run.rules.operations[f].is_read == true
 end
 
---- How many operations of a run were no reads.
+--- Counts the operations of a run that are not reads.
 ---@param run sim.Run
 ---@return integer
 function sample.count_changes(run)
   return #lists.filter(run.history, function(op) return not is_read(run, op.f) end)
 end
 
---- Draws operations as a calm run did. It leaves out the changes that mostly failed there, as a cas
---- does. There are none for a user's workload, whose generator may depend on the replies.
+--- Generates operations with the generator of a fault-free run. It leaves out the kinds of writes
+--- that mostly failed in that run, such as cas. Returns nil for a user's workload, whose generator
+--- may depend on the replies.
 ---@param run sim.Run
 ---@return sim.Sample?
 function sample.of(run)

@@ -1,6 +1,6 @@
---- The time scales of a program: the slow timers and time-outs that it was seen to set, in groups.
---- sim.explore.checklist.slow puts loads and outages around them, and sim.run.follow_up waits
---- for them.
+--- Records the time scales of a program: the slow timers and time-outs that calibration saw it set,
+--- grouped by length. sim.explore.checklist.slow places loads and outages around those timers, and
+--- sim.run.follow_up waits for them.
 
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -9,19 +9,19 @@ local timers = require "sim.run.recovery.timers"
 
 ---@class sim.Scales
 ---@field timers integer[] seconds, the longest first
----@field affordable number? seconds for which a run can afford to be idle
----@field reach number seconds of the longest timer that gets loads and outages
----@field patience number seconds of the longest timer for which a failed run can wait
+---@field affordable number? how many idle seconds a run can afford to simulate
+---@field reach number only timers of up to this many seconds get loads and outages
+---@field patience number a failed run waits only for timers of up to this many seconds
 ---@field start number seconds from the start of the nodes to the load
----@field work integer[]? of a script: seconds of work after each timer that gets loads
----@field has_traffic boolean? nodes that were silent during the load talk at a slow timer
----@field has_end boolean? a program ends at one of its timers, as after `sleep 300`
+---@field work integer[]? for a script, the seconds of work that follow each tested timer
+---@field has_traffic boolean? nodes that were silent during the load send messages at a slow timer
+---@field has_end boolean? a program exits when one of its timers fires, as after `sleep 300`
 
 local scales = {}
 
 local MIN_REACH, MAX_REACH = 60, 600 -- seconds
-local SIMILAR = 1.25 -- the longest timer of a group stands for those within this factor
-local DAY = 86400 -- seconds; a longer timer is not even named
+local SIMILAR = 1.25 -- timers within this factor form a group, which its longest timer represents
+local DAY = 86400 -- seconds; longer timers are ignored
 local MAX_SCALES = 4
 local MAX_WORK = 120 -- seconds
 
@@ -30,7 +30,7 @@ function scales.none()
   return { timers = json.array(), reach = MIN_REACH, patience = MIN_REACH, start = 0 }
 end
 
---- Adds timers that a run has shown.
+--- Adds the slow timers among those that a run has set.
 ---@param self sim.Scales
 ---@param seen number[] seconds
 function scales.add(self, seen)
@@ -43,7 +43,7 @@ function scales.add(self, seen)
   table.sort(self.timers, function(a, b) return a > b end)
 end
 
---- The scales that a run without faults shows. This lets its world go on, idle.
+--- Measures the time scales of a fault-free run. This advances the run's world, without any load.
 ---@param run sim.Run
 ---@return sim.Scales
 function scales.of(run)
@@ -61,10 +61,10 @@ function scales.of(run)
   return self
 end
 
---- One timer of each group, the shortest first.
+--- Returns one timer for each group of similar timers, the shortest first.
 ---@param self sim.Scales
----@return integer[] reached those that get loads and outages
----@return integer[] missed those that are too long, or too many
+---@return integer[] reached the timers that get loads and outages
+---@return integer[] missed the timers that are too long, or beyond the limit of MAX_SCALES
 function scales.split(self)
   local reached, missed, last = {}, {}, math.huge
   for _, timer in ipairs(self.timers) do
@@ -76,9 +76,9 @@ function scales.split(self)
   return reached, missed
 end
 
---- Says if a run has set a far longer timer than those for which the search was planned.
+--- Returns a note if a run has set a much longer timer than any that calibration saw.
 ---@param self sim.Scales
----@param run sim.Run whose world is open
+---@param run sim.Run a run whose world is still open
 ---@return sim.Omission?
 function scales.unplanned(self, run)
   local known = math.max(MIN_REACH, timers.longest(self.timers, timers.MAX))

@@ -1,11 +1,11 @@
---- Measures when a service gives up on one of its roles, and turns that into lengths of faults.
---- The survey pauses the role under a few requests. A time-out shows as a request that ends, or as
---- a connection that the caller closes.
+--- Measures the time-outs that a service uses for one of its roles, and derives lengths of faults
+--- from them. Calibration pauses the role while a few requests are sent. A time-out shows as a
+--- request that ends, or as a connection that the caller closes.
 
 local lists = require "sim.base.lists"
 
 local timeouts = {
-  PATIENCE = 35, -- seconds that the clients of such a run wait
+  PATIENCE = 35, -- seconds that clients wait for a reply in the measuring run
 }
 
 local PAUSE_AT, PAUSE = 0.5, 32 -- seconds; the longest usual time-out is 30
@@ -13,7 +13,7 @@ local RATE, OPERATIONS = 10, 12
 local MIN_TIMEOUT = 0.1 -- seconds
 local MARGIN, MIN_LENGTH = 0.3, 1 -- seconds
 
---- The options of the run that measures them.
+--- Returns the options of the run that measures the time-outs.
 ---@param role sim.RoleTraits
 ---@return sim.Changes
 function timeouts.options(role)
@@ -24,10 +24,10 @@ end
 
 ---@alias sim.SentSegment {src: string, kind: string, time_us: integer}
 
---- Begins to watch what other nodes send to a role.
+--- Starts to record the TCP segments that other nodes send to a role.
 ---@param world table
 ---@param role sim.RoleTraits
----@return sim.SentSegment[] segments it fills while the world runs
+---@return sim.SentSegment[] segments a list that grows while the world runs
 function timeouts.watch(world, role)
   local segments = {}
   local function take()
@@ -70,9 +70,10 @@ local function waits_of(run, segments)
   return lists.filter(waits, function(seconds) return seconds >= MIN_TIMEOUT end)
 end
 
---- The shortest time-out, and the longest if that is much longer; nil if no request gave up.
----@param run sim.Run with timeouts.options
----@param segments table[] of timeouts.watch
+--- Returns the shortest time-out, and also the longest if it is much longer. Returns nil if no
+--- request timed out.
+---@param run sim.Run a run with the options of timeouts.options
+---@param segments table[] the result of timeouts.watch
 ---@return number[]? seconds
 function timeouts.of(run, segments)
   local waits = lists.map(waits_of(run, segments), function(seconds)
@@ -82,8 +83,8 @@ function timeouts.of(run, segments)
   return first and { first, last > 2 * first + MARGIN and last or nil }
 end
 
---- Lengths of a fault that end just after one and two of the shortest time-out, and after the
---- longest; nil if none is known.
+--- Returns lengths for a fault, such that it ends just after the shortest time-out, after twice
+--- that time-out, or after the longest time-out. Returns nil if no time-out is known.
 ---@param role sim.RoleTraits
 ---@param delay number seconds from the start of the fault to the request that it blocks
 ---@return number[]? seconds in order
@@ -94,9 +95,9 @@ function timeouts.lengths(role, delay)
   end)
 end
 
---- A length that outlasts them all.
+--- Returns a length for a fault that outlasts all the role's known time-outs.
 ---@param role sim.RoleTraits
----@param usual number seconds at least
+---@param usual number the minimum length, in seconds
 ---@return number seconds
 function timeouts.outlast(role, usual)
   local lengths = timeouts.lengths(role, 1)

@@ -2,8 +2,8 @@
 
 local facts = require "sim.diagnosis.facts"
 
-local STEP = 0.5 -- seconds between two looks
-local BEFORE = 3 -- seconds before a timer that show what the nodes do anyway
+local STEP = 0.5 -- seconds between two samples of the nodes' timers
+local BEFORE = 3 -- the nodes' usual waits are recorded for this many seconds before a timer
 
 ---@param world table
 ---@param ids string[]
@@ -16,11 +16,12 @@ local function each(world, ids, take)
   end
 end
 
---- Lets an idle world pass a slow timer, and measures the work that this starts. The work lasts
---- while a node waits at a line where none has waited before.
----@param run sim.Run whose world is open
+--- Advances an idle world past a slow timer, and measures how long the work lasts that the timer
+--- starts. A node counts as working while it waits at a source line where no node was waiting just
+--- before the timer.
+---@param run sim.Run a run whose world is still open
 ---@param timer number seconds
----@param limit number seconds of work at most
+---@param limit number the most seconds of work to measure
 ---@return integer seconds
 return function(run, timer, limit)
   local world, is_usual, worked = run.world, {}, 0

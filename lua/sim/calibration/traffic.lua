@@ -1,14 +1,14 @@
---- Sees which nodes talk to which in a run of the survey.
+--- Records which nodes talk to each other in a calibration run.
 
 local lists = require "sim.base.lists"
 
 ---@class sim.Traffic
----@field sent table<string, integer> by node, its messages to the others
----@field talked_us table<string, integer> by node, when it last sent or got such a message
+---@field sent table<string, integer> how many messages each node has sent to other nodes
+---@field talked_us table<string, integer> when each node last sent or received such a message
 ---@field is_connected table<string, true> the nodes that have had a connection to another
 ---@field calls table<string, table<string, true>> by node, the others to which it has connected
----@field open table<string, integer> by caller and callee, their connections
----@field reached_us integer[] by a count, when a pair first had so many
+---@field open table<string, integer> the number of open connections, by caller and callee
+---@field reached_us integer[] entry n is the time at which some pair first had n connections
 ---@field replied_us table<string, integer> by node, when it last sent data on any connection
 ---@field data_us integer[] when a node sent data to another on a connection
 
@@ -16,10 +16,10 @@ local traffic = {}
 
 local MAX_STEPS = 6
 
---- Begins to watch a world.
+--- Starts to record the traffic of a world.
 ---@param world table
 ---@param ids string[]
----@return sim.Traffic seen it fills while the world runs
+---@return sim.Traffic seen a record that is updated while the world runs
 function traffic.watch(world, ids)
   local seen = { sent = {}, talked_us = {}, is_connected = {}, replied_us = {}, data_us = {},
     calls = {}, open = {}, reached_us = {} }
@@ -73,8 +73,8 @@ end
 ---@param traits sim.Traits
 function traffic.describe(seen, start_us, traits)
   traits.has_peers = next(seen.sent) ~= nil
-  -- Later ones may only wait for a garbage collector. sim.calibration.capacity finds a pool that
-  -- grows.
+  -- Count only the connections from before the load. Later connections may be unused, and only
+  -- waiting for a garbage collector. sim.calibration.capacity finds pools that grow under load.
   traits.connections = #lists.filter(seen.reached_us, function(us) return us <= start_us end)
   for _, role in ipairs(traits.roles) do
     role.has_traffic = lists.find(role.nodes, function(id)
@@ -89,11 +89,11 @@ function traffic.describe(seen, start_us, traits)
   end
 end
 
---- Estimates the round trips between nodes that a change takes; nil if there are none. The traffic
+--- Estimates how many round trips between nodes a write takes; nil if there are none. The traffic
 --- of reads and timers makes the estimate too high, which does no harm.
 ---@param seen sim.Traffic
 ---@param run sim.Run
----@param changes integer in its load
+---@param changes integer the number of writes in the run's load
 ---@return integer?
 function traffic.steps(seen, run, changes)
   local count = #lists.filter(seen.data_us, function(time_us)

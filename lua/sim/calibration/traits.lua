@@ -1,73 +1,76 @@
---- What a search knows of a program. sim.calibration finds it out, and everything that draws a
---- run reads it here, never from the kind of the program. Traits are plain data, so that each
---- thread can get a copy.
+--- The traits are what a search knows about a program. sim.calibration measures them. Code that
+--- generates a run reads the traits, and never looks at the kind of program. Traits are plain data,
+--- so that each thread can get a copy.
 
 local clocks = require "sim.calibration.clock"
 local json = require "hearsay.json"
 local scales = require "sim.calibration.scales"
 
---- What a run costs: milliseconds for a script, more for a program, seconds for real servers.
+--- The cost of one run: milliseconds for a script, more for other programs, seconds for servers.
 ---@alias sim.Cost "cheap"|"moderate"|"costly"
 
 --- Nodes that run the same program. A program without roles is one role.
 ---@class sim.RoleTraits
----@field name string? nil: the only one
----@field nodes string[] in the survey
----@field is_spared boolean? from faults of nodes
----@field has_traffic boolean it talks to other nodes during a load
----@field has_connections boolean of TCP
----@field callers string[]? the roles that connect to it, also during their start
----@field timeouts number[]? seconds after which they give up on it, see sim.calibration.timeouts
----@field capacity sim.Capacity? of its callers
----@field writes_data boolean? it has files, so a power failure may take more than a kill
+---@field name string? nil if the program has no roles
+---@field nodes string[] the role's nodes during calibration
+---@field is_spared boolean? the role gets only faults of links and messages
+---@field has_traffic boolean the role talks to other nodes during a load
+---@field has_connections boolean the role uses TCP connections
+---@field callers string[]? the roles that connect to this role, even if only while they start
+---@field timeouts number[]? the time-outs of those callers, in seconds (sim.calibration.timeouts)
+---@field capacity sim.Capacity? the pool and queue limits of those callers
+---@field writes_data boolean? the role has files, so a power failure may lose more than a kill
 ---@field synced_files string[]? a pattern for each kind of file that it syncs during a load
 
 ---@class sim.Choice
----@field name string of a parameter
----@field values string[] that the script finds worth trying
----@field changes_disk table<string, boolean> the values with which it differs in having a disk
+---@field name string the name of a script parameter
+---@field values string[] the values that the script suggests trying
+---@field changes_disk table<string, boolean> the values that turn the script's use of a disk on or
+---   off
 
 ---@class sim.Traits
 ---@field cost sim.Cost
----@field is_virtual boolean long waits cost nothing
----@field has_sockets boolean its clients connect to it, and may have a latency
----@field is_known boolean the survey's first run has ended in time
----@field failing sim.Changes? the options of a run of the survey that failed
----@field is_wrong boolean? its first run failed, and more time to recover cannot change that
----@field is_unfinished boolean? the time ended during the survey
+---@field is_virtual boolean the program runs in virtual time, so long waits are cheap
+---@field has_sockets boolean clients connect over sockets, and may have a latency
+---@field is_known boolean the first calibration run finished in time
+---@field failing sim.Changes? the options of a calibration run that failed
+---@field is_wrong boolean? the first run failed, and more time to recover would not change that
+---@field is_unfinished boolean? time ran out during calibration
 ---@field doubt string? says that most requests fail even without faults
 ---@field roles sim.RoleTraits[]
 ---@field client_nodes integer how many nodes have clients
 ---@field has_peers boolean its nodes send each other messages
 ---@field has_leader boolean
 ---@field has_disk boolean
----@field state_file string? the file that shows the disk
+---@field state_file string? a file in which the nodes keep state, as evidence for `has_disk`
 ---@field may_refuse boolean some nodes refuse operations by design, like followers that do not
 --- forward
 ---@field sample sim.Sample? for servers with a built-in workload
----@field steps integer? the round trips between roles that a change takes
----@field connections integer? the most that one node had open to another before the load
+---@field steps integer? how many round trips between roles a write takes
+---@field connections integer? the most connections from one node to another before the load
 ---@field clock sim.Clock
 ---@field scales sim.Scales
----@field load_styles string[] those of its workload
----@field unsupported string? an optional operation that its nodes lack
----@field ignores_probes boolean? its checker cannot judge the probes of --recovery
----@field is_maelstroms boolean? it is a node in one of Maelstrom's workloads, and no server
----@field has_final_reads boolean? its workload has them
----@field reads_back boolean its workload takes --read-back
----@field needs_converge boolean only --converge would compare the data of its nodes
----@field faults string[] beyond the usual ones: those that its workload needs, or that it says it
---- survives
----@field needs_outages boolean its workload wants long faults
----@field warnings string[]? those of sim.diagnosis.fidelity, and the first that a node logged
----@field unused_topology string? the warning if its values do not follow an explicit --topology
+---@field load_styles string[] the load styles that the workload has
+---@field unsupported string? an optional operation that the nodes do not support
+---@field ignores_probes boolean? the checker cannot judge the replies to the probes of --recovery
+---@field is_maelstroms boolean? the program is a node for one of Maelstrom's workloads, not a
+---   server
+---@field has_final_reads boolean? the workload ends with final reads
+---@field reads_back boolean the workload supports --read-back
+---@field needs_converge boolean only --converge would check that the nodes have the same data
+---@field faults string[] extra faults to try: those that the workload asks for, and those that the
+---   script declares that it survives
+---@field needs_outages boolean the workload asks for long faults
+---@field warnings string[]? the warnings of sim.diagnosis.fidelity, and the first that a node
+---   logged
+---@field unused_topology string? a warning if values do not travel along an explicit --topology
 ---@field slow_start string? a hint on how its nodes could start faster
 ---@field choices sim.Choice[]
----@field sometimes string[] the situations that the source code names
+---@field sometimes string[] the names in the script's calls of node.sometimes
 
 local traits = {}
 
---- What a run on an engine costs.
+--- Returns the cost of one run on an engine.
 ---@param engine sim.Engine
 ---@return sim.Cost
 function traits.cost_of(engine)
@@ -77,7 +80,8 @@ function traits.cost_of(engine)
   return engine.is_script and "cheap" or "moderate"
 end
 
---- The traits of a program that has not run yet. Its nodes may well talk to each other.
+--- Returns the traits to assume for a program that has not run yet. If it has several nodes, they
+--- are assumed to talk to each other.
 ---@param opts sim.Description
 ---@return sim.Traits
 function traits.blank(opts)
