@@ -1,5 +1,5 @@
---- The task of a batch that only needs the verdict and the figures of each run, as the atlas
---- does.
+--- The default task of a batch (see sim.batch.worker). It reports only the verdict and the figures
+--- of each run.
 
 local decide = require "sim.verdict.decide"
 local keys = require "sim.store.keys"

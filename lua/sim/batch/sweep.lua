@@ -1,7 +1,8 @@
---- Runs the numbers of a job in threads, and hands over their outcomes in order.
---
--- Threads do not wait for each other. With a fixed count the outcomes are the same on every
--- machine. Against the clock, a run that is far slower than the others is given up.
+--- Runs the numbered runs of a job on several threads, and passes their outcomes to the caller in
+--- order. For explore, the number of a run is its seed.
+---
+--- Threads do not wait for each other. With a fixed count, the outcomes are the same on every
+--- machine. With `min_seconds`, a run that is far slower than the others is abandoned.
 
 local build = require "sim.program.build"
 local failure = require "sim.base.failure"
@@ -15,28 +16,32 @@ local printer = require "sim.options.printer"
 ---@class sim.Job
 ---@field task string the name of a module, see sim.batch.worker
 ---@field runs sim.Description[]
----@field seeds integer? of each run, unless the task has `vary`
----@field data any for `vary`; it must fit into JSON
+---@field seeds integer? how many seeds each run gets, unless the task has `vary`
+---@field data any is passed to the task's functions, and must be encodable as JSON
 
 ---@class sim.Range
 ---@field first integer
 ---@field count integer
 ---@field threads integer?
----@field deadline number? by machine.now
----@field min_seconds number? seconds that any run gets; nil: a run is never given up
----@field first_grace number? seconds beyond the deadline that the first number may take
----@field stops boolean? the sweep ends at the first outcome whose `verdict` is invalid, unless
---- it has `goes_on`. One with a `checker_error` ends any sweep
----@field is_eager boolean? `take` gets outcomes as they come, and also those with a `problem`
----@field keeps_ended boolean? after ^C, `take` still gets the runs that had ended before it
----@field on_stall fun()? called if the threads are slow to stop then. The process may soon be ended
+---@field deadline number? when the sweep ends, on the clock of machine.now
+---@field min_seconds number? a run gets at least this many seconds before it is abandoned as too
+---   slow. If nil, no run is abandoned
+---@field first_grace number? how many seconds the first run may continue past the deadline
+---@field stops boolean? the sweep ends at the first outcome whose `verdict` is invalid, unless that
+---   outcome has `goes_on`. An outcome with a `checker_error` ends any sweep
+---@field is_eager boolean? `take` gets outcomes as they finish, including those with a `problem`
+---@field keeps_ended boolean? after Ctrl-C, `take` still gets the runs that had already finished
+---@field on_stall fun()? called if the threads are slow to stop after Ctrl-C, shortly before the
+---   process may be ended
 
 local sweep = {}
 
-local GRACE = 2 -- seconds that a failure waits for lower numbers, if these may be given up
-local STALL = 0.7 -- seconds after ^C; core/sim/interrupt.c ends the process after twice as many
+-- After a failure, the sweep waits this many seconds for runs with lower numbers, and then abandons
+-- them. That applies only with `min_seconds`.
+local GRACE = 2
+local STALL = 0.7 -- seconds after Ctrl-C; core/sim/interrupt.c ends the process after twice as long
 
---- Whether an outcome ends a sweep that `stops`.
+--- Whether an outcome ends a sweep whose range has `stops`.
 ---@param outcome table
 ---@return boolean
 function sweep.ends_at(outcome)
@@ -47,14 +52,16 @@ end
 --- Runs a job until its end, its deadline or an interrupt. Raises a failure if a run cannot start.
 ---@param job sim.Job
 ---@param range sim.Range
----@param take fun(number: integer, outcome: table) gets each number from the first on. A run that
---- was given up has only `is_slow`, and perhaps `command`
----@param tick? fun(done: integer) called at least five times a second, with the runs that are done
+---@param take fun(number: integer, outcome: table) gets each outcome, in order. The outcome of an
+---   abandoned run has only `is_slow`, and perhaps `command`
+---@param tick? fun(done: integer) called at least five times a second, with the count of finished
+---   runs
 function sweep.run(job, range, take, tick)
   local waiting, next_number, last_number, done = {}, range.first, range.first - 1, 0
   local problem, status, failed_at, is_over
 
-  -- Hands over the outcomes that are next. With `has_gaps`, it gives up the runs that still go on.
+  -- Passes the outcomes that are next in order to `take`. With `has_gaps`, runs that have not
+  -- finished are reported as too slow.
   local function hand_over(has_gaps)
     while not is_over and (waiting[next_number] or has_gaps and next_number < last_number) do
       local outcome = waiting[next_number] or { is_slow = true }
@@ -73,7 +80,7 @@ function sweep.run(job, range, take, tick)
     return range.deadline ~= nil and machine.now() >= range.deadline + grace
   end
 
-  local interrupt -- when it was noticed, on the clock and in processor time
+  local interrupt -- when Ctrl-C was noticed, in wall time and in processor time
   local function has_stalled()
     interrupt = interrupt or interrupts.is_pending() and { at = machine.now(), cpu = os.clock() }
     return interrupt and math.min(machine.now() - interrupt.at, os.clock() - interrupt.cpu) > STALL
@@ -84,7 +91,8 @@ function sweep.run(job, range, take, tick)
     if outcome.interrupted and is_cut_off or outcome.ended_late and interrupts.is_pending() then
       return
     end
-    outcome.verdict = outcome.verdict and frozen.verdict(outcome.verdict) -- it has come as JSON
+    -- A verdict that was decoded from JSON is no longer frozen.
+    outcome.verdict = outcome.verdict and frozen.verdict(outcome.verdict)
     if range.is_eager then
       done = done + 1
       return take(number, outcome)
@@ -99,7 +107,7 @@ function sweep.run(job, range, take, tick)
   machine.sweep({
     module = "sim.batch.worker", is_eager = true, drains = range.keeps_ended,
     first = range.first, count = range.count, threads = range.threads or machine.processors(),
-    -- A thread has a Lua state of its own, so a description goes there as its command line.
+    -- Each thread has its own Lua state, so a description is sent to it as a command line.
     argument = json.encode({ task = job.task, lines = lists.map(job.runs, printer.words),
       seeds = job.seeds, data = job.data, built = build.built, deadline = range.deadline,
       min_seconds = range.min_seconds, first = range.first, first_grace = range.first_grace }),
