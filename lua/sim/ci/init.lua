@@ -11,11 +11,11 @@ local verdicts = require "sim.show.verdict"
 ---@class sim.Case
 ---@field name string
 ---@field program string?
----@field caveat string? about the program, see sim.program.find.age
+---@field caveat string? a note about the program, see sim.program.find.age
 ---@field verdict sim.Verdict its kind may be "could not run" or "not run"
 ---@field seeds string such as "9 of 10"; may be empty
 ---@field details string? any number of lines
----@field command string? repeats it
+---@field command string? a command that repeats the case
 
 ---@class sim.Suite
 ---@field name string such as "hearsay challenge"
@@ -23,7 +23,8 @@ local verdicts = require "sim.show.verdict"
 
 local ci = {}
 
--- A kind of option, see sim.base.kinds. A wrong path must not show only after the work.
+-- Parses the path of an output file (see sim.base.kinds). It checks the folder now, so that a wrong
+-- path is not reported only after all the runs.
 ---@param path string
 ---@return string?
 ---@return string? hint
@@ -37,7 +38,8 @@ local function file_to_write(path)
   return path
 end
 
---- The options of a command that has such results, see sim.options.table.
+--- The options --junit and --markdown, for the commands that write these files. See
+--- sim.options.table.
 ci.junit = { name = "junit", takes = "FILE", parse = file_to_write, shown = "none",
   is_neutral = true, help = "Also write the results as JUnit XML" }
 ci.markdown = { name = "markdown", takes = "FILE", parse = file_to_write, shown = "none",
@@ -57,7 +59,7 @@ end
 
 --- Writes the files for a command that could not run, so that no older result stays in them.
 ---@param opts {junit: string?, markdown: string?}
----@param command string its name
+---@param command string the name of the command
 ---@param problem string
 function ci.write_problem(opts, command, problem)
   local verdict = verdicts.new("UNKNOWN", "could not run", problem:match("[^\n]*"))
@@ -65,10 +67,11 @@ function ci.write_problem(opts, command, problem)
     cases = { { name = command, verdict = verdict, seeds = "", details = problem } } })
 end
 
---- Replaces older results in the files, which a command that is killed would leave as its own.
---- A pipe or a device is left alone, since it must get one result only.
+--- Overwrites older results in the files with an error, before a command starts. Otherwise, if the
+--- command were killed, CI would take the old results for new ones. A pipe or a device is left
+--- alone, since it must get only one result.
 ---@param opts {junit: string?, markdown: string?}
----@param command string its name
+---@param command string the name of the command
 function ci.write_unfinished(opts, command)
   local function if_filled(path)
     local quoted = path and escape.shell(path)

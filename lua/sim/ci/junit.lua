@@ -14,7 +14,7 @@ local function xml(text)
   return (escape.terminal(text):gsub("\xEF\xBF[\xBE\xBF]", "?"):gsub('[&<>"]', ENTITIES))
 end
 
--- The element in a test case that has not passed.
+-- Returns the name of the XML element that marks a case as not passed; nil if the case passed.
 ---@param case sim.Case
 ---@return string?
 local function element_of(case)

@@ -18,7 +18,7 @@ end
 ---@param totals table what `explore --json` prints
 ---@param program string?
 ---@param verdict sim.Verdict of the whole search
----@param caveat string? about the program
+---@param caveat string? a note about the program
 ---@return sim.Suite
 function search.suite(totals, program, verdict, caveat)
   local seeds = ("%d of %d"):format(totals["valid-count"], totals.seeds)
