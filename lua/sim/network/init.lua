@@ -23,15 +23,16 @@ local UNITS = { [""] = 1, b = 1, k = 1e3, kb = 1e3, m = 1e6, mb = 1e6, g = 1e9, 
 
 ---@class sim.network.Network
 ---@field regions string[]
----@field region_of table<string, string> by id; empty without regions
----@field latencies number[][] milliseconds from region to region; empty: --latency applies
+---@field region_of table<string, string> the region of each node; empty without regions
+---@field latencies number[][] milliseconds from region to region. If it is empty, --latency applies
 ---@field is_uniform boolean whether all nodes are in one region without a name
 ---@field jitter number milliseconds
 ---@field loss number
----@field bandwidths table<string, number> Mbit/s by id
----@field downloads table<string, number> the same for what a node receives
+---@field bandwidths table<string, number> the rate at which each node sends, in Mbit/s
+---@field downloads table<string, number> the rate at which each node receives, in Mbit/s
 
---- The kind of --network, see sim.base.kinds. It reads no file, since a stored run needs none.
+--- Parses the value of --network (see sim.base.kinds). It does not read the file, since a stored
+--- run must open without it.
 ---@param text string
 ---@return string? name
 ---@return string? hint
@@ -48,7 +49,7 @@ function network.kind(text)
   return nil, hint:find("^expected") and hint .. ", or a Lua or JSON file" or hint
 end
 
---- The kind of --payload: bytes, or a number with a unit such as 100kB or 1MiB.
+--- Parses the value of --payload: bytes, or a number with a unit such as 100kB or 1MiB.
 ---@param text string
 ---@return integer? bytes
 ---@return string? hint
@@ -84,10 +85,10 @@ local function load(name)
   return found
 end
 
--- Refuses the first key of a table that is not allowed.
+-- Raises a failure if a table has a key that is not allowed.
 ---@param given table
 ---@param allowed string[]
----@param problem string a format for the key
+---@param problem string the format of the message; %s becomes the key
 local function check_keys(given, allowed, problem)
   local is_allowed, wrong = {}, {}
   for _, name in ipairs(allowed) do
@@ -135,8 +136,8 @@ local function read_regions(given, ids)
   return lists.append({}, given)
 end
 
--- Nodes that `given` does not place are dealt to the regions in turn.
----@param given any nil, a table of id to region, or a function of the id and its place
+-- Returns the region of each node. Nodes that `given` does not place are assigned round-robin.
+---@param given any nil, a table from id to region, or a function of a node's id and position
 ---@param regions string[]
 ---@param ids string[]
 ---@return table<string, string>
@@ -163,7 +164,8 @@ local function place_nodes(given, regions, ids)
   return region_of
 end
 
--- Rows and cells are found by place or by name. A missing cell is that of the other direction.
+-- Reads a matrix of latencies, whose rows and cells are indexed by position or by region name. A
+-- missing cell takes the value of the opposite direction.
 ---@param given any
 ---@param field string
 ---@param regions string[]
@@ -247,11 +249,11 @@ function network.build(name, ids)
   return net
 end
 
---- Shapes the network of a world that has its nodes.
+--- Configures the latencies, loss and bandwidths of a world, once its nodes have been added.
 ---@param net sim.network.Network
 ---@param world hearsay.world.world
 ---@param ids string[]
----@param loss? number in place of the network's own
+---@param loss? number overrides the network's own loss
 function network.apply(net, world, ids, loss)
   local places = {}
   for place, region in ipairs(net.regions) do
