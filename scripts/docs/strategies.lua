@@ -22,7 +22,7 @@ end
 
 ---@return string
 return function()
-  local lines = { "| style | what happens | needs | weights |", "| --- | --- | --- | --- |" }
+  local lines = { "| strategy | what happens | needs | weights |", "| --- | --- | --- | --- |" }
   for _, style in ipairs(strategies) do
     table.insert(lines, ("| %s | %s | %s | %s |"):format(style.name, style.help, style.needs or "",
       weights(style)))
