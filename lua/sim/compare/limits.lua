@@ -180,8 +180,8 @@ function limits.missed(row, goal)
       table.insert(failed[bound.is_floor and "under" or "over"], bound.name)
     end
   end
-  local texts = lists.map({ "over", "under" }, function(way)
-    return failed[way][1] and way .. ": " .. table.concat(failed[way], " ")
+  local texts = lists.map({ "over", "under" }, function(direction)
+    return failed[direction][1] and direction .. ": " .. table.concat(failed[direction], " ")
   end)
   return texts[1] and table.concat(texts, "; ")
 end

@@ -132,7 +132,7 @@ end
 
 ---@param figure sim.compare.Figure
 ---@return table figure see curves.js
-local function drawn_figure(figure)
+local function plotted_figure(figure)
   return { name = figure.name, about = figure.about, heading = figure.heading, unit = figure.unit,
     is_true = figure.is_true, is_gain = figure.is_gain }
 end
@@ -148,8 +148,8 @@ local function study_of(opts, result)
   return {
     seeds = opts.seeds, faults = table.concat(faults, " and "),
     showsFaults = result.goal.needs_faults or result.goal.shows_faults,
-    figures = lists.map(figures.all, drawn_figure),
-    ofGroup = lists.map(figures.of_group, drawn_figure), cost = result.goal.cost.name,
+    figures = lists.map(figures.all, plotted_figure),
+    ofGroup = lists.map(figures.of_group, plotted_figure), cost = result.goal.cost.name,
     measures = means.main_figures(sides),
     bounds = lists.map(result.goal.bounds, function(bound)
       return { name = bound.figure.name, number = bound.number }
@@ -204,7 +204,7 @@ function page.render(opts, result)
   local cost, own, workload = result.goal.cost, assert(result.faulty), assert(result.workload)
   local is_plain = not (own.network or own.loss or result.swept[1])
   local challenge = is_plain and challenges.find(workload, own) or {}
-  local drawn = limits_of(opts, result.goal, challenge)
+  local plotted = limits_of(opts, result.goal, challenge)
   local study = study_of(opts, result)
   local is_sweep = lists.filter(result.rows, function(row) return row.setting end)[1] ~= nil
   local title = cost.name == "messages" and "Messages against latency" or "Cost against latency"
@@ -212,11 +212,11 @@ function page.render(opts, result)
   if is_study then
     title = opts.several.bin[2] and "A comparison" or opts.several.bin[1]:match("[^/]*$")
   end
-  local limits_first = drawn and drawn[1] and (drawn[1].median or drawn[1].most)
+  local limits_first = plotted and plotted[1] and (plotted[1].median or plotted[1].most)
   return pages.render(title, { "heading", "frontier", "curves" }, { {
     title = is_study and cost.about:gsub("^%l", string.upper) .. " against latency"
       or opts.several.bin[2] and workload or workload .. ": " .. opts.several.bin[1],
-    unit = result.unit, limits = drawn, study = study, winner = winner_of(opts, result),
+    unit = result.unit, limits = plotted, study = study, winner = winner_of(opts, result),
     points = lists.map(result.rows, function(row)
       return point_of(row, name_of(row, opts, workload), result.goal)
     end),

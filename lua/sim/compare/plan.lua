@@ -29,7 +29,7 @@ local plan = {
 local MAX_RUNS = 2000000
 
 -- The changes to the options that make a run calm.
-local CALM = sources.none()
+local FAULT_FREE = sources.none()
 
 local function refuse(message, ...)
   failure.raise(format.clean(message:format(...)), failure.BAD_OPTIONS)
@@ -296,7 +296,7 @@ function plan.make(opts)
           setting = next(one.setting) and one.setting or nil }
         local run = description.vary(opts.run, joined(one.changes, { args = args,
           bin = kinds.command_words(one.bin), topology = topologies[1] and topology or false }))
-        for _, changes in ipairs({ CALM, faulty }) do
+        for _, changes in ipairs({ FAULT_FREE, faulty }) do
           runs[#runs + 1] = options.resolve(description.vary(run, changes))
         end
       end

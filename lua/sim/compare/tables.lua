@@ -111,9 +111,9 @@ end
 -- A line for each row that is not plainly valid, has idle faults or ignores --topology.
 ---@param rows sim.compare.Row[]
 ---@param style table
----@param spares_faults boolean? the challenge has no faults
+---@param ignores_faults boolean? the challenge has no faults
 ---@return string
-local function reasons(rows, style, spares_faults)
+local function reasons(rows, style, ignores_faults)
   local lines, names = {}, style.width and labels.names(rows) or {}
   local function fitted(line)
     return (style.width and table.concat(format.wrap(line, style.width - 2), "\n  ") or line)
@@ -129,14 +129,14 @@ local function reasons(rows, style, spares_faults)
   for _, row in ipairs(rows) do
     local plain = statistics.why_invalid(row.plain.stats)
     local faulty = statistics.why_invalid(row.faulty.stats)
-    if spares_faults and not plain and (faulty or row.faulty.defect) then
+    if ignores_faults and not plain and (faulty or row.faulty.defect) then
       add(row, "note:", "the challenge has no faults, so this does not count: "
         .. (faulty or ("under faults, " .. row.faulty.defect)))
     end
     add(row, "!", not plain and (row.plain.defect
-      or not (faulty or spares_faults) and row.faulty.defect
+      or not (faulty or ignores_faults) and row.faulty.defect
         and "under faults, " .. row.faulty.defect))
-    add(row, "INVALID", plain or not spares_faults and faulty)
+    add(row, "INVALID", plain or not ignores_faults and faulty)
     add(row, "unknown", why_unknown(row.plain, "") or why_unknown(row.faulty, "under faults, "))
     add(row, "note:", row.faulty.valid == "valid" and idle_faults(row.faulty) or nil)
     if row.unused_topology then

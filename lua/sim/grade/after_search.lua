@@ -32,7 +32,7 @@ end
 ---@param task table
 ---@param opts sim.Description
 ---@return table task
-local function demanded(task, opts)
+local function task_for(task, opts)
   if not task.limits
     or challenges.find(opts.workload, opts) and not (sources.names(opts)[1] or opts.given.loss) then
     return task
@@ -48,8 +48,8 @@ end
 return function(task, line, range, tick)
   local opts, faulty = table.unpack(
     challenge_runs.list(task, describe(task, line.run, line.without)))
-  local sheet = { opts = opts, faulty_opts = faulty, attempts = {},
-    entry = { task = demanded(task, opts), bin = opts.given.bin, args = opts.args, flags = {} } }
+  local state = { opts = opts, faulty_opts = faulty, attempts = {},
+    entry = { task = task_for(task, opts), bin = opts.given.bin, args = opts.args, flags = {} } }
   local function run(of, first, last)
     local attempts, problem = {}, nil
     sweep.run({ task = "sim.grade.task", runs = { of }, seeds = last },
@@ -57,24 +57,24 @@ return function(task, line, range, tick)
         deadline = range.deadline, is_eager = true, keeps_ended = true },
       function(_, outcome)
         problem = problem or outcome.problem
-        lists.append(attempts, { outcome.verdict and grade.attempt_for(sheet.entry.task, outcome) })
+        lists.append(attempts, { outcome.verdict and grade.attempt_for(state.entry.task, outcome) })
       end, tick)
     failure.need(not problem, problem)
     return attempts
   end
-  sheet.attempts = run(opts, 1, 1)
-  if not sheet.attempts[1] then
+  state.attempts = run(opts, 1, 1)
+  if not state.attempts[1] then
     return nil
-  elseif sheet.attempts[1].passes ~= true then
-    return grade.of(sheet)
+  elseif state.attempts[1].passes ~= true then
+    return grade.of(state)
   end
   if faulty and not lists.contains(line.without, task.also.fault) then
-    sheet.faulty = run(faulty, 1, 1)[1]
-    if not sheet.faulty then
+    state.faulty = run(faulty, 1, 1)[1]
+    if not state.faulty then
       return nil
     end
   end
-  local seeds = math.min(range.count, grade.seeds(sheet, false))
-  lists.append(sheet.attempts, seeds > 1 and run(opts, 2, seeds) or {})
-  return grade.of(sheet)
+  local seeds = math.min(range.count, grade.seeds(state, false))
+  lists.append(state.attempts, seeds > 1 and run(opts, 2, seeds) or {})
+  return grade.of(state)
 end

@@ -61,14 +61,14 @@ local function of_verdict(attempt, condition)
     command = attempt.command, kind = attempt.verdict.kind }
 end
 
----@param sheet sim.Sheet whose attempts have all passed
+---@param state sim.GradeState whose attempts have all passed
 ---@return sim.Doubt[]
 ---@return sim.Attempt? doubted whose run shows the first
-function doubts.of(sheet)
-  local task, attempts, found = sheet.entry.task, sheet.attempts, json.array()
+function doubts.of(state)
+  local task, attempts, found = state.entry.task, state.attempts, json.array()
   local function doubt(attempt, text, compares_nodes)
     table.insert(found, { text = text, command = printer.command(
-      description.vary(sheet.opts, { seed = attempt.seed, converge = compares_nodes })) })
+      description.vary(state.opts, { seed = attempt.seed, converge = compares_nodes })) })
   end
   local worst, least_served = attempts[1], attempts[1]
   for _, attempt in ipairs(attempts) do
@@ -77,8 +77,8 @@ function doubts.of(sheet)
   end
   if worst.verdict.mark ~= "VALID" then
     table.insert(found, of_verdict(worst, ""))
-  elseif sheet.light then
-    table.insert(found, of_verdict(sheet.light, "at a tenth of the challenge's rate, "))
+  elseif state.light then
+    table.insert(found, of_verdict(state.light, "at a tenth of the challenge's rate, "))
   end
   local warned = worst.warnings[1] and worst
     or lists.find(attempts, function(attempt) return attempt.warnings[1] end)
@@ -89,7 +89,7 @@ function doubts.of(sheet)
   if apart then
     doubt(apart, apart.difference, true)
   end
-  local faulty = sheet.faulty
+  local faulty = state.faulty
   if faulty and faulty.verdict.mark ~= "VALID" and faulty.verdict.kind ~= worst.verdict.kind then
     table.insert(found, of_verdict(faulty,
       ("with %ss, which %s must survive too: "):format(task.also.fault, task.name)))
@@ -98,11 +98,11 @@ function doubts.of(sheet)
   if few then
     doubt(least_served, few, false)
   end
-  local has_struck = lists.find(attempts, function(attempt) return not attempt.is_calm end)
-  if not (has_struck or sheet.is_partial) then
+  local had_effect = lists.find(attempts, function(attempt) return not attempt.has_idle_fault end)
+  if not (had_effect or state.is_partial) then
     doubt(attempts[1], "the partitions never cut a link; try another --seed", false)
   end
-  local all = lists.append(lists.append({ faulty }, attempts), { sheet.light })
+  local all = lists.append(lists.append({ faulty }, attempts), { state.light })
   local doubted = lists.find(all, function(one)
     return found[1] and one.command == found[1].command
   end)

@@ -155,7 +155,7 @@ end
 
 -- Asks a program whose name has several readings which of them it handles. If it handles none, or
 -- cannot run, the likeliest stays, and its challenge shows why.
-local function settle(opts, candidate)
+local function probe_readings(opts, candidate)
   local names = lists.map(candidate.readings, function(reading) return reading.workload end)
   local attempts, why, status = failure.catch(probe, opts, candidate.path, names)
   failure.need(status ~= failure.INTERRUPTED, why, status)
@@ -171,7 +171,7 @@ local function settle(opts, candidate)
 end
 
 -- Whether a candidate's name has several readings, and one of them would make it run.
-local function is_in_doubt(candidate, candidates, tasks)
+local function is_ambiguous(candidate, candidates, tasks)
   for _, reading in ipairs(candidate.readings[2] and candidate.readings or {}) do
     local supposed = setmetatable({ workload = reading.workload, challenge = reading.challenge
       or false }, { __index = candidate })
@@ -222,16 +222,16 @@ local function topology_advice(entry, topology)
 end
 
 -- Names the programs that a guess has passed over; nil if there are none.
-local function rivals_advice(opts, task, chosen, all)
-  local rivals = search.surest(lists.filter(all, function(candidate)
+local function candidates_advice(opts, task, chosen, all)
+  local others = search.surest(lists.filter(all, function(candidate)
     return candidate.workload == workload_of(task) and not lists.find(chosen, function(one)
       return origins.runnable(one) == origins.runnable(candidate)
     end)
   end))
-  return rivals[1] and {
+  return others[1] and {
     text = ("This program was a guess. Other candidates: %s. To try one:"):format(
-      format.list(rivals, LEFT_OUT, function(rival) return rival.path end)),
-    command = command_for(opts)({ challenge = task.name, path = rivals[1].path }) }
+      format.list(others, LEFT_OUT, function(other) return other.path end)),
+    command = command_for(opts)({ challenge = task.name, path = others[1].path }) }
 end
 
 -- Pairs challenges with the programs of a repository: by their maelstrom test lines, or else by
@@ -241,8 +241,8 @@ local function of_repository(opts, tasks, folder)
   local stated = test_lines.read(folder, all)
   local others = lists.filter(all, function(candidate) return not stated[candidate] end)
   for _, candidate in ipairs(others) do
-    if is_in_doubt(candidate, others, tasks) then
-      settle(opts, candidate)
+    if is_ambiguous(candidate, others, tasks) then
+      probe_readings(opts, candidate)
     end
   end
   for _, task in ipairs(tasks) do
@@ -257,7 +257,7 @@ local function of_repository(opts, tasks, folder)
       local topology = stated[candidate] and stated[candidate].topologies[task.name]
       entry.advice = { topology and topology_advice(entry, topology) }
       if not sure[1] and candidate.challenge ~= task.name then
-        lists.append(entry.advice, { rivals_advice(opts, task, best, all) })
+        lists.append(entry.advice, { candidates_advice(opts, task, best, all) })
       end
       table.insert(found, entry)
       if not lists.contains(chosen, candidate) then

@@ -39,7 +39,7 @@ local HEAVY_RATE = 1000 -- operations a second, from which a challenge first run
 ---@field advice sim.Advice[]? for a program from a repository that does not pass
 ---@field has_fallen_back boolean? to real time, which the user did not ask for
 
----@class sim.Sheet what is known of an entry while its seeds run
+---@class sim.GradeState what is known of an entry while its seeds run
 ---@field entry sim.Entry
 ---@field attempts sim.Attempt[]
 ---@field problem string? why the program cannot run
@@ -72,7 +72,7 @@ local HEAVY_RATE = 1000 -- operations a second, from which a challenge first run
 ---@field skipped integer? seeds for which the time did not last
 ---@field passed_count integer
 ---@field shown sim.Attempt? the first of the worst that did not pass, or else the first
----@field ours table? see sim.Sheet
+---@field ours table? see sim.GradeState
 ---@field faulty sim.Attempt? the same
 ---@field faulty_opts sim.Description? the same
 ---@field advice sim.Advice[]? see sim.Entry
@@ -147,11 +147,11 @@ function grade.run(runs, how)
 end
 
 --- How many seeds a sheet gets, unless the user says so.
----@param sheet sim.Sheet with its first attempt
+---@param state sim.GradeState with its first attempt
 ---@param has_time boolean the user has said how long it may take
 ---@return integer
-function grade.seeds(sheet, has_time)
-  local first, engine = sheet.attempts[1], sheet.opts.engine
+function grade.seeds(state, has_time)
+  local first, engine = state.attempts[1], state.opts.engine
   if first.verdict.limit or not engine.is_virtual or first.is_enough then
     return 1
   elseif has_time then
@@ -180,29 +180,29 @@ function grade.our_run(task, seed)
 end
 
 --- Describes the runs of a sheet. Raises a failure if its program cannot run.
----@param sheet sim.Sheet
+---@param state sim.GradeState
 ---@param wanted sim.Wanted
 ---@return string[] notes about the program
-function grade.prepare(sheet, wanted)
-  local task = sheet.entry.task
-  local opts, notes = grade.describe(sheet.entry,
+function grade.prepare(state, wanted)
+  local task = state.entry.task
+  local opts, notes = grade.describe(state.entry,
     ("%s --seed %d"):format(task.options, wanted.seed))
-  sheet.opts, sheet.faulty_opts = table.unpack(challenge_runs.list(task, opts))
+  state.opts, state.faulty_opts = table.unpack(challenge_runs.list(task, opts))
   return notes
 end
 
 ---@param result sim.Grade
----@param sheet sim.Sheet
+---@param state sim.GradeState
 ---@param tally sim.Tally
 ---@return sim.Verdict
-local function verdict_of(result, sheet, tally)
+local function verdict_of(result, state, tally)
   local shown, seeds = assert(result.shown), format.count(#result.attempts, "seed")
   local mark, code = aggregate.decide(tally)
   if code == "interrupted" and result.doubts[1] then
     return verdicts.new(mark, code, "interrupted, with a warning: " .. result.doubts[1].text)
   elseif code == "interrupted" then
     return verdicts.new(mark, code, ("interrupted after %d of %s, which passed")
-      :format(#result.attempts, format.count(sheet.seeds, "seed")))
+      :format(#result.attempts, format.count(state.seeds, "seed")))
   elseif result.is_passed then
     local rest = result.skipped and ("; no time for %d more"):format(result.skipped) or ""
     return verdicts.new(mark, code,
@@ -213,14 +213,14 @@ local function verdict_of(result, sheet, tally)
   return verdicts.new(mark, shown.verdict.kind, verdicts.line(shown.verdict))
 end
 
----@param sheet sim.Sheet
+---@param state sim.GradeState
 ---@return sim.Tried
-local function tried_in(sheet)
-  local sum, also = tried.new(), sheet.entry.task.also
-  for _, attempt in ipairs(lists.append({ sheet.faulty }, sheet.attempts)) do
+local function tried_in(state)
+  local sum, also = tried.new(), state.entry.task.also
+  for _, attempt in ipairs(lists.append({ state.faulty }, state.attempts)) do
     tried.add_run(sum, attempt.verdict, attempt.seed)
   end
-  if also and not sheet.faulty then
+  if also and not state.faulty then
     table.insert(sum["left-out"], { name = also.fault, why = "that run comes after a pass" })
   elseif not (also or sum.faults[1]) then
     table.insert(sum["left-out"], { name = "faults", why = "the challenge has none" })
@@ -238,17 +238,17 @@ local function first_reason(problem)
 end
 
 --- Grades a sheet by the attempts that it has so far.
----@param sheet sim.Sheet with an attempt or a problem
+---@param state sim.GradeState with an attempt or a problem
 ---@return sim.Grade
-function grade.of(sheet)
-  local task, bin, attempts = sheet.entry.task, sheet.entry.bin, sheet.attempts
-  if sheet.problem then
-    local is_unstarted = sheet.opts and not sheet.opts.engine.is_script -- a script may not parse
-    local cannot_judge = is_unstarted or obstacles.has(path_of(sheet.entry) or bin) or nil
-    return { task = task, bin = bin, is_passed = false, problem = sheet.problem, attempts = {},
+function grade.of(state)
+  local task, bin, attempts = state.entry.task, state.entry.bin, state.attempts
+  if state.problem then
+    local is_unstarted = state.opts and not state.opts.engine.is_script -- a script may not parse
+    local cannot_judge = is_unstarted or obstacles.has(path_of(state.entry) or bin) or nil
+    return { task = task, bin = bin, is_passed = false, problem = state.problem, attempts = {},
       passed_count = 0, doubts = {}, tried = tried.new(), cannot_judge = cannot_judge,
       verdict = verdicts.new(cannot_judge and "UNKNOWN" or "INVALID", "could not run",
-        first_reason(sheet.problem)) }
+        first_reason(state.problem)) }
   end
   table.sort(attempts, function(a, b) return a.seed < b.seed end)
   local function with_validity(valid)
@@ -261,20 +261,20 @@ function grade.of(sheet)
   for _, attempt in ipairs(failed) do
     worst = marks.is_worse(attempt.verdict.mark, worst.verdict.mark) and attempt or worst
   end
-  local result = { task = task, bin = bin, opts = sheet.opts, attempts = attempts,
-    is_reduced = sheet.is_reduced, ours = sheet.ours, faulty = sheet.faulty,
-    faulty_opts = sheet.faulty_opts, tried = tried_in(sheet), advice = sheet.entry.advice,
-    skipped = sheet.is_out_of_time and sheet.seeds - #attempts or nil,
+  local result = { task = task, bin = bin, opts = state.opts, attempts = attempts,
+    is_reduced = state.is_reduced, ours = state.ours, faulty = state.faulty,
+    faulty_opts = state.faulty_opts, tried = tried_in(state), advice = state.entry.advice,
+    skipped = state.is_out_of_time and state.seeds - #attempts or nil,
     is_passed = is_passed, passed_count = #passed,
     cannot_judge = not failed[1] and unknown[1] and true or nil,
     shown = worst or unknown[1] or attempts[1],
     doubts = json.array() }
   if is_passed then
-    result.doubts, result.doubted = doubts.of(sheet)
+    result.doubts, result.doubted = doubts.of(state)
   end
-  result.verdict = verdict_of(result, sheet, { passed = #passed, failed = #failed,
+  result.verdict = verdict_of(result, state, { passed = #passed, failed = #failed,
     unknown = #unknown, needs_all = true, has_doubt = result.doubts[1] ~= nil,
-    is_interrupted = is_passed and sheet.is_interrupted,
+    is_interrupted = is_passed and state.is_interrupted,
     is_limited = lists.find(unknown, function(one) return one.verdict.limit end) ~= nil })
   return result
 end

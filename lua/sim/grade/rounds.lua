@@ -28,9 +28,9 @@ local PORTION = 200 -- seeds of a sheet that are described at a time; an interru
 
 ---@class sim.Listener
 ---@field note fun(text: string) gets what the user should know about a program
----@field ran fun(sheet: sim.Sheet, attempt: sim.Attempt?) a seed has run. Without one: its run
+---@field ran fun(sheet: sim.GradeState, attempt: sim.Attempt?) a seed has run. Without one: its run
 --- under faults has, or the program cannot run
----@field light fun(sheet: sim.Sheet) it has passed at a tenth of the load
+---@field light fun(sheet: sim.GradeState) it has passed at a tenth of the load
 ---@field more fun(seconds: number?) more seeds begin
 ---@field done fun() a sheet has become final
 
@@ -88,27 +88,27 @@ local function run(steps, wanted, deadline, count)
 end
 
 -- Builds the program of a sheet, and describes its run. Returns whether it can run.
----@param sheet sim.Sheet
+---@param state sim.GradeState
 ---@param wanted sim.Wanted
 ---@param listener sim.Listener
----@param earlier sim.Sheet[] a program that has failed to build for one of these is not tried again
+---@param earlier sim.GradeState[] a program that failed to build for these is not tried again
 ---@return boolean
-local function prepare(sheet, wanted, listener, earlier)
+local function prepare(state, wanted, listener, earlier)
   local same = lists.filter(earlier, function(other)
-    return other.entry.bin == sheet.entry.bin and other.problem and not other.opts
+    return other.entry.bin == state.entry.bin and other.problem and not other.opts
   end)[1]
   local notes, problem, status
   if same then
     problem, status = same.problem, same.status
   else
-    notes, problem, status = failure.catch(grade.prepare, sheet, wanted)
+    notes, problem, status = failure.catch(grade.prepare, state, wanted)
   end
   for _, note in ipairs(notes or {}) do
     listener.note(note)
   end
   if problem and not interrupts.is_pending() then
-    sheet.problem, sheet.status, sheet.is_final = problem, status, true
-    listener.ran(sheet)
+    state.problem, state.status, state.is_final = problem, status, true
+    listener.ran(state)
   end
   return notes ~= nil
 end
@@ -130,137 +130,137 @@ end
 ---@class sim.Round the first seeds of some sheets
 ---@field wanted sim.Wanted
 ---@field listener sim.Listener
----@field limited sim.Sheet[] those that a limit of virtual time has ended
+---@field limited sim.GradeState[] those that a limit of virtual time has ended
 ---@field later sim.RunJob[] heavy runs, such as the full ones after reduced ones
 ---@field ours sim.RunJob[] the runs of our solutions
 ---@field faulty sim.RunJob[] the second runs, see sim.options.challenge_runs
 
----@param sheet sim.Sheet
-local function note_if_final(sheet)
-  sheet.is_final = sheet.seeds ~= nil and #sheet.attempts >= sheet.seeds
-    and not (sheet.awaits_ours or sheet.awaits_faulty)
+---@param state sim.GradeState
+local function note_if_final(state)
+  state.is_final = state.seeds ~= nil and #state.attempts >= state.seeds
+    and not (state.awaits_ours or state.awaits_faulty)
 end
 
 -- Lets a sheet run later under the fault that its challenge also asks for.
 ---@param round sim.Round
----@param sheet sim.Sheet
-local function add_faulty(round, sheet)
-  local opts = sheet.faulty_opts
+---@param state sim.GradeState
+local function add_faulty(round, state)
+  local opts = state.faulty_opts
   if not opts then
     return
   end
-  sheet.awaits_faulty = true
-  table.insert(round.faulty, { opts = opts, entry = sheet.entry, take = function(outcome)
+  state.awaits_faulty = true
+  table.insert(round.faulty, { opts = opts, entry = state.entry, take = function(outcome)
     failure.need(not outcome.problem, outcome.problem)
-    sheet.faulty, sheet.awaits_faulty = outcome, false
-    note_if_final(sheet)
-    round.listener.ran(sheet)
+    state.faulty, state.awaits_faulty = outcome, false
+    note_if_final(state)
+    round.listener.ran(state)
   end })
 end
 
 -- Lets a sheet run again in real time if a limit of ours has ended its run. Returns whether it did.
 ---@param round sim.Round
----@param sheet sim.Sheet
+---@param state sim.GradeState
 ---@param outcome table
 ---@return boolean
-local function falls_back(round, sheet, outcome)
-  if not (outcome.limit and grade.may_fall_back(sheet.entry, sheet.opts)) then
+local function falls_back(round, state, outcome)
+  if not (outcome.limit and grade.may_fall_back(state.entry, state.opts)) then
     return false
   end
   if not interrupts.is_pending() then
-    round.listener.note(grade.fall_back(sheet.entry, outcome))
-    table.insert(round.limited, sheet)
+    round.listener.note(grade.fall_back(state.entry, outcome))
+    table.insert(round.limited, state)
   end
   return true
 end
 
 ---@param round sim.Round
----@param sheet sim.Sheet
+---@param state sim.GradeState
 ---@param outcome table of its first seed
 ---@param seeds integer? how many should run, if that is known
-local function take_first(round, sheet, outcome, seeds)
-  sheet.problem, sheet.attempts = outcome.problem, { not outcome.problem and outcome or nil }
-  sheet.seeds = sheet.problem and 0 or seeds or grade.seeds(sheet, round.wanted.duration ~= nil)
+local function take_first(round, state, outcome, seeds)
+  state.problem, state.attempts = outcome.problem, { not outcome.problem and outcome or nil }
+  state.seeds = state.problem and 0 or seeds or grade.seeds(state, round.wanted.duration ~= nil)
   if outcome.passes == true then
-    add_faulty(round, sheet)
+    add_faulty(round, state)
   end
-  note_if_final(sheet)
-  round.listener.ran(sheet, sheet.attempts[1])
+  note_if_final(state)
+  round.listener.ran(state, state.attempts[1])
 end
 
 -- Looks up the figures of our solution for a sheet. With an unusual seed, that solution runs later.
 ---@param round sim.Round
----@param sheet sim.Sheet
-local function add_ours(round, sheet)
-  local task, seed = sheet.entry.task, round.wanted.seed
-  if sheet.opts.node_count == 1 or round.wanted.json or sheet.ours or sheet.awaits_ours then
+---@param state sim.GradeState
+local function add_ours(round, state)
+  local task, seed = state.entry.task, round.wanted.seed
+  if state.opts.node_count == 1 or round.wanted.json or state.ours or state.awaits_ours then
     return
   elseif our_figures[seed] then
-    sheet.ours = our_figures[seed][task.name]
+    state.ours = our_figures[seed][task.name]
     return
   end
-  sheet.awaits_ours = true
+  state.awaits_ours = true
   table.insert(round.ours, { opts = grade.our_run(task, seed), take = function(outcome)
-    sheet.ours, sheet.awaits_ours = outcome.figures, false
-    note_if_final(sheet)
+    state.ours, state.awaits_ours = outcome.figures, false
+    note_if_final(state)
     round.listener.done()
   end })
 end
 
 -- The first run of a sheet that is prepared. At a tenth of the load only a failure is final.
 ---@param round sim.Round
----@param sheet sim.Sheet
+---@param state sim.GradeState
 ---@param place integer
 ---@return sim.RunJob
-local function first_job(round, sheet, place)
-  local full = { opts = sheet.opts, entry = sheet.entry, place = place, take = function(outcome)
-    if not falls_back(round, sheet, outcome) then
-      take_first(round, sheet, outcome, round.wanted.seeds)
+local function first_job(round, state, place)
+  local full = { opts = state.opts, entry = state.entry, place = place, take = function(outcome)
+    if not falls_back(round, state, outcome) then
+      take_first(round, state, outcome, round.wanted.seeds)
     end
   end }
-  local reduced = grade.reduced(sheet.opts)
+  local reduced = grade.reduced(state.opts)
   if not reduced then
-    add_ours(round, sheet)
+    add_ours(round, state)
     return full
   end
-  return { opts = reduced, entry = sheet.entry, place = place, take = function(outcome)
-    if falls_back(round, sheet, outcome) then
+  return { opts = reduced, entry = state.entry, place = place, take = function(outcome)
+    if falls_back(round, state, outcome) then
       return
     elseif outcome.problem or outcome.verdict.valid == false then
-      sheet.opts, sheet.is_reduced = reduced, true
-      return take_first(round, sheet, outcome, 1)
+      state.opts, state.is_reduced = reduced, true
+      return take_first(round, state, outcome, 1)
     end
     table.insert(round.later, full)
-    add_ours(round, sheet)
+    add_ours(round, state)
     if outcome.verdict.valid == true then
-      sheet.light = outcome.verdict.mark ~= "VALID" and outcome or nil
-      round.listener.light(sheet)
+      state.light = outcome.verdict.mark ~= "VALID" and outcome or nil
+      round.listener.light(state)
     end
   end }
 end
 
 -- The later seeds: the second of each sheet, then the third, and so on.
----@param sheets sim.Sheet[]
+---@param states sim.GradeState[]
 ---@param listener sim.Listener
 ---@param from integer seeds of a sheet that come before these
 ---@param most integer seeds of a sheet, with those that it has
 ---@return sim.RunJob[]
-local function later_steps(sheets, listener, from, most)
+local function later_steps(states, listener, from, most)
   local steps, offset = {}, from
   repeat
     local has_more = false
-    for _, sheet in ipairs(sheets) do
+    for _, state in ipairs(states) do
       local function take(outcome)
         failure.need(not outcome.problem, outcome.problem)
-        table.insert(sheet.attempts, outcome)
-        note_if_final(sheet)
-        listener.ran(sheet, outcome)
+        table.insert(state.attempts, outcome)
+        note_if_final(state)
+        listener.ran(state, outcome)
       end
-      local is_wanted = offset < math.min(sheet.seeds or 0, most)
+      local is_wanted = offset < math.min(state.seeds or 0, most)
       has_more = has_more or is_wanted
-      if is_wanted and offset >= #sheet.attempts then
-        table.insert(steps, { entry = sheet.entry, take = take,
-          opts = description.vary(sheet.opts, { seed = sheet.opts.seed + offset }) })
+      if is_wanted and offset >= #state.attempts then
+        table.insert(steps, { entry = state.entry, take = take,
+          opts = description.vary(state.opts, { seed = state.opts.seed + offset }) })
       end
     end
     offset = offset + 1
@@ -269,11 +269,11 @@ local function later_steps(sheets, listener, from, most)
 end
 
 -- Runs the first seeds of some sheets. Returns those that a limit of virtual time has ended.
----@param sheets sim.Sheet[]
+---@param states sim.GradeState[]
 ---@param wanted sim.Wanted
 ---@param listener sim.Listener
----@return sim.Sheet[]
-local function run_first(sheets, wanted, listener)
+---@return sim.GradeState[]
+local function run_first(states, wanted, listener)
   local round = { wanted = wanted, listener = listener, limited = {}, later = {}, ours = {},
     faulty = {} }
   local ready = {}
@@ -282,17 +282,17 @@ local function run_first(sheets, wanted, listener)
     run(ready, wanted)
     ready = {}
   end
-  for place, sheet in ipairs(sheets) do
-    if ready[1] and (place == 2 or grade.needs_build(sheet.entry)) then
+  for place, state in ipairs(states) do
+    if ready[1] and (place == 2 or grade.needs_build(state.entry)) then
       run_ready() -- no verdict waits for the build of another program, and the first for nothing
     end
-    if not interrupts.is_pending() and prepare(sheet, wanted, listener, sheets) then
-      local job = first_job(round, sheet, place)
+    if not interrupts.is_pending() and prepare(state, wanted, listener, states) then
+      local job = first_job(round, state, place)
       table.insert(weight(job.opts) < HEAVY and ready or round.later, job)
     end
   end
   run_ready()
-  run(later_steps(sheets, listener, 1, EARLY_SEEDS), wanted)
+  run(later_steps(states, listener, 1, EARLY_SEEDS), wanted)
   table.sort(round.later, is_lighter)
   run(lists.append(round.later, round.ours), wanted)
   run(round.faulty, wanted)
@@ -300,18 +300,18 @@ local function run_first(sheets, wanted, listener)
 end
 
 -- Runs the seeds that are left, until the deadline or an interrupt.
----@param sheets sim.Sheet[]
+---@param states sim.GradeState[]
 ---@param wanted sim.Wanted
 ---@param listener sim.Listener
 ---@param deadline number?
-local function run_rest(sheets, wanted, listener, deadline)
+local function run_rest(states, wanted, listener, deadline)
   local function has_time()
     return not interrupts.is_pending() and (not deadline or machine.now() < deadline)
   end
   local left, most = 0, 0
-  for _, sheet in ipairs(sheets) do
-    left = left + math.max(0, (sheet.seeds or 0) - #sheet.attempts)
-    most = math.max(most, sheet.seeds or 0)
+  for _, state in ipairs(states) do
+    left = left + math.max(0, (state.seeds or 0) - #state.attempts)
+    most = math.max(most, state.seeds or 0)
   end
   if left == 0 or not has_time() then
     return
@@ -319,20 +319,20 @@ local function run_rest(sheets, wanted, listener, deadline)
   listener.more(deadline and deadline - machine.now())
   local count, from = new_count(left), 1
   while from < most and has_time() do
-    run(later_steps(sheets, listener, from, from + PORTION), wanted, deadline, count)
+    run(later_steps(states, listener, from, from + PORTION), wanted, deadline, count)
     from = from + PORTION
   end
 end
 
 --- Fills sheets. After an interrupt, some may have no attempt.
----@param sheets sim.Sheet[]
+---@param states sim.GradeState[]
 ---@param wanted sim.Wanted
 ---@param listener sim.Listener
-function rounds.run(sheets, wanted, listener)
+function rounds.run(states, wanted, listener)
   local seconds = wanted.duration or not wanted.seeds and MINUTE or nil
   local deadline = seconds and machine.now() + seconds
-  run_first(run_first(sheets, wanted, listener), wanted, listener)
-  run_rest(sheets, wanted, listener, deadline)
+  run_first(run_first(states, wanted, listener), wanted, listener)
+  run_rest(states, wanted, listener, deadline)
 end
 
 return rounds

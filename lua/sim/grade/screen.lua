@@ -21,74 +21,74 @@ local screen = {}
 local LIGHT = "at a tenth of the challenge's rate, "
 
 -- A problem without the program's name. Programs that lack the same tool have the same one.
----@param sheet sim.Sheet
+---@param state sim.GradeState
 ---@return string
-local function gist(sheet)
-  local problem = sheet.problem or ""
-  local from, to = problem:find(sheet.entry.bin, 1, true)
+local function generic_problem(state)
+  local problem = state.problem or ""
+  local from, to = problem:find(state.entry.bin, 1, true)
   return from and problem:sub(1, from - 1) .. problem:sub(to + 1) or problem
 end
 
 -- The challenges after a sheet that have its problem too.
----@param sheets sim.Sheet[]
+---@param states sim.GradeState[]
 ---@param at integer
----@return sim.Sheet[]
-local function fellows_of(sheets, at)
-  local fellows = {}
-  for i = at + 1, sheets[at].problem and #sheets or 0 do
-    if gist(sheets[i]) == gist(sheets[at]) then
-      table.insert(fellows, sheets[i])
+---@return sim.GradeState[]
+local function with_same_problem(states, at)
+  local others = {}
+  for i = at + 1, states[at].problem and #states or 0 do
+    if generic_problem(states[i]) == generic_problem(states[at]) then
+      table.insert(others, states[i])
     end
   end
-  return fellows
+  return others
 end
 
 -- The grade of a sheet by one of its seeds.
----@param sheet sim.Sheet
+---@param state sim.GradeState
 ---@param attempt sim.Attempt?
 ---@return sim.Grade
-local function grade_by(sheet, attempt)
-  return grade.of(setmetatable({ attempts = { attempt }, is_partial = true }, { __index = sheet }))
+local function grade_by(state, attempt)
+  return grade.of(setmetatable({ attempts = { attempt }, is_partial = true }, { __index = state }))
 end
 
----@param sheets sim.Sheet[]
+---@param states sim.GradeState[]
 ---@param opts table of the command
 ---@param has_program boolean whether to name the program of each challenge
 ---@param shows_problems boolean? a program that cannot run is a result, and ends nothing
 ---@return sim.Screen
-function screen.new(sheets, opts, has_program, shows_problems)
+function screen.new(states, opts, has_program, shows_problems)
   local style, printed, has_briefs = terminal.style(opts), 0, false
-  local is_told, is_covered = {}, {}
-  local told_marks = {} ---@type table<sim.Sheet, sim.Mark>
+  local is_noted, is_covered = {}, {}
+  local reported_marks = {} ---@type table<sim.GradeState, sim.Mark>
   local self = {}
 
   local function print_next()
     printed = printed + 1
-    local sheet = sheets[printed]
-    if opts.json or is_covered[sheet] or not sheet.problem and not sheet.attempts[1] then
+    local state = states[printed]
+    if opts.json or is_covered[state] or not state.problem and not state.attempts[1] then
       return
     end
-    local result, fellows = grade.of(sheet), fellows_of(sheets, printed)
-    if fellows[1] then
+    local result, others = grade.of(state), with_same_problem(states, printed)
+    if others[1] then
       result.problem = ("%s\nThe same goes for %s."):format(result.problem,
-        format.list(fellows, #fellows, function(fellow) return fellow.entry.task.name end))
+        format.list(others, #others, function(other) return other.entry.task.name end))
     end
-    for _, fellow in ipairs(fellows) do
-      is_covered[fellow] = true
+    for _, other in ipairs(others) do
+      is_covered[other] = true
     end
     io.stderr:write(has_briefs and "\n" or "")
-    io.stdout:write(show.text(result, style, has_program, #sheets == 1)):flush()
+    io.stdout:write(show.text(result, style, has_program, #states == 1)):flush()
     has_briefs = false
   end
 
   function self.note(text)
-    io.stderr:write(is_told[text] and "" or "hearsay: " .. text .. "\n")
-    is_told[text] = true
+    io.stderr:write(is_noted[text] and "" or "hearsay: " .. text .. "\n")
+    is_noted[text] = true
   end
 
   -- A problem waits for the end, since later challenges may have it too.
   function self.done()
-    while printed < #sheets and sheets[printed + 1].is_final and not sheets[printed + 1].problem do
+    while printed < #states and states[printed + 1].is_final and not states[printed + 1].problem do
       print_next()
     end
   end
@@ -100,48 +100,48 @@ function screen.new(sheets, opts, has_program, shows_problems)
 
   local brief_style = { ascii = style.ascii, width = style.width } -- stderr takes no colours
 
-  local function is_quick(sheet)
-    return #sheets == 1 and sheet.opts.engine.is_script
+  local function is_quick(state)
+    return #states == 1 and state.opts.engine.is_script
   end
 
-  local function tell_pass(sheet, text)
-    if not is_quick(sheet) then
-      brief(show.provisional(sheet.entry, text, brief_style, has_program))
+  local function report_pass(state, text)
+    if not is_quick(state) then
+      brief(show.provisional(state.entry, text, brief_style, has_program))
     end
   end
 
   -- Tells what one run shows, unless the user already knows as much.
-  local function tell(sheet, attempt, condition)
-    local result = grade_by(sheet, attempt)
-    local mark, told = result.verdict.mark, told_marks[sheet]
-    if told and not marks.is_worse(mark, told) then
+  local function report(state, attempt, condition)
+    local result = grade_by(state, attempt)
+    local mark, reported = result.verdict.mark, reported_marks[state]
+    if reported and not marks.is_worse(mark, reported) then
       return
     end
-    told_marks[sheet] = mark
+    reported_marks[state] = mark
     if mark == "VALID" then
-      tell_pass(sheet, ("seed %d passes"):format(attempt.seed))
+      report_pass(state, ("seed %d passes"):format(attempt.seed))
     else
       brief(show.brief(result, condition, brief_style, has_program))
     end
   end
 
-  function self.light(sheet)
+  function self.light(state)
     if opts.json then
       return
-    elseif sheet.light then
-      tell(sheet, sheet.light, LIGHT)
+    elseif state.light then
+      report(state, state.light, LIGHT)
     else
-      tell_pass(sheet, "passes at a tenth of the challenge's rate")
+      report_pass(state, "passes at a tenth of the challenge's rate")
     end
   end
 
-  function self.ran(sheet, attempt)
-    failure.need(shows_problems or not sheet.problem, sheet.problem, sheet.status)
-    local is_next = sheet == sheets[printed + 1] and sheet.is_final and not sheet.problem
+  function self.ran(state, attempt)
+    failure.need(shows_problems or not state.problem, state.problem, state.status)
+    local is_next = state == states[printed + 1] and state.is_final and not state.problem
     if not (opts.json or is_next) then
       local is_later = attempt and attempt.seed ~= opts.seed
-      tell(sheet, attempt or sheet.attempts[1],
-        is_later and ("seed %d: "):format(attempt.seed) or sheet.is_reduced and LIGHT or "")
+      report(state, attempt or state.attempts[1],
+        is_later and ("seed %d: "):format(attempt.seed) or state.is_reduced and LIGHT or "")
     end
     self.done()
   end
@@ -155,28 +155,28 @@ function screen.new(sheets, opts, has_program, shows_problems)
 
   function self.finish()
     local graded, not_run = {}, {}
-    for _, sheet in ipairs(sheets) do
-      local is_short = #sheet.attempts < (sheet.seeds or 0) or sheet.awaits_faulty == true
-      sheet.is_interrupted = is_short and interrupts.is_pending()
-      sheet.is_out_of_time = is_short and not sheet.is_interrupted
+    for _, state in ipairs(states) do
+      local is_short = #state.attempts < (state.seeds or 0) or state.awaits_faulty == true
+      state.is_interrupted = is_short and interrupts.is_pending()
+      state.is_out_of_time = is_short and not state.is_interrupted
     end
-    while printed < #sheets do
+    while printed < #states do
       print_next()
     end
-    for _, sheet in ipairs(sheets) do
-      if sheet.problem or sheet.attempts[1] then
-        table.insert(graded, grade.of(sheet))
+    for _, state in ipairs(states) do
+      if state.problem or state.attempts[1] then
+        table.insert(graded, grade.of(state))
       else
-        table.insert(not_run, sheet.entry)
+        table.insert(not_run, state.entry)
       end
     end
     return graded, not_run
   end
 
   function self.light_doubts()
-    return lists.map(sheets, function(sheet)
-      return sheet.light and not (sheet.problem or sheet.attempts[1])
-        and grade_by(sheet, sheet.light) or nil
+    return lists.map(states, function(state)
+      return state.light and not (state.problem or state.attempts[1])
+        and grade_by(state, state.light) or nil
     end)
   end
 

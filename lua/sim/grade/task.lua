@@ -68,7 +68,7 @@ local OVERLOADED = "It failed in real time, but this machine was overloaded. Try
 ---@field is_enough boolean more seeds would only repeat it: a node ended before init, or an invalid
 --- run had endless retries or late values, or it was cut short
 ---@field is_cut_short boolean? it failed by its messages alone, so its figures are incomplete
----@field is_calm boolean the faults of the challenge never struck
+---@field has_idle_fault boolean the faults of the challenge never struck
 ---@field command string repeats the run
 ---@field arguments string[] the same, as those of `test`
 ---@field step sim.StepKind?
@@ -128,7 +128,8 @@ local function collect_notes(run, decision, attempt)
   if attempt.doubt and finding.first({ decision.cause }, "diverged") then
     attempt.doubt = AFTER_QUIET:format(timing.QUIET) .. attempt.doubt
   end
-  attempt.is_calm = lists.filter(verdict.faults, function(of) return of.windows == 0 end)[1] ~= nil
+  attempt.has_idle_fault =
+    lists.filter(verdict.faults, function(of) return of.windows == 0 end)[1] ~= nil
 end
 
 -- With more messages between nodes, a run fails each challenge that has its conditions.

@@ -28,7 +28,7 @@ local FILES = { "^readme", "makefile$", "^justfile$", "^taskfile", "^package%.js
 local SMALL = "-size -256k" -- for find(1)
 
 -- The options that tell the parts of a challenge apart, with Maelstrom's defaults.
-local TELLING = {
+local DISTINGUISHING = {
   { name = "node-count", default = "5", weight = 2 },
   { name = "nemesis", default = "", weight = 1 },
   { name = "latency", default = "0", weight = 1 },
@@ -61,7 +61,7 @@ end
 ---@return integer
 local function distance(line, asked)
   local sum = 0
-  for _, option in ipairs(TELLING) do
+  for _, option in ipairs(DISTINGUISHING) do
     local given, wanted = line[option.name] or option.default, asked[option.name] or option.default
     if given ~= wanted and not given:find("[$%%{]") then
       local is_about_one_node = option.name == "node-count" and (given == "1" or wanted == "1")

@@ -96,7 +96,7 @@ end
 ---@param net sim.network.Network?
 ---@return sim.Group[]
 function groups.of(opts, net)
-  local number_of, list = mix.deal(opts, net), {}
+  local number_of, list = mix.assign(opts, net), {}
   for number = 0, #opts.mix do
     local nodes = lists.filter(opts.nodes, function(id) return (number_of[id] or 0) == number end)
     local own = alone(opts, number)

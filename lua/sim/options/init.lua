@@ -43,7 +43,7 @@ local function has_named_nodes(opts)
   local _, why = failure.catch(function()
     limits.check_named_nodes(opts)
     local net = opts.network and network.build(opts.network, opts.nodes)
-    return opts.mix and mix.deal(opts, net or nil)
+    return opts.mix and mix.assign(opts, net or nil)
   end)
   return not why
 end

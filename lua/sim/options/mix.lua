@@ -119,7 +119,7 @@ end
 -- smaller one. Each share above 0 gets a node, and the other nodes keep one unless it is 100%.
 ---@param opts sim.Description
 ---@param number_of table<string, integer>
-local function deal_shares(opts, number_of)
+local function assign_shares(opts, number_of)
   local free = lists.filter(randoms.stream(opts.seed, "mix"):shuffle(lists.append({}, opts.nodes)),
     function(id) return not number_of[id] end)
   local waiting, total = 0, 0
@@ -129,18 +129,18 @@ local function deal_shares(opts, number_of)
     end
   end
   local is_full = total * #opts.nodes >= #free - 1e-9
-  local room, dealt, so_far = #free - (is_full and 0 or 1), 0, 0
+  local room, assigned, so_far = #free - (is_full and 0 or 1), 0, 0
   failure.need(room >= waiting and total * #opts.nodes < #free + 0.5,
     ("%s too few for these groups"):format(format.count(#opts.nodes, "node is", "nodes are")))
   for number, part in ipairs(opts.mix) do
     if part.share and part.share > 0 then
       waiting, so_far = waiting - 1, so_far + part.share
       local last = math.floor(so_far * #opts.nodes + 0.5 + 1e-9)
-      last = math.min(math.max(last, dealt + 1), room - waiting)
-      for i = dealt + 1, last do
+      last = math.min(math.max(last, assigned + 1), room - waiting)
+      for i = assigned + 1, last do
         number_of[free[i]] = number
       end
-      dealt = last
+      assigned = last
     end
   end
 end
@@ -149,7 +149,7 @@ end
 ---@param opts sim.Description
 ---@param net sim.network.Network?
 ---@return table<string, integer> number_of by id, the place of its part; nil for the other nodes
-function mix.deal(opts, net)
+function mix.assign(opts, net)
   local number_of = {}
   for number, part in ipairs(opts.mix) do
     for _, name in ipairs(part.names or {}) do
@@ -159,7 +159,7 @@ function mix.deal(opts, net)
       end
     end
   end
-  deal_shares(opts, number_of)
+  assign_shares(opts, number_of)
   return number_of
 end
 
