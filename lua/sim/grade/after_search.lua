@@ -1,5 +1,6 @@
---- Grades a program as `challenge` does, after `explore --challenge` has found no failure. So a
---- search is never milder than its challenge. It comes last, since its runs are large.
+--- Grades a program as `challenge` does, after `explore --challenge` has found no failure. That way
+--- a search never passes a program that fails the challenge itself. The grading comes last because
+--- the challenge's runs are large.
 
 local challenge_runs = require "sim.options.challenge_runs"
 local challenges = require "sim.options.challenges"
@@ -10,10 +11,10 @@ local lists = require "sim.base.lists"
 local sources = require "sim.nemesis.sources"
 local sweep = require "sim.batch.sweep"
 
--- The challenge's run, except for what the user has given.
+-- Describes the challenge's own run. Options that the user gave keep the user's values.
 ---@param task table see sim.options.challenges
----@param opts sim.Description of the search, which draws its own load and faults
----@param without string[] faults
+---@param opts sim.Description the options of the search, which generates its own load and faults
+---@param without string[] the faults that --without excludes
 ---@return sim.Description
 local function describe(task, opts, without)
   local asked = challenges.describe(task)
@@ -28,7 +29,8 @@ local function describe(task, opts, without)
   return description.vary(opts, changes)
 end
 
--- The limits of a challenge hold only under its conditions.
+-- Returns the challenge to grade against. Its limits are removed unless the run has the challenge's
+-- conditions and no faults.
 ---@param task table
 ---@param opts sim.Description
 ---@return table task
@@ -41,10 +43,10 @@ local function task_for(task, opts)
 end
 
 ---@param task table
----@param line sim.CommandLine of the search
----@param range sim.Range it runs no more seeds than that, and keeps its deadline
+---@param line sim.CommandLine the command line of the search
+---@param range sim.Range the search's seed count, threads and deadline, which also bound these runs
 ---@param tick fun()
----@return sim.Grade? grade nil if its first runs have not ended in time
+---@return sim.Grade? grade nil if the first runs did not finish before the deadline
 return function(task, line, range, tick)
   local opts, faulty = table.unpack(
     challenge_runs.list(task, describe(task, line.run, line.without)))

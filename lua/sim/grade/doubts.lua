@@ -1,4 +1,5 @@
---- The reasons to doubt a program that has passed a challenge. The finding of its worst run leads.
+--- Collects the warnings ("doubts") about a program that has passed a challenge. The finding of its
+--- worst run comes first.
 
 local answers = require "sim.record.answers"
 local description = require "sim.options.description"
@@ -10,17 +11,19 @@ local printer = require "sim.options.printer"
 
 ---@class sim.Doubt
 ---@field text string
----@field command string shows it
----@field kind string? of the verdict of that command, if the doubt is its cause
+---@field command string a command that reproduces the warning
+---@field kind string? the kind of that command's verdict, if this warning is the verdict's cause
 
 local doubts = {}
 
-local SERVED = 0.95 -- of the operations; less is a doubt, unless the challenge has its own share
+-- The share of operations that must be served for a pass without a warning, unless the challenge
+-- sets its own share.
+local SERVED = 0.95
 
 ---@class sim.Served
----@field operations integer without those that the workload fails on purpose
+---@field operations integer all operations, except those that the workload makes fail on purpose
 ---@field ok integer
----@field served integer the ok ones, and those that the node rightly refused
+---@field served integer the operations that succeeded, or that a node was right to refuse
 
 ---@param run sim.Run
 ---@return sim.Served
@@ -43,7 +46,7 @@ local function served_share(attempt)
   return attempt.served / math.max(1, attempt.operations)
 end
 
---- Says if a run has served too few operations for its challenge.
+--- Returns a warning if a run has served too few operations for its challenge.
 ---@param task table
 ---@param counts sim.Served
 ---@return string?
@@ -52,8 +55,8 @@ function doubts.few_served(task, counts)
     format.whole(counts.ok), format.count(counts.operations, "operation")) or nil
 end
 
----@param attempt sim.Attempt whose mark is not ✔
----@param condition string
+---@param attempt sim.Attempt a run whose mark is not ✔
+---@param condition string a prefix that says under which conditions the run was made
 ---@return sim.Doubt
 local function of_verdict(attempt, condition)
   local evidence = attempt.evidence and ". " .. attempt.evidence or ""
@@ -61,9 +64,9 @@ local function of_verdict(attempt, condition)
     command = attempt.command, kind = attempt.verdict.kind }
 end
 
----@param state sim.GradeState whose attempts have all passed
+---@param state sim.GradeState a state whose attempts have all passed
 ---@return sim.Doubt[]
----@return sim.Attempt? doubted whose run shows the first
+---@return sim.Attempt? doubted the run that shows the first warning
 function doubts.of(state)
   local task, attempts, found = state.entry.task, state.attempts, json.array()
   local function doubt(attempt, text, compares_nodes)

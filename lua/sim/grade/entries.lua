@@ -15,9 +15,9 @@ local search = require "sim.program.find.search"
 local test_lines = require "sim.grade.test_lines"
 
 local BAD_OPTIONS = failure.BAD_OPTIONS
-local NAMED = 3 -- programs in a note
-local LEFT_OUT = 10 -- the same, of those that do not run
--- Options of challenge that its runs take too.
+local NAMED = 3 -- the maximum number of guessed programs that a note names
+local LEFT_OUT = 10 -- the maximum number of skipped programs that a note names
+-- These options of `challenge` are passed on to each of its runs.
 local FLAGS = { "real-time", "virtual-time", "native", "wasm", "no-sandbox" }
 
 local entries = {}
@@ -52,7 +52,8 @@ local function flags_of(opts)
   return lists.map(FLAGS, function(name) return opts.given[name] and "--" .. name or nil end)
 end
 
--- An entry of the program that the user named, or of the one at `path` in its place.
+-- Makes an entry for the program that the user named. If `path` is given, the entry runs that
+-- program from the user's repository instead.
 local function entry_of(opts, task, path)
   local words = { path, table.unpack(opts.bin, 2) }
   local python = path and environments.python_for(path,
@@ -72,13 +73,13 @@ local function probe(opts, path, names)
       return (grade.describe(entry,
         ("-w %s --node-count 1 --concurrency 2 --rate 20 --time-limit 1"):format(name)))
     end)
-    -- In real time they mostly wait.
+    -- Runs in real time mostly wait, so all of them can run at once.
     return grade.run(runs, { threads = not runs[1].engine.is_virtual and #runs or nil }), runs[1]
   end
   local attempts, first = try()
   local limited = lists.filter(attempts, function(attempt) return attempt.limit end)[1]
   if limited and grade.may_fall_back(entry, first) then
-    grade.fall_back(entry, limited) -- the challenges say so themselves
+    grade.fall_back(entry, limited) -- no note here: each challenge reports its own fallback
     attempts = try()
   end
   local by_name = {}
@@ -92,8 +93,8 @@ local function has_worked(attempt)
   return attempt.ok > 0 and attempt.is_judged
 end
 
--- The workload whose attempt got furthest. A program meets all unknown requests in the same way,
--- so an exit that most attempts do not share comes from one of its handlers.
+-- Returns the workload with which the program got furthest. A program treats all unknown requests
+-- alike, so an exit at a place that most attempts do not share comes from one of its handlers.
 local function furthest(names, attempts)
   local function progress(name)
     local attempt = attempts[name]
@@ -153,8 +154,9 @@ local function command_for(opts)
   end
 end
 
--- Asks a program whose name has several readings which of them it handles. If it handles none, or
--- cannot run, the likeliest stays, and its challenge shows why.
+-- Probes a program whose name could mean several workloads, and assigns it a workload that it
+-- handles. If it handles none, or cannot run, it keeps the likeliest workload, and that challenge
+-- then shows the reason.
 local function probe_readings(opts, candidate)
   local names = lists.map(candidate.readings, function(reading) return reading.workload end)
   local attempts, why, status = failure.catch(probe, opts, candidate.path, names)
@@ -162,7 +164,8 @@ local function probe_readings(opts, candidate)
   local working = lists.filter(candidate.readings, function(reading)
     return attempts and has_worked(attempts[reading.workload])
   end)
-  local handled = lists.find(working, function(reading) -- some answer what they do not understand
+  -- Prefer a valid run, since some programs also reply to requests that they do not understand.
+  local handled = lists.find(working, function(reading)
     return attempts and attempts[reading.workload].verdict.mark == "VALID"
   end) or working[1]
   if handled then
@@ -170,7 +173,8 @@ local function probe_readings(opts, candidate)
   end
 end
 
--- Whether a candidate's name has several readings, and one of them would make it run.
+-- Whether a candidate's name could mean several workloads, and one of those meanings would select
+-- the candidate for a challenge in `tasks`.
 local function is_ambiguous(candidate, candidates, tasks)
   for _, reading in ipairs(candidate.readings[2] and candidate.readings or {}) do
     local supposed = setmetatable({ workload = reading.workload, challenge = reading.challenge
@@ -185,7 +189,7 @@ local function is_ambiguous(candidate, candidates, tasks)
   return false
 end
 
--- Says how the programs of a repository got their challenges.
+-- Returns notes that explain how each program of a repository was matched to its challenges.
 local function notes_of(chosen, stated)
   local notes, by_name = {}, {}
   for _, candidate in ipairs(chosen) do
@@ -211,7 +215,8 @@ local function notes_of(chosen, stated)
   return lists.map(notes, format.clean)
 end
 
--- The command with the --topology that the author's line has, and the challenge lacks.
+-- Advises a `test` command with the --topology that the repository's own `maelstrom test` command
+-- has, and that the challenge's command lacks.
 local function topology_advice(entry, topology)
   local words = { "--bin", entry.bin, "--challenge", entry.task.name, "--topology", topology }
   lists.append(words, entry.flags)
@@ -221,7 +226,7 @@ local function topology_advice(entry, topology)
       .. "not. To run with it:"):format(topology, entry.task.name) }
 end
 
--- Names the programs that a guess has passed over; nil if there are none.
+-- Returns advice that names the other candidates for a guessed program, or nil if there are none.
 local function candidates_advice(opts, task, chosen, all)
   local others = search.surest(lists.filter(all, function(candidate)
     return candidate.workload == workload_of(task) and not lists.find(chosen, function(one)
@@ -234,8 +239,8 @@ local function candidates_advice(opts, task, chosen, all)
     command = command_for(opts)({ challenge = task.name, path = others[1].path }) }
 end
 
--- Pairs challenges with the programs of a repository: by their maelstrom test lines, or else by
--- their names.
+-- Pairs challenges with the programs of a repository. The repository's `maelstrom test` commands
+-- decide first, and then the names of the programs.
 local function of_repository(opts, tasks, folder)
   local all, found, missing, chosen = search.programs(folder), {}, {}, {}
   local stated = test_lines.read(folder, all)
@@ -277,7 +282,8 @@ local function of_repository(opts, tasks, folder)
   return found, missing, notes
 end
 
--- A script that the user names runs as it is, so a note tells of an environment that it misses.
+-- A Python script that the user names runs exactly as given. This returns a note if the project has
+-- a virtual environment that the script therefore does not use.
 local function environment_notes(path)
   local python = not os.getenv("VIRTUAL_ENV")
     and environments.python_for(path:find("^%.?/") and path or "./" .. path, ".")
@@ -286,11 +292,12 @@ local function environment_notes(path)
     escape.command({ escape.command({ python, path }) }))) } or nil
 end
 
---- Returns what `challenge NAME PROGRAM` runs. Raises a failure if that is not clear.
----@param opts table of the command
+--- Returns the programs and challenges that `challenge NAME PROGRAM` runs. Raises a failure if the
+--- arguments are ambiguous.
+---@param opts table the parsed command line of `challenge`
 ---@return sim.Entry[] entries
----@return string[]? missing if it chose programs from a repository: the challenges without one
----@return string[]? notes how it chose and runs them
+---@return string[]? missing the challenges without a program; nil unless PROGRAM is a repository
+---@return string[]? notes sentences for the user about how the programs were chosen and are run
 function entries.of(opts)
   local tasks, path = named(opts.operand), nil
   local folder = program.locate(opts.bin[1], opts.bin[2] ~= nil)

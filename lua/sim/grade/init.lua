@@ -1,5 +1,5 @@
--- Grades a program on a challenge: describes its runs, and sums them up.
--- sim.grade.rounds runs them.
+-- Grades a program on a challenge. This module describes the runs and combines their outcomes into
+-- a grade, while sim.grade.rounds schedules the runs.
 
 local aggregate = require "sim.verdict.aggregate"
 local batch = require "sim.batch"
@@ -20,68 +20,73 @@ local program = require "sim.program"
 local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
 
--- How many seeds run follows from the size of the first run, so that a command gives the same
--- answer on every machine that is quick enough. An operation counts as several messages.
+-- The number of seeds follows from the size of the first run, and not from the time that it took.
+-- So a command gives the same answer on every machine that is quick enough.
 local MOST_SEEDS = 10
-local SCRIPT_BUDGET, PROGRAM_BUDGET, OPERATION = 600000, 300000, 4 -- messages
+-- The budgets are the messages that all seeds together may send. An operation counts as OPERATION
+-- messages.
+local SCRIPT_BUDGET, PROGRAM_BUDGET, OPERATION = 600000, 300000, 4
 
-local HEAVY_RATE = 1000 -- operations a second, from which a challenge first runs at a tenth of them
+-- A challenge with at least this many operations per second first runs at a tenth of its rate.
+local HEAVY_RATE = 1000
 
 ---@class sim.Advice
 ---@field text string
 ---@field command string
 
----@class sim.Entry a program for a challenge
+---@class sim.Entry a program, paired with a challenge to run it on
 ---@field task table see sim.options.challenges
 ---@field bin string the program, as --bin takes it
----@field args string[] its arguments
+---@field args string[] the program's arguments
 ---@field flags string[] more options of its runs, such as --real-time
----@field advice sim.Advice[]? for a program from a repository that does not pass
----@field has_fallen_back boolean? to real time, which the user did not ask for
+---@field advice sim.Advice[]? shown if this program from a repository fails or has warnings
+---@field has_fallen_back boolean? the entry was switched to real time without the user's asking
 
----@class sim.GradeState what is known of an entry while its seeds run
+---@class sim.GradeState the progress and the results of an entry while its seeds run
 ---@field entry sim.Entry
 ---@field attempts sim.Attempt[]
 ---@field problem string? why the program cannot run
 ---@field status integer? the exit status for that problem
----@field opts sim.Description? of the first run
----@field is_reduced boolean? it has failed at a tenth of the load; `opts` describes that run
----@field light sim.Attempt? the run at a tenth of the load, if it has passed with a doubt
----@field ours table? the figures of our solution in the first run, if there are any to compare
----@field awaits_ours boolean?
----@field faulty_opts sim.Description? the second run, see sim.options.challenge_runs
----@field faulty sim.Attempt? its outcome. It follows a first seed that passes
----@field awaits_faulty boolean?
----@field seeds integer? how many should run; known after the first
----@field is_partial boolean? it has only one of its seeds, for an early line
+---@field opts sim.Description? the description of the first run
+---@field is_reduced boolean? the program failed at a tenth of the rate; `opts` describes that run
+---@field light sim.Attempt? the run at a tenth of the rate, if it passed with a warning
+---@field ours table? the figures of Hearsay's solution for the first seed, if they are needed
+---@field awaits_ours boolean? the run of Hearsay's solution has not finished yet
+---@field faulty_opts sim.Description? the extra run with faults, see sim.options.challenge_runs
+---@field faulty sim.Attempt? the outcome of that run, which is made only if the first seed passes
+---@field awaits_faulty boolean? the extra run with faults has not finished yet
+---@field seeds integer? how many seeds should run; known once the first seed has finished
+---@field is_partial boolean? this is a view with only one seed, made to print an early result
 ---@field is_final boolean? nothing more will run
----@field is_interrupted boolean? before its last seed
----@field is_out_of_time boolean? the same
+---@field is_interrupted boolean? Ctrl-C came before the last run had finished
+---@field is_out_of_time boolean? the deadline came before the last run had finished
 
 ---@class sim.Grade
 ---@field task table
 ---@field bin string
----@field verdict sim.Verdict of all its seeds
+---@field verdict sim.Verdict the combined verdict of all seeds
 ---@field tried sim.Tried
----@field is_passed boolean in the seeds that ran
----@field is_reduced boolean? it has failed at a tenth of the load
+---@field is_passed boolean every seed that ran has passed
+---@field is_reduced boolean? the program failed even at a tenth of the challenge's rate
 ---@field cannot_judge boolean? no seed has failed, but some could not be judged
----@field problem string? why the program could not run; then there is nothing more
----@field opts sim.Description? of the first run
+---@field problem string? why the program could not run; such a grade has no attempts
+---@field opts sim.Description? the description of the first run
 ---@field attempts sim.Attempt[]
----@field skipped integer? seeds for which the time did not last
+---@field skipped integer? the number of seeds that did not run because time ran out
 ---@field passed_count integer
----@field shown sim.Attempt? the first of the worst that did not pass, or else the first
+---@field shown sim.Attempt? the run to show: the first with the worst failure, or else the first
+---   without a verdict, or else the first of all
 ---@field ours table? see sim.GradeState
----@field faulty sim.Attempt? the same
----@field faulty_opts sim.Description? the same
+---@field faulty sim.Attempt? see sim.GradeState
+---@field faulty_opts sim.Description? see sim.GradeState
 ---@field advice sim.Advice[]? see sim.Entry
 ---@field doubts sim.Doubt[]
----@field doubted sim.Attempt? whose run shows the first of them
+---@field doubted sim.Attempt? the run that shows the first warning
 
 local grade = {}
 
---- Returns the run of an entry. Builds its program if necessary, or raises a failure.
+--- Describes a run of an entry. Builds the program if necessary, and raises a failure if the
+--- program cannot run.
 ---@param entry sim.Entry
 ---@param run_options string
 ---@return sim.Description opts
@@ -94,8 +99,8 @@ function grade.describe(entry, run_options)
     { name = "challenge", prefers_virtual_time = not entry.flags[1] })
 end
 
---- Whether an entry may run in real time when a limit of ours ends its run: the user chose no
---- engine, and its nodes are processes.
+--- Whether an entry may run again in real time after a simulator limit has ended its run. That is
+--- allowed if the user chose no engine, and the nodes are processes in virtual time.
 ---@param entry sim.Entry
 ---@param opts sim.Description
 ---@return boolean
@@ -105,7 +110,7 @@ end
 
 --- Makes an entry run in real time. Returns a sentence for the user.
 ---@param entry sim.Entry
----@param limited sim.Attempt
+---@param limited sim.Attempt the run that a simulator limit has ended
 ---@return string
 function grade.fall_back(entry, limited)
   entry.flags, entry.has_fallen_back = { "--real-time" }, true
@@ -113,8 +118,8 @@ function grade.fall_back(entry, limited)
     format.clean(entry.bin), limited.limit)
 end
 
---- The run at a tenth of the load that comes before a heavy one; nil for any other. In real time it
---- would take as long as the full run.
+--- Describes the quick run at a tenth of the rate that precedes a run with a high rate. Returns nil
+--- for a low rate, and in real time, where the quick run would take as long as the full run.
 ---@param opts sim.Description
 ---@return sim.Description?
 function grade.reduced(opts)
@@ -146,9 +151,9 @@ function grade.run(runs, how)
   return batch.run(runs, { task = "sim.grade.task", seeds = how.seeds, threads = how.threads })
 end
 
---- How many seeds a sheet gets, unless the user says so.
----@param state sim.GradeState with its first attempt
----@param has_time boolean the user has said how long it may take
+--- Returns how many seeds to run when the user has not given --seeds.
+---@param state sim.GradeState a state whose first seed has finished
+---@param has_time boolean whether the user has set a duration with --for
 ---@return integer
 function grade.seeds(state, has_time)
   local first, engine = state.attempts[1], state.opts.engine
@@ -162,7 +167,7 @@ function grade.seeds(state, has_time)
   return math.max(1, math.min(MOST_SEEDS, budget // size))
 end
 
---- The outcome of a run as a challenge sees it, with its limits.
+--- Returns the outcome of a run, judged against the limits of one challenge.
 ---@param task table
 ---@param outcome sim.Attempt
 ---@return sim.Attempt
@@ -170,7 +175,7 @@ function grade.attempt_for(task, outcome)
   return task.limits and outcome.missing and outcome.missing[task.name] or outcome
 end
 
---- The evaluation command of a challenge with our solution.
+--- Describes the challenge's official run with Hearsay's own solution as the program.
 ---@param task table
 ---@param seed integer
 ---@return sim.Description
@@ -179,7 +184,8 @@ function grade.our_run(task, seed)
   return (grade.describe(ours, ("%s --seed %d"):format(task.options, seed)))
 end
 
---- Describes the runs of a sheet. Raises a failure if its program cannot run.
+--- Describes the runs of an entry, and stores them in its state. Raises a failure if the program
+--- cannot run.
 ---@param state sim.GradeState
 ---@param wanted sim.Wanted
 ---@return string[] notes about the program
@@ -228,7 +234,8 @@ local function tried_in(state)
   return sum
 end
 
--- The first line of a problem. If it announces a compiler's output, the first error follows.
+-- Returns the first line of a problem. If that line ends with a colon, as it does before a
+-- compiler's output, the first error is appended.
 ---@param problem string
 ---@return string
 local function first_reason(problem)
@@ -237,13 +244,15 @@ local function first_reason(problem)
   return first_error and line .. " " .. first_error or line
 end
 
---- Grades a sheet by the attempts that it has so far.
----@param state sim.GradeState with an attempt or a problem
+--- Grades an entry by the attempts that have finished so far.
+---@param state sim.GradeState a state that has at least one attempt, or a problem
 ---@return sim.Grade
 function grade.of(state)
   local task, bin, attempts = state.entry.task, state.entry.bin, state.attempts
   if state.problem then
-    local is_unstarted = state.opts and not state.opts.engine.is_script -- a script may not parse
+    -- A script that cannot run has a mistake, such as a syntax error, so it fails. Another program
+    -- that was found but did not start gets no verdict.
+    local is_unstarted = state.opts and not state.opts.engine.is_script
     local cannot_judge = is_unstarted or obstacles.has(path_of(state.entry) or bin) or nil
     return { task = task, bin = bin, is_passed = false, problem = state.problem, attempts = {},
       passed_count = 0, doubts = {}, tried = tried.new(), cannot_judge = cannot_judge,
@@ -279,8 +288,8 @@ function grade.of(state)
   return result
 end
 
---- The grade that the user should look at: the first failure, or else the first doubt, or else the
---- last pass.
+--- Returns the grade that the user should look at: the first failure, or else the first grade with
+--- a warning or a program that could not run, or else the last grade.
 ---@param graded sim.Grade[]
 ---@return sim.Grade?
 function grade.most_urgent(graded)

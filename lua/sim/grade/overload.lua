@@ -1,25 +1,26 @@
---- Tells whether this machine is overloaded during a run in real time: more threads want a
---- processor than it has.
+--- Detects whether this machine is overloaded during a run in real time. It is overloaded when it
+--- has more runnable threads than processors.
 
 local machine = require "hearsay.machine"
 local system = require "sim.base.system"
 
 ---@class sim.Overload
 ---@field samples integer
----@field crowded integer those in which a thread had to wait
+---@field crowded integer the number of samples in which a thread had to wait for a processor
 
 local overload = {}
 
-local SHARE = 0.5 -- of the samples
+local SHARE = 0.5 -- the machine is overloaded if more than this share of samples is crowded
 
 ---@return sim.Overload
 function overload.new()
   return { samples = 0, crowded = 0 }
 end
 
---- Takes a sample. Only Linux tells the number; it includes the thread that asks.
+--- Samples the number of runnable threads. Only Linux reports that number, and it includes the
+--- calling thread.
 ---@param self sim.Overload
----@param text string? default: that of /proc/loadavg
+---@param text string? replaces the contents of /proc/loadavg, for tests
 function overload.sample(self, text)
   local runnable = tonumber((text or system.read("/proc/loadavg") or ""):match("(%d+)/%d+"))
   self.samples = self.samples + 1

@@ -1,6 +1,6 @@
---- Runs the challenges in rounds, on all processors: a few seeds of the cheap ones, one of the
---- heavy ones, and then more while time remains. Each program runs as soon as it is built, a heavy
---- challenge at first with a tenth of its load.
+--- Runs the challenges in rounds, on all processors: first a few seeds of each cheap challenge,
+--- then one seed of each heavy challenge, and then more seeds while time remains. Each program runs
+--- as soon as it is built. A challenge with a high rate first runs at a tenth of that rate.
 
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
@@ -13,34 +13,37 @@ local printer = require "sim.options.printer"
 local progress = require "sim.base.progress"
 local sweep = require "sim.batch.sweep"
 
-local MINUTE = 60 -- seconds, without --for and --seeds
-local EARLY_SEEDS = 3 -- of a cheap challenge; they run however little time there is
-local HEAVY = 40000 -- the weight of a run that waits until all programs have had their turn
-local PORTION = 200 -- seeds of a sheet that are described at a time; an interrupt waits for that
+local MINUTE = 60 -- the time limit in seconds when neither --for nor --seeds is given
+local EARLY_SEEDS = 3 -- A cheap challenge runs this many seeds even if the deadline has passed.
+-- A run whose weight() is at least this waits until the light runs of all programs have finished.
+local HEAVY = 40000
+-- Later seeds are prepared in batches of this many per entry, since Ctrl-C has to wait while a
+-- batch is prepared.
+local PORTION = 200
 
 ---@class sim.Wanted
----@field seed integer the first
----@field seeds integer? by default as many as take a few seconds
+---@field seed integer the first seed
+---@field seeds integer? the number of seeds; by default grade.seeds chooses it
 ---@field duration number? seconds after which no more seeds run
 ---@field threads integer?
 ---@field on_stall fun()? see sim.Range
----@field json boolean it has no use for our solution
+---@field json boolean the output is JSON, which omits the figures of Hearsay's solution
 
 ---@class sim.Listener
----@field note fun(text: string) gets what the user should know about a program
----@field ran fun(sheet: sim.GradeState, attempt: sim.Attempt?) a seed has run. Without one: its run
---- under faults has, or the program cannot run
----@field light fun(sheet: sim.GradeState) it has passed at a tenth of the load
----@field more fun(seconds: number?) more seeds begin
----@field done fun() a sheet has become final
+---@field note fun(text: string) receives a note for the user about a program
+---@field ran fun(state: sim.GradeState, attempt: sim.Attempt?) called when a seed has finished.
+---   `attempt` is nil after the extra run with faults, or if the program cannot run
+---@field light fun(state: sim.GradeState) called after a pass at a tenth of the rate
+---@field more fun(seconds: number?) called before the later seeds, with the time that is left
+---@field done fun() called when a state may have become final
 
----@class sim.RunJob a run, and who waits for its outcome
+---@class sim.RunJob a run, with the callback that receives its outcome
 ---@field opts sim.Description
 ---@field take fun(outcome: table)
 ---@field entry sim.Entry? nil for our solution
----@field place integer? among the first seeds
+---@field place integer? the position of its entry, which orders first runs of equal weight
 
----@class sim.RunCount the progress of steps, perhaps over several calls
+---@class sim.RunCount a progress bar and its count, which several calls of run() may share
 ---@field shown table see sim.base.progress
 ---@field done integer
 
@@ -52,12 +55,12 @@ local function new_count(all)
   return { shown = progress.new("runs", all), done = 0 }
 end
 
--- Runs steps. Equal ones run once, as do those of 3d and 3e with one program. Runs in real time
--- take turns, since they would slow each other down.
+-- Runs a list of jobs. Jobs with the same options share one run, as 3d and 3e do for the same
+-- program. Runs in real time go one at a time, since they would slow each other down.
 ---@param steps sim.RunJob[]
 ---@param wanted sim.Wanted
 ---@param deadline number?
----@param count sim.RunCount? by default of these steps alone
+---@param count sim.RunCount? by default a new progress bar counts only these jobs
 local function run(steps, wanted, deadline, count)
   count = count or new_count(#steps)
   for _, is_virtual in ipairs({ true, false }) do
@@ -87,11 +90,12 @@ local function run(steps, wanted, deadline, count)
   end
 end
 
--- Builds the program of a sheet, and describes its run. Returns whether it can run.
+-- Builds the program of an entry, and describes its runs. Returns whether the program can run.
 ---@param state sim.GradeState
 ---@param wanted sim.Wanted
 ---@param listener sim.Listener
----@param earlier sim.GradeState[] a program that failed to build for these is not tried again
+---@param earlier sim.GradeState[] if the program has failed to build for one of these states, it is
+---   not built again
 ---@return boolean
 local function prepare(state, wanted, listener, earlier)
   local same = lists.filter(earlier, function(other)
@@ -119,7 +123,7 @@ local function weight(opts)
   return opts.rate * opts.time_limit * opts.node_count
 end
 
--- Light runs go first, so that their verdicts do not wait for the heavy ones.
+-- Orders jobs so that light runs go first, and their verdicts do not wait for heavy runs.
 ---@param a sim.RunJob
 ---@param b sim.RunJob
 ---@return boolean
@@ -127,13 +131,14 @@ local function is_lighter(a, b)
   return weight(a.opts) < weight(b.opts) or weight(a.opts) == weight(b.opts) and a.place < b.place
 end
 
----@class sim.Round the first seeds of some sheets
+---@class sim.Round the work that is queued while the first seed of each entry runs
 ---@field wanted sim.Wanted
 ---@field listener sim.Listener
----@field limited sim.GradeState[] those that a limit of virtual time has ended
----@field later sim.RunJob[] heavy runs, such as the full ones after reduced ones
+---@field limited sim.GradeState[] the entries that must run again in real time
+---@field later sim.RunJob[] the heavy runs, and the full runs that follow a pass at a tenth of the
+---   rate
 ---@field ours sim.RunJob[] the runs of our solutions
----@field faulty sim.RunJob[] the second runs, see sim.options.challenge_runs
+---@field faulty sim.RunJob[] the extra runs with faults, see sim.options.challenge_runs
 
 ---@param state sim.GradeState
 local function note_if_final(state)
@@ -141,7 +146,7 @@ local function note_if_final(state)
     and not (state.awaits_ours or state.awaits_faulty)
 end
 
--- Lets a sheet run later under the fault that its challenge also asks for.
+-- Queues the extra run with faults, if the entry's challenge has one.
 ---@param round sim.Round
 ---@param state sim.GradeState
 local function add_faulty(round, state)
@@ -158,7 +163,8 @@ local function add_faulty(round, state)
   end })
 end
 
--- Lets a sheet run again in real time if a limit of ours has ended its run. Returns whether it did.
+-- Queues an entry to run again in real time if a simulator limit has ended its run, and the entry
+-- may fall back. Returns true in that case, and the caller then discards the outcome.
 ---@param round sim.Round
 ---@param state sim.GradeState
 ---@param outcome table
@@ -176,8 +182,8 @@ end
 
 ---@param round sim.Round
 ---@param state sim.GradeState
----@param outcome table of its first seed
----@param seeds integer? how many should run, if that is known
+---@param outcome table the outcome of the entry's first seed
+---@param seeds integer? how many seeds should run; by default grade.seeds decides
 local function take_first(round, state, outcome, seeds)
   state.problem, state.attempts = outcome.problem, { not outcome.problem and outcome or nil }
   state.seeds = state.problem and 0 or seeds or grade.seeds(state, round.wanted.duration ~= nil)
@@ -188,7 +194,8 @@ local function take_first(round, state, outcome, seeds)
   round.listener.ran(state, state.attempts[1])
 end
 
--- Looks up the figures of our solution for a sheet. With an unusual seed, that solution runs later.
+-- Gives a state the figures of Hearsay's solution, for comparison. If sim.grade.our_figures lacks
+-- the seed, this queues a run of that solution.
 ---@param round sim.Round
 ---@param state sim.GradeState
 local function add_ours(round, state)
@@ -207,7 +214,8 @@ local function add_ours(round, state)
   end })
 end
 
--- The first run of a sheet that is prepared. At a tenth of the load only a failure is final.
+-- Returns the job for the first run of a prepared entry. If that run has only a tenth of the rate,
+-- a failure is final, and any other outcome queues the full run.
 ---@param round sim.Round
 ---@param state sim.GradeState
 ---@param place integer
@@ -239,11 +247,12 @@ local function first_job(round, state, place)
   end }
 end
 
--- The later seeds: the second of each sheet, then the third, and so on.
+-- Returns the jobs for later seeds, interleaved: the second seed of each entry, then the third, and
+-- so on.
 ---@param states sim.GradeState[]
 ---@param listener sim.Listener
----@param from integer seeds of a sheet that come before these
----@param most integer seeds of a sheet, with those that it has
+---@param from integer the number of seeds to skip in each entry
+---@param most integer the number of seeds at which each entry stops, counted from its first seed
 ---@return sim.RunJob[]
 local function later_steps(states, listener, from, most)
   local steps, offset = {}, from
@@ -268,7 +277,8 @@ local function later_steps(states, listener, from, most)
   return steps
 end
 
--- Runs the first seeds of some sheets. Returns those that a limit of virtual time has ended.
+-- Runs the first seeds of some entries. Returns the entries that must run again in real time,
+-- because a simulator limit has ended their run.
 ---@param states sim.GradeState[]
 ---@param wanted sim.Wanted
 ---@param listener sim.Listener
@@ -284,7 +294,9 @@ local function run_first(states, wanted, listener)
   end
   for place, state in ipairs(states) do
     if ready[1] and (place == 2 or grade.needs_build(state.entry)) then
-      run_ready() -- no verdict waits for the build of another program, and the first for nothing
+      -- Run what is ready now, so that no verdict waits for the build of another program, and the
+      -- first verdict comes at once.
+      run_ready()
     end
     if not interrupts.is_pending() and prepare(state, wanted, listener, states) then
       local job = first_job(round, state, place)
@@ -324,7 +336,8 @@ local function run_rest(states, wanted, listener, deadline)
   end
 end
 
---- Fills sheets. After an interrupt, some may have no attempt.
+--- Runs all seeds, and records their outcomes in the states. After Ctrl-C, some states may have no
+--- attempt.
 ---@param states sim.GradeState[]
 ---@param wanted sim.Wanted
 ---@param listener sim.Listener

@@ -1,6 +1,6 @@
---- Prints the results of `challenge` while it runs. The full text of a challenge goes to stdout, in
---- the order of the challenges, when all its seeds are done. Until then, stderr gets its first
---- result, and each worse one with its reason.
+--- Prints the results of `challenge` while it runs. The full text of a challenge goes to stdout
+--- when all its seeds are done, in the order of the challenges. Until then, stderr gets a brief
+--- line for the first result, and another line with the reason whenever the result gets worse.
 
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
@@ -12,15 +12,17 @@ local show = require "sim.grade.show"
 local terminal = require "cli.terminal"
 
 ---@class sim.Screen: sim.Listener
----@field finish fun(): sim.Grade[], sim.Entry[] prints the rest. Returns the grades, and the
---- entries that an interrupt has left without one
----@field light_doubts fun(): sim.Grade[] of those entries, at a tenth of the load
+---@field finish fun(): sim.Grade[], sim.Entry[] prints the remaining challenges. Returns the
+---   grades, and the entries that Ctrl-C has left without a grade
+---@field light_doubts fun(): sim.Grade[] returns the warnings that those ungraded entries got at a
+---   tenth of the rate
 
 local screen = {}
 
 local LIGHT = "at a tenth of the challenge's rate, "
 
--- A problem without the program's name. Programs that lack the same tool have the same one.
+-- Returns why a program cannot run, without the program's name. Programs that lack the same tool
+-- then have equal texts.
 ---@param state sim.GradeState
 ---@return string
 local function generic_problem(state)
@@ -29,7 +31,7 @@ local function generic_problem(state)
   return from and problem:sub(1, from - 1) .. problem:sub(to + 1) or problem
 end
 
--- The challenges after a sheet that have its problem too.
+-- Returns the states after position `at` whose programs cannot run for the same reason.
 ---@param states sim.GradeState[]
 ---@param at integer
 ---@return sim.GradeState[]
@@ -43,7 +45,7 @@ local function with_same_problem(states, at)
   return others
 end
 
--- The grade of a sheet by one of its seeds.
+-- Grades an entry by a single attempt, for an early result.
 ---@param state sim.GradeState
 ---@param attempt sim.Attempt?
 ---@return sim.Grade
@@ -52,9 +54,10 @@ local function grade_by(state, attempt)
 end
 
 ---@param states sim.GradeState[]
----@param opts table of the command
+---@param opts table the parsed command line of `challenge`
 ---@param has_program boolean whether to name the program of each challenge
----@param shows_problems boolean? a program that cannot run is a result, and ends nothing
+---@param shows_problems boolean? if true, a program that cannot run is printed as a result, and
+---   does not end the command
 ---@return sim.Screen
 function screen.new(states, opts, has_program, shows_problems)
   local style, printed, has_briefs = terminal.style(opts), 0, false
@@ -86,7 +89,8 @@ function screen.new(states, opts, has_program, shows_problems)
     is_noted[text] = true
   end
 
-  -- A problem waits for the end, since later challenges may have it too.
+  -- Prints the challenges that are final, in order. A program that cannot run is printed only at
+  -- the end, since later challenges may have the same problem.
   function self.done()
     while printed < #states and states[printed + 1].is_final and not states[printed + 1].problem do
       print_next()
@@ -110,7 +114,7 @@ function screen.new(states, opts, has_program, shows_problems)
     end
   end
 
-  -- Tells what one run shows, unless the user already knows as much.
+  -- Prints the result of one run to stderr, unless an equal or worse mark was already printed.
   local function report(state, attempt, condition)
     local result = grade_by(state, attempt)
     local mark, reported = result.verdict.mark, reported_marks[state]

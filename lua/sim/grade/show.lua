@@ -1,4 +1,4 @@
--- Puts grades into words, and into JSON.
+-- Renders grades as text, as JSON, and as cases for the reports of CI.
 
 local challenges = require "sim.options.challenges"
 local closing = require "sim.show.closing"
@@ -13,10 +13,10 @@ local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
 
 local WIDTH, INDENT = 80, 5 -- columns
-local MARGINS = 2 -- columns that a breakdown leaves free
+local MARGINS = 2 -- columns that the breakdown tables subtract from the width that they get
 local FRAME = 4 -- rows around the details: the headline, a blank row and the next command
-local REASON = 400 -- columns of an early reason
-local HEAD, TAIL = 10, 2 -- lines of a long problem
+local REASON = 400 -- the reason in an early result is cut to this many columns
+local HEAD, TAIL = 10, 2 -- how many of its first and last lines a long problem keeps
 local REMARKS = { DOUBT = " (passed, with warnings)", UNKNOWN = " (cannot judge)" } -- by mark
 
 local HEADINGS = { { "", "", "Hearsay's", "best public" },
@@ -35,8 +35,9 @@ local function total(attempts, field)
   return sum
 end
 
--- Says whether the nodes agreed in the end; nil if no run compared them. They may also agree on
--- wrong data, which is no news for a user whose values were lost.
+-- Says whether the nodes had the same data at the end. Returns nil if some run did not compare
+-- them. It also returns nil if they agreed but a run failed or found a bug, since agreement on
+-- wrong data is no good news.
 local function agreement(attempts, faulty)
   local function any(test)
     return lists.filter(attempts, test)[1] ~= nil
@@ -70,8 +71,8 @@ local function summary(result, signs)
   return table.concat(parts, signs.dot)
 end
 
--- The figures beside the limits, in as many columns as there is room for. Output that is not a
--- terminal keeps the labels that scripts read.
+-- Returns the table of the figures and their limits, with as many columns as fit. When the output
+-- is not a terminal, the rows keep the labels that scripts read.
 local function limits_table(result, style, width)
   local _, rows, best = challenges.judge(result.task, result.shown.figures)
   local _, our_rows = challenges.judge(result.task, result.ours)
@@ -134,8 +135,8 @@ local function explained_lines(explained, style, width, room)
   return lists.append(errors, warnings)
 end
 
--- The evidence against a run that has not passed. A terminal gets the known cause or the timeline
--- in place of the notes that they cover.
+-- Returns the evidence against a run that has not passed. On a terminal, a known cause or a
+-- timeline replaces the run's notes. `room` is the number of rows left on the screen.
 local function evidence(attempt, style, width, room)
   local explained, lines = attempt.explanation, {}
   local is_replaced = style.is_terminal and (explained.cause or explained.timeline)
@@ -199,7 +200,7 @@ local function details(result, style, is_alone)
     say("Warning: " .. shown.doubt)
   end
   if not (result.is_passed or result.opts.engine.is_script) and shown.step ~= "report" then
-    say("Run it again:") -- to shrink a program can take minutes
+    say("Run it again:") -- the next step is to shrink, which can take minutes for a program
     lists.append(lines, show.command(shown.command, width - INDENT))
   end
   for _, line in ipairs(result.is_passed and tried.lines(result.tried) or {}) do
@@ -245,16 +246,17 @@ local function remark_of(result)
     or result.problem and result.cannot_judge and " (could not run)" or REMARKS[result.verdict.mark]
 end
 
--- The sign, the challenge and its title.
+-- Returns the first line of a grade: its mark, and the name and title of its challenge.
 local function headline(result, style)
   local mark, remark = result.verdict.mark, remark_of(result)
   return sign_of(result.task, mark, style) .. result.task.title
     .. (remark and terminal.paint(style, mark, remark) or "")
 end
 
---- Returns the mark and the reason of a failure or a doubt whose text comes later.
+--- Returns an early result: the mark and the reason of a failure or a warning. The full text is
+--- printed later.
 ---@param result sim.Grade
----@param condition string comes before the reason
+---@param condition string a prefix for the reason, such as "seed 2: "
 ---@param style table see cli.terminal
 ---@param has_program boolean whether to name the program
 ---@return string
@@ -271,10 +273,10 @@ function show.brief(result, condition, style, has_program)
   return sign_of(result.task, mark, style) .. table.concat(lines, "\n" .. (" "):rep(INDENT)) .. "\n"
 end
 
---- Returns the mark and the cause of a grade, for the last screen.
+--- Returns the mark and the cause of a grade, for the closing summary.
 ---@param result sim.Grade
 ---@param style table
----@param is_one_line boolean
+---@param is_one_line boolean whether to cut the cause to one line; a missed limit is never cut
 ---@return string
 function show.row(result, style, is_one_line)
   local mark, room = result.verdict.mark, (style.width or WIDTH) - #result.task.name - INDENT
@@ -287,7 +289,7 @@ function show.row(result, style, is_one_line)
     .. table.concat(format.wrap(cause, room), "\n" .. (" "):rep(INDENT))
 end
 
---- Returns the line for a pass that is not the verdict yet.
+--- Returns the early result for a pass that later runs may still overturn.
 ---@param entry sim.Entry
 ---@param text string
 ---@param style table
@@ -301,7 +303,8 @@ function show.provisional(entry, text, style, has_program)
     .. table.concat(lines, "\n" .. (" "):rep(INDENT)) .. "\n"
 end
 
--- A compiler may print hundreds of lines. Its first errors matter, and the advice at the end.
+-- Shortens a long problem, such as a compiler's output. It keeps the first lines, which have the
+-- first errors, and the last lines, which have our advice.
 local function problem_lines(problem)
   local lines = lists.matches(problem, "[^\n]+")
   if #lines <= HEAD + TAIL + 1 then
@@ -316,7 +319,7 @@ end
 ---@param result sim.Grade
 ---@param style table see cli.terminal
 ---@param has_program boolean whether to name the program
----@param is_alone boolean? the next command follows, which is about this grade
+---@param is_alone boolean? this is the only grade, so the closing summary prints its command
 ---@return string
 function show.text(result, style, has_program, is_alone)
   local lines = result.problem and problem_lines(result.problem) or details(result, style, is_alone)

@@ -1,4 +1,4 @@
---- The last screen of `challenge`: a table of its results, and one next command.
+--- The closing summary of `challenge`: a row for each result, and the next command to try.
 
 local clone = require "sim.program.clone"
 local closing = require "sim.show.closing"
@@ -14,12 +14,13 @@ local show = require "sim.grade.show"
 ---@class sim.Graded
 ---@field graded sim.Grade[]
 ---@field missing string[]? in a repository: the challenges without a program
----@field not_run sim.Entry[]? after an interrupt
----@field light sim.Grade[] the doubts that these have had at a tenth of the load
+---@field not_run sim.Entry[]? the entries without a grade; nil unless Ctrl-C ended the command
+---@field light sim.Grade[] the warnings that ungraded entries got at a tenth of the rate
 
 local WIDTH = 80
 
--- Explains a failure or a doubt, or tries more runs after a pass.
+-- Returns the next command to suggest. It explains a failure or a warning, or, after a clean pass,
+-- searches further.
 ---@param result sim.Grade
 ---@return sim.NextStep?
 local function step_of(result)

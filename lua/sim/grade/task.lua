@@ -1,4 +1,5 @@
--- The task of `challenge`, see sim.batch.worker: it returns all that a grade needs of a run.
+-- The batch task of `challenge`, see sim.batch.worker. It runs in a worker thread, and reduces each
+-- run to the plain data that a grade needs.
 
 local challenges = require "sim.options.challenges"
 local decide = require "sim.verdict.decide"
@@ -25,16 +26,20 @@ local verdicts = require "sim.show.verdict"
 local words = require "sim.show.verdict.timing"
 local workloads = require "sim.workloads"
 
--- A run is given up if it exceeds both: messages in all, and on each link for each operation.
+-- A run of processes is abandoned as a message storm if it has sent more than STORM messages in
+-- all, and also more than ON_LINK messages per link and operation.
 local STORM, ON_LINK = 100000, 40
--- A run ends at this multiple of the messages that its challenge allows. Up to there it is cheap,
--- and its figures show the user how far off it is.
+-- A run is stopped once it has sent this multiple of the messages that its challenge allows. A run
+-- below that bound is cheap, and its figures show the user how far it is from the limit.
 local HOPELESS = 10
-local MARGIN = 1.2 -- times the planned operations, for chance and the final reads
-local TICK = 0.05 -- simulated seconds between two looks at these
-local SAMPLING = 0.25 -- seconds between two looks at the load of this machine
-local EVIDENCE = 4 -- rows about the history
-local MAX_WORK = 24e6 -- of a run in virtual time, in messages of a script; a few minutes
+-- This factor on the planned operations allows for random variation and for the final reads.
+local MARGIN = 1.2
+local TICK = 0.05 -- simulated seconds between two checks of the bounds on messages and work
+local SAMPLING = 0.25 -- seconds between two samples of this machine's load
+local EVIDENCE = 4 -- the maximum number of rows about the history in a run's notes
+-- The maximum work of a run in virtual time, see work_of. The unit is the cost of one message of a
+-- Lua script, and the maximum takes a few minutes.
+local MAX_WORK = 24e6
 local AFTER_QUIET = "%g s after the load and the faults ended, "
 local SLOW = "The run has too many messages and timers for virtual time"
 local STORMY = "The nodes flood the network, which would take too long in virtual time"
@@ -43,41 +48,43 @@ local OVERLOADED = "It failed in real time, but this machine was overloaded. Try
 
 ---@class sim.Attempt: sim.Served one run of a challenge
 ---@field seed integer
----@field verdict sim.Verdict under the policy of a challenge
----@field passes sim.Validity it is valid, and within the limits of its challenge
+---@field verdict sim.Verdict the verdict under the policy of `challenge`
+---@field passes sim.Validity whether the run is valid, and within the limits of its challenge
 ---@field doubt string? why its mark is "!"
 ---@field shortfall string? the limits that it misses, with their figures
 ---@field brief_shortfall string? the same without the figures
----@field explanation sim.Explanation? if it does not pass
----@field evidence string? the first case of what is wrong
----@field missing table<string, sim.Attempt>? the run as each challenge sees it whose limits it
---- misses. Two challenges may share a run
----@field limit string? a limit of virtual time that may be why it did not pass
+---@field explanation sim.Explanation? present only if the run does not pass
+---@field evidence string? the first example of what went wrong
+---@field missing table<string, sim.Attempt>? for each challenge whose limits the run misses, the
+---   attempt as judged against those limits. Two challenges may share a run
+---@field limit string? a simulator limit that may be the reason why the run did not pass
 ---@field figures table see sim.run.results
 ---@field messages integer
 ---@field is_judged boolean the checker had enough to judge, and each kind of operation worked
----@field agree boolean? whether the nodes have the same data in the end; nil if nobody asked
----@field has_diverged boolean? they differ in more than commits, which they may all lack
----@field difference string? if they do not agree, and no other finding says so
----@field notes string[] why the run ended early, why no operation succeeded, warnings, and the
---- first case of what is wrong
----@field warnings string[] the warnings among them, except what `doubt` says
+---@field agree boolean? whether the nodes end with the same data; nil if they were not compared
+---@field has_diverged boolean? the nodes' data differ, and not merely their committed offsets
+---@field difference string? how the nodes differ, unless another finding already reports that
+---@field notes string[] sentences that say why the run ended early or no operation succeeded, the
+---   warnings, and the first example of what went wrong
+---@field warnings string[] the notes that are warnings, except for the warning in `doubt`
 ---@field hints string[] likely typos, and the warnings that nodes have logged
 ---@field exit_place string? if a node has exited: "file:line" of its error, or "" without one
 ---@field has_defects boolean
----@field is_enough boolean more seeds would only repeat it: a node ended before init, or an invalid
---- run had endless retries or late values, or it was cut short
----@field is_cut_short boolean? it failed by its messages alone, so its figures are incomplete
----@field has_idle_fault boolean the faults of the challenge never struck
----@field command string repeats the run
----@field arguments string[] the same, as those of `test`
+---@field is_enough boolean more seeds would only repeat this result: a node ended before init, or
+---   an invalid run had endless retries or late values, or the run was cut short
+---@field is_cut_short boolean? the run was stopped early and fails, as when it sends far too many
+---   messages. Its figures are incomplete
+---@field has_idle_fault boolean some fault of the challenge was never injected
+---@field command string the command that repeats the run
+---@field arguments string[] the arguments of `test` that repeat the run
 ---@field step sim.StepKind?
 
-local is_slow -- why on_start has interrupted the last run of this thread
-local machine_load = overload.new() -- during that run
+local is_slow -- whether on_start stopped this thread's latest run for exceeding MAX_WORK
+local machine_load = overload.new() -- samples of the load during this thread's latest run
 
--- The first case that shows what is wrong with the history, and what the checker says of its cause.
----@param verdict sim.Verdict with the cases of its rows
+-- Returns the first example of what is wrong with the history, and the checker's remarks on its
+-- cause.
+---@param verdict sim.Verdict a verdict whose rows still have their `case` fields
 ---@return string[]
 local function first_evidence(verdict)
   local rows = lists.filter(verdict.rows, function(row)
@@ -91,7 +98,7 @@ local function first_evidence(verdict)
   end, EVIDENCE)
 end
 
--- Kinds of warnings that a pass shows, and that cast no doubt on it.
+-- These kinds of warnings are shown after a pass as hints, and do not change its mark.
 local HINTS = { misreads.NAMES, misreads.FIELDS, "node warnings" }
 
 local function collect_notes(run, decision, attempt)
@@ -132,7 +139,8 @@ local function collect_notes(run, decision, attempt)
     lists.filter(verdict.faults, function(of) return of.windows == 0 end)[1] ~= nil
 end
 
--- With more messages between nodes, a run fails each challenge that has its conditions.
+-- Returns how many messages the nodes may send each other in the whole run. A run with more fails
+-- every challenge that has these conditions. Without such a challenge there is no bound.
 ---@param opts sim.Description
 ---@return number
 local function allowed_messages(opts)
@@ -144,7 +152,8 @@ local function allowed_messages(opts)
   return math.max(table.unpack(per_operation)) * MARGIN * opts.rate * opts.time_limit
 end
 
--- Only on_start interrupts a run; after ^C or the deadline nobody takes the outcome.
+-- Decides the verdict under the policy of `challenge`. An interrupted run here is one that on_start
+-- has stopped, since an outcome is discarded after Ctrl-C or the deadline.
 ---@param run sim.Run
 ---@return sim.Decision
 local function decision_of(run)
@@ -167,8 +176,8 @@ local function passes(decision)
   return decision.valid
 end
 
--- Says why a run gets no verdict. If real time was our choice, the time-outs and latencies of an
--- overloaded machine prove nothing.
+-- Returns why a run gets no verdict, or nil. If we fell back to real time and the machine was
+-- overloaded, the run's time-outs and latencies prove nothing.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@param has_fallen_back boolean?
@@ -182,7 +191,7 @@ local function why_given_up(run, decision, has_fallen_back)
     and not has_crashed and OVERLOADED or nil
 end
 
--- Whether only the reads of --converge prove a defect.
+-- Whether the evidence for a bug comes from the reads that --converge makes after the run.
 ---@param found sim.Finding?
 ---@return boolean
 local function is_proven_after_run(found)
@@ -192,8 +201,9 @@ local function is_proven_after_run(found)
   end) ~= nil
 end
 
--- The run that leads with the same finding. Under `test`, nodes that differ would come first.
--- A node may also fail while the nodes are compared.
+-- Describes a run for which `test` reports the same finding first. It drops --converge, since
+-- `test` would report differing nodes first. It keeps --converge if the finding may depend on that
+-- comparison, as when a node fails during it.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return sim.Description
@@ -244,7 +254,8 @@ local function attempt_of(run, has_fallen_back)
   local missed = finding.first(findings, "over the limits")
   if missed then
     attempt.shortfall, attempt.brief_shortfall = words.limits(missed), words.brief_limits(missed)
-    attempt.step = decision.valid == true and "report" or attempt.step -- the limit fails it
+    -- a valid run fails only by the limit, which the report explains
+    attempt.step = decision.valid == true and "report" or attempt.step
   end
   if attempt.passes ~= true then
     attempt.explanation = given_up and { source = {}, blocks = {} } or explanation.of(run, decision)
@@ -262,7 +273,7 @@ local function attempt_of(run, has_fallen_back)
 end
 
 ---@param run sim.Run
----@param has_fallen_back boolean? the run is in real time, which the user did not ask for
+---@param has_fallen_back boolean? the run was switched to real time without the user's asking
 ---@return sim.Attempt
 local function summarize(run, has_fallen_back)
   run = follow_up.of(run)
@@ -277,9 +288,10 @@ local function summarize(run, has_fallen_back)
   return attempt
 end
 
--- It counts events, so it is the same on a busy machine.
----@param run sim.Driver with all its nodes
----@param messages integer so far
+-- Estimates the work that a run has taken so far. It counts events and not seconds, so the result
+-- is the same on a busy machine.
+---@param run sim.Driver a run whose nodes have all been added
+---@param messages integer the number of messages sent so far
 ---@return number
 local function work_of(run, messages)
   local opts, events = run.opts, messages
@@ -289,9 +301,11 @@ local function work_of(run, messages)
   return events * opts.engine.cost
 end
 
--- Virtual time waits for each message, so an endless storm could take hours there. This interrupts
--- such a run of a process, which real time can judge in its usual seconds, and any run that is
--- too much work for another reason. It also keeps the messages that explain a lost value.
+-- Watches a run from its start. In virtual time every message must be processed, so an endless
+-- message storm could take hours. This stops a storm between processes, which a run in real time
+-- can judge in the usual seconds. It also stops any run that is far over its message limit, or
+-- exceeds MAX_WORK. In real time it samples the machine's load instead. For workloads that spread
+-- values, it turns on the journal, which explains a lost value.
 ---@param world table
 ---@param opts sim.Description
 ---@param get_run fun(): sim.Driver?

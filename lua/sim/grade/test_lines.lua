@@ -1,5 +1,5 @@
---- Reads the `maelstrom test` lines of a repository, to learn which challenges its programs are
---- for. The lines are only read, with their file's simple variables; nothing runs.
+--- Reads the `maelstrom test` commands in a repository's files, to learn which challenge each
+--- program is for. It expands each file's simple variables, and never runs anything.
 
 local challenges = require "sim.options.challenges"
 local environments = require "sim.program.environments"
@@ -11,12 +11,12 @@ local system = require "sim.base.system"
 local tree = require "sim.program.tree"
 local variables = require "sim.grade.variables"
 
----@alias sim.TestLine table<string, string> its options, by their long names
+---@alias sim.TestLine table<string, string> the options of one such command, by their long names
 
----@class sim.Stated
+---@class sim.Stated what the repository's commands say about one program
 ---@field challenges string[]
 ---@field topologies table<string, string> by challenge, the --topology of its line
----@field file string with the first line
+---@field file string the file with the first command about the program
 ---@field is_guess boolean no line names the program, but it is the only one that fits
 
 local test_lines = {}
@@ -27,7 +27,8 @@ local FILES = { "^readme", "makefile$", "^justfile$", "^taskfile", "^package%.js
   "%.txt$", "%.org$", "%.mk$", "%.%a*sh$", "%.ps1$", "%.bat$", "^run[^.]*$", "^test[^.]*$" }
 local SMALL = "-size -256k" -- for find(1)
 
--- The options that tell the parts of a challenge apart, with Maelstrom's defaults.
+-- These options distinguish the parts of a challenge, such as 3a to 3e. The defaults are
+-- Maelstrom's.
 local DISTINGUISHING = {
   { name = "node-count", default = "5", weight = 2 },
   { name = "nemesis", default = "", weight = 1 },
@@ -50,7 +51,7 @@ local function options_of(text)
 end
 
 ---@param line string
----@return string? # what follows `maelstrom test`
+---@return string? # the rest of the line after `maelstrom test`
 local function after_command(line)
   local _, stop = line:lower():find("maelstrom[%w_.]*[\"'})]*%s+test%s")
   return stop and line:sub(stop)
@@ -71,7 +72,8 @@ local function distance(line, asked)
   return sum
 end
 
--- The challenges whose options are nearest to a line's. Some have the same, as 3d and 3e do.
+-- Returns the challenges whose options are nearest to those of a command. There may be several,
+-- since 3d and 3e, for example, have the same options.
 ---@param line sim.TestLine
 ---@return string[]
 local function challenges_of(line)
@@ -91,7 +93,8 @@ local function challenges_of(line)
   return nearest
 end
 
--- The lines of a file. One in a comment counts only if no other line is for the same challenges.
+-- Returns the `maelstrom test` commands of a file. A command that is commented out counts only if
+-- no active command is for the same challenges.
 ---@param file string
 ---@return sim.TestLine[]
 local function lines_of(file)
@@ -118,7 +121,7 @@ local function lines_of(file)
 end
 
 ---@param path string
----@return string # without its extension, and without the parts . and ..
+---@return string # the path without its extension, and with . and .. resolved
 local function plain(path)
   local parts = {}
   for part in path:gsub("([^/.])%.%w+$", "%1"):gmatch("[^/]+") do
@@ -131,10 +134,11 @@ local function plain(path)
   return table.concat(parts, "/")
 end
 
--- The candidates that a line is about: one program, perhaps as source and as built.
+-- Returns the candidates that a command refers to. They are all one program, which may appear both
+-- as source code and as a binary.
 ---@param line sim.TestLine
----@param folder string of its file
----@param is_only boolean that file names no other program
+---@param folder string the folder of the file that has the command
+---@param is_only boolean whether all commands in that file have the same --bin
 ---@param root string
 ---@param all sim.Candidate[]
 ---@return sim.Candidate[]
@@ -169,9 +173,10 @@ local function programs_of(line, folder, is_only, root, all)
   return {}, false
 end
 
--- The command of the project's own environment that a line names. It becomes a candidate.
+-- If --bin names a command that is installed in the project's own environment, this returns that
+-- command as a candidate, and adds it to `all` if it is new.
 ---@param line sim.TestLine
----@param folder string of its file
+---@param folder string the folder of the file that has the command
 ---@param root string
 ---@param all sim.Candidate[]
 ---@return sim.Candidate?
@@ -190,8 +195,9 @@ local function installed_program(line, folder, root, all)
 end
 
 ---@param stated sim.Stated
----@param names string[] challenges that a line may stand for
----@param found sim.Candidate its name decides between them
+---@param names string[] the challenges that the command may stand for
+---@param found sim.Candidate the program; if its name gives one of those challenges, only that
+---   challenge is added
 ---@param line sim.TestLine
 local function add(stated, names, found, line)
   for _, name in ipairs(lists.contains(names, found.challenge) and { found.challenge } or names) do
@@ -204,9 +210,10 @@ local function add(stated, names, found, line)
   end
 end
 
---- Returns the challenges of those candidates that some line is about.
+--- Returns the challenges of each candidate that some `maelstrom test` command refers to.
 ---@param folder string
----@param candidates sim.Candidate[] its programs; gets the installed commands that lines name
+---@param candidates sim.Candidate[] the programs in the folder; this function appends the installed
+---   programs that the commands name
 ---@return table<sim.Candidate, sim.Stated>
 function test_lines.read(folder, candidates)
   local root, by_candidate = folder:gsub("/+$", ""), {}

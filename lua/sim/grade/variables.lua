@@ -3,10 +3,11 @@
 
 local variables = {}
 
-local MAX_DEPTH, MAX_BYTES = 8, 4096 -- of variables within variables, and of an expanded line
+-- These bound the nesting of variables, and the length of an expanded line.
+local MAX_DEPTH, MAX_BYTES = 8, 4096
 local USES = { "%$%(([%w_]+)%)", "%${([%w_]+)}", "%$([%a_][%w_]*)", "%$(<)",
   "{{%s*([%w_]+)%s*}}" }
--- Calls whose results are known without running them, with those results.
+-- Calls whose results we know without running them, as pairs of a pattern and its replacement.
 local CALLS = {
   { "%$%(shell pwd%)", "." }, { "%$%(pwd%)", "." }, { "`pwd`", "." },
   { '%$%(dirname "?%$0"?%)', "." },
@@ -15,7 +16,8 @@ local CALLS = {
 
 ---@alias sim.Variables table<string, string> values by name
 
---- The variables that every file has. Its commands run in its own folder.
+--- Returns the variables that every file starts with. We assume that a file's commands run in the
+--- file's own folder.
 ---@return sim.Variables
 function variables.new()
   return { PWD = ".", CURDIR = "." }
@@ -46,7 +48,7 @@ function variables.expand(known, text)
   return text
 end
 
---- Takes a line's assignment, if it has one.
+--- Records the variable that a line assigns, if the line is an assignment.
 ---@param known sim.Variables
 ---@param line string
 function variables.assign(known, line)
@@ -59,8 +61,8 @@ function variables.assign(known, line)
   known[name] = operator == "+" and known[name] and known[name] .. " " .. value or value
 end
 
---- The variables that each line of a Makefile sees. A recipe also sees the assignments below it,
---- those for its target, and `$<`.
+--- Returns the variables that are visible on each line of a Makefile. A recipe also sees the
+--- assignments further down, the variables of its target, and `$<`.
 ---@param lines string[]
 ---@return sim.Variables[] by line
 function variables.of_makefile(lines)
