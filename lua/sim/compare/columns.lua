@@ -11,13 +11,13 @@ local columns = {}
 ---@class sim.compare.Column
 ---@field heading string
 ---@field short? string the heading on a narrow terminal
----@field first? string the heading if it begins a part of a table
----@field prefix? string before a name that stands on its own line, without the heading
+---@field first? string the heading when the column comes first in a table that was split
+---@field prefix? string goes before a name that is printed on its own line, without the heading
 ---@field csv? string the heading in CSV
 ---@field text fun(row: table): string
 ---@field is_number? boolean
 
---- A column with a text of each row.
+--- Returns a column that shows one string field of each row.
 ---@param heading string
 ---@param key string
 ---@return sim.compare.Column
@@ -25,7 +25,7 @@ function columns.of_text(heading, key)
   return { heading = heading, text = function(row) return format.clean(row[key]) end }
 end
 
---- The columns that name a row, unless the output is a terminal.
+--- The columns that name each row when the output is not a terminal.
 columns.NAMES = { columns.of_text("script", "script"),
   { heading = "topology", text = function(row) return format.clean(rows_of.topology(row)) end } }
 
@@ -64,7 +64,7 @@ local function painted(lines, rows, style)
   return table.concat(lines, "\n") .. "\n"
 end
 
--- The names of rows differ at their ends, so a long one loses its start.
+-- Shortens a name to a width by cutting its start, since the names of rows differ at their ends.
 ---@param name string
 ---@param width integer
 ---@return string
@@ -73,9 +73,9 @@ local function cut_start(name, width)
   return over > 0 and ".." .. name:sub(utf8.offset(name, over + 3)) or name
 end
 
--- Splits columns into parts, each of which fits a width beside the names.
+-- Splits a list of columns into several tables, each of which fits the width with the name columns.
 ---@param rows table[]
----@param names sim.compare.Column[] that each part begins with
+---@param names sim.compare.Column[] the columns that are repeated at the start of each table
 ---@param list sim.compare.Column[]
 ---@param width integer
 ---@param headings? "short"
@@ -93,10 +93,10 @@ local function parts_of(rows, names, list, width, headings)
   return parts
 end
 
---- A table that fits the terminal. If one line is too narrow for a row, its names get a line of
---- their own, and the columns that still have no room go on in a table below.
+--- Renders a table that fits the terminal. If a row does not fit on one line, its name gets a line
+--- of its own. Columns that still do not fit continue in another table below.
 ---@param rows table[]
----@param list sim.compare.Column[] after the names
+---@param list sim.compare.Column[] the columns that follow the names
 ---@param style table `color`, `width`: see cli.terminal
 ---@return string
 function columns.render(rows, list, style)
@@ -122,11 +122,11 @@ function columns.render(rows, list, style)
   end), "\n")
 end
 
-local WIDE = 132 -- columns at which a table goes on below, if the output is no terminal
+local WIDE = 132 -- the width at which a table is split when the output is not a terminal
 
---- A table that goes on below with its other columns, if it is too wide.
+--- Renders a table. If it is too wide, its remaining columns continue in another table below.
 ---@param rows table[]
----@param names sim.compare.Column[] that each part begins with
+---@param names sim.compare.Column[] the columns that are repeated at the start of each table
 ---@param list sim.compare.Column[]
 ---@param style table
 ---@return string

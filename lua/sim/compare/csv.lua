@@ -1,5 +1,5 @@
---- The rows of compare as CSV (RFC 4180, with line feeds). New columns go to the end, since scripts
---- count them.
+--- Writes the rows of compare as CSV (RFC 4180, with line feeds). Add new columns only at the end,
+--- since users' scripts find columns by position.
 
 local columns = require "sim.compare.columns"
 local escape = require "sim.base.escape"
@@ -15,7 +15,8 @@ local tables = require "sim.compare.tables"
 
 local csv = {}
 
--- The true figures in the order of their columns. The second list was added later.
+-- The delivery figures (see `is_true` in sim.compare.Figure), in the order of their columns. The
+-- second list came in a later release, so its columns follow all columns of the first list.
 local TRUE_FIGURES = {
   { "graph", "half-median", "p99-median", "all-median", "all", "reached", "hops", "copies", "bytes",
     "busiest-messages", "median-messages", "busiest", "median-bytes" },
@@ -33,7 +34,7 @@ local function column(heading, value_of)
 end
 
 ---@param list sim.compare.Column[]
----@param names string[] of figures, or "graph"
+---@param names string[] the names of figures, or "graph"
 local function add_true_figures(list, names)
   for _, one in ipairs(output.SIDES) do
     for _, name in ipairs(names) do
@@ -49,7 +50,8 @@ local function add_true_figures(list, names)
   end
 end
 
--- Adds the columns of the figures and the measures that some row has in one of its samples.
+-- Adds a column for each built-in figure and user metric that at least one row has. `sample_of`
+-- selects the statistics to read from a row.
 ---@param list sim.compare.Column[]
 ---@param rows sim.compare.Row[]
 ---@param how {prefix: string, ours: sim.compare.Figure[], keys: string[], has_seeds: boolean}
@@ -99,10 +101,10 @@ local function add_statistics(list, rows, how)
   end
 end
 
---- The text of the table.
+--- Returns the CSV text.
 ---@param rows sim.compare.Row[]
----@param how {is_wide: boolean?} a wide table has the true figures under their keys in JSON, the
---- settings, the groups, and all figures of the measures
+---@param how {is_wide: boolean?} a wide table adds the delivery figures under their JSON keys, the
+---   swept values, the groups of --mix, and all statistics of the user's metrics
 ---@return string
 function csv.text(rows, how)
   local list = lists.append({ columns.NAMES[1], columns.of_text("topology", "topology") },

@@ -1,4 +1,5 @@
---- The figures by which compare judges runs: ours, and the measures of the user.
+--- Defines the figures by which compare judges runs: the built-in figures, and the statistics of
+--- the user's own metrics ("measures").
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -7,18 +8,20 @@ local measures = require "sim.run.measures"
 local figures = {}
 
 ---@class sim.compare.Figure
----@field name string the only name inside compare; also in --limits and --cost
+---@field name string identifies the figure inside compare, and in --limits and --cost
 ---@field typed string? the name that users type, if that differs from the one in merge files
----@field about string?
----@field heading string? in a table
+---@field about string? a description for readers, such as "messages per operation"
+---@field heading string? the heading of its column in a table
 ---@field unit "ms"|"bytes"|"share"|nil
----@field is_true boolean? it comes from sim.spread, not from Maelstrom's checkers
----@field is_gain boolean? more of it is better
----@field is_detail boolean? it has only a worst value: no mean, and no limit
----@field from string[]? its path in the figures of a run, of its spread, or of a group
+---@field is_true boolean? it is a delivery figure, which sim.spread traces from the messages, and
+---   not a figure of Maelstrom's checkers
+---@field is_gain boolean? a higher value is better
+---@field is_detail boolean? only its worst value is kept, so it has no mean and cannot be limited
+---@field from string[]? the keys that lead to its value in the figures of a run, in their `spread`,
+---   or in a group
 ---@field output_key string? the key of its worst value in JSON and CSV, see sim.compare.output
----@field measure string? the name of the measure that it is a figure of
----@field key string? which figure of that measure, such as p99
+---@field measure string? the user's metric, if this figure is a statistic of one
+---@field key string? which statistic of that metric, such as p99
 
 --- Every figure that a row keeps.
 ---@type sim.compare.Figure[]
@@ -107,10 +110,10 @@ function figures.read(list, source)
   return values
 end
 
---- The names of ours.
+--- The names of the built-in figures, as users type them.
 figures.names = lists.map(figures.all, function(figure) return figure.typed or figure.name end)
 
---- A figure of a measure.
+--- Returns the figure for one statistic of a user's metric.
 ---@param measure string
 ---@param key string see sim.run.measures
 ---@return sim.compare.Figure
@@ -119,7 +122,8 @@ function figures.of_measure(measure, key)
     about = key == "mean" and measure or measure .. ", " .. key }
 end
 
---- The figure of a name. One that is not ours is the mean of a measure, or "MEASURE:p99" and so on.
+--- Returns the figure that a name stands for. A name that is not built in means the mean of a
+--- user's metric, or another statistic if it has a suffix, as in "NAME:p99".
 ---@param name string
 ---@return sim.compare.Figure
 function figures.named(name)
@@ -134,10 +138,11 @@ end
 
 local BYTES = { "B", "kB", "MB", "GB", "TB", "PB" }
 
---- A mean with its interval, both in the digits that the interval allows: "12.35 ± 0.41".
+--- Formats a mean and its confidence interval, as in "12.35 ± 0.41". The width of the interval
+--- decides the number of digits.
 ---@param estimate {mean: number, ci95: number?}
 ---@param unit string? see sim.compare.Figure
----@param sign string? in place of "±"
+---@param sign string? replaces "±"
 ---@return string
 function figures.text(estimate, unit, sign)
   local scale, suffix = 1, ""

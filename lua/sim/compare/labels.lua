@@ -1,4 +1,5 @@
---- Names the rows of compare in a terminal: only by what differs between them.
+--- Makes short names for the rows of compare on a terminal. A name shows only what differs between
+--- the rows.
 
 local format = require "sim.base.format"
 local kinds = require "sim.base.kinds"
@@ -7,7 +8,7 @@ local rows_of = require "sim.compare.rows"
 
 local labels = {}
 
--- The words of a row's command. An option and its value count as one.
+-- Splits a row's command into words. An option and its value count as one word.
 ---@param row sim.compare.Row
 ---@return string[]
 local function words_of(row)
@@ -22,10 +23,11 @@ local function words_of(row)
   return words
 end
 
--- The part of the first text that a pattern matches, if all texts begin with it and go on.
+-- Returns the prefix of the first text that a pattern matches, provided that every text begins with
+-- that prefix and is longer than it.
 ---@param texts string[]
 ---@param pattern string
----@return string # or nothing
+---@return string # empty if the texts share no such prefix
 local function shared_start(texts, pattern)
   local start = texts[1]:match(pattern) or ""
   local other = lists.find(texts, function(text)
@@ -34,7 +36,8 @@ local function shared_start(texts, pattern)
   return other and "" or start
 end
 
--- Each command without the words and the folder that all have; empty texts if they are the same.
+-- Returns each row's command without the words and the folder that all rows share. If all commands
+-- are equal, the texts are empty.
 ---@param rows sim.compare.Row[]
 ---@return string[]
 local function differences(rows)
@@ -58,7 +61,7 @@ local function differences(rows)
   return texts
 end
 
---- A name for each row, for sentences.
+--- Returns a name for each row, for use in sentences.
 ---@param rows sim.compare.Row[]
 ---@return table<sim.compare.Row, string>
 function labels.names(rows)
@@ -73,8 +76,8 @@ function labels.names(rows)
   return names
 end
 
---- The columns that name the rows. If only one parameter differs, its name is the heading. The
---- graph that was used has a column where it says something new.
+--- Returns the columns that name the rows. If only one parameter differs, its name is the heading.
+--- The graph gets a column if it differs between rows, and the names do not already show it.
 ---@param rows sim.compare.Row[]
 ---@return sim.compare.Column[]
 function labels.columns(rows)

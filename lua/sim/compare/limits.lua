@@ -14,21 +14,24 @@ local statistics = require "sim.compare.statistics"
 local limits = {}
 
 ---@class sim.compare.Bound
----@field name string of a figure, as it was written
+---@field name string the name of the figure, as the user wrote it
 ---@field figure sim.compare.Figure
 ---@field number number
----@field is_floor boolean? the figure must be this or more; otherwise this or less
----@field is_open boolean? it must not be this, as in a challenge
+---@field is_floor boolean? `number` is a minimum; otherwise it is a maximum
+---@field is_open boolean? a value equal to `number` misses the limit, as in the challenges
 
 ---@class sim.compare.Goal
 ---@field bounds sim.compare.Bound[]
 ---@field cost sim.compare.Figure
 ---@field needs_faults boolean whether the runs under faults count too
----@field shows_faults boolean? their means are printed even if they do not count
----@field doubts_faults boolean? a failure under faults is only a defect, as in challenge 3d
+---@field shows_faults boolean? whether to print the means under faults even if those runs do not
+---   count
+---@field doubts_faults boolean? a failure under faults is reported as "has a defect" and not as
+---   "not valid", as in challenge 3d
 
--- The sides of a row that count for a figure. A measure may occur only under faults. Our own
--- figures, except for `reached`, count only without faults.
+-- Returns the sides of a row that count for a figure. The runs under faults count for `reached`,
+-- and for a user's metric, which may occur only under faults. The other built-in figures count only
+-- without faults.
 ---@param row sim.compare.Row
 ---@param figure sim.compare.Figure
 ---@param goal sim.compare.Goal
@@ -40,7 +43,8 @@ local function sides_of(row, figure, goal)
   return { row.plain }
 end
 
--- The lowest share of the nodes that a value reached. A node must also show the value in the end.
+-- Returns the lowest share of the nodes that a value reached. The share of nodes whose reads show
+-- the value at the end counts too, if it is lower.
 ---@param sides sim.compare.Side[]
 ---@return number?
 local function reached(sides)
@@ -58,7 +62,7 @@ end
 ---@param row sim.compare.Row
 ---@param figure sim.compare.Figure
 ---@param goal sim.compare.Goal
----@param extreme? "min"|"max" which value is the worst; by default the costliest
+---@param extreme? "min"|"max" which extreme is the worst; by default "min" if more is better
 ---@return number?
 function limits.worst(row, figure, goal, extreme)
   extreme = extreme or figure.is_gain and "min" or "max"
@@ -75,7 +79,7 @@ function limits.worst(row, figure, goal, extreme)
   return values[1] and math[extreme](table.unpack(values))
 end
 
---- The mean of the cost of a row, on the side on which it costs more.
+--- Returns the mean cost of a row. If both sides count, this returns the worse mean, and its side.
 ---@param row sim.compare.Row
 ---@param goal sim.compare.Goal
 ---@return sim.Estimate?
@@ -134,7 +138,8 @@ local function number_for(figure, text)
     or may_be_measure and text:find("%%$") and kinds.share(text) or nil, hint
 end
 
---- The kind of --limits, see sim.base.kinds. Only the runs show which measures there are.
+--- Parses the value of --limits, see sim.base.kinds. It accepts any name, since only the runs show
+--- which metrics the user's program records.
 ---@param text string such as messages=20,reached=99%,peers:min>=2
 ---@return sim.compare.Bound[]?
 ---@return string? hint
@@ -158,7 +163,7 @@ end
 
 ---@param side sim.compare.Side
 ---@param allowed {misses: boolean} whether a limit says how many nodes a value must reach
----@return string? why the runs of this side rule the row out
+---@return string? why the reason why the runs of this side disqualify the row
 local function why_out(side, allowed)
   if allowed.misses and side.stats and side.stats.not_only_misses == 0 then
     return nil
@@ -166,7 +171,7 @@ local function why_out(side, allowed)
   return side.valid ~= "valid" and "not valid" or side.defect and "has a defect" or nil
 end
 
---- The limits that a row exceeds, such as "over: median max".
+--- Names the limits that a row misses, as in "over: median max". Returns nil if it misses none.
 ---@param row sim.compare.Row
 ---@param goal sim.compare.Goal
 ---@return string?
@@ -188,7 +193,7 @@ end
 
 ---@param row sim.compare.Row
 ---@param goal sim.compare.Goal
----@return string # "within", or what the row fails
+---@return string # "within", or the reason why the row does not qualify
 local function judge(row, goal)
   local allowed = { misses = lists.find(goal.bounds, function(bound)
     return bound.figure.is_gain and bound.is_floor
@@ -204,7 +209,8 @@ local function judge(row, goal)
   return limits.missed(row, goal) or "within"
 end
 
--- Whether the seeds fail to show that a row costs more than the best one.
+-- Whether a row's extra cost over the best row is within the confidence interval, so that the seeds
+-- do not prove a difference.
 ---@param row sim.compare.Row
 ---@param best sim.compare.Row
 ---@param goal sim.compare.Goal
@@ -236,10 +242,10 @@ function limits.are_same(a, b, goal)
     and limits.worst(a, goal.cost, goal) == limits.worst(b, goal.cost, goal)
 end
 
---- Sets `limits` in each row: "best", "within", "over: median max", "under: reached", "not valid"
---- or "has a defect". The best row gets `overlaps` if it is not clearly cheaper than others within
---- the limits: their `script` and `topology`. If other rows have the same figures as the best row,
---- all of them get `is_tied`. The row that --mix adds is never the best.
+--- Sets `limits` in each row to "best", "within", "over: median max", "under: reached", "not valid"
+--- or "has a defect". If the best row is not clearly cheaper than other rows within the limits, its
+--- `overlaps` lists their `script` and `topology`. If other rows have the same figures as the best
+--- row, all of them get `is_tied`. The unmixed row that --mix adds is never the best.
 ---@param rows sim.compare.Row[] the cheapest first
 ---@param goal sim.compare.Goal
 ---@return table? best
@@ -261,8 +267,9 @@ function limits.mark(rows, goal)
   return best
 end
 
---- Whether some row is within the limits. One that could not be judged might be.
----@param rows sim.compare.Row[] that limits.mark has marked
+--- Whether some row is within the limits. The answer is "unknown" if only a row without a verdict
+--- might be.
+---@param rows sim.compare.Row[] rows that limits.mark has marked
 ---@param goal sim.compare.Goal
 ---@return sim.Validity
 function limits.validity(rows, goal)

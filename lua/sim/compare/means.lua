@@ -1,5 +1,6 @@
---- The tables of compare with means and confidence intervals: of our figures, of the measures, and
---- of a mixed cluster. Their rows are in the order of their names, so a sweep reads down a column.
+--- Renders compare's tables of means and confidence intervals: for the built-in figures, for the
+--- user's metrics, and for the groups of a mixed cluster. The rows are sorted by name, so that the
+--- values of a sweep are in order down each column.
 
 local columns = require "sim.compare.columns"
 local figures = require "sim.compare.figures"
@@ -14,8 +15,8 @@ local means = {}
 
 local SIDES = { { key = "plain", title = "" }, { key = "faulty", title = " under faults" } }
 
---- Short names for some rows: without the words at the beginning that all share, and without the
---- topology if all have the same.
+--- Returns a short name for each row. The name omits the script if all rows share it, and omits the
+--- topology if all rows share that.
 ---@param rows sim.compare.Row[]
 ---@return table<table, string> by row
 function means.names(rows)
@@ -36,14 +37,15 @@ function means.names(rows)
   return names
 end
 
----@class sim.compare.Line a line of such a table
+---@class sim.compare.Line one line of a table of means
 ---@field name string
 ---@field group string?
 ---@field sample sim.compare.Sample?
----@field before sim.compare.Side? a line of differences has this and the next
----@field after sim.compare.Side?
+---@field before sim.compare.Side? in a table of differences, the runs without --mix
+---@field after sim.compare.Side? in a table of differences, the runs with --mix
 
--- A column of estimates. One that some seeds lack says how many have it.
+-- Returns a column of means with their intervals. If some seeds lack the figure, the cell says how
+-- many seeds have it.
 ---@param figure sim.compare.Figure
 ---@param style table
 ---@param heading? string
@@ -57,7 +59,7 @@ local function column_of(figure, style, heading)
   end }
 end
 
--- A column of differences, with a star at those whose interval does not have 0.
+-- Returns a column of differences. A star marks a difference whose confidence interval excludes 0.
 ---@param figure sim.compare.Figure
 ---@param style table
 ---@param heading? string
@@ -75,7 +77,8 @@ local function change_of(figure, style, heading)
   end }
 end
 
--- A table with a title, without the columns that have nothing. Empty if all have nothing.
+-- Renders a table with a title, and omits the columns without values. Returns "" if no column has a
+-- value.
 ---@param title string
 ---@param lines sim.compare.Line[]
 ---@param list sim.compare.Column[]
@@ -91,7 +94,7 @@ local function titled(title, lines, list, style)
     columns.render_in_parts(lines, names, filled, style)) or ""
 end
 
---- Whether a measure only counts events: each of its numbers is 1.
+--- Whether a metric only counts events, which means that every value recorded for it is 1.
 ---@param samples sim.compare.Sample[]
 ---@param name string
 ---@return boolean
@@ -102,7 +105,8 @@ function means.is_event(samples, name)
   end)[1]
 end
 
---- The main figure of each measure that is no gauge: its mean, or the count of an event.
+--- Returns the main figure of each metric, which is its mean, or its count if it only counts
+--- events. Gauges (see sim.base.gauges) are left out.
 ---@param samples sim.compare.Sample[]
 ---@return sim.compare.Figure[]
 function means.main_figures(samples)
@@ -111,7 +115,7 @@ function means.main_figures(samples)
   end)
 end
 
--- The columns of our figures and of the measures.
+-- Returns a column, made by `make`, for each built-in figure and for each figure of a metric.
 ---@param make fun(figure: sim.compare.Figure, style: table, heading: string?): sim.compare.Column
 ---@param ours sim.compare.Figure[]
 ---@param measured sim.compare.Figure[]
@@ -122,8 +126,8 @@ local function all_columns(make, ours, measured, style)
     lists.map(measured, function(figure) return make(figure, style, figure.about) end))
 end
 
--- The table of a measure, without and with faults. A checker's number is one in each run, so it has
--- no quantiles.
+-- Renders the table of one metric, without and with faults. A metric with a single value per run,
+-- such as a checker's number, gets no columns for p99 and count.
 ---@param main sim.compare.Figure
 ---@param rows sim.compare.Row[]
 ---@param names table<table, string>
@@ -183,7 +187,8 @@ local function mix_tables(rows, names, side, style)
       all_columns(column_of, figures.of_group, of_groups, style), style)
 end
 
--- The figures of the gauges: those that the goal names, and the maximum of each.
+-- Returns the figures to show for the gauges: the maximum of each gauge, and any other statistic
+-- that --limits or --cost names.
 ---@param rows sim.compare.Row[]
 ---@param goal sim.compare.Goal
 ---@return sim.compare.Figure[]
@@ -201,7 +206,7 @@ local function gauge_figures(rows, goal)
   return list
 end
 
---- The tables that the rows have something for.
+--- Renders all tables of means for which the rows have data.
 ---@param all sim.compare.Row[]
 ---@param style table `color`, `width`, `ascii`: see cli.terminal
 ---@param goal sim.compare.Goal

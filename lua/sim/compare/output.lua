@@ -1,5 +1,6 @@
---- A row of compare as `--json` writes it and `--merge` reads it. Only here and in CSV does a
---- figure have its `output_key`, and the runs under faults the prefix `fault_`.
+--- Converts a row of compare to and from the form that `--json` writes and `--merge` reads. In that
+--- form and in CSV, a figure has its `output_key`, and the keys for the runs under faults have the
+--- prefix `fault_`. The rest of compare uses neither.
 
 local figures = require "sim.compare.figures"
 local paired = require "sim.compare.paired"
@@ -14,7 +15,7 @@ local output = {}
 ---@type {side: string, prefix: string}[]
 output.SIDES = { { side = "plain", prefix = "" }, { side = "faulty", prefix = "fault_" } }
 
--- The fields of a side that keep their names.
+-- These fields of a side have the same names in JSON, apart from the side's prefix.
 local UNCHANGED = { "valid", "defect", "is_empty", "stats", "tried", verdicts.KEY }
 
 ---@param from table
@@ -27,7 +28,7 @@ local function copy(from)
   return to
 end
 
---- Returns the object that JSON has for a row.
+--- Converts a row to its JSON object.
 ---@param row sim.compare.Row
 ---@return table
 function output.encode(row)
@@ -51,7 +52,7 @@ function output.encode(row)
   return data
 end
 
---- Returns the row of an object that fits `output.schema`.
+--- Converts a JSON object that matches `output.schema` back to a row.
 ---@param data table
 ---@return sim.compare.Row
 function output.decode(data)

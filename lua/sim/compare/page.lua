@@ -1,4 +1,5 @@
---- The page of a comparison: the data for report/page/curves.js and frontier.js.
+--- Builds the HTML page of a comparison. It prepares the data that report/page/curves.js and
+--- frontier.js plot.
 
 local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
@@ -16,18 +17,20 @@ local sources = require "sim.nemesis.sources"
 local statistics = require "sim.compare.statistics"
 local workloads = require "sim.workloads"
 
---- What a comparison has found.
+--- The result of a comparison.
 ---@class sim.compare.Result
 ---@field rows sim.compare.Row[]
 ---@field goal sim.compare.Goal
----@field faulty sim.Description? the last run under faults; this and the rest are nil after --merge
+---@field faulty sim.Description? the last run under faults. After --merge, this field and the
+---   following fields are nil
 ---@field swept string[]? the options that differ between rows
 ---@field workload string?
----@field unit string? what the latencies are, see sim.run.results
+---@field unit string? what the latencies measure, see sim.run.results
 
 local page = {}
 
--- The lines that the page draws: those of the goal, or else those of a challenge.
+-- Returns the limits that the page draws as lines. They come from --limits or --challenge, or else
+-- from the challenge whose conditions the runs have.
 ---@param opts sim.CommandLine
 ---@param goal sim.compare.Goal
 ---@param challenge table
@@ -44,7 +47,8 @@ local function limits_of(opts, goal, challenge)
     median = by_name.median, most = by_name.max, all = by_name.all } }
 end
 
--- The name of a row, without a folder that all share. In a sweep of one script it is what differs.
+-- Returns the name of a row, without a folder that all rows share. In a sweep of one script, the
+-- name is only the swept values.
 ---@param row sim.compare.Row
 ---@param opts sim.CommandLine
 ---@param workload string
@@ -94,7 +98,7 @@ local function point_of(row, name, goal)
   return point
 end
 
--- What all runs have in common, in the words of the screen.
+-- Returns the conditions that all runs share, worded as in the header of `test`.
 ---@param result sim.compare.Result
 ---@return string[]
 local function conditions_of(result)
@@ -116,7 +120,8 @@ local function conditions_of(result)
   end)
 end
 
--- What a row is apart from its settings, for the legend.
+-- Returns the name of a row's curve for the legend: its program and topology, without the swept
+-- values.
 ---@param row sim.compare.Row
 ---@param opts sim.CommandLine
 ---@return string
@@ -162,7 +167,8 @@ local function study_of(opts, result)
   }
 end
 
--- The row that the page begins with. The rows are in the order of their cost.
+-- Returns the best row, which the page names first, and a sentence about it. The rows must be
+-- sorted by cost.
 ---@param opts sim.CommandLine
 ---@param result sim.compare.Result
 ---@return {name: string?, why: string}
@@ -196,7 +202,8 @@ local function winner_of(opts, result)
   return { name = name_of(best, opts, assert(result.workload)), why = why }
 end
 
---- The HTML of the page. It includes published results if the runs have the options of a challenge.
+--- Returns the HTML of the page. It includes the public solutions if the runs have the options of a
+--- challenge.
 ---@param opts sim.CommandLine
 ---@param result sim.compare.Result
 ---@return string

@@ -1,5 +1,6 @@
---- The figures of each seed of a row. Two rows that ran the same seed had the same load and
---- faults, so their difference is taken seed by seed. That removes the noise that they share.
+--- Keeps the figures of each seed of a row, for paired comparisons. Two rows that ran the same seed
+--- had the same load and faults, so taking their difference seed by seed removes the noise that
+--- they share.
 
 local estimates = require "sim.base.estimates"
 local figures = require "sim.compare.figures"
@@ -14,10 +15,10 @@ local statistics = require "sim.compare.statistics"
 
 local paired = {}
 
---- Returns the figures of one run that can be paired: ours, the mean and the count of each measure,
---- and the cost.
+--- Returns the figures of one run that can be paired: the built-in figures, the mean and the count
+--- of each metric, and the cost.
 ---@param seed integer
----@param stats sim.compare.Statistics of that run
+---@param stats sim.compare.Statistics the statistics of that run alone
 ---@param cost sim.compare.Figure
 ---@return sim.compare.BySeed
 function paired.of(seed, stats, cost)
@@ -31,7 +32,7 @@ function paired.of(seed, stats, cost)
   return stats.not_started and {} or { [seed] = values }
 end
 
---- Adds the seeds of `more` to `by_seed`, and returns that.
+--- Adds the seeds of `more` to `by_seed`, and returns `by_seed`.
 ---@param by_seed sim.compare.BySeed
 ---@param more sim.compare.BySeed
 ---@return sim.compare.BySeed
@@ -50,8 +51,9 @@ local function value_of(values, figure)
   return values and (values[figure.name] or is_count and 0 or nil)
 end
 
---- Returns how much a figure of `b` is above that of `a`. The interval is paired if both have the
---- figure in the same seeds. Otherwise it is Welch's, so that no seed is left out.
+--- Returns a figure of `b` minus the same figure of `a`. The confidence interval is paired if both
+--- sides have the figure in the same seeds. Otherwise it is Welch's interval, so that no seed is
+--- left out.
 ---@param a sim.compare.Side
 ---@param b sim.compare.Side
 ---@param figure sim.compare.Figure
@@ -74,7 +76,8 @@ function paired.difference(a, b, figure)
   return estimates.difference(before, after)
 end
 
---- Returns the form that JSON has: `seeds`, and for each figure a list in their order.
+--- Converts to the JSON form, which has the list `seeds`, and for each figure a list of values in
+--- the same order.
 ---@param by_seed sim.compare.BySeed
 ---@return table
 function paired.encode(by_seed)
@@ -103,7 +106,7 @@ function paired.decode(data)
   return by_seed
 end
 
---- The schema of that form.
+--- The schema of the form that paired.encode returns.
 paired.schema = schema.object({ seeds = schema.list(schema.integer),
   figures = schema.map(schema.list(function(v, path)
     return v ~= json.null and (type(v) ~= "number" or math.abs(v) > 1e120)

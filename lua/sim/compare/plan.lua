@@ -15,20 +15,20 @@ local options = require "sim.options"
 local sources = require "sim.nemesis.sources"
 local sweep = require "sim.compare.sweep"
 
---- One value of something that is swept.
+--- One value of a swept parameter or option.
 ---@class sim.compare.Choice
----@field words string[] that it adds to the name of a row
----@field setting table<string, number|string> by the name of each parameter or option
+---@field words string[] the words that this value adds to the name of a row
+---@field setting table<string, number|string> the value, by the name of its parameter or option
 ---@field changes sim.Changes
 
 local plan = {
-  --- The options of a run that take a list or a range in compare, beside --mix.
+  --- In compare, these options of a run accept a list or a range. So does --mix.
   SWEPT = { "node-count", "rate", "latency", "loss" },
 }
 
 local MAX_RUNS = 2000000
 
--- The changes to the options that make a run calm.
+-- These changes to the options remove all faults from a run.
 local FAULT_FREE = sources.none()
 
 local function refuse(message, ...)
@@ -42,7 +42,7 @@ function plan.has_own_faults(run)
   return sources.is_given(run)
 end
 
--- A value as a number, if it is one. A share is in per cent.
+-- Converts a swept value to a number if possible. A fraction, as for --loss, becomes a percentage.
 ---@param name string
 ---@param text string
 ---@return number|string
@@ -53,7 +53,7 @@ local function setting_of(name, text)
 end
 
 ---@param words string[] such as window=0.5
----@param prefix string of the names
+---@param prefix string goes before each name in the result
 ---@return table<string, number|string>
 local function settings_of(words, prefix)
   local setting = {}
@@ -86,12 +86,13 @@ local function option_choices(name, values)
   end)
 end
 
--- The forms of one part of --mix: each of its shares above 0, with each value of its parameters.
--- Only numbers are swept there, since it has no other way to pass a string whole.
+-- Expands one part of --mix into its variants: each percentage above 0, combined with each value of
+-- its parameters. Only numeric parameters are swept, because --mix has no other way to pass a
+-- string with commas.
 ---@param text string
 ---@param steps integer
 ---@return {text: string?, setting: table}[] forms
----@return string? axis the name of its share among the settings
+---@return string? axis the name of the setting that holds the part's percentage
 local function part_forms(text, steps)
   local who, command = text:match("^%s*([^:]-)%s*:(.*)$")
   local words, forms = command and kinds.command_words(command), {}
@@ -125,7 +126,8 @@ local function part_forms(text, steps)
   return forms, axis
 end
 
---- The first value of an option that may be swept, with which the parser checks the run.
+--- Returns the first value of an option that may be a list or a range. The parser uses that value
+--- to check the run.
 ---@param name string
 ---@param text string
 ---@return string
@@ -161,8 +163,8 @@ local function check_count(count)
   end
 end
 
--- The cluster without --mix comes first, to compare with.
----@param texts string[] of each --mix
+-- Returns the choices for --mix. The first choice is the unmixed cluster, which is the baseline.
+---@param texts string[] the text of each --mix option
 ---@param steps integer
 ---@return sim.compare.Choice[]
 local function mix_choices(texts, steps)
@@ -179,7 +181,7 @@ local function mix_choices(texts, steps)
       end
     end
     mixes = longer
-    if axis and not parts[2] then -- then a curve against the share begins with it
+    if axis and not parts[2] then -- plot the unmixed cluster as the point at 0%
       plain = { [axis] = 0 }
     end
   end
@@ -191,11 +193,12 @@ local function mix_choices(texts, steps)
     end))
 end
 
--- Lists what differs between the rows of a script, with the choices of each. --mix comes last.
+-- Returns the dimensions in which the rows of one script differ, each as a list of choices. --mix
+-- comes last.
 ---@param opts sim.CommandLine
 ---@return sim.compare.Choice[][] dimensions
----@return string[] args those of the script that are the same in all rows
----@return string[] swept the names of the options
+---@return string[] args the script's arguments that are the same in all rows
+---@return string[] swept the names of the swept options
 local function dimensions_of(opts)
   local settings, args = sweep.expand(opts.args, opts.parameter_count or 0, opts.steps)
   local swept = {}
@@ -216,7 +219,8 @@ local function dimensions_of(opts)
   return dimensions, args, swept
 end
 
--- Each combination of the choices, with `name` for a row and `bin`, what its nodes run.
+-- Returns every combination of the choices. Each has the `name` of its row, and in `bin` the
+-- command that its nodes run.
 ---@param bin string
 ---@param dimensions sim.compare.Choice[][]
 ---@return table[]
@@ -239,7 +243,8 @@ local function combinations(bin, dimensions)
   return all
 end
 
--- If the graph of one script names the nodes, the other rows get them too, to be comparable.
+-- If one script's graph has determined the nodes, the other runs get the same nodes, so that the
+-- rows are comparable.
 ---@param runs sim.Description[]
 ---@return sim.Description[]
 local function with_same_nodes(runs)
@@ -256,8 +261,8 @@ local function with_same_nodes(runs)
   end)
 end
 
--- Puts the runs of a challenge in place of each row's two. If it has no faults, the usual run under
--- faults stays, for its columns.
+-- Replaces the two runs of each row with the runs of a challenge. If the challenge has no faults,
+-- the row keeps its usual run under faults, which fills the columns for faults.
 ---@param task table
 ---@param runs sim.Description[]
 ---@param asked sim.Description
@@ -275,8 +280,8 @@ end
 
 --- Plans a comparison. Raises a failure if one of its runs cannot run.
 ---@param opts sim.CommandLine
----@return table[] rows with `script`, `topology` and perhaps `setting`. With --mix, `unmixed` is
---- the script of the row that has the same without it
+---@return table[] rows each has `script`, `topology` and perhaps `setting`. With --mix, `unmixed`
+---   is the `script` of the matching row without --mix
 ---@return sim.Description[] runs two for each row: without faults, and with them
 ---@return string[] swept the names of the options that differ between rows
 function plan.make(opts)

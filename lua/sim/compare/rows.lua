@@ -13,32 +13,32 @@ local statistics = require "sim.compare.statistics"
 local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
 
----@class sim.compare.Side the seeds of a row, without faults or under faults
+---@class sim.compare.Side the combined seeds of a row, either without faults or under faults
 ---@field valid "valid"|"unknown"|"INVALID" the worst verdict
----@field defect string? of the first seed that has one
----@field verdict-record sim.Verdict? of the first seed with the worst mark; it has that `seed`.
---- Files of releases up to 0.4.0 have none
----@field tried sim.Tried? the same
+---@field defect string? the bug that Maelstrom overlooks, from the first seed that has one
+---@field verdict-record sim.Verdict? the verdict of the first seed with the worst mark, with that
+---   `seed` as a field. Files from releases up to 0.4.0 lack it
+---@field tried sim.Tried? which faults were tried; files from releases up to 0.4.0 lack it
 ---@field is_empty boolean? in some seed no operation succeeded
----@field worst table<string, number> by the name of the figure. A true figure is missing if one
---- seed lacks it, as when its values never reached all nodes
----@field graph string? the topology that the nodes used; nil without true figures
----@field stats sim.compare.Statistics? files of early releases have none
----@field by_seed sim.compare.BySeed? the same
+---@field worst table<string, number> the worst value of each figure, by name. A delivery figure is
+---   missing if any seed lacks it, as when values never reached all nodes
+---@field graph string? the topology that the nodes used; nil without delivery figures
+---@field stats sim.compare.Statistics? files from early releases lack it
+---@field by_seed sim.compare.BySeed? files from early releases lack it
 
 ---@class sim.compare.Row
 ---@field script string
----@field topology string the one that the nodes were given
----@field unused_topology string? the warning if --topology named it, and no value followed it
----@field policy sim.graph.Policy? of hearsay.gossip
+---@field topology string the topology that the simulator suggested to the nodes
+---@field unused_topology string? a warning, if the user gave --topology and the nodes ignored it
+---@field policy sim.graph.Policy? the policy of hearsay.gossip that the nodes used
 ---@field plain sim.compare.Side
 ---@field faulty sim.compare.Side
 ---@field setting table<string, number|string>? the swept values
----@field unmixed string? the script of the row that is the same without --mix
+---@field unmixed string? the `script` of the matching row without --mix
 ---@field limits string? see sim.compare.limits
----@field overlaps {script: string, topology: string}[]? the same
----@field is_tied true? the same
----@field format integer? the row also has the label of sim.store.parts
+---@field overlaps {script: string, topology: string}[]? see sim.compare.limits
+---@field is_tied true? see sim.compare.limits
+---@field format integer? part of the label that sim.store.parts adds to a row for --merge
 
 local rows = {}
 
@@ -72,7 +72,7 @@ local function add_tried(a, b)
   end
 end
 
--- Returns the side that has the seeds of two others.
+-- Combines the seeds of two sides into one side.
 ---@param a sim.compare.Side?
 ---@param b sim.compare.Side
 ---@return sim.compare.Side
@@ -127,15 +127,16 @@ function rows.validity(row)
   return aggregate.all({ VALIDITIES[row.plain.valid], VALIDITIES[row.faulty.valid] })
 end
 
---- The verdict of a side, with the mark of a defect that Maelstrom overlooks.
+--- Returns the verdict of a side as text. It begins with "!" if the side is not invalid, but has a
+--- bug that Maelstrom overlooks.
 ---@param side sim.compare.Side
 ---@return string
 function rows.verdict(side)
   return (side.defect and side.valid ~= "INVALID" and "! " or "") .. side.valid
 end
 
---- The graph that the values of a row took without faults; where that is not known, the one that
---- the nodes were given.
+--- Names the graph over which a row's values travelled without faults. If that graph is unknown,
+--- this names the topology that the simulator suggested.
 ---@param row sim.compare.Row
 ---@return string
 function rows.topology(row)
@@ -148,7 +149,7 @@ function rows.topology(row)
   return row.unused_topology and ("%s, not %s"):format(used, row.topology) or used
 end
 
---- The row with which a mixed one is compared; nil for any other.
+--- Returns the unmixed row that is the baseline of a mixed row. Returns nil for any other row.
 ---@param row sim.compare.Row
 ---@param all sim.compare.Row[]
 ---@return table?
@@ -158,7 +159,8 @@ function rows.unmixed(row, all)
   end)[1]
 end
 
---- A copy of some rows in the order of their names, in which window=2 comes before window=10.
+--- Returns a copy of the list, sorted by name. Numbers sort by value, so window=2 comes before
+--- window=10.
 ---@param all sim.compare.Row[]
 ---@return table[]
 function rows.by_name(all)
@@ -173,7 +175,8 @@ function rows.by_name(all)
   return list
 end
 
--- Earlier releases wrote no statistics, and the means of only some seeds would mislead.
+-- Warns if only some files have statistics. Earlier releases wrote none, and the means of only some
+-- seeds would mislead, so those rows get no means.
 ---@param list sim.Part[]
 local function warn_of_missing_statistics(list)
   local without = lists.filter(list, function(part) return not part.data.stats end)
@@ -184,7 +187,8 @@ local function warn_of_missing_statistics(list)
   end
 end
 
---- Merges the rows of several machines. They may have shared the seeds, or the scripts.
+--- Merges the --json files of several machines. The machines may have divided either the seeds or
+--- the scripts among them.
 ---@param line sim.CommandLine
 ---@return table[]
 function rows.merge(line)
@@ -206,7 +210,7 @@ function rows.merge(line)
       local more = output.decode(same[i].data)
       row.plain, row.faulty = add_sides(row.plain, more.plain), add_sides(row.faulty, more.faulty)
     end
-    row.limits, row.overlaps, row.is_tied = nil, nil, nil -- the figures are judged anew
+    row.limits, row.overlaps, row.is_tied = nil, nil, nil -- limits.mark sets these again
     parts.join(row, same)
     first = first or row.format and row
     if row.format and json.encode(row["seed-ranges"]) ~= json.encode(first["seed-ranges"]) then

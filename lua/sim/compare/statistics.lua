@@ -1,5 +1,5 @@
---- What a row of compare knows of its seeds beside the worst figures: the mean and the confidence
---- interval of each figure, and how the first run failed.
+--- Keeps the statistics of a row's seeds: the mean and the confidence interval of each figure, and
+--- the first failure. The worst values are kept by sim.compare.rows.
 
 local estimates = require "sim.base.estimates"
 local figures = require "sim.compare.figures"
@@ -8,22 +8,23 @@ local measures = require "sim.run.measures"
 local schema = require "sim.base.schema"
 local sorted = require "hearsay.sorted"
 
----@alias sim.compare.Measures table<string, table<string, sim.Estimate>> by name and by key
+---@alias sim.compare.Measures table<string, table<string, sim.Estimate>> by metric and statistic
 
----@class sim.compare.Sample of all nodes, or of a group
+---@class sim.compare.Sample the statistics of the whole cluster, or of one group of --mix
 ---@field seeds integer
 ---@field not_started integer? seeds whose load never began; they have no measures
----@field figures table<string, sim.Estimate> by name, of the seeds that have the figure
+---@field figures table<string, sim.Estimate> by name; each covers the seeds that have the figure
 ---@field measures sim.compare.Measures
----@field name string? of the group
----@field number integer? the same
+---@field name string? the name of the group
+---@field number integer? the number of the group
 
 ---@class sim.compare.Statistics: sim.compare.Sample
 ---@field groups sim.compare.Sample[]?
----@field invalid integer seeds
----@field not_only_misses integer seeds that failed otherwise than by values that missed nodes
----@field failure {seed: integer, text: string, faults: string[], command: string}? the first
---- invalid one
+---@field invalid integer the number of invalid seeds
+---@field not_only_misses integer the number of seeds with a problem other than values that did not
+---   reach every node
+---@field failure {seed: integer, text: string, faults: string[], command: string}? the invalid run
+---   with the lowest seed
 
 local statistics = {}
 
@@ -70,8 +71,8 @@ function statistics.of(outcome, values)
   return self
 end
 
---- A figure of a measure in a sample. A run that began and never recorded it has a count and a
---- sum of 0.
+--- Returns one statistic of a metric in a sample. If the load began but the metric was never
+--- recorded, its count and its sum are 0.
 ---@param sample sim.compare.Sample
 ---@param name string
 ---@param key string
@@ -82,7 +83,7 @@ function statistics.measure(sample, name, key)
     or (key == "count" or key == "sum") and started > 0 and estimates.of(0, started) or nil
 end
 
---- Any figure of a sample.
+--- Returns the estimate of a figure in a sample, whether it is built in or belongs to a metric.
 ---@param sample sim.compare.Sample?
 ---@param figure sim.compare.Figure
 ---@return sim.Estimate?
@@ -93,7 +94,7 @@ function statistics.get(sample, figure)
   return sample and sample.figures[figure.name]
 end
 
---- The names of the measures of some samples, in order.
+--- Returns the sorted names of all metrics in some samples.
 ---@param samples sim.compare.Sample[]
 ---@return string[]
 function statistics.measure_names(samples)
@@ -138,7 +139,7 @@ local function add_samples(a, b)
   return sum
 end
 
---- The statistics of the seeds of two others.
+--- Combines the statistics of two sets of seeds.
 ---@param a sim.compare.Statistics
 ---@param b sim.compare.Statistics
 ---@return sim.compare.Statistics

@@ -9,7 +9,8 @@ local lists = require "sim.base.lists"
 local sweep = {}
 
 local MAX_SETTINGS = 10000
-local WIDE = 5 -- a range whose ends differ by this factor has equal ratios, not equal gaps
+-- If the ends of a range differ by at least this factor, its values are spaced geometrically.
+local WIDE = 5
 local MAX_NUMBER = 1e15
 
 ---@param word string
@@ -18,9 +19,10 @@ local function refuse(word, hint)
   failure.raise(("%s: %s"):format(format.clean(word), hint), failure.BAD_OPTIONS)
 end
 
--- A number with as few digits as keep it near to its place in a range.
+-- Formats a value of a range with as few digits as possible, while it stays close to its exact
+-- position.
 ---@param x number
----@param gap number to the next number of the range
+---@param gap number the distance to the next value of the range
 ---@return string
 local function rounded(x, gap)
   local unit = 10.0 ^ math.floor(math.log(gap / 3, 10))
@@ -50,7 +52,7 @@ local function range(low, high, steps)
   return texts
 end
 
--- The values that a parameter stands for; nil if it has only the one.
+-- Expands a parameter's list or range into its values. Returns nil if it has a single value.
 ---@param word string name=text
 ---@param steps integer
 ---@return string[]?
@@ -94,9 +96,9 @@ end
 
 --- All combinations of the parameters that have several values.
 ---@param args string[] the arguments of the script
----@param count integer how many of them may be swept; those after -- are not
----@param steps integer values in a range
----@return string[][] settings for each combination its words, such as window=0.5
+---@param count integer how many leading arguments may be swept; those after -- may not
+---@param steps integer the number of values in a range
+---@return string[][] settings the words of each combination, such as window=0.5
 ---@return string[] rest the other arguments
 function sweep.expand(args, count, steps)
   local settings, rest = { {} }, {}
@@ -120,10 +122,11 @@ function sweep.expand(args, count, steps)
   return settings, rest
 end
 
---- Says which parameters are swept although their commas may be a part of one string.
+--- Returns a note for each parameter that is swept as a list, although the user may have meant one
+--- string with commas.
 ---@param args string[]
 ---@param count integer see sweep.expand
----@param source string the text of the script, in which a parameter may have a string as default
+---@param source string the script's source, which shows whether a parameter's default is a string
 ---@return string[] notes
 function sweep.notes(args, count, source)
   return lists.map(args, function(word)
@@ -132,7 +135,7 @@ function sweep.notes(args, count, source)
     local words = lists.filter(values, function(value)
       return not tonumber(value) and value ~= "true" and value ~= "false"
     end)
-    if name == "topology" or name == "policy" then -- neither has a comma in its name
+    if name == "topology" or name == "policy" then -- their values never contain commas
       return nil
     elseif words[1] or values[1] and source:find("%f[%w_]" .. name .. "%s*=%s*[\"']") then
       return format.clean(("%s is read as a list, with a row for each value. To pass it as one "

@@ -1,4 +1,5 @@
---- The rows of compare as text: the worst figures of each, and then those of sim.compare.means.
+--- Renders the rows of compare as text: the worst figures of each row, and the tables of
+--- sim.compare.means.
 -- @module sim.compare.tables
 
 local columns = require "sim.compare.columns"
@@ -15,12 +16,13 @@ local verdicts = require "sim.show.verdict"
 
 local tables = {}
 
-local REASONS = 12 -- that are listed
+local REASONS = 12 -- the maximum number of reasons, or of rows in one sentence
 
--- A column of numbers. Runs in which nothing succeeded have none.
+-- Returns a column with the worst value of a figure. The cell is empty if some seed had no
+-- successful operation.
 ---@param heading string
 ---@param side "plain"|"faulty"
----@param name string of a figure
+---@param name string the name of the figure
 ---@param form string
 ---@param more? { short: string?, csv: string?, first: string? }
 ---@return sim.compare.Column
@@ -50,14 +52,15 @@ local LIMITS = { heading = "limits",
 
 --- The columns of the first table, after the names.
 ---@param rows sim.compare.Row[]
----@param is_brief boolean? of the runs under faults only the verdict
+---@param is_brief boolean? if true, the runs under faults get only a column for their verdict
 ---@return sim.compare.Column[]
 function tables.figure_columns(rows, is_brief)
   return lists.append(lists.append({}, is_brief and BRIEF or FIGURES),
     { rows[1].limits and LIMITS })
 end
 
---- The column with the policy in force; nil unless the graph of some row has changed it.
+--- Returns the column with the gossip policy that the nodes used. Returns nil unless some row's
+--- graph has made the nodes change their policy.
 ---@param rows sim.compare.Row[]
 ---@return sim.compare.Column?
 function tables.policy_column(rows)
@@ -108,10 +111,11 @@ local function idle_faults(side)
   return names[1] and "these faults had no effect: " .. table.concat(names, ", ")
 end
 
--- A line for each row that is not plainly valid, has idle faults or ignores --topology.
+-- Returns a line for each row that is not plainly valid, has faults without effect, or ignores
+-- --topology.
 ---@param rows sim.compare.Row[]
 ---@param style table
----@param ignores_faults boolean? the challenge has no faults
+---@param ignores_faults boolean? the challenge has no faults, so failures under faults do not count
 ---@return string
 local function reasons(rows, style, ignores_faults)
   local lines, names = {}, style.width and labels.names(rows) or {}
@@ -147,7 +151,8 @@ local function reasons(rows, style, ignores_faults)
     .. (#lines > REASONS and ("and %d more; --json has them all\n"):format(#lines - REASONS) or "")
 end
 
--- Names the rows whose graph has changed the policy. A brief table has no room for that column.
+-- Returns sentences that name the rows whose graph has made the nodes change their policy. They
+-- replace the column for the policy, for which a brief table has no room.
 ---@param rows sim.compare.Row[]
 ---@param style table
 ---@return string
@@ -166,12 +171,13 @@ local function changed_policies(rows, style)
   end))
 end
 
---- Maelstrom's figures; for broadcast and sets the true ones; and the means. With several seeds, a
---- terminal gets the details first, so that the verdicts do not scroll away.
+--- Renders all tables: Maelstrom's figures, the delivery figures for broadcast and sets, and the
+--- means. If there are means, a terminal gets the details first, so that the verdicts do not scroll
+--- away.
 ---@param rows sim.compare.Row[]
 ---@param style table `color`, `width`: see cli.terminal
 ---@param goal {needs_faults: boolean?, shows_faults: boolean?} see sim.compare.Goal
----@param is_brief boolean? leaves out the true figures, and those under faults
+---@param is_brief boolean? omits the delivery figures, and the figures under faults
 ---@return string
 function tables.text(rows, style, goal, is_brief)
   local policy = not is_brief and tables.policy_column(rows) or nil

@@ -1,4 +1,5 @@
---- What compare wants from each run of its batch, see sim.batch.worker.
+--- The batch task of `compare`, see sim.batch.worker. It runs in a worker thread, and reduces each
+--- run to the plain data that a row needs.
 
 local challenges = require "sim.options.challenges"
 local decide = require "sim.verdict.decide"
@@ -29,7 +30,7 @@ local function mistakes_of(run)
   end)
 end
 
--- Whether nothing is wrong with a run but that values missed some nodes.
+-- Whether a run's only problem is that some values did not reach every node.
 ---@param run sim.Run
 ---@return boolean
 local function has_only_misses(run)
@@ -40,7 +41,8 @@ local function has_only_misses(run)
   end)
 end
 
--- A challenge asks for a share of answers only under its own faults.
+-- Returns a warning if too few operations were served. A challenge demands that share only under
+-- its own faults, so a run with other faults gets no warning.
 ---@param run sim.Run
 ---@param task table
 ---@return string?
@@ -56,7 +58,8 @@ return {
   ---@param asked {challenge: string?, has_own_limits: boolean, must_converge: boolean}
   ---@return table
   summarize = function(run, asked)
-    local notes = lists.append(fidelity.warnings(run), own_topology.notes(run)) -- needs the world
+    -- These notes need the run's world, so they are collected first.
+    local notes = lists.append(fidelity.warnings(run), own_topology.notes(run))
     run = run_results.for_challenge(follow_up.of(run),
       not asked.has_own_limits and asked.challenge or nil)
     local results, task, decision = run.results, challenges.tasks[asked.challenge], run.decision
@@ -74,7 +77,7 @@ return {
       measures = results.measures,
       checked = is_ours and measures.with_checker(nil, results.workload) or nil,
       groups = results.groups and lists.map(results.groups, function(group)
-        group.nodes = nil -- they may be thousands
+        group.nodes = nil -- a group may have thousands of nodes
         return group
       end),
       unused_topology = own_topology.warning(run),
