@@ -14,7 +14,7 @@ local unused = require "sim.options.unused"
 
 local arguments = {}
 
--- Returns a command's words with more options, which go before any "--".
+-- Returns a command's words with more options inserted before any "--".
 ---@param words string[]
 ---@param ... string
 ---@return string[]
@@ -27,7 +27,8 @@ local function with_options(words, ...)
     { table.unpack(words, at) })
 end
 
--- Builds the project in a folder that is given as the program, if the user wants that.
+-- If the program is a project's folder, this builds the project, provided that --build is given or
+-- the user agrees. See sim.program.own_build.
 ---@param opts sim.CommandLine
 ---@param words string[] the command's name and its arguments
 local function build_project(opts, words)
@@ -42,8 +43,9 @@ local function build_project(opts, words)
   end
 end
 
---- Raises a failure if they are wrong.
----@param args string[] what follows the name of the command
+--- Parses a command's arguments, and finds its program. Raises a failure if the arguments are
+--- wrong.
+---@param args string[] the words that follow the name of the command
 ---@param name string
 ---@param on_parsed? fun(opts: sim.CommandLine) called before the program is looked for
 ---@return sim.CommandLine

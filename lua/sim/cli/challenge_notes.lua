@@ -1,5 +1,5 @@
---- What `help` adds for one challenge: its limits, and how we treat the demands of its page that
---- its command does not test.
+--- Writes the notes that `help` adds for one challenge. They give its limits, and say whether we
+--- check the demands that its web page makes but its official command does not test.
 
 local challenges = require "sim.options.challenges"
 
@@ -36,7 +36,7 @@ local NOTES = {
       .. "abort fails the demand for total availability" },
 }
 
----@param name string of a challenge
+---@param name string the name of a challenge, such as 3d
 ---@return string markdown
 return function(name)
   local task, notes = challenges.tasks[name], NOTES[name] or {}

@@ -1,5 +1,5 @@
---- Lists the commands to choose from when a script's handlers fit several workloads. Choosing one
---- for the user would fail correct scripts, and pass broken ones.
+--- Lists the commands to choose from when a script's handlers fit several workloads. We do not
+--- guess, because a wrong workload would fail correct scripts and pass broken scripts.
 
 local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
@@ -11,9 +11,9 @@ local probe = require "sim.program.probe"
 local program = require "cli.program"
 local workloads = require "sim.workloads"
 
---- Raises a failure with that list, if the run needs one.
----@param run sim.Description with its program
----@param with_options fun(...: string): string[] the user's command with more options
+--- Raises a failure with that list if the run has no workload and its script fits several.
+---@param run sim.Description a description whose program has been located
+---@param with_options fun(...: string): string[] returns the user's command with more options
 return function(run, with_options)
   local script = not run.workload and run.engine.is_script
     and probe(description.command(run), run.program.limits)

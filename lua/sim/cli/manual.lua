@@ -1,4 +1,4 @@
---- The pages of the manual, by the topics that its index gives them.
+--- Finds the pages of the manual. The manual's index gives each page a topic, which `help` takes.
 
 local assets = require "sim.base.assets"
 local lists = require "sim.base.lists"
@@ -6,16 +6,16 @@ local lists = require "sim.base.lists"
 ---@class sim.Page
 ---@field topic string
 ---@field title string
----@field path string in a clone
+---@field path string the page's path from the root of the repository
 ---@field about string
----@field part string the heading above it in the index
+---@field part string the heading under which the index lists the page
 
 local manual = { INDEX = "lua/docs/README.md", API = "lua/README.md" }
 
--- In this page, the section of each workload and service is a topic too.
+-- In the page with this topic, the section of each workload and service is also a topic.
 local MESSAGES = "messages"
 
---- The path that a link in a page leads to, and its anchor. Nil for an address on the web.
+--- Resolves a link in a page to a path and an anchor. Returns nil for a web address.
 ---@param from string the path of the page
 ---@param link string
 ---@return string? path
@@ -75,7 +75,7 @@ function manual.all()
   return lists.append(manual.pages(), manual.modules())
 end
 
--- The sections of a page, by the names in backquotes in their headings.
+-- Returns a page's third-level sections. Each name in backquotes in a heading yields one entry.
 ---@param text string
 ---@return {name: string, text: string}[]
 local function sections_of(text)

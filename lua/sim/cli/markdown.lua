@@ -1,4 +1,5 @@
---- Lays out a page of the manual for a terminal. It knows the Markdown that these pages use.
+--- Lays out a page of the manual for a terminal. It supports only the Markdown that the manual
+--- uses.
 
 local layout = require "cli.layout"
 local lists = require "sim.base.lists"
@@ -7,14 +8,14 @@ local terminal = require "cli.terminal"
 ---@class sim.PageStyle
 ---@field width integer columns
 ---@field color boolean?
----@field link fun(text: string, target: string): string the words for a link
+---@field link fun(text: string, target: string): string returns the text to print for a link
 
 local markdown = {}
 
-local GAP = 2 -- columns between those of a table
-local NARROWEST = 24 -- columns of the last one, or else a table becomes a list
+local GAP = 2 -- spaces between the columns of a table
+local NARROWEST = 24 -- a table is printed as a list if its last column would be narrower
 
--- Takes the marks out of a paragraph, and leaves code as it is.
+-- Removes the Markdown syntax from a paragraph, and leaves inline code unchanged.
 ---@param text string
 ---@param style sim.PageStyle
 ---@return string
@@ -32,7 +33,7 @@ local function plain(text, style)
 end
 
 ---@param out string[]
----@param first string before the first line; the others are indented as far
+---@param first string the prefix of the first line; later lines are indented by its width
 ---@param text string
 ---@param width integer
 local function add_wrapped(out, first, text, width)
@@ -52,7 +53,8 @@ local function cells_of(line, style)
   end)
 end
 
--- A table that is too wide: each row is its first cell, and the others below it with their heads.
+-- Prints a table that is too wide as a list. Each row's first cell becomes an item, and the other
+-- cells follow below it, with their headings if there are several.
 ---@param out string[]
 ---@param rows string[][]
 ---@param width integer
@@ -69,7 +71,7 @@ local function add_as_list(out, rows, width)
 end
 
 ---@param out string[]
----@param lines string[] of a table
+---@param lines string[] the Markdown lines of a table
 ---@param style sim.PageStyle
 local function add_table(out, lines, style)
   local rows, widths, before_last = {}, {}, GAP
@@ -101,12 +103,12 @@ local function add_table(out, lines, style)
   end
 end
 
--- Splits a page into blocks: lists of lines, with a `kind`.
+-- Splits a page into blocks. A block is a list of lines with a `kind`, such as "table".
 ---@param text string
 ---@return table[]
 local function blocks_of(text)
   local blocks, open = {}, nil
-  local indent = "" -- of the open fence, which may be in an item of a list
+  local indent = "" -- the indentation of the open code fence, which may be inside a list item
   local function begin(kind, line)
     open = { line, kind = kind }
     blocks[#blocks + 1] = open

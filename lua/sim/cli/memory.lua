@@ -1,7 +1,8 @@
 --- Explains a run that needs more memory than the machine has.
 --
--- Memory runs out in two ways. An allocation fails, as under `ulimit -v`, and Lua raises an error.
--- Or Linux grants every allocation and later kills the program; a watch ends it just before that.
+-- Memory runs out in two ways. Under `ulimit -v`, an allocation fails and Lua raises an error.
+-- Otherwise Linux grants every allocation and later kills the process, so a watchdog ends the
+-- process with a message just before that happens.
 
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
@@ -9,13 +10,16 @@ local limits = require "sim.options.limits"
 local machine = require "hearsay.machine"
 local system = require "sim.base.system"
 
-local SHARE = 0.9 -- of the memory that is there, which a run may take
-local SMALLEST = 512 << 20 -- bytes; on a machine that is already full, let the system decide
-local NODE_BYTES = 80000 -- less than the shortest script takes, so no run that fits is refused
+local SHARE = 0.9 -- the share of the available memory that a run may use
+-- We assume at least this many free bytes. On a machine that is already full, the system then
+-- decides what happens.
+local SMALLEST = 512 << 20
+-- A lower bound on the memory of a script's node, so that no run that would fit is refused.
+local NODE_BYTES = 80000
 
 local memory = {}
 
--- The smallest limit of this process's control group and the groups around it, in bytes.
+-- Returns the smallest memory limit of this process's cgroup and its ancestors, in bytes.
 local function group_limit(read)
   local group = (read("/proc/self/cgroup") or ""):match("0::(/[^\n]*)") or "/"
   local least = tonumber(read("/sys/fs/cgroup/memory/memory.limit_in_bytes") or "") or math.huge
@@ -27,7 +31,7 @@ local function group_limit(read)
   return least
 end
 
---- The bytes that this program can get; nil if the system does not say.
+--- Returns how many bytes this process can allocate, or nil if the system does not say.
 ---@param read? fun(path: string): string? reads a file; for tests
 ---@return integer?
 function memory.available(read)
@@ -41,9 +45,9 @@ function memory.available(read)
   return math.floor(math.min(math.max(free_kb * 1024, SMALLEST), group_limit(read)))
 end
 
---- Says why the nodes of a run cannot fit in memory, or returns nil if they may.
+--- Returns why the nodes of a run cannot fit in memory, or nil if they may fit.
 ---@param run sim.Description
----@param bytes integer that are available
+---@param bytes integer the available memory
 ---@return string?
 function memory.why_too_large(run, bytes)
   local is_script = run.engine and run.engine.is_script -- --merge has no program
@@ -56,7 +60,7 @@ function memory.why_too_large(run, bytes)
     format.whole(SHARE * bytes // NODE_BYTES))
 end
 
----@param bytes integer that are available
+---@param bytes integer the available memory
 ---@param needed number
 ---@param what string
 ---@return string?
@@ -73,8 +77,8 @@ end
 --- Calls a command's main function. If memory runs out, names the options that make the run large.
 ---@param main fun(opts: table): integer?, string?, integer?
 ---@param opts sim.CommandLine
----@param needs? fun(opts: table): number, string the bytes that a command without a run needs at
---- least, and what for
+---@param needs? fun(opts: table): number, string for a command without a run: returns the minimum
+---   number of bytes that it needs, and a phrase that says what needs them
 ---@return integer? status
 ---@return string? message
 ---@return integer? failed_status

@@ -1,8 +1,9 @@
 --- Guards standard output and standard error while a command runs.
 --
--- Commands write with `io.stdout` and `io.stderr`. The guard escapes control characters in all that
--- they write, except our own colours and the erasing of a line on a terminal. It also turns a
--- failed write to standard output into a failure, so that no command ends with status 0 after one.
+-- Commands write with `io.stdout` and `io.stderr`. The guard escapes all control characters in
+-- their output, except our own colours and the sequences that erase a line on a terminal. It also
+-- turns a failed write to standard output into a failure, so that a command whose output was lost
+-- never exits with status 0.
 
 local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
@@ -20,7 +21,7 @@ Stream.__index = Stream
 
 local output = {}
 
--- Returns our own control sequence at a position, or nil.
+-- Returns the control sequence at a position if it is one that we allow, and otherwise nil.
 function Stream:own_sequence(text, at)
   if self.is_live then
     local erase = text:match("^\27%[K", at) or text:match("^\r\27%[K", at)
@@ -72,7 +73,8 @@ local function stream(file, descriptor)
     is_vital = descriptor == 1 }, Stream)
 end
 
---- Guards both streams until the result is closed. Its `stdout.has_color` lets colours pass.
+--- Replaces `io.stdout` and `io.stderr` with guarded streams until the result is closed. Set the
+--- result's `stdout.has_color` to let colours through.
 ---@return { stdout: sim.Stream, stderr: sim.Stream }
 function output.guard()
   local guard = { stdout = stream(io.stdout, 1), stderr = stream(io.stderr, 2) }

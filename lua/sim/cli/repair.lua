@@ -1,5 +1,6 @@
---- Lets `watch` start on a workload, fault, graph or network that has a mistake. Those files are
---- read with the command line, and so before the first run.
+--- Lets `watch` start although the user's workload, fault, graph or network file has a mistake.
+--- Those files are loaded while the command line is parsed, which is before the loop of `watch`
+--- begins.
 
 local caches = require "sim.base.caches"
 local failure = require "sim.base.failure"
@@ -11,8 +12,9 @@ local terminal = require "cli.terminal"
 
 local repair = {}
 
---- Reads the command line. While one of the user's files is rejected, this prints the mistake and
---- waits for a save. Any other failure is raised, since no save could repair it.
+--- Reads the command line. As long as one of the user's files is rejected, this prints the mistake,
+--- waits for a save, and tries again. Any other failure is raised, since saving a file could not
+--- fix it.
 ---@param read fun(): sim.CommandLine
 ---@return sim.CommandLine? opts nil after Ctrl-C
 function repair.await(read)

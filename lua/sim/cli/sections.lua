@@ -1,4 +1,4 @@
---- The sections of the manual's pages, by their headings or their text, and its glossary.
+--- Searches the manual for `help`: the headings of its sections, their text, and the glossary.
 
 local assets = require "sim.base.assets"
 local lists = require "sim.base.lists"
@@ -7,8 +7,8 @@ local manual = require "sim.cli.manual"
 ---@class sim.Section
 ---@field title string
 ---@field level integer 1 for the title of a page
----@field address string as `help` takes it: TOPIC#ANCHOR, or TOPIC for a whole page
----@field text string in Markdown, with its heading and its subsections
+---@field address string the argument for `help`: TOPIC#ANCHOR, or TOPIC for a whole page
+---@field text string the section's Markdown, with its heading and its subsections
 ---@field page sim.Page
 
 local sections = { GLOSSARY = "index#glossary" }
@@ -44,7 +44,7 @@ local function of_page(page)
   return found
 end
 
---- The section with an address, or nil.
+--- Returns the section that has the given address, or nil.
 ---@param address string
 ---@return sim.Section?
 function sections.at(address)
@@ -53,14 +53,15 @@ function sections.at(address)
   return page and lists.find(of_page(page), function(one) return one.address == address end)
 end
 
--- A word without the ending of its plural, so that "policy" finds "policies".
+-- Removes the plural ending of a word, so that "policy" finds "policies".
 ---@param word string
 ---@return string
 local function stem(word)
   return (word:gsub("ies$", "y"):gsub("([^s])s$", "%1"):gsub("(...)e$", "%1"))
 end
 
--- The stems of a text, each between spaces. An article at its start does not count.
+-- Returns the stems of a text's words, with a space before and after each. A leading article is
+-- dropped.
 ---@param text string
 ---@return string
 local function stems_of(text)
@@ -68,10 +69,11 @@ local function stems_of(text)
   return " " .. table.concat(lists.map(lists.matches(words, "[%w\128-\255]+"), stem), " ") .. " "
 end
 
---- The sections whose headings have some words, in the order of the index.
+--- Returns the sections whose headings contain the given words, in the order of the index.
 ---@param words string
 ---@return sim.Section[] all
----@return sim.Section? best the first whose heading has no other words, or else the only one
+---@return sim.Section? best the first section whose heading is exactly those words, or else the
+---   only match
 function sections.search(words)
   local wanted, found, exact = stems_of(words), {}, nil
   if not wanted:find("%S") then
@@ -89,8 +91,8 @@ function sections.search(words)
   return found, exact or #found == 1 and found[1] or nil
 end
 
--- The paragraphs, items of lists and rows of tables of a section, without its subsections. Each
--- line of an example counts as one too.
+-- Splits a section, without its subsections, into passages. Each paragraph, list item, table row
+-- and line of an example is one passage.
 ---@param section sim.Section
 ---@return string[]
 local function passages_of(section)
@@ -104,8 +106,8 @@ local function passages_of(section)
   end)
 end
 
---- The sections whose text has some words, each with the first passage that does. An option counts
---- only with its dashes.
+--- Returns the sections whose text contains the given words, each with the first passage that
+--- matches. A search for an option matches only where the text has the dashes too.
 ---@param words string
 ---@return {section: sim.Section, passage: string}[]
 function sections.mention(words)
@@ -132,7 +134,7 @@ function sections.mention(words)
   return found
 end
 
---- The entries of the glossary whose terms have some words.
+--- Returns the entries of the glossary whose terms contain the given words.
 ---@param words string
 ---@return {term: string, meaning: string}[]
 function sections.define(words)

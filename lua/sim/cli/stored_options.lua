@@ -1,5 +1,5 @@
---- Lets a stored run or a finding stand for the options of a command. The options and parameters
---- that the user types beside it replace the stored ones.
+--- Lets a command take its options from a stored run, or from a finding that `explore` saved.
+--- Options and parameters that the user also types override the stored values.
 
 local lists = require "sim.base.lists"
 local option_table = require "sim.options.table"
@@ -19,7 +19,7 @@ local function option_named(options, word)
   end)
 end
 
--- The place of the first word that is neither an option nor the value of one.
+-- Returns the index of the first word that is neither an option nor an option's value.
 ---@param args string[]
 ---@param command sim.Command
 ---@return integer?
@@ -36,9 +36,9 @@ local function place_of_operand(args, command)
 end
 
 ---@param words string[] see printer.words
----@return table<string, string|true> texts by the name of each option, except --bin
----@return string[] rest --bin, and any word that the parser must refuse
----@return string[] args of the node
+---@return table<string, string|true> texts the text of each option except --bin, by name
+---@return string[] rest --bin with its value, and any word that the parser must refuse
+---@return string[] args the arguments of the node
 local function take_apart(words)
   local texts, rest, at = {}, {}, 1
   while words[at] and words[at] ~= "--" do
@@ -65,9 +65,9 @@ local function joined_args(stored, typed)
   return lists.append(kept, typed)
 end
 
--- The user's words that make this run another one than the stored run.
----@param opts sim.CommandLine as the parser has it before the presets
----@param texts table<string, string|true> of the stored options
+-- Returns the options and arguments that the user typed and that differ from the stored run.
+---@param opts sim.CommandLine the parsed command line, before the presets are applied
+---@param texts table<string, string|true> the texts of the stored options, by name
 ---@param recorded sim.Recorded
 ---@return string[]
 local function changes_of(opts, texts, recorded)
@@ -82,12 +82,13 @@ local function changes_of(opts, texts, recorded)
   end))
 end
 
---- Returns nil unless the arguments name a stored run or a finding.
+--- Looks for a stored run or a finding among the arguments, and prepares the command line for the
+--- parser. Without one, it returns nil and the unchanged arguments and command.
 ---@param args string[]
 ---@param command sim.Command
----@return sim.Recorded? recorded parsing fills in its `changes`
+---@return sim.Recorded? recorded the stored run; its `changes` are filled in during parsing
 ---@return string[] args the words to parse
----@return sim.Command command which has the stored options as presets
+---@return sim.Command command the same command, with the stored options as its presets
 function stored_options.find(args, command)
   local at = command.takes_recorded and place_of_operand(args, command)
   local recorded = at and recorded_runs.read(args[at])

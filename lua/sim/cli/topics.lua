@@ -1,4 +1,4 @@
---- What `help` prints for the topics of the manual.
+--- Renders the topics of the manual for `help`, and looks up other words in the manual.
 
 local assets = require "sim.base.assets"
 local challenge_notes = require "sim.cli.challenge_notes"
@@ -17,9 +17,9 @@ local usage = require "cli.usage"
 local topics = {}
 
 local WIDTH, WIDEST, NARROWEST = 80, 110, 40 -- columns
-local LISTED = 12 -- sections for a word, at most
+local LISTED = 12 -- the maximum number of sections that a search lists
 
---- The topics of earlier releases, and where their text is now.
+--- Maps each topic of an earlier release to the place where its text is now.
 topics.MOVED = {
   bugs = "exploring",
   ci = "challenges#judge-each-push",
@@ -52,7 +52,7 @@ topics.MOVED = {
   workloads = "messages#workloads",
 }
 
--- The sections whose address an earlier release printed, and their address now.
+-- Maps section addresses that earlier releases printed to their present addresses.
 local RENAMED = {
   ["challenges#doubts"] = "challenges#a-pass-with-warnings",
   ["contributing#adding-a-c-function"] = "core#a-c-function",
@@ -63,7 +63,7 @@ local RENAMED = {
     "server-bugs#four-bugs-without-a-known-report",
 }
 
---- The names of all topics, with those of earlier releases.
+--- Returns the names of all topics, including the topics of earlier releases.
 ---@return string[]
 function topics.names()
   local names = lists.map(manual.pages(), function(page) return page.topic end)
@@ -109,7 +109,8 @@ local function source_of(path)
   return is_source and assets.read(path) or nil
 end
 
--- Markdown from a page as text, with its links as topics.
+-- Renders Markdown from a page as text. A link to another page becomes a hint such as "(help
+-- faults)".
 ---@param text string
 ---@param page sim.Page
 ---@return string
@@ -133,7 +134,7 @@ local function render(text, page)
     width = math.max(math.min(style.width or WIDTH, WIDEST), NARROWEST) })
 end
 
--- The section at an address, which may have the topic of an earlier release.
+-- Returns the section at an address. The address may use a topic or heading of an earlier release.
 ---@param address string
 ---@return sim.Section?
 local function section_at(address)
@@ -145,8 +146,8 @@ local function section_at(address)
   return anchor ~= "" and sections.at(moved:match("^[^#]*") .. anchor) or sections.at(moved)
 end
 
---- The text of a topic, of the workload of a challenge, of a section as in `faults#disks`, or of a
---- source file; nil if there is none of this name.
+--- Returns the text for a name, or nil if the name is unknown. The name may be a topic, a challenge
+--- (which shows its workload), a section such as `faults#disks`, or a source file.
 ---@param name string
 ---@return string?
 function topics.show(name)
@@ -166,7 +167,7 @@ function topics.show(name)
   return section and render(section.text, section.page) or source_of(name)
 end
 
--- The first of some entries, under a title.
+-- Lists the first LISTED entries under a title, and counts the rest.
 ---@param title string
 ---@param entries string[]
 ---@return string
@@ -184,7 +185,8 @@ local function command_for(section)
   return ("  %s help %s"):format(program.sim, section.address)
 end
 
--- The section whose heading fits some words best, and a list of the others that have them.
+-- Returns the section whose heading best matches the words, and a list of the other sections whose
+-- headings contain them.
 ---@param words string
 ---@return string[] parts
 local function in_headings(words)
@@ -203,7 +205,7 @@ local function in_headings(words)
   return parts
 end
 
--- A list of the passages that have some words.
+-- Returns a list of the passages that contain the words.
 ---@param words string
 ---@return string[] parts
 local function in_text(words)
@@ -215,12 +217,13 @@ local function in_text(words)
   return { entries[1] and listing("Mentioned in:", entries) }
 end
 
---- Looks up words that are no topic: in the glossary, the options and the headings, and in the full
---- text if no heading has them. Returns nil if they are nowhere.
+--- Looks up words that are not a topic. It searches the glossary, the options and the headings, and
+--- also the full text if no heading matches. Returns nil if nothing matches.
 ---@param words string
 ---@return string?
 function topics.look_up(words)
-  local anchor = words:match("^%S+#(%S+)$") -- of a section that may be on another page now
+  -- The section of an unknown address may have moved to another page, so search for its heading.
+  local anchor = words:match("^%S+#(%S+)$")
   words = anchor and anchor:gsub("%-", " ") or words
   local parts, headings = {}, {}
   if not words:find("^%-") then
