@@ -1,4 +1,4 @@
---- The command console: a Lua prompt on a cluster of hearsay.testing.
+--- The command `console`: a Lua prompt that controls a cluster of hearsay.testing.
 
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
@@ -15,7 +15,7 @@ local testing = require "hearsay.testing"
 
 local DEFAULT_NODES, HAD_ERROR = 5, 1
 
--- Words that people try at any prompt. A variable of that name comes first.
+-- People try these words at any prompt. A variable with the same name takes precedence.
 local WORDS = { help = "help", exit = "leave", quit = "leave" }
 
 local GREETING = [[
@@ -26,7 +26,7 @@ local GREETING = [[
 %s help hearsay.testing lists all calls.
 ]]
 
--- An option of a run, with other fields.
+-- Returns a copy of one of the options of a run, with some of its fields changed.
 ---@param name string
 ---@param changes table?
 ---@return table
@@ -71,9 +71,9 @@ local console = {
     .. "254 bad options, 255 the script does not load",
 }
 
--- The options of testing.start.
+-- Builds the options for testing.start from the command line.
 ---@param opts sim.CommandLine
----@param types string[] of the messages that the script handles
+---@param types string[] the message types that the script handles
 ---@return table
 local function start_options(opts, types)
   failure.need(not (opts.nodes and opts.node_count), "give either --nodes or --node-count",

@@ -27,7 +27,8 @@ local LUARC = ([[
 }
 ]]):format(TYPES, BUSTED_TYPES)
 
--- The workloads of scripts whose messages fit several, by the name or by how it begins.
+-- The messages of these scripts fit several workloads, so their command needs -w. A key is a
+-- script's whole name or its first word.
 local WORKLOADS = {
   counter = "g-counter", g_counter_4 = "g-counter", g_set = "g-set", pn_counter = "pn-counter",
   txn = "txn-rw-register", txn_list_append = "txn-list-append",
@@ -38,10 +39,11 @@ local tasks = lists.append({ table.unpack(challenges.tasks) }, challenges.others
 table.insert(tasks, starters.MEMBERSHIP)
 local task_names = lists.map(tasks, function(task) return task.name end)
 
---- The task of a name, or the first one of a workload.
+--- Returns the challenge with a name. For the name of a workload, it returns that workload's first
+--- challenge.
 ---@param word string
 ---@return table?
----@return string others a line that names the other tasks of that workload, or nothing
+---@return string others a line that names the workload's other challenges, or ""
 local function task_of(word)
   local found = lists.filter(tasks, function(task)
     return task.name == word or task.options:match("%-w (%S+)") == word
@@ -150,13 +152,14 @@ local function list()
   return 0
 end
 
---- Writes a file that is not there yet. Raises a failure otherwise.
+--- Writes a new file. Raises a failure if the file already exists.
 ---@param path string
 ---@param content string
 local function create(path, content)
   failure.need(not system.exists(path),
     ("%s already exists; give another name, such as other.lua"):format(path))
-  local is_made, why = system.run("set -C; : >" .. escape.path(path)) -- fails if it has just come
+  -- `set -C` makes this fail if another process has created the file since the check above.
+  local is_made, why = system.run("set -C; : >" .. escape.path(path))
   failure.need(is_made, ("cannot write %s: %s"):format(path, (why or ""):match("[^:]*$"):sub(2)))
   local is_written, message = system.write(path, content)
   if not is_written then
@@ -166,13 +169,13 @@ local function create(path, content)
 end
 
 ---@param path string
----@return boolean # also for a link that leads nowhere
+---@return boolean # true also for a dangling symbolic link
 local function is_taken(path)
   return system.run(("[ -e %s ] || [ -L %s ]"):format(escape.path(path), escape.path(path))) ~= nil
 end
 
 --- Writes .luarc.json and the types that it names, unless the folder has a .luarc.json.
----@param folder string empty, or it ends with a slash
+---@param folder string either empty, or a path that ends with a slash
 ---@return boolean has_written
 local function set_up_editors(folder)
   if is_taken(folder .. ".luarc.json") then
@@ -192,8 +195,8 @@ local function set_up_editors(folder)
   return true
 end
 
----@param path string of a file or a folder
----@return string folder the one that it is in: empty, or it ends with a slash
+---@param path string the path of a file or a folder
+---@return string folder the parent folder: either empty, or a path that ends with a slash
 local function folder_of(path)
   return path:match("^(.*/)[^/]") or ""
 end
@@ -218,7 +221,7 @@ local function set_up_folder(file)
   return more .. (set_up_editors(folder_of(file)) and ", and .luarc.json for editors" or "")
 end
 
---- Sorts the words of the command line.
+--- Classifies the words of the command line as a challenge, a variant and a file name.
 ---@param opts table
 ---@return table? task
 ---@return string? variant
@@ -238,9 +241,9 @@ local function read_words(opts)
   return task, variant, file
 end
 
---- Writes a file or a folder that is not there yet.
+--- Writes a new file or folder. Raises a failure if the path already exists.
 ---@param path string
----@param files table<string, string> texts, by what follows the path in their names
+---@param files table<string, string> the contents of each file, by the suffix to append to `path`
 local function create_all(path, files)
   failure.need(not system.exists(path),
     ("%s already exists; give another name"):format(path))
@@ -286,7 +289,8 @@ local function write_foreign(opts)
   return 0
 end
 
---- Copies a server file, and its application if it has one. Editors have no types for it.
+--- Copies a server file, and its Python application if it has one. It writes no settings for
+--- editors, since we have no types for server files.
 ---@param source string
 ---@param file string
 ---@return integer status
@@ -306,7 +310,7 @@ local function write_server(source, file)
 end
 
 --- Writes a gossip policy, and a node that runs it.
----@param words string[] perhaps the name of a built-in policy, and that of the file
+---@param words string[] the name of a built-in policy and the name of the file, both optional
 ---@return integer status
 local function write_policy(words)
   local name, file

@@ -28,7 +28,8 @@ local serve = {
   status = "0 written, 254 bad options, 255 there are no runs, or it could not write",
 }
 
--- Writes the missing page of a run that Maelstrom has finished. A long history takes seconds.
+-- Writes the missing report of a run that Maelstrom has finished. That takes seconds for a long
+-- history.
 ---@param root string
 ---@param run sim.ListedRun
 local function add_page(root, run)

@@ -27,8 +27,9 @@ local terminal = require "cli.terminal"
 local DEFAULT_NODES, LABEL = 25, 26
 local NOT_CONNECTED = 1
 local NO_PATHS = "none: some nodes cannot reach others"
-local LINK_BYTES = 400 -- less than a link takes, so no graph that fits is refused
-local STEPS = 2000000 -- of Lua between two looks for ^C
+-- A lower bound on the memory of one link, so that no graph that would fit is refused.
+local LINK_BYTES = 400
+local STEPS = 2000000 -- Lua instructions between two checks for Ctrl-C
 
 local topology = {
   summary = "print a graph's degree and diameter, or export it for Graphviz",
@@ -60,10 +61,10 @@ local topology = {
     .. "255 could not read the run",
 }
 
---- The memory that a graph needs at least.
+--- Returns a lower bound on the memory that the graph needs, see sim.cli.memory.
 ---@param opts table
 ---@return number bytes
----@return string what needs them
+---@return string what a phrase that names what needs the memory
 function topology.memory(opts)
   local count = opts.node_count or opts.nodes and #opts.nodes or DEFAULT_NODES
   local links = opts.operand and graph.link_count(opts.operand, count) or 0
@@ -109,7 +110,8 @@ local function with_progress(what, fn, rows)
   end)
 end
 
--- Calls a function that cannot tell its progress, such as a user's file, and ends it at ^C.
+-- Calls a function that cannot report its progress, such as the user's graph file. Meanwhile it
+-- shows the elapsed seconds, and lets Ctrl-C interrupt the function.
 ---@param fn fun(opts: table): sim.graph.Drawing
 ---@param opts table
 ---@return sim.graph.Drawing
@@ -140,8 +142,9 @@ local function ids_of(opts)
   return node_ids.numbered(opts.node_count or DEFAULT_NODES)
 end
 
--- Builds a graph as --topology does, which runs a Lua file once. Warns if a script's nodes would
--- not all get it. Raises a failure if they cannot build it either.
+-- Builds a graph as --topology does, which runs a Lua file only once. As a script's topology, the
+-- file would run on every node, so this warns if the nodes would not all build the same graph.
+-- Raises a failure if neither use of the file works.
 ---@param name string
 ---@param ids string[]
 ---@param seed integer
