@@ -8,7 +8,8 @@ local groups = require "sim.options.groups"
 local lists = require "sim.base.lists"
 local printer = require "sim.options.printer"
 
---- Returns the advice, if a script has required a C module that a process would find.
+--- Returns a reason and a command if a script has required a C module that it could load outside
+--- the sandbox. Otherwise it returns nil.
 ---@param missing string[] the modules that the sandbox did not find
 ---@param opts sim.Description
 ---@param command string? default: test

@@ -1,5 +1,6 @@
---- The runs by which `challenge`, `explore` and `compare` judge a challenge, as
---- sim.options.challenges declares them. `test` and `watch` make the first, without its check.
+--- Lists the runs with which `challenge`, `explore` and `compare` judge a challenge, as
+--- sim.options.challenges declares them. `test` and `watch` make only the first run, and do not add
+--- --converge to it.
 
 local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
@@ -9,10 +10,11 @@ local sources = require "sim.nemesis.sources"
 
 local challenge_runs = {}
 
---- The evaluation command with its check comes first, and decides the pass. A second run has the
---- faults that a solution must also survive, unless the user has chosen faults.
+--- Returns the runs of a challenge. The first is the challenge's official command, with --converge
+--- if the challenge has a `check`, and it decides the pass. Some challenges have a second run with
+--- faults that a solution must also survive. That run is omitted if the user has chosen faults.
 ---@param task table see sim.options.challenges
----@param opts sim.Description the evaluation command, with the user's changes
+---@param opts sim.Description the challenge's official command, with the user's changes
 ---@return sim.Description[]
 function challenge_runs.list(task, opts)
   local has_check = task.check and opts.workload == challenges.describe(task).workload
@@ -23,9 +25,9 @@ function challenge_runs.list(task, opts)
   return runs
 end
 
---- Says what `challenge` adds to the evaluation command.
+--- Returns a sentence that says what `challenge` checks beyond the single run that the user made.
 ---@param name string
----@param opts sim.Description of the run that the user has made
+---@param opts sim.Description the description of that run
 ---@return string
 function challenge_runs.additions(name, opts)
   local task = challenges.tasks[name]

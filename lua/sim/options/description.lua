@@ -1,7 +1,7 @@
---- The description of a run: all that decides what happens in it, as typed values.
+--- The description of a run: everything that decides what happens in the run, as typed values.
 ---
---- The command line ends in one (sim.options.parser), and nothing changes it afterwards. Commands
---- that need other runs make variations of it. sim.options.printer prints any of them as a command.
+--- sim.options.parser turns the command line into a description, which is immutable. Commands that
+--- need other runs make variations of it. sim.options.printer prints any description as a command.
 
 local lists = require "sim.base.lists"
 local node_ids = require "sim.options.node_ids"
@@ -10,36 +10,37 @@ local roles = require "sim.server.roles"
 
 --- Each option of sim.options.table has a field, with its default if it was not given.
 ---@class sim.Description
----@field workload string? a name or a file; nil: what the script handles decides
+---@field workload string? a name or a file; if nil, it is inferred from the script's handlers
 ---@field bin string[]? the words of --bin
 ---@field args string[] the arguments of the node
 ---@field mix sim.Mixed[]?
----@field nodes string[] their ids
----@field client_nodes string[] those that get the workload's requests
----@field skips_reloads true? no command has it: see sim.diagnosis.reloads
----@field roles sim.RoleNodes[]? of a server file
+---@field nodes string[] the ids of the nodes
+---@field client_nodes string[] the nodes that get the workload's requests
+---@field skips_reloads true? an internal setting without an option, see sim.diagnosis.reloads
+---@field roles sim.RoleNodes[]? the roles that a server file declares, with their nodes
 ---@field node_count integer
 ---@field live {place: string, nodes: string[]}?
----@field real_time boolean only what was asked for; `engine` says what runs
----@field virtual_time boolean the same
----@field native boolean the same
----@field sandbox boolean the same
----@field wasm boolean the same
+---@field real_time boolean this flag and the next four record only what was asked for; `engine`
+---   says what really runs the nodes
+---@field virtual_time boolean
+---@field native boolean
+---@field sandbox boolean
+---@field wasm boolean
 ---@field topology string
----@field rate number operations a second
+---@field rate number operations per second
 ---@field time_limit number seconds
 ---@field warm_up number seconds
 ---@field fast_start boolean
 ---@field quiet_time number? seconds
 ---@field payload integer? bytes
----@field concurrency integer clients in all
+---@field concurrency integer the total number of clients
 ---@field key_count integer?
 ---@field max_txn_length integer
 ---@field max_writes_per_key integer
 ---@field load_style string?
 ---@field leave_out string?
 ---@field contention number? a probability
----@field read_back number? the same
+---@field read_back number? a probability
 ---@field idle sim.IdleTime[]?
 ---@field load sim.Request[]?
 ---@field latency number milliseconds
@@ -68,16 +69,17 @@ local roles = require "sim.server.roles"
 ---@field seed integer
 ---@field fault_windows table<integer, true>?
 ---@field operations integer?
----@field given table<string, string|true> by name, the text of each option that is not left out
----@field program sim.Located what `bin` stands for, once sim.options.locate has found it
----@field engine sim.Engine known with `program`
+---@field given table<string, string|true> the text of each option that was set, by name
+---@field program sim.Located the program that `bin` names; set by sim.options.locate
+---@field engine sim.Engine what runs the nodes; set together with `program`
 
---- By the name of an option its value as its kind parses it, true for a flag, or false to leave it
---- out. Also `args`, `program`, `engine`, and the `roles` of a stored run.
+--- Changes to a description, by the name of each option. A value is the option's parsed value, true
+--- to set a flag, or false to unset the option. The keys may also be `args`, `program`, `engine`,
+--- and the `roles` of a stored run.
 ---@alias sim.Changes table<string, any>
 
----@class sim.Chosen what a description is made from
----@field values sim.Changes without false
+---@class sim.Chosen the inputs of description.new, which are kept for description.vary
+---@field values sim.Changes the options that are set; no value is false
 ---@field given table<string, string|true>
 
 local description = {}
@@ -111,9 +113,9 @@ local function read_only(fields, chosen)
     __pairs = function() return next, fields end })
 end
 
---- Makes a description. It takes over both tables.
----@param values sim.Changes without false
----@param given table<string, string|true> how the options among them are spelt
+--- Makes a description. It keeps both tables, so the caller must not change them afterwards.
+---@param values sim.Changes the options that are set; no value may be false
+---@param given table<string, string|true> the command-line text of each of those options
 ---@return sim.Description
 function description.new(values, given)
   local fields = { given = read_only(given), args = values.args or {}, program = values.program,
@@ -158,7 +160,7 @@ function description.vary(opts, changes)
   return description.new(values, given)
 end
 
---- Returns a description that leaves out all options but some.
+--- Returns a description in which only the named options are still set.
 ---@param opts sim.Description
 ---@param names string[]
 ---@return sim.Description
@@ -181,7 +183,7 @@ function description.copy(opts)
   return fields
 end
 
---- Such a copy for a workload, which knows only the nodes that have clients.
+--- Returns a plain copy for a workload. Its `nodes` are only the nodes that get client requests.
 ---@param opts sim.Description
 ---@return table
 function description.for_workload(opts)
@@ -192,7 +194,7 @@ function description.for_workload(opts)
   return fields
 end
 
---- The command that each node runs, without the words of its engine.
+--- Returns the command that each node runs, without the launcher that its engine puts in front.
 ---@param opts sim.Description
 ---@return string[]
 function description.command(opts)
@@ -200,7 +202,7 @@ function description.command(opts)
     lists.append({}, opts.program.words))
 end
 
---- What runs, for titles.
+--- Returns the program's name and arguments, for use in titles.
 ---@param opts sim.Description
 ---@return string
 function description.title(opts)

@@ -11,10 +11,10 @@ local mix = require "sim.options.mix"
 local program = require "cli.program"
 
 ---@class sim.Group
----@field number integer the place of its part in --mix; 0 for the other nodes
----@field name string what its nodes run, for a person
+---@field number integer the position of the group's part in --mix; 0 for the remaining nodes
+---@field name string the program or parameters of its nodes, for display
 ---@field nodes string[]
----@field opts sim.Description of a run in which all nodes are like these
+---@field opts sim.Description a run in which every node is like the nodes of this group
 
 local groups = {}
 
@@ -23,7 +23,7 @@ local TIME_FLAGS = { "real-time", "virtual-time", "native", "wasm" }
 -- Finds the programs of a run and of its --mix, each with the engine that it would have alone.
 ---@param opts sim.Description
 ---@param command sim.Command
----@return sim.Description[] all by the number of the group; none where only parameters differ
+---@return sim.Description[] all by group number; nil for a group that only changes parameters
 ---@return string[] notes
 ---@return boolean has_one_time whether all run in virtual time, or all in real time
 local function locate_all(opts, command)
@@ -47,8 +47,9 @@ local function locate_all(opts, command)
   return all, notes, has_one_time
 end
 
---- Like sim.options.locate, for a run with --mix. All nodes need the same kind of time. That is
---- virtual time if some would have it alone, unless a native program cannot have it here.
+--- Does the work of sim.options.locate for a run with --mix. All nodes must run in virtual time, or
+--- all in real time. If any program would get virtual time on its own, all get it, unless a native
+--- program cannot run in virtual time on this machine.
 ---@param opts sim.Description
 ---@param command sim.Command
 ---@param notes string[]
@@ -91,8 +92,9 @@ local function alone(opts, number)
     args = lists.append(lists.append({}, opts.args), part and part.words or {}) })
 end
 
---- The groups of a run that have nodes. Raises a failure if it cannot have them.
----@param opts sim.Description with --mix
+--- Returns the groups of a run, without the empty ones. Raises a failure if the nodes cannot be
+--- divided as --mix asks.
+---@param opts sim.Description a run with --mix
 ---@param net sim.network.Network?
 ---@return sim.Group[]
 function groups.of(opts, net)
@@ -110,7 +112,8 @@ function groups.of(opts, net)
   return list
 end
 
---- A run and the programs of its --mix, each as the description of a run that has only that one.
+--- Returns a description for the main program and for each program of --mix, each as if that
+--- program ran alone.
 ---@param opts sim.Description
 ---@return sim.Description[]
 function groups.programs(opts)

@@ -1,4 +1,4 @@
---- Implements --idle: times in which a drawn load begins no operation.
+--- Implements --idle: periods in which the generated load starts no operation.
 
 local format = require "sim.base.format"
 local kinds = require "sim.base.kinds"
@@ -39,7 +39,7 @@ function idle.format(times)
   end), ",")
 end
 
---- Whether the load rests at a time.
+--- Whether a time, in seconds since the load began, is inside an idle period.
 ---@param opts sim.Description
 ---@param seconds number
 ---@return boolean
@@ -49,7 +49,7 @@ function idle.is_resting(opts, seconds)
   end) ~= nil
 end
 
---- For how long the load does not rest.
+--- Returns how much of the time limit is outside the idle periods.
 ---@param opts sim.Description
 ---@return number seconds
 function idle.busy_seconds(opts)

@@ -1,4 +1,5 @@
---- From the options of a run to a description that can run.
+--- Turns the options of a run into a description that is ready to run: it finds the program,
+--- chooses the engine, and checks the options.
 
 local c_modules = require "sim.options.c_modules"
 local declared = require "sim.graph.declared"
@@ -22,8 +23,9 @@ local system = require "sim.base.system"
 
 local options = {}
 
---- Reads the files that a run names, as they are now. Raises a failure unless it can run.
----@param opts sim.Description with its program
+--- Reads the current contents of the files that a run names, and checks the run. Raises a failure
+--- if the run is not possible.
+---@param opts sim.Description a description whose program has been located
 ---@return sim.Layout
 function options.check(opts)
   limits.check_named_nodes(opts)
@@ -48,7 +50,8 @@ local function has_named_nodes(opts)
   return not why
 end
 
--- The default nodes are n1 to n5, but --node-count begins at n0, and so do most examples.
+-- Numbers the nodes from n0 if the options only make sense that way. The default nodes are n1 to
+-- n5, but --node-count begins at n0, and so do most examples.
 ---@param opts sim.Description
 ---@param notes string[]
 ---@return sim.Description
@@ -65,8 +68,9 @@ local function with_named_nodes(opts, notes)
   return counted
 end
 
---- A run with the nodes that a graph names, if it names any.
----@param opts sim.Description without --nodes and --node-count
+--- Returns the run with the nodes that a graph names. If `ids` is empty or nil, the run is
+--- unchanged.
+---@param opts sim.Description a run without --nodes and --node-count
 ---@param ids string[]?
 ---@return sim.Description
 function options.with_nodes(opts, ids)
@@ -80,16 +84,17 @@ function options.with_nodes(opts, ids)
   return description.vary(opts, { nodes = node_ids.kind(text), ["node-count"] = false })
 end
 
--- Without --nodes and --node-count, a script's own table or graph file names the nodes.
----@param opts sim.Description with its program
+-- Takes the nodes from the script's own topology table or graph file. The caller does this only
+-- when neither --nodes nor --node-count is given.
+---@param opts sim.Description a description whose program has been located
 ---@return sim.Description
 local function with_nodes_of_script(opts)
   local found = probe(description.command(opts), opts.program.limits)
   return options.with_nodes(opts, found and declared.nodes(found.graphs))
 end
 
---- A note if a script gets arguments that it has no way to read.
----@param opts sim.Description with its program
+--- Returns a warning if a script gets arguments that it never reads.
+---@param opts sim.Description a description whose program has been located
 ---@return string?
 function options.unread_arguments(opts)
   local args = description.command(opts)
@@ -110,7 +115,7 @@ local function resolve(opts, command, notes)
   local own_notes = {}
   local named = with_named_nodes(opts, own_notes)
   local located = find(named, command, own_notes)
-  if located.engine.server and named ~= opts then -- its own nodes count from n0
+  if located.engine.server and named ~= opts then -- a server's nodes start at n0 anyway
     located, own_notes = find(opts, command, {}), {}
   end
   lists.append(notes, own_notes)
@@ -131,8 +136,9 @@ local function resolve(opts, command, notes)
   return located
 end
 
--- Raises a failure if a script does not load, and has asked for a C module. A spec is no node.
----@param opts sim.Description with its program
+-- Raises a failure with advice if a script fails to load because it requires a C module. Specs are
+-- skipped, since they are not nodes.
+---@param opts sim.Description a description whose program has been located
 ---@param command sim.Command
 local function check_modules(opts, command)
   for _, one in ipairs(groups.programs(opts)) do
@@ -152,8 +158,8 @@ end
 --- Raises a failure if something is wrong.
 ---@param opts sim.Description
 ---@param command sim.Command? default: test
----@return sim.Description opts with `program` and `engine`
----@return string[] notes for the user, about what was chosen
+---@return sim.Description opts the description with `program` and `engine` set
+---@return string[] notes sentences that tell the user what was chosen
 function options.resolve(opts, command)
   local notes = {}
   local resolved, why = failure.catch(resolve, opts, command or parser.RUN, notes)

@@ -1,5 +1,5 @@
---- The layout of a run: its network, its graph and the nodes of its faults, as the files and the
---- seed make them from the options.
+--- The layout of a run: its network, its graph, and the nodes that its scheduled faults affect. The
+--- layout follows from the options, the files that they name, and the seed.
 
 local failure = require "sim.base.failure"
 local faults = require "sim.nemesis.faults"
@@ -15,20 +15,21 @@ local sources = require "sim.base.sources"
 ---@class sim.Layout
 ---@field opts sim.Description
 ---@field net sim.network.Network?
----@field graph sim.graph.Graph? of a file, or once `neighbours` has built it
----@field faults sim.Scheduled[] those of --faults, with nodes in place of groups
----@field groups sim.Group[]? with --mix
----@field group_of table<string, sim.Group>? the same, by id
+---@field graph sim.graph.Graph? a graph file is read at once; `neighbours` builds any other graph
+---@field faults sim.Scheduled[] the faults of --faults, with each group resolved to its nodes
+---@field groups sim.Group[]? the groups of --mix
+---@field group_of table<string, sim.Group>? the group of each node, by id
 ---@field max_latency number milliseconds: the mean latency of the slowest link
 ---@field is_large boolean
----@field has_uneven_links boolean then a slow link does not hold up a fast one
+---@field has_uneven_links boolean whether the run has --network or per-link latencies. If so, a
+---   message on a slow link does not hold up a message on a fast link
 local Layout = {}
 Layout.__index = Layout
 
 local layout = {}
 
---- A cluster with more nodes is large: its scripts share the ids and the topology, and its page
---- shows a sample.
+--- A cluster with more nodes than this is large. Its scripts share one copy of the node ids and of
+--- the topology, and its report shows only a sample.
 layout.LARGE = 300
 
 -- Calls a function that reads the value of an option, and names the option in its failure.
@@ -67,7 +68,8 @@ function Layout:engine_of(id)
   return (self.group_of and self.group_of[id] or self).opts.engine
 end
 
---- The first node of each group, or of the cluster, if it runs a script in this process.
+--- Returns the first node of each group that runs a Lua script inside this process. Without --mix,
+--- the whole cluster is one group.
 ---@return string[]
 function Layout:scripts()
   return lists.map(self.groups or { { nodes = self.opts.nodes } }, function(group)

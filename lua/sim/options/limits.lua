@@ -1,5 +1,6 @@
---- Limits of a run that depend on several options. They are far above what a test needs, and are
--- checked before anything starts. Each option has its own range too, see sim.options.table.
+--- Checks the size limits of a run that depend on several options. The limits are far above what a
+--- test needs, and are checked before anything starts. Each option also has its own range, see
+--- sim.options.table.
 
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
@@ -15,8 +16,8 @@ local spared = require "sim.nemesis.spared"
 local limits = {
   CLIENTS = 200000,
   OPERATIONS = 100000000,
-  FAULT_WINDOWS = 1000000, -- of one fault
-  WORDS = 64, -- of a node's command, with those of its engine
+  FAULT_WINDOWS = 1000000, -- how often one fault may start
+  WORDS = 64, -- words in a node's command, including its engine's launcher
 }
 
 local function refuse(message, ...)
@@ -32,7 +33,8 @@ local function planned_operations(opts)
   return math.min(opts.rate * opts.time_limit, opts.operations or math.huge)
 end
 
---- Says if a fault of --faults comes too late to strike, or the run would seem to have survived it.
+--- Returns a warning if a fault of --faults would begin after the load has ended. Without the
+--- warning, the run would seem to have survived that fault.
 ---@param opts sim.Description
 ---@return string?
 function limits.late_fault(opts)
@@ -43,7 +45,8 @@ function limits.late_fault(opts)
     shown(opts, "time-limit"))
 end
 
--- A scheduled fault that cannot strike would make a run look as if it had survived that fault.
+-- Refuses a scheduled fault that cannot take effect on its nodes, since the run would seem to have
+-- survived that fault.
 local function check_schedule(opts, scheduled)
   for _, fault in ipairs(scheduled) do
     local why_not_on = faults.get(fault.name).why_not_on
@@ -54,11 +57,12 @@ local function check_schedule(opts, scheduled)
   end
 end
 
---- Raises a failure if --faults names a node that is not there, or is spared.
+--- Raises a failure if --faults names a node that does not exist, or whose role the server file
+--- spares from faults.
 ---@param opts sim.Description
----@param nodes string[]? default: those of the run
+---@param nodes string[]? the ids to accept; by default the nodes of the run
 function limits.check_named_nodes(opts, nodes)
-  local may_have_roles = not opts.engine -- only the program tells
+  local may_have_roles = not opts.engine -- roles are unknown until the program has been located
   for _, fault in ipairs(opts.faults) do
     local may_serve = faults.get(fault.name).takes_services
     for _, id in ipairs(lists.append(lists.append({}, fault.nodes or {}), fault.others or {})) do
@@ -76,7 +80,7 @@ function limits.check_named_nodes(opts, nodes)
   end
 end
 
---- Raises a failure unless options are UTF-8. They go into messages and stored files, as JSON.
+--- Raises a failure unless all options are valid UTF-8, since they go into JSON messages and files.
 ---@param given table<string, string|true>
 function limits.check_encoding(given)
   for _, name in ipairs(sorted.keys(given)) do
@@ -86,7 +90,7 @@ function limits.check_encoding(given)
   end
 end
 
---- Raises a failure unless there are so many seeds from that of a run up.
+--- Raises a failure if `count` consecutive seeds, starting at the run's seed, would overflow.
 ---@param opts sim.Description
 ---@param count integer
 function limits.check_seeds(opts, count)

@@ -1,9 +1,9 @@
---- Implements --load: a list of operations in place of those that the workload would draw.
+--- Implements --load: an explicit list of operations that replaces the workload's generated load.
 --
 --     --load '[[0.5,0,"write",{"key":1,"value":4}],[0.75,2,"read",{"key":1}]]'
 --
--- Each is [seconds, client, name, value]. Client i talks to node i mod n. An operation waits while
--- its client is busy.
+-- Each operation is [seconds, client, name, value]. Client i talks to node i mod n. An operation
+-- waits while its client is busy.
 
 local format = require "sim.base.format"
 local json = require "hearsay.json"
@@ -11,8 +11,8 @@ local value = require "sim.base.value"
 local workloads = require "sim.workloads"
 
 ---@class sim.Request
----@field time_us integer since the load began
----@field worker integer from 0
+---@field time_us integer microseconds since the load began
+---@field worker integer the number of the client, from 0
 ---@field f string
 ---@field value any
 
@@ -53,7 +53,7 @@ function load.format(requests)
   return "[" .. table.concat(texts, ",") .. "]"
 end
 
---- Says what is wrong with the operations for a run; nil if nothing is.
+--- Returns why the operations of --load do not suit a run, or nil if they do.
 ---@param opts sim.Description
 ---@param rules table the workload
 ---@return string?

@@ -1,5 +1,5 @@
--- The parts of Maelstrom's command line that the simulator takes only so that old commands work,
--- and the mistakes of commands that were copied from a web page.
+-- Handles the parts of Maelstrom's command line that the simulator accepts only so that existing
+-- commands work. It also explains the mistakes in commands that were copied from a web page.
 
 local failure = require "sim.base.failure"
 local kinds = require "sim.base.kinds"
@@ -23,7 +23,7 @@ maelstrom.ignored = {
   { name = "logging-json", ignored = "--json prints the results as JSON" },
 }
 
---- A file with a node id on each line. A kind of option, see sim.base.kinds.
+--- Parses the value of --nodes-file, a file with one node id per line. See sim.base.kinds.
 ---@param path string
 ---@return string[]? ids
 ---@return string? hint
@@ -42,8 +42,8 @@ function maelstrom.nodes_file(path)
   return node_ids.kind(table.concat(ids, ","))
 end
 
---- Joins the nodes of --nodes-file, --nodes and each --node, in Maelstrom's order. The result takes
---- the place of --nodes, so the command that repeats the run needs no file.
+--- Joins the nodes of --nodes-file, --nodes and each --node, in Maelstrom's order. The result is
+--- stored as --nodes, so that the command that repeats the run needs no file.
 ---@param opts table see sim.options.table
 function maelstrom.join_nodes(opts)
   if not opts.nodes_file and not opts.node then
@@ -57,11 +57,12 @@ function maelstrom.join_nodes(opts)
   opts.given.nodes, opts.given.node, opts.given["nodes-file"] = text, nil, nil
 end
 
--- Hyphens and dashes (U+2010 to U+2015), the minus sign, and the space that does not break.
+-- These patterns match hyphens and dashes (U+2010 to U+2015), the minus sign, and the no-break
+-- space.
 local DASH, MINUS, HARD_SPACE = "\xE2\x80[\x90-\x95]", "\xE2\x88\x92", "\xC2\xA0"
 
---- Explains a word that would be an option but for typographic characters. Returns nil for any
---- other word.
+--- Returns an error message for a word that would be an option if it had no typographic dashes or
+--- spaces. Returns nil for any other word.
 ---@param word string
 ---@return string? message
 function maelstrom.typographic(word)
@@ -76,12 +77,14 @@ function maelstrom.typographic(word)
   return ("%s has %s, as copied text often does; type %s"):format(word, what, plain)
 end
 
---- Returns the text of --bin as a command. If the whole text names a file, that is one word, also
---- with spaces or quotes in it.
+--- Returns the text of --bin as a command. If the whole text names a file, it is quoted as one
+--- word, even if it contains spaces or quotes.
 ---@param text string
 ---@return string
 function maelstrom.whole_path(text)
-  local is_link = text:find("node challenges/", 1, true) -- made for Maelstrom, and means two words
+  -- A path such as "node challenges/echo_1.lua" may exist as a link that was made for Maelstrom. It
+  -- still means two words.
+  local is_link = text:find("node challenges/", 1, true)
   return not is_link and system.exists(text) and kinds.quote(text) or text
 end
 

@@ -1,6 +1,7 @@
---- Tells whether Maelstrom could run the Lua script of a command line, and which command can.
---- Maelstrom executes --bin as one path, and learns neither the workload nor the nodes from the
---- script. The simulator is more lenient, and would hide these mistakes.
+--- Checks whether Maelstrom could run the Lua script of a command line, and suggests a command that
+--- would work there. Maelstrom executes --bin as a single path, and infers neither the workload nor
+--- the nodes from the script. The simulator is more lenient, and would otherwise hide these
+--- mistakes.
 
 local escape = require "sim.base.escape"
 local format = require "sim.base.format"
@@ -15,11 +16,11 @@ local OPTIONS = { "workload", "node-count", "nodes", "concurrency", "time-limit"
   "latency-dist", "topology", "nemesis", "nemesis-interval", "availability", "consistency-models",
   "key-count", "max-txn-length", "max-writes-per-key" }
 local DEFAULT_NODES = "n1,n2,n3,n4,n5"
-local NODE_ABOVE = "${0%/*}/../node" -- in the #! line of our solutions
+local NODE_ABOVE = "${0%/*}/../node" -- how the #! line of our solutions finds ./node
 
 ---@class sim.MaelstromAdvice
 ---@field note string why Maelstrom could not run this test with the options that the user gave
----@field command string? one that works there, if the user has typed a command of Maelstrom's
+---@field command string? a command that works in Maelstrom; present only if the user gave --bin
 
 local maelstrom_start = {}
 
@@ -50,7 +51,7 @@ local function has_maelstroms_options(opts)
 end
 
 -- Why Maelstrom could not start the script. Returns nil if it could.
----@param opts sim.Description of a Lua script
+---@param opts sim.Description a run of a Lua script
 ---@return string?
 local function obstacle_of(opts)
   local path, script = table.concat(opts.bin or {}, " "), opts.program.words[1]
@@ -68,7 +69,7 @@ local function obstacle_of(opts)
   return nil
 end
 
--- A name under which the host finds a script from any working folder.
+-- Returns a path by which ./node finds the script from any working directory.
 ---@param script string
 ---@return string
 local function name_anywhere(script)
@@ -76,15 +77,17 @@ local function name_anywhere(script)
     or ("%s/%s"):format(system.run("pwd"), (script:gsub("^%./", "")))
 end
 
--- The --bin and the arguments with which Maelstrom starts the script through the host.
----@param opts sim.Description of a Lua script
+-- Returns the --bin and the arguments with which Maelstrom can start the script through ./node.
+---@param opts sim.Description a run of a Lua script
 ---@return string bin
 ---@return string[] args
 local function through_host(opts)
   local host, script = assert(program.words("node")), opts.program.words[1]
   local words = { host[2] }
   local typed = lists.append(lists.append({}, opts.bin or {}), opts.args)
-  local has_begun, has_script = false, false -- the host's options or the script follow its name
+  -- Skip the words that name ./node itself, and keep everything from its first option or the script
+  -- on.
+  local has_begun, has_script = false, false
   for _, word in ipairs(typed) do
     if not has_script and word:find("%.lua$") then
       has_begun, has_script = true, true
@@ -97,8 +100,8 @@ local function through_host(opts)
   return host[1], words
 end
 
----@param opts sim.Description of a Lua script
----@param texts table<string, string|true> of Maelstrom's options, by name
+---@param opts sim.Description a run of a Lua script
+---@param texts table<string, string|true> the texts of Maelstrom's options, by name
 ---@param needs_host boolean whether Maelstrom cannot start --bin as the user gave it
 ---@return string
 local function command_of(opts, texts, needs_host)
@@ -115,7 +118,8 @@ local function command_of(opts, texts, needs_host)
   return escape.command(lists.append(words, args[1] and { "--", table.unpack(args) } or {}))
 end
 
--- Says which option gives Maelstrom the nodes of the script's own graph, if the user gave none.
+-- If the nodes came from the script's own graph, this names the option that gives Maelstrom the
+-- same nodes.
 ---@param line sim.CommandLine
 ---@return string?
 local function need_for_graph(line)
@@ -128,9 +132,10 @@ local function need_for_graph(line)
   return ("--%s %s for the nodes of the script's graph"):format(name, given[name])
 end
 
---- Returns nil if Maelstrom could run the test as it was typed, or lacks one of its options.
----@param line sim.CommandLine of a Lua script
----@param workload string the one that ran
+--- Returns advice on running this test under Maelstrom. Returns nil if Maelstrom could run the test
+--- as typed, or if the test uses an option that Maelstrom does not have.
+---@param line sim.CommandLine a command line that runs a Lua script
+---@param workload string the workload that the run used
 ---@return sim.MaelstromAdvice?
 function maelstrom_start.advice(line, workload)
   local opts, needs = line.run, { need_for_graph(line) }

@@ -1,4 +1,5 @@
---- The option --mix: groups of nodes that run another program, or the same with other parameters.
+--- Implements --mix, which gives groups of nodes another program, or the same program with other
+--- parameters.
 ---
 ---     20%:freerider.lua        n1+n2:window=2        "tokyo:./old -v;10%:slow.lua"
 
@@ -10,13 +11,13 @@ local randoms = require "hearsay.random"
 
 --- One part of --mix.
 ---@class sim.Mixed
----@field who string as it was written
----@field share number? of the nodes, from 0 to 1
----@field names string[]? of nodes and regions, in place of a share
+---@field who string the text before the colon, which selects the nodes
+---@field share number? the fraction of all nodes, from 0 to 1
+---@field names string[]? node ids and regions, if the part has no share
 ---@field words string[] a program with its arguments, or only parameters
 
 local mix = {
-  MAX_GROUPS = 8, -- beside the other nodes, see core/sim/member.h
+  MAX_GROUPS = 8, -- not counting the remaining nodes, see core/sim/member.h
   PARAMETER = "^[%a_][%w_]*=",
 }
 
@@ -60,7 +61,8 @@ local function parse_part(text)
     ("%s: expected one percentage from 0 to 100%%; only compare takes several"):format(who)
 end
 
---- The kind of --mix, see sim.base.kinds. It reads no file, since a stored run needs none.
+--- Parses the value of --mix, see sim.base.kinds. It reads no files, since a stored run must open
+--- without its programs.
 ---@param text string
 ---@return sim.Mixed[]? parts
 ---@return string? hint
@@ -115,8 +117,9 @@ local function nodes_named(name, ids, net)
   return found
 end
 
--- Gives the parts with a share their nodes. With the same seed, a larger share has all nodes of a
--- smaller one. Each share above 0 gets a node, and the other nodes keep one unless it is 100%.
+-- Assigns nodes to the parts that have a share. With the same seed, a larger share includes all
+-- nodes of a smaller share. Each share above 0 gets at least one node. At least one node stays with
+-- the main program, unless the shares cover all unassigned nodes.
 ---@param opts sim.Description
 ---@param number_of table<string, integer>
 local function assign_shares(opts, number_of)
@@ -145,10 +148,11 @@ local function assign_shares(opts, number_of)
   end
 end
 
---- Decides which nodes the parts of --mix get. Raises a failure if that is not possible.
+--- Assigns nodes to the parts of --mix. Raises a failure if that is not possible.
 ---@param opts sim.Description
 ---@param net sim.network.Network?
----@return table<string, integer> number_of by id, the place of its part; nil for the other nodes
+---@return table<string, integer> number_of the position of each node's part, by node id; nil for
+---   the remaining nodes
 function mix.assign(opts, net)
   local number_of = {}
   for number, part in ipairs(opts.mix) do

@@ -17,7 +17,7 @@ function node_ids.numbered(count)
   return ids
 end
 
---- Node ids separated by commas. A kind of option, see sim.base.kinds.
+--- Parses node ids that are separated by commas, see sim.base.kinds.
 ---@param text string
 ---@return string[]? ids
 ---@return string? hint

@@ -1,4 +1,4 @@
---- Parses a command line by the table of options.
+--- Parses a command line according to the table of options in sim.options.table.
 
 local command_line = require "hearsay.command_line"
 local description = require "sim.options.description"
@@ -19,34 +19,38 @@ local workloads = require "sim.workloads"
 --- What the parser needs to know of a command. sim.commands describes all fields.
 ---@class sim.Command
 ---@field name string
----@field options table[]? its own
+---@field options table[]? the options that only this command has
 ---@field operand {name: string}?
 ---@field takes_words boolean?
 ---@field takes_run boolean?
 ---@field takes_recorded boolean?
 ---@field takes_several boolean?
----@field swept string[]? more options whose texts it gets in `several`
----@field first_value? fun(name: string, text: string): string the one that such a text begins with
----@field shortcut? fun(args: string[]): integer? may do the work before they are read; its status
+---@field swept string[]? further options whose texts are collected in `several`
+---@field first_value? fun(name: string, text: string): string returns the first value of a swept
+---   option's list or range
+---@field shortcut? fun(args: string[]): integer? called before the arguments are parsed. If it
+---   returns an exit status, the command is done
 ---@field in_virtual_time boolean?
 ---@field prefers_virtual_time boolean?
 ---@field adds_faults boolean?
 ---@field why_unused? fun(opts: sim.CommandLine, name: string): string?
----@field presets? fun(opts: table): table<string, string|true> texts of options that are not given
+---@field presets? fun(opts: table): table<string, string|true> returns default texts for the
+---   options that the user did not give
 
---- A parsed command line. It has the command's own options by their names with underscores, each
---- with its default.
+--- A parsed command line. Each of the command's own options is a field, named with underscores in
+--- place of hyphens. An option that was not given has its default.
 ---@class sim.CommandLine
----@field run sim.Description of a command that takes the options of a run
+---@field run sim.Description present if the command takes the options of a run
 ---@field given table<string, string|true> the text of each of its own options that was given
----@field asked table<string, string|true>? the same for its run, before any were chosen for it
+---@field asked table<string, string|true>? the texts of the run's options, before
+---   sim.options.resolve added any
 ---@field typed string[] the names of all options that the user gave, without presets
 ---@field operand string?
----@field args string[] words such as window=0.1, and what follows --
+---@field args string[] parameters such as window=0.1, and the words after --
 ---@field parameter_count integer? how many of them came before --
----@field has_bin_option boolean? --bin names the program, as for Maelstrom
+---@field has_bin_option boolean? whether the user named the program with --bin, as in Maelstrom
 ---@field several table<string, string[]>? all texts of --bin, --topology and the `swept` options
----@field is_neutral table<string, true> by name, the options that decide nothing in a run
+---@field is_neutral table<string, true> the names of the options that do not affect a run
 ---@field notes string[] sentences for the user about what was ignored, chosen or passed on
 ---@field [string] any
 
@@ -62,7 +66,7 @@ local function refuse(message, ...)
   failure.raise(message:format(...))
 end
 
--- The options of a command by flag: --workload, -w.
+-- Returns a command's options, indexed by their flags, such as --workload and -w.
 local function flags_of(command)
   local flags = {}
   local ignored = command.takes_run and maelstrom.ignored or {}
@@ -75,7 +79,7 @@ local function flags_of(command)
   return flags
 end
 
--- Options that mean the same in different commands. `test` has Maelstrom's name.
+-- These options mean the same in different commands. `test` uses Maelstrom's name, --test-count.
 local SYNONYMS = { ["--seeds"] = "--test-count", ["--test-count"] = "--seeds" }
 
 -- Refuses an option that a command does not take, with a hint.
@@ -189,7 +193,7 @@ local function take_word(opts, word, command, bin, has_bin_option)
   end
 end
 
--- Without --nodes and --node-count, an edge list names the nodes.
+-- Takes the nodes from the edge list that --topology names, unless the user has chosen nodes.
 local function take_nodes_of_file(opts, command)
   local files = lists.filter(opts.several and opts.several.topology or { opts.topology },
     graph.is_edge_list)
@@ -217,7 +221,8 @@ local function describe_run(opts, command)
     opts[key], opts.given[name] = nil, nil
   end
   opts.run = description.new(values, given)
-  local may_count = not (given.nodes or given["node-count"]) -- from n0, see sim.options
+  -- Without explicit nodes, sim.options may still number the nodes from n0, so accept n0 here.
+  local may_count = not (given.nodes or given["node-count"])
   limits.check_named_nodes(opts.run, may_count and append({ "n0" }, opts.run.nodes) or nil)
 end
 
@@ -231,7 +236,8 @@ local function has_option(args, flag)
   return false
 end
 
--- Whether a word before --merge names one of its files. A script or a program is none.
+-- Whether a word on a command line with --merge names a file to merge, and not a script or a
+-- program.
 local function is_part(word)
   if word:find("^%-") or word:find("^[%a_][%w_]*=") then
     return false
@@ -299,9 +305,9 @@ local function parse(args, command, commands)
 end
 
 --- Parses the arguments of a command.
----@param args string[] what follows the command's name
+---@param args string[] the words that follow the command's name
 ---@param command sim.Command
----@param commands table? all of them, see sim.commands: a hint may name another one
+---@param commands table? all commands, see sim.commands, so that a hint can name another command
 ---@return sim.CommandLine? opts
 ---@return string? why one line that says what is wrong and what is allowed
 function parser.parse(args, command, commands)
@@ -309,7 +315,7 @@ function parser.parse(args, command, commands)
   return opts, why
 end
 
---- Parses the options of a run. It does not look for the program, as sim.options does.
+--- Parses the options of a run. Unlike sim.options.describe, it does not look for the program.
 ---@param args string[]
 ---@return sim.Description? opts
 ---@return string? why

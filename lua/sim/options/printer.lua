@@ -10,9 +10,10 @@ local printer = {}
 
 local PARAMETER = "^[%a_][%w_]*="
 
--- The options that are not left out, in the order of the help.
+-- Returns the words for the options that are set, in the order of the help.
 ---@param opts sim.Description
----@param overrides table<string, string|false|nil> by name, another text, or false for none
+---@param overrides table<string, string|false|nil> a replacement text for an option, or false to
+---   omit it
 ---@return string[]
 local function option_words(opts, overrides)
   local words = {}
@@ -49,7 +50,7 @@ local function has_short_form(opts)
   return #lists.filter(opts.args, function(arg) return arg:find(PARAMETER) end) == #opts.args
 end
 
---- The arguments of `test` that repeat a run. They always have the seed.
+--- Returns the arguments of `test` that repeat a run. They always include the seed.
 ---@param opts sim.Description
 ---@return string[]
 function printer.words(opts)
@@ -57,10 +58,11 @@ function printer.words(opts)
 end
 
 ---@class sim.CommandForm
----@field command string? stands in place of "test"
----@field any_seed boolean? leaves out a seed that nobody gave
----@field challenge string? for --challenge
----@field presets table<string, string|true>? the options that this stands for, which are left out
+---@field command string? the command to print; by default "test"
+---@field any_seed boolean? omits the seed unless it was set explicitly
+---@field challenge string? adds --challenge with this name
+---@field presets table<string, string|true>? the options that --challenge implies, which are
+---   omitted
 
 --- The command that repeats a run, for a shell.
 ---@param opts sim.Description

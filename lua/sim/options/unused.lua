@@ -37,8 +37,8 @@ local WITH_KEYS = { "kafka", table.unpack(TXN) }
 local READERS = { topology = { "broadcast" }, ["key-count"] = WITH_KEYS,
   ["max-writes-per-key"] = WITH_KEYS, ["max-txn-length"] = TXN, ["consistency-models"] = TXN }
 
---- Returns why a workload does not read one of those options, or nil if it may.
----@param name string of the option
+--- Returns why a workload ignores an option of READERS, or nil if the workload may read it.
+---@param name string the name of the option
 ---@param workload string?
 ---@return string?
 function unused.in_workload(name, workload)
@@ -52,7 +52,7 @@ end
 --- Returns a run without the options that its workload does not read.
 ---@param run sim.Description
 ---@param workload string
----@param kept table<string, true> by name, the options that stay in any case
+---@param kept table<string, true> the names of the options to keep in any case
 ---@return sim.Description
 function unused.without_unread(run, workload, kept)
   local changes = {}
@@ -80,7 +80,8 @@ local function build_target(run)
   end
 end
 
--- The rule of an option that adjusts faults. Some commands add faults of their own.
+-- Makes the rule for an option that adjusts faults. The rule never warns in a command that adds
+-- faults of its own.
 ---@param is_used fun(run: sim.Description): any
 ---@param why string
 ---@return sim.UnusedRule
@@ -143,7 +144,8 @@ function unused.warning(flags, why)
     flags[2] and "have" or "has", why))
 end
 
--- In a spec, `nodes = 5` is a count, so users expect the same of --nodes.
+-- Warns if --nodes has a number as its value. In a spec, `nodes = 5` is a count, so users expect
+-- the same of --nodes.
 ---@param opts sim.CommandLine
 ---@return string?
 local function count_as_name(opts)

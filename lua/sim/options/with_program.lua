@@ -10,7 +10,8 @@ local program = require "sim.program"
 local system = require "sim.base.system"
 local with_workload = require "sim.options.with_workload"
 
--- Finds the place for --data in the command of a script that runs as a process, and has none.
+-- If a Lua script runs as a process and its command has no --data, this records where to insert
+-- that option.
 ---@param located sim.Located
 local function find_data_place(located)
   local words = located.words
@@ -32,7 +33,8 @@ local function find_data_place(located)
   end
 end
 
--- Says what source code is built for. Without the supervisor, only WebAssembly has virtual time.
+-- Returns the target to build source code for, see sim.Target. On a machine without the supervisor,
+-- only WebAssembly can run in virtual time.
 ---@param opts sim.Description
 ---@return string
 local function target_of(opts)
@@ -44,8 +46,9 @@ local function target_of(opts)
   return (opts.real_time or opts.native or engines.supervised.find()) and "native" or "any"
 end
 
--- Finds a program that is not one of our scripts. Builds it if it is source code, and then the
--- options name the engine. WebAssembly runs in virtual time; for the rest see engines.for_native.
+-- Locates a program that runs as a process or as WebAssembly, and chooses its engine. Source code
+-- is built first, and the returned options then name the engine. WebAssembly always runs in virtual
+-- time, and engines.for_native decides for other programs.
 ---@param opts sim.Description
 ---@param located sim.Located
 ---@param command table
@@ -56,7 +59,7 @@ return function(opts, located, command, notes)
   local found = program.prepare(words, target_of(opts))
   local engine, changes, reasons = engines.wasm, {}, {}
   if found.is_wasm then
-    engine.launcher() -- raises if there is none
+    engine.launcher() -- raises a failure if no WebAssembly runtime is installed
     failure.need(not opts.real_time,
       "--real-time: a program in WebAssembly runs in virtual time only")
     changes.wasm = found.source and true or nil
@@ -81,7 +84,7 @@ return function(opts, located, command, notes)
   located.words, located.source, located.caveat = found.words, found.source, found.caveat
   if engine == engines.process then
     local arguments = lists.append({ table.unpack(located.words, 2) }, opts.args)
-    if #parameters.without_data(arguments) == #arguments then -- it may also follow the script
+    if #parameters.without_data(arguments) == #arguments then -- --data may also follow the script
       find_data_place(located)
     end
   elseif located.script then

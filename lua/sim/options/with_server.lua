@@ -8,9 +8,10 @@ local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local workloads = require "sim.workloads"
 
-local SLOWING = { "latency", "network", "loss", "sync-time" } -- options that slow a start down
+-- These options slow down the start of a server, unless --fast-start is set.
+local SLOWING = { "latency", "network", "loss", "sync-time" }
 
--- Returns a workload that a server file names, as a run finds it.
+-- Returns the workload that a server file names: a built-in name, or the resolved path of a file.
 ---@param file table
 ---@return string
 local function workload_of(file)
@@ -20,7 +21,7 @@ local function workload_of(file)
   return found or file:refuse("workload", ("workload %s: %s"):format(name, hint))
 end
 
--- The file chooses the workload and the number of nodes, unless the user has.
+-- Takes the workload and the number of nodes from the server file, unless the user has chosen them.
 ---@param opts sim.Description
 ---@param located sim.Located
 ---@param args string[]

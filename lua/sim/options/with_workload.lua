@@ -9,7 +9,8 @@ local own = require "cli.program"
 local system = require "sim.base.system"
 local workloads = require "sim.workloads"
 
--- The message types of a script that runs as a process, or nil and why it does not load.
+-- Returns the message types that a script handles, by running `node --check` on it. Returns nil and
+-- the reason if the script does not load.
 ---@param script string[]
 ---@return string[]?
 ---@return string
@@ -20,7 +21,7 @@ local function handled_types(script)
   return list and lists.matches(list, " ?([^,]+)"), why or "name the workload with -w"
 end
 
----@param opts sim.Description with its program
+---@param opts sim.Description a description whose program has been located
 ---@param notes string[] gets a sentence about the choice
 ---@return sim.Description
 return function(opts, notes)
