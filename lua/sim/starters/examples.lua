@@ -1,11 +1,11 @@
---- The programs that the guides of the manual work with. `new` writes them.
+--- Lists the example programs that the manual's guides use. The command `new` writes them.
 
 local assets = require "sim.base.assets"
 
 ---@class sim.Example
 ---@field name string
 ---@field source string a Lua file or a folder, by its path in a clone
----@field topic string the page or section of the manual that helps with it
+---@field topic string the page or section of the manual that explains the example
 
 local examples = {}
 
@@ -44,7 +44,8 @@ function examples.path(example)
   return example.name .. (example.source:match("%.lua$") or "")
 end
 
---- The texts of an example's files, by what follows its path: "" for a single file.
+--- Returns the contents of an example's files, by the suffix to append to the example's path. The
+--- suffix of a single file is "".
 ---@param example sim.Example
 ---@return table<string, string>
 function examples.files(example)

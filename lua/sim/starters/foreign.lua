@@ -1,5 +1,6 @@
---- The starters that `new --lang` writes: a node in another language that needs no library, with
---- handlers that answer in the right form but solve nothing. The rest of each is in templates/.
+--- Builds the starters that `new --lang` writes. Each is a node in another language that needs no
+--- library, with handlers that reply in the right form but solve nothing. This file generates the
+--- header and the handlers, and templates/ has the rest.
 
 local assets = require "sim.base.assets"
 local layout = require "cli.layout"
@@ -7,7 +8,8 @@ local lists = require "sim.base.lists"
 local program = require "cli.program"
 local starters = require "sim.starters"
 
---- A request, what is left to do, and the fields of its reply as JSON. With a `code` it is refused.
+--- Describes the placeholder handler for one request type: its TODO text, and the fields of its
+--- reply as JSON. A stub with a `code` replies with that error instead.
 ---@class sim.Stub
 ---@field type string
 ---@field todo string
@@ -15,10 +17,11 @@ local starters = require "sim.starters"
 ---@field code integer?
 
 ---@class sim.Dialect
----@field comment string
----@field extension string? of its one file; without it a starter is a folder
+---@field comment string the prefix of a comment line
+---@field extension string? the extension of a single-file starter; nil if the starter is a folder
 ---@field handler fun(stub: sim.Stub, type: string, fields: string[][]): string
----@field files fun(main: string, name: string): table<string, string> by path in the folder
+---@field files fun(main: string, name: string): table<string, string> returns each file's text, by
+---   the suffix to append to the starter's path
 
 local foreign = { names = { "go", "python", "rust", "js" } }
 
@@ -26,8 +29,8 @@ local WIDTH = 96 -- columns of a comment's text
 
 ---@param type string
 ---@param todo string
----@param name string? of the reply's field
----@param json string? its value
+---@param name string? the name of the reply's only field
+---@param json string? that field's value, as JSON
 ---@return sim.Stub
 local function stub(type, todo, name, json)
   return { type = type, todo = todo, fields = name and { { name, json } } }
@@ -72,7 +75,8 @@ end
 -- Writes each field with a format that takes its name and its value.
 ---@param fields string[][]
 ---@param format string
----@param literals table<string, string>? for JSON that the language writes differently
+---@param literals table<string, string>? replacements for JSON values that the language writes
+---   differently
 ---@return string
 local function joined(fields, format, literals)
   return table.concat(lists.map(fields, function(field)
@@ -115,14 +119,14 @@ local DIALECTS = {
     end },
 }
 
---- How the file of a starter ends; nil if the starter is a folder.
+--- Returns the file extension of a language's starter, or nil if the starter is a folder.
 ---@param language string
 ---@return string?
 function foreign.extension(language)
   return DIALECTS[language].extension
 end
 
---- Returns the files of a starter, by what follows its path in theirs.
+--- Returns the contents of a starter's files, by the suffix to append to the starter's path.
 ---@param language string one of foreign.names
 ---@param task table one of sim.options.challenges.tasks
 ---@param command string the command that judges it

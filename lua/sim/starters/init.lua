@@ -5,7 +5,7 @@ local layout = require "cli.layout"
 local program = require "cli.program"
 
 local starters = {
-  --- A task with a starter that is no challenge, since Maelstrom lacks its workload.
+  --- This task has a starter but is not a challenge, since Maelstrom lacks its workload.
   MEMBERSHIP = { name = "membership", title = "Failure detector", script = "membership/swim",
     options = "-w membership --node-count 5 --time-limit 30 "
       .. "--faults partition:n0+n1@5-15,crash:n2@20-21" },
@@ -51,7 +51,8 @@ local TASKS = {
     .. "the crashed nodes as dead and all others as alive, even after a partition or a restart.",
 }
 
--- What a challenge needs beyond the TODOs in the code, which it shares with an easier one.
+-- Challenges with the same workload share their starter code. These texts say what a harder
+-- challenge needs beyond the TODOs in that code.
 local STAR = "the suggested grid has too many hops. Use a star: the first node has all others as "
   .. "neighbours, and they have only the first. Then collect the new values, and send them "
   .. "together ten times a second."
@@ -66,7 +67,8 @@ local NEXT_STEPS = {
   ["6b"] = COPY, ["6c"] = COPY,
 }
 
--- By workload: requests with their replies, one request for a test, and the code.
+-- For each workload: its requests and their replies, a sample request for a unit test, and the
+-- starter's code.
 local FORMS = {}
 
 FORMS.echo = {
@@ -311,7 +313,7 @@ end)
 ]],
 }
 
----@param lines string[] gets the comment
+---@param lines string[] receives the paragraph as comment lines
 ---@param text string
 local function add_paragraph(lines, text)
   for _, line in ipairs(layout.wrap(text, WIDTH)) do
@@ -348,7 +350,7 @@ end
 --- Returns the starter script of a challenge.
 ---@param task table one of sim.options.challenges.tasks
 ---@param command string the command that judges the script
----@param path string of the script
+---@param path string the path that the script is written to
 ---@return string
 function starters.script(task, command, path)
   local form = FORMS[task.options:match("%-w (%S+)")]

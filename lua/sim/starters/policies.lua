@@ -42,10 +42,13 @@ for name, option in pairs(require(%q).OPTIONS) do
 end
 ]]
 
-local TOPOLOGIES = { hub = "star", direct = "total" } -- the others take the given one
-local LOSES_VALUES = { flood = true, rumor = true, gossipsub = true } -- in a partition
+-- other policies use the topology that they are given
+local TOPOLOGIES = { hub = "star", direct = "total" }
+-- These policies lose values in a partition, so they cannot pass challenge 3c.
+local LOSES_VALUES = { flood = true, rumor = true, gossipsub = true }
 
--- The source of a built-in policy, with the parts from its folder before its last line.
+-- Returns the source of a built-in policy as one file. The modules from the policy's folder are
+-- inlined before its final `return`.
 ---@param name string
 ---@return string
 local function whole_source(name)
@@ -60,7 +63,8 @@ local function whole_source(name)
     text = text .. assert(assets.read(("%s/%s.lua"):format(path, part)))
       :gsub("\nreturn [%w_]+\n$", "\n")
       :gsub("(\nlocal [%w_]+ = )[^\n]*", function(declaration)
-        return text:find(declaration, 1, true) and "" or nil -- a module that it has already
+        -- drop a declaration that the text already has
+        return text:find(declaration, 1, true) and "" or nil
       end):gsub("\n\n\n+", "\n\n")
   end
   if text:find("\nlocal OPTIONS = ", 1, true) then
@@ -70,8 +74,9 @@ local function whole_source(name)
   return text .. last_line
 end
 
---- A short policy, or a copy of a built-in one without its options of earlier releases.
----@param name string? of a built-in policy
+--- Returns the text of the policy file. Without a name, that is a short template. Otherwise it is a
+--- copy of the built-in policy, without the support for option names of earlier releases.
+---@param name string? the name of a built-in policy
 ---@return string
 function policy_starters.policy(name)
   if not name then
@@ -82,9 +87,10 @@ function policy_starters.policy(name)
     :gsub("\nold_names%.[^\n]*\n", ""))
 end
 
---- The node. Each option of the policy that has a default is a parameter. The node reads those
---- defaults from the policy, so that an edit of the policy takes effect.
----@param name string? of a built-in policy
+--- Returns the text of the node that runs the policy. Each option of the policy that has a default
+--- becomes a parameter of the node. The node reads the defaults from the policy's file, so that
+--- editing them there takes effect.
+---@param name string? the name of a built-in policy
 ---@param file string the name of the policy's file, which is beside the node
 ---@return string
 function policy_starters.node(name, file)
@@ -94,8 +100,8 @@ function policy_starters.node(name, file)
     has_options and POLICY_OPTIONS:format(module) or "")
 end
 
---- The challenge to try a policy on first.
----@param name string? of a built-in policy
+--- Returns the challenge on which the user should try a policy first.
+---@param name string? the name of a built-in policy
 ---@return string
 function policy_starters.challenge(name)
   return LOSES_VALUES[name] and "3b" or "3c"
