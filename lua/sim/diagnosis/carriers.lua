@@ -71,12 +71,12 @@ end
 ---@param part any
 ---@param value integer
 ---@param is_sent table<any, true>
----@param is_telling any
+---@param is_value_field any
 ---@return integer
-local function certainty(part, value, is_sent, is_telling)
+local function certainty(part, value, is_sent, is_value_field)
   if type(part) ~= "table" then
     local is_it = part == value or part == ("%d"):format(value)
-    return not is_it and 0 or is_telling and 2 or 1
+    return not is_it and 0 or is_value_field and 2 or 1
   elseif is_other_numbers(part, is_sent) then
     return 0
   end
@@ -161,7 +161,7 @@ end
 ---@param origin string
 ---@return {message: sim.Carrier, received_us: integer?}[]?
 function Carriers:events_with(value, origin)
-  local events, by_id, has_it, is_added, surest = {}, {}, { [origin] = true }, false, 1
+  local events, by_id, has_it, is_added, best = {}, {}, { [origin] = true }, false, 1
   local digits = ("%d"):format(value)
   for _, line in ipairs(self.lines) do
     local message = by_id[line.id]
@@ -175,7 +175,7 @@ function Carriers:events_with(value, origin)
       if quote then
         message = self:decode(line, value, quote)
         message.is_sure = has_it[line.src] and message.certainty == SURE
-        by_id[line.id], surest = message, math.max(surest, message.certainty)
+        by_id[line.id], best = message, math.max(best, message.certainty)
         table.insert(events, { message = message })
       end
     end
@@ -184,7 +184,7 @@ function Carriers:events_with(value, origin)
     end
   end
   return is_added and lists.filter(events, function(event)
-    return event.message.certainty == surest
+    return event.message.certainty == best
   end) or nil
 end
 

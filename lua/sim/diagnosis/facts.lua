@@ -55,18 +55,19 @@ end
 
 --- A statement in words, without its node and time.
 ---@param statement sim.Statement
----@param rival sim.Statement? the claim that it contradicts
+---@param conflicting sim.Statement? the claim that it contradicts
 ---@return string
-function facts.describe(statement, rival)
+function facts.describe(statement, conflicting)
   if statement.kind == "replica" then
-    return format.clean(replicas.describe(statement, rival))
+    return format.clean(replicas.describe(statement, conflicting))
   elseif statement.kind == "counted" then
     return format.clean(describe_count(statement))
   end
   local place = facts.place(statement)
   local text = statement.kind == "claim"
     and ("claims that %s is %s"):format(statement.subject,
-      format.excerpt(statement.value, rival and rival.value, rival and QUOTED or DESCRIBED))
+      format.excerpt(statement.value, conflicting and conflicting.value,
+        conflicting and QUOTED or DESCRIBED))
     or ('breaks the rule "%s"%s'):format(statement.subject,
       format.cut(details_of(statement), DESCRIBED))
   return format.clean(text) .. (place and ", at " .. place or "")

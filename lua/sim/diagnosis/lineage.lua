@@ -15,7 +15,7 @@ local lists = require "sim.base.lists"
 
 local lineage = {}
 
-local MOMENT_US = 10000 -- beside the time that a busy node or its disk may take
+local REACTION_US = 10000 -- beside the time that a busy node or its disk may take
 local SLOW_DISK_US = 200000
 local KINDS = 3
 local DEPTH = 6 -- messages, one after the other
@@ -55,13 +55,13 @@ end
 -- The messages that have set off an event.
 ---@param journal sim.Journal
 ---@param anchor sim.Anchor
----@param moment_us number
+---@param reaction_us number
 ---@return sim.Message[]
-local function triggers(journal, anchor, moment_us)
+local function triggers(journal, anchor, reaction_us)
   local arrivals = journal.arrivals[anchor.node] or {}
   local place = last_before(arrivals, anchor)
   local last = arrivals[place]
-  if not last or last.time_us < anchor.time_us - moment_us then
+  if not last or last.time_us < anchor.time_us - reaction_us then
     return {}
   end
   local found = { last.message }
@@ -77,15 +77,15 @@ end
 -- disk or was busy.
 ---@param journal sim.Journal
 ---@param anchor sim.Anchor
----@param moment_us number
+---@param reaction_us number
 ---@return sim.Message[]
-local function waiting(journal, anchor, moment_us)
+local function waiting(journal, anchor, reaction_us)
   local arrivals, found, is_seen = journal.arrivals[anchor.node] or {}, {}, {}
   local place = last_before(arrivals, anchor)
   local is_at_once = arrivals[place] and arrivals[place].time_us == anchor.time_us
   for i = is_at_once and 0 or place, 1, -1 do
     local message = arrivals[i].message
-    if arrivals[i].time_us < anchor.time_us - moment_us or #found == KINDS then
+    if arrivals[i].time_us < anchor.time_us - reaction_us or #found == KINDS then
       break
     elseif not is_seen[message.kind] then
       found[#found + 1], is_seen[message.kind] = message, true
@@ -97,11 +97,11 @@ end
 -- How long a node may take to act on a message.
 ---@param run sim.Run
 ---@return number microseconds
-local function moment_of(run)
+local function reaction_time(run)
   local has_slow_disk = lists.filter(run.faults, function(window)
     return faults.traits(window.fault).strikes == "disks"
   end)[1]
-  return MOMENT_US + (run.opts.batch_time + 2 * run.opts.sync_time) * 1000
+  return REACTION_US + (run.opts.batch_time + 2 * run.opts.sync_time) * 1000
     + (has_slow_disk and SLOW_DISK_US or 0)
 end
 
@@ -129,7 +129,7 @@ end
 ---@return sim.Message[]
 function lineage.triggers(journal, message, run)
   return message.request and not message.is_clients and { message.request } or triggers(journal,
-    { node = message.src, time_us = message.sent_us, before = message.sent_at }, moment_of(run))
+    { node = message.src, time_us = message.sent_us, before = message.sent_at }, reaction_time(run))
 end
 
 --- The set of all messages that happened before some events, by Lamport's relation.
@@ -161,11 +161,11 @@ end
 ---@param run sim.Run
 ---@return sim.Message[]
 function lineage.trace(journal, anchors, run)
-  local moment_us = moment_of(run)
+  local reaction_us = reaction_time(run)
   local found, is_known, level = {}, {}, {}
   for _, anchor in ipairs(anchors) do
-    lists.append(level, triggers(journal, anchor, moment_us))
-    lists.append(level, waiting(journal, anchor, moment_us))
+    lists.append(level, triggers(journal, anchor, reaction_us))
+    lists.append(level, waiting(journal, anchor, reaction_us))
   end
   for _ = 1, DEPTH do
     local earlier = {}

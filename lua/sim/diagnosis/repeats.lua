@@ -9,7 +9,7 @@ local lists = require "sim.base.lists"
 
 local repeats = {}
 
-local LEAST = 3 -- times
+local MIN_COUNT = 3 -- times
 
 --- The kinds of messages that go over a link again and again, the most frequent first. Replies
 --- count with their requests. If some are from or to the node, the others are left out.
@@ -32,7 +32,7 @@ function repeats.find(journal, node, from_us)
       end
     end
   end
-  all = lists.filter(all, function(found) return found.count >= LEAST end)
+  all = lists.filter(all, function(found) return found.count >= MIN_COUNT end)
   table.sort(all, function(a, b)
     return a.count > b.count or a.count == b.count and a.last.id < b.last.id
   end)

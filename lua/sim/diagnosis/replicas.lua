@@ -58,12 +58,12 @@ end
 
 --- One replica's side, as in "has the result 7 at entry 5".
 ---@param statement sim.Statement
----@param rival sim.Statement?
+---@param other_side sim.Statement?
 ---@return string
-function replicas.describe(statement, rival)
+function replicas.describe(statement, other_side)
   local note = note_of(statement)
   return ("has the %s %s at entry %d"):format(note.what,
-    format.excerpt(note.text, rival and note_of(rival).text, QUOTED), note.entry)
+    format.excerpt(note.text, other_side and note_of(other_side).text, QUOTED), note.entry)
 end
 
 --- A headline.
@@ -79,11 +79,11 @@ end
 ---@return string
 function replicas.explain(later, earlier)
   local note, other = note_of(later), note_of(earlier)
-  local rival = earlier.node .. (later.node == earlier.node and " (before a restart)" or "")
+  local other_side = earlier.node .. (later.node == earlier.node and " (before a restart)" or "")
   return format.clean(("differs from %s at entry %d, the operation %s: its %s is %s, and that of "
-    .. "%s is %s. %s"):format(rival, note.entry,
+    .. "%s is %s. %s"):format(other_side, note.entry,
     format.cut(note.operation, 2 * QUOTED), note.what,
-    format.excerpt(note.text, other.text, QUOTED), rival,
+    format.excerpt(note.text, other.text, QUOTED), other_side,
     format.excerpt(other.text, note.text, QUOTED), replicas.cause(later, earlier)))
 end
 

@@ -147,7 +147,7 @@ end
 
 -- Describes a fault that struck a node while an operation waited for it. A node that was down
 -- explains more than one that was cut off.
-local function struck(windows, op)
+local function describe_fault(windows, op)
   local cut
   for _, fault in ipairs(windows) do
     for _, absence in ipairs(fault.absences or {}) do
@@ -182,7 +182,7 @@ function replies.why_timed_out(run, op)
   if cause and (cause.kind == "reply" or cause.kind == "ignored") then
     return cause.text
   end
-  return struck(run.faults, op) or cause and cause.text
+  return describe_fault(run.faults, op) or cause and cause.text
 end
 
 --- Says who ended a run early, and why.

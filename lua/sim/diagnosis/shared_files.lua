@@ -22,7 +22,7 @@ local OF_SERVERS = "it wrote its own copy of %s, as %s did: nodes share no files
 -- The strongest evidence comes first. Nodes that wait for a lock take turns at one file on purpose.
 -- A file that no node looks for cannot have ended the run.
 ---@type sim.Sharing[]
-local WAYS = {
+local PATTERNS = {
   { own = "locked", other = "locked", verb = "locked", rest = "as %s did", excuses = "all" },
   { own = "sought", other = "wrote", verb = "looked for", rest = "which %s wrote",
     excuses = "node" },
@@ -51,21 +51,21 @@ local function users_of(run, kind)
 end
 
 ---@param run sim.Run
----@param way sim.Sharing
+---@param sharing sim.Sharing
 ---@param ids string[]
 ---@return sim.LimitEvidence?
-local function evidence_of(run, way, ids)
-  local users = users_of(run, way.other)
-  for path in pairs(way.own == "locked" and {} or users_of(run, "read back")) do
+local function evidence_of(run, sharing, ids)
+  local users = users_of(run, sharing.other)
+  for path in pairs(sharing.own == "locked" and {} or users_of(run, "read back")) do
     users[path] = nil -- it is each node's own disk
   end
   for _, id in ipairs(ids) do
-    for _, note in ipairs(run.world:notes(id, way.own)) do
+    for _, note in ipairs(run.world:notes(id, sharing.own)) do
       local other = lists.filter(users[note.text] or {}, function(user) return user ~= id end)[1]
       if other and not written_files.is_cache(note.text)
-        and not (way.excuses == "nothing" and is_log(note.text)) then
-        return { node = id, time_us = note.time_us, excuses = way.excuses,
-          text = TEXT:format(way.verb, note.text, way.rest:format(other)) }
+        and not (sharing.excuses == "nothing" and is_log(note.text)) then
+        return { node = id, time_us = note.time_us, excuses = sharing.excuses,
+          text = TEXT:format(sharing.verb, note.text, sharing.rest:format(other)) }
       end
     end
   end
@@ -96,8 +96,8 @@ function shared_files.find(run, suspects)
   if run.opts.engine.server then
     return find_in_folder(run)
   end
-  for _, way in ipairs(WAYS) do
-    local found = evidence_of(run, way, suspects)
+  for _, sharing in ipairs(PATTERNS) do
+    local found = evidence_of(run, sharing, suspects)
     if found then
       return found
     end

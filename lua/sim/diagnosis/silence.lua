@@ -16,8 +16,8 @@ local workloads = require "sim.workloads"
 
 local silence = {}
 
-local CALM_US = 5000000 -- after the last fault, from when a node has no excuse
-local LEAST = 2 -- time-outs in a row
+local GRACE_US = 5000000 -- after the last fault, from when a node has no excuse
+local MIN_TIMEOUTS = 2 -- time-outs in a row
 
 ---@type table<sim.Operation[], sim.Silence[]>
 local found_in = setmetatable({}, { __mode = "k" })
@@ -25,11 +25,11 @@ local found_in = setmetatable({}, { __mode = "k" })
 -- From when no fault can explain a time-out.
 ---@param run sim.Run
 ---@return number microseconds
-local function calm_from(run)
+local function fault_free_from(run)
   local from_us = -math.huge
   for _, window in ipairs(timeline.struck(run)) do
     local is_permanent = faults.traits(window.fault).is_permanent
-    from_us = math.max(from_us, (is_permanent and window.from_us or window.to_us) + CALM_US)
+    from_us = math.max(from_us, (is_permanent and window.from_us or window.to_us) + GRACE_US)
   end
   return from_us
 end
@@ -47,7 +47,7 @@ local function search(run)
       last_us[op.node] = math.max(last_us[op.node] or 0, op.complete_us)
     end
   end
-  local by_node, is_proven, calm_us = {}, {}, calm_from(run)
+  local by_node, is_proven, healed_us = {}, {}, fault_free_from(run)
   for _, op in ipairs(asked) do
     if op.invoke_us >= (last_us[op.node] or math.huge) and op.error and op.error.name == "timeout"
     then
@@ -56,11 +56,11 @@ local function search(run)
       local cause = op.error.cause -- a mistake in its replies has its own row
       by_node[op.node], of.count = of, of.count + 1
       is_proven[op.node] = is_proven[op.node]
-        or op.invoke_us >= calm_us and cause and cause.kind ~= "reply" and cause.kind ~= "ignored"
+        or op.invoke_us >= healed_us and cause and cause.kind ~= "reply" and cause.kind ~= "ignored"
     end
   end
   return lists.map(ending.live_nodes(run), function(id)
-    return is_proven[id] and by_node[id].count >= LEAST and by_node[id] or nil
+    return is_proven[id] and by_node[id].count >= MIN_TIMEOUTS and by_node[id] or nil
   end)
 end
 

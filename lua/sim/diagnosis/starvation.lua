@@ -7,7 +7,7 @@
 local lists = require "sim.base.lists"
 local system = require "sim.base.system"
 
-local LITTLE = 3 -- seconds of a processor; a node has 10 s for its init
+local MIN_CPU_SECONDS = 3 -- seconds of a processor; a node has 10 s for its init
 local SAMPLES = 3 -- a node that polls may be runnable by chance, but not in all of these
 local TICKS = 100 -- in a second, as /proc counts
 
@@ -59,7 +59,7 @@ function starvation.find(run)
   local measure, usage = system.exists("/proc/self/task") and usage_on_linux or usage_by_ps, nil
   for _ = 1, SAMPLES do
     usage = measure(group)
-    if not usage.is_runnable or usage.seconds >= LITTLE then
+    if not usage.is_runnable or usage.seconds >= MIN_CPU_SECONDS then
       return nil
     end
   end

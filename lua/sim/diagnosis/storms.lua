@@ -4,7 +4,7 @@ local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 
 local SHOWN = 3 -- types
-local MOST = 0.5 -- of the messages, for a kind of them to be the cause
+local MAJORITY = 0.5 -- of the messages, for a kind of them to be the cause
 local STANDSTILL = 100000 -- messages that suggest that they stopped the time
 local LONG_AFTER_US = 5000000 -- after the load, when no value should be under way any more
 local RECENT_US = 2000000 -- before the end of a run
@@ -53,7 +53,7 @@ end
 ---@return string?
 local function detail(lines, commonest, timeouts)
   local function are_most(pattern)
-    return #lists.filter(lines, function(line) return line:find(pattern) end) > MOST * #lines
+    return #lists.filter(lines, function(line) return line:find(pattern) end) > MAJORITY * #lines
   end
   if timeouts > 0 then
     return ("%s of the nodes timed out."):format(format.count(timeouts, "request"))

@@ -31,7 +31,7 @@ local verdicts = require "sim.show.verdict"
 
 local explanation = {}
 
-local HANG = "  " -- before the further lines of a block
+local INDENT = "  " -- before the further lines of a block
 local SOURCE_ROWS = 3 -- of one quoted line
 local COLORS = { limit = "UNKNOWN", warning = "UNKNOWN", error = "INVALID" } -- of a label
 
@@ -151,8 +151,8 @@ end
 function explanation.block(block, style, width)
   local lines, label = {}, block.label ~= "" and block.label .. ":" or ""
   for i, text in ipairs(block.texts) do
-    for _, line in ipairs(pages.wrap(i == 1 and label .. " " .. text or text, width - #HANG)) do
-      table.insert(lines, lines[1] and HANG .. line or line)
+    for _, line in ipairs(pages.wrap(i == 1 and label .. " " .. text or text, width - #INDENT)) do
+      table.insert(lines, lines[1] and INDENT .. line or line)
     end
   end
   if label ~= "" and lines[1]:sub(1, #label) == label then

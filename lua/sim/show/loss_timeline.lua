@@ -150,7 +150,7 @@ end
 ---@param is_late boolean? the value arrives if the run waits longer
 ---@param add sim.AddLossEvent
 ---@return string?
-local function add_way(run, lost, way, is_late, add)
+local function add_path(run, lost, way, is_late, add)
   local read, known_us = lost["last-absent"], lost.known.time // 1000
   local arrival, tries = way.arrival, way.tries
   local holders = { [way.origin] = known_us } -- nodes whose end matters, with the time since when
@@ -223,7 +223,7 @@ function loss_timeline.of(run, lost, is_late)
   if (run.results.spread or {}).untraced and (way.arrival or way.tries[1] or way.dead_end) then
     add_stops(run, read.node, known.time // 1000, add) -- some other number only equals the value
   else
-    ending = add_way(run, lost, way, is_late, add)
+    ending = add_path(run, lost, way, is_late, add)
   end
   local op = lists.find(run.history, function(of) return of.invoke_index == read.index end)
   add(read.time // 1000, "%s read at %s does not have it%s", op and op.final and "the final" or "a",

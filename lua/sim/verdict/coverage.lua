@@ -30,7 +30,7 @@ local coverage = {}
 ---@param suspect sim.Suspect
 ---@return sim.Cell?
 ---@return sim.CellRun?
-local function place_of(cells, suspect)
+local function cell_of(cells, suspect)
   local found, found_run
   for _, cell in ipairs(cells) do
     for _, run in ipairs(cell.runs) do
@@ -67,7 +67,7 @@ function coverage.of(search)
     return without_blame(cell, search.faultless or {})
   end))
   for _, suspect in ipairs(search.suspects) do
-    local cell, run = place_of(cells, suspect)
+    local cell, run = cell_of(cells, suspect)
     if cell and run and (cell.mark == "passed" or cell.mark == "partial"
       or cell.mark == "untried" and run.mark == "passed") then
       cell.mark, run.mark, run.seed = "failed", "failed", suspect.seed

@@ -18,7 +18,7 @@ local timeline = require "sim.record.timeline"
 ---@field has_bad_disk boolean? a call has failed, or a file is damaged
 ---@field is_memory_fault boolean? SIGSEGV or the like has ended the program
 ---@field is_abort boolean? another signal that dumps core has ended it
----@field is_calm boolean? no fault has struck yet
+---@field is_fault_free boolean? no fault has struck yet
 ---@field is_late boolean? in the wait of --outlast-timers, after the time to recover
 
 ---@class sim.ExitRule
@@ -52,12 +52,12 @@ local RULES = {
   { when = { is_set_up = false }, cause = "start" },
   { when = { is_clean = true }, cause = "finished" }, -- sim.run.recovery.steady looks for a loop
   { when = { has_bad_disk = true }, cause = "disk" },
-  { when = { is_calm = false }, cause = "fault", code = "restarted" },
+  { when = { is_fault_free = false }, cause = "fault", code = "restarted" },
   { when = {}, cause = "none", code = "exited" },
 }
 
 ---@type table<sim.Code, integer>
-local GRAVITY = { ["unclean shutdown"] = 1, ["restarted"] = 1, ["crashed child"] = 1,
+local SEVERITY = { ["unclean shutdown"] = 1, ["restarted"] = 1, ["crashed child"] = 1,
   ["exited"] = 2 }
 
 ---@param rule sim.ExitRule
@@ -114,7 +114,7 @@ function exits.judge(run)
       has_bad_disk = state.has_disk_error or state.is_damaged,
       is_memory_fault = lists.contains(MEMORY_FAULTS, event.signal),
       is_abort = lists.contains(ABORTS, event.signal),
-      is_calm = timeline.is_calm(run, event.time_us - run.start_us),
+      is_fault_free = timeline.is_calm(run, event.time_us - run.start_us),
       is_late = run.opts.outlast_timers == true and event.time_us - run.start_us
         > (run.duration_us or math.huge) + (run.opts.recovery or math.huge) * 1e6,
     }
@@ -130,7 +130,7 @@ end
 function exits.worst(list)
   local worst
   for _, exit in ipairs(list) do
-    local lead = worst and (GRAVITY[exit.code] or 0) - (GRAVITY[worst.code] or 0)
+    local lead = worst and (SEVERITY[exit.code] or 0) - (SEVERITY[worst.code] or 0)
     if not worst or lead > 0 or lead == 0 and exit.event.time_us < worst.event.time_us then
       worst = exit
     end

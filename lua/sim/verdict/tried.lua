@@ -124,19 +124,19 @@ end
 ---@param self sim.Tried
 ---@return string[]
 local function fault_lines(self)
-  local struck = lists.filter(self.faults, effects.has_any)
+  local effective = lists.filter(self.faults, effects.has_any)
   local idle = lists.map(self.faults, function(of)
     return not (effects.has_any(of) or effects.stop_only(of)) and of.fault or nil
   end)
   local stops = lists.map(self.faults, function(of)
     return effects.stop_only(of) and ("The fault %s %s."):format(of.fault, effects.stop_only(of))
   end)
-  local texts = lists.map(struck, function(of)
-    return ("%s in %s"):format(#struck <= FEW and effects.describe(of) or of.fault,
-      (of == struck[1] or #struck <= FEW) and format.count(of.seeds, "seed")
+  local texts = lists.map(effective, function(of)
+    return ("%s in %s"):format(#effective <= FEW and effects.describe(of) or of.fault,
+      (of == effective[1] or #effective <= FEW) and format.count(of.seeds, "seed")
         or format.whole(of.seeds))
   end)
-  local lines = { struck[1] and "Faults with an effect: " .. table.concat(texts, ", ") .. "."
+  local lines = { effective[1] and "Faults with an effect: " .. table.concat(texts, ", ") .. "."
     or idle[1] and not stops[1] and "No fault had an effect." or nil }
   lists.append(lines, stops)
   if idle[1] then

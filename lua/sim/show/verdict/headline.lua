@@ -152,19 +152,19 @@ local function symptoms(run, decision, known)
     return decision.policy[found.code] == "INVALID"
   end)
   local refutations = finding.all(failing, "history", "inconclusive", "nothing to judge")
-  local told = lists.append({ finding.fatal(findings) }, stalls_in(findings))
-  lists.append(told, refutations)
+  local named = lists.append({ finding.fatal(findings) }, stalls_in(findings))
+  lists.append(named, refutations)
   if finding.fatal(findings) and ending.is_early(run) then -- the rest follows from that
-    return phrases(told, run)
+    return phrases(named, run)
   end
   -- In a short load, some kind often has no success. That is no news beside another reason.
   if not (run.opts.load or run.opts.operations) or cause.code == "no success" then
-    lists.append(told, finding.all(failing, "no success"))
+    lists.append(named, finding.all(failing, "no success"))
   end
-  lists.append(told, finding.all(failing, "availability"))
-  lists.append(told, defects_in(refutations[1] and failing or findings))
-  lists.append(told, finding.all(failing, "diverged"))
-  return phrases(lists.contains(told, cause) and told or { cause, table.unpack(told) }, run)
+  lists.append(named, finding.all(failing, "availability"))
+  lists.append(named, defects_in(refutations[1] and failing or findings))
+  lists.append(named, finding.all(failing, "diverged"))
+  return phrases(lists.contains(named, cause) and named or { cause, table.unpack(named) }, run)
 end
 
 ---@param run sim.Run
@@ -244,14 +244,14 @@ function headline.reservation(run, decision)
     return nil
   end
   local findings, cause = finding.unexplained(decision.findings), assert(decision.cause)
-  local told = decision.mark == "DEFECT" and defects_in(findings)
+  local named = decision.mark == "DEFECT" and defects_in(findings)
     or lists.append(stalls_in(findings), finding.all(findings, "restarted", "unclean shutdown",
       "crashed child", "degraded", "diverged", "no final read"))
-  if not lists.contains(told, cause) then
-    table.insert(told, 1, cause)
+  if not lists.contains(named, cause) then
+    table.insert(named, 1, cause)
   end
-  return decision.mark == "DEFECT" and with_caveats(phrases(told, run), run, decision)
-    or phrases(told, run, ", and ")
+  return decision.mark == "DEFECT" and with_caveats(phrases(named, run), run, decision)
+    or phrases(named, run, ", and ")
 end
 
 --- Says how a run stands against the limits of its challenge, unless its headline does.
