@@ -1,11 +1,12 @@
---- Joins the kinds of anomaly that a checker has found, for a headline. The report has them all.
+--- Joins the kinds of anomaly that a checker has found into a phrase for the headline. The phrase
+--- names at most three kinds and counts the rest; the report lists them all.
 
 local format = require "sim.base.format"
 
 local NAMED = 3
 
 ---@param kinds string[] such as "3 values lost"
----@param beside integer? other kinds that the headline names
+---@param beside integer? the number of other findings in the same headline
 ---@return string
 return function(kinds, beside)
   local named = math.min(#kinds, math.max(1, NAMED - (beside or 0)))

@@ -1,6 +1,6 @@
---- Guesses from the journal which messages carried a value: those that contain its number, and
---- whose sender had it. The journal is read once, and a body is decoded only if its receiver still
---- lacks the value.
+--- Guesses from the journal which messages carried a value: a message counts if it contains the
+--- number of the value, and its sender already had the value. The journal is read once, and a body
+--- is decoded only if its receiver still lacks the value.
 
 local drops = require "sim.record.drops"
 local json = require "hearsay.json"
@@ -9,48 +9,51 @@ local lists = require "sim.base.lists"
 ---@class sim.Carrier a message between two nodes
 ---@field src string
 ---@field dest string
----@field kind string its type
----@field sent_us integer since the load began
+---@field kind string the type of the message
+---@field sent_us integer when it was sent, in microseconds since the load began
 ---@field queued_us integer
 ---@field received_us integer?
----@field drop sim.Drop? why it is lost: the network dropped it, and no copy of it arrived
----@field quote string its body, or the part of it around the number
+---@field drop sim.Drop? why the network dropped the message; nil if any copy of it arrived
+---@field quote string the body, or the part of the body around the number
 ---@field certainty integer
----@field is_sure boolean? it surely has the value, and so had its sender
+---@field is_sure boolean? the message certainly contains the value, and its sender had the value
 
 ---@class sim.JournalLine
----@field id string of the message
+---@field id string the id of the message
 ---@field is_send boolean
 ---@field src string
 ---@field dest string
----@field from integer its first byte in the journal
----@field body integer the first byte after its addresses
----@field to integer its last byte
+---@field from integer the position of the line's first byte in the journal
+---@field body integer the position of the first byte after `src` and `dest`
+---@field to integer the position of the line's last byte
 
 ---@class sim.Carriers
----@field senders table<string, string[]> by receiver, also for clients and services
+---@field senders table<string, string[]> maps each receiver, also a client or a service, to
+---   everyone who sent it a message
 ---@field private run sim.Run
----@field private lines sim.JournalLine[] of the messages to nodes
----@field private dropped table<integer, sim.Drop> by the id of a message
+---@field private lines sim.JournalLine[] the journal's lines about messages to nodes
+---@field private dropped table<integer, sim.Drop> maps the id of a message to its drop
 ---@field private is_node table<string, true>
----@field private is_sent table<any, true> the values of the clients
+---@field private is_sent table<any, true> the set of the values that clients sent
 local Carriers = {}
 Carriers.__index = Carriers
 
 local carriers = {}
 
 local HEAD = '^{"time":%d+,"event":"(%l+)","id":(%d+),[^{]*{"src":"([^"]*)","dest":"([^"]*)"()'
-local TUPLE = 3 -- items at most
-local MAX_CARRIERS = 20000 -- messages with a value that are read
-local QUOTED = 40 -- bytes of a body on each side of the number
-local SURE = 2 -- see `certainty`
+local TUPLE = 3 -- a list of up to this many items may be a tuple
+local MAX_CARRIERS = 20000 -- the search gives up if about this many messages contain the value
+local QUOTED = 40 -- bytes of a body that are quoted on each side of the number
+local SURE = 2 -- the highest result of `certainty`
 
--- Fields that hold a value if any does. Another number in a body may be a counter.
+-- Fragments of the names of fields that most likely hold a client's value. A number in another
+-- field may be a counter.
 local VALUE_NAMES = { "mes", "msg", "val", "ele", "item", "data", "payload" }
 local IS_ENVELOPE = { msg_id = true, in_reply_to = true }
 
--- Whether a list of numbers is no list of values, such as a digest: it has numbers that no client
--- sent, or mostly the same one. A short list may be a tuple of a value and a counter.
+-- Returns whether a list of numbers is something other than values, such as a digest. That is so if
+-- the list has a number that no client sent, or mostly repeats one number. A short list never
+-- counts, since it may be a tuple of a value and a counter.
 ---@param list table
 ---@param is_sent table<any, true>
 ---@return boolean
@@ -66,8 +69,8 @@ local function is_other_numbers(list, is_sent)
   return #list > TUPLE and is_other
 end
 
--- How surely a part of a body has the value: 0 not at all, 1 as some number, 2 in a list, as a key
--- or in a field with a telling name.
+-- Rates how certainly a part of a body contains the value. 0: it does not. 1: some field has that
+-- number. 2: the number is in a list, is a key, or is in a field whose name suggests a value.
 ---@param part any
 ---@param value integer
 ---@param is_sent table<any, true>
@@ -118,14 +121,14 @@ function carriers.read(run)
     is_sent = is_sent, dropped = drops.read(run) }, Carriers)
 end
 
--- Quotes the body of a line around a number; nil if the number is not there.
+-- Quotes the part of a line's body around a number. Returns nil if the body lacks the number.
 ---@private
 ---@param line sim.JournalLine
 ---@param digits string
 ---@return string?
 function Carriers:quote(line, digits)
   local body = self.run.journal:sub(line.body + #',"body":', line.to - #"}}")
-  local at = body:find(digits, 1, true) -- much faster than the pattern
+  local at = body:find(digits, 1, true) -- a plain search is much faster than the pattern
   at = at and body:find('[%[:," ]' .. digits .. '[,%]}" ]', at - 1)
   if not at or #body <= 2 * QUOTED then
     return at and body
@@ -154,8 +157,8 @@ function Carriers:decode(line, value, quote)
     kind = tostring(fields.type or "a message"), drop = self.dropped[tonumber(line.id)] }
 end
 
--- The sendings and arrivals of the messages that contain a value. Nil if no client sent it, or if
--- there are too many to tell their end.
+-- Returns the send and receive events of the messages that contain a value. Returns nil if no
+-- client sent the value, or if there are too many messages to follow them to the end.
 ---@private
 ---@param value integer
 ---@param origin string
@@ -188,11 +191,12 @@ function Carriers:events_with(value, origin)
   end) or nil
 end
 
---- The messages that carried a value from its origin to nodes that lacked it.
+--- Finds the messages that carried a value from its origin to nodes that lacked the value.
 ---@param value integer
 ---@param origin string
----@return sim.Carrier[]? messages nil if the journal does not tell
----@return table<string, sim.Carrier|true> got the first that each node got; true for the origin
+---@return sim.Carrier[]? messages nil if the journal cannot show them
+---@return table<string, sim.Carrier|true> got maps each node to the first such message that it
+---   received, and the origin to true
 function Carriers:find(value, origin)
   local events, found, is_found = self:events_with(value, origin), {}, {}
   local got = { [origin] = true } ---@type table<string, sim.Carrier|true>

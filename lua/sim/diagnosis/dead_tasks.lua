@@ -1,19 +1,20 @@
---- The tasks of scripts that an error such as a time-out has ended. Some scripts send that way on
---- purpose, so this changes no mark, and only a run that fails shows them.
+--- Lists the tasks of scripts that died of an uncaught error, such as a time-out. Some scripts let
+--- a task die that way on purpose, so a dead task never changes the mark, and a run with the mark
+--- VALID does not show them.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 
----@class sim.DeadTask the first at its line
+---@class sim.DeadTask the first task that died at some line of a script
 ---@field node string
 ---@field time integer nanoseconds since the load began
 ---@field place string file and line
----@field text string its error
----@field count integer of all nodes
+---@field text string the message of the error
+---@field count integer how many tasks died at that line, on all nodes together
 
 local dead_tasks = {}
 
----@param run sim.Run whose world is open
+---@param run sim.Run a run whose world has not been closed yet
 ---@return sim.DeadTask[]? tasks nil if there are none
 function dead_tasks.read(run)
   local tasks = lists.map(run.world:dead_tasks(), function(task)

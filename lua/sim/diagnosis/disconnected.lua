@@ -24,7 +24,8 @@ local function only_graph(run)
   return neighbours
 end
 
---- Adds the incident "disconnected graph" to a run that has ended, while its world is still open.
+--- Adds the incident "disconnected graph" if the graph has several parts. Call this after the run
+--- has ended, and before its world is closed.
 ---@param run sim.Run
 return function(run)
   local neighbours, ids = only_graph(run), run.opts.nodes

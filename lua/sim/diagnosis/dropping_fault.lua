@@ -11,7 +11,8 @@ local function loses_messages(window, src, dest)
     or lists.contains(window.struck, src) or lists.contains(window.struck, dest))
 end
 
--- By the reason of a drop: whether a fault can drop messages on a link for that reason.
+-- For each reason of a drop, a function that says whether a fault can drop messages on a link for
+-- that reason.
 ---@type table<sim.DropReason, sim.DropTest>
 local CAN_DROP = {
   partition = function(window, src, dest)
@@ -26,8 +27,8 @@ local CAN_DROP = {
   targeted = function(window) return window.fault == "drop" end,
 }
 
---- Returns the fault that was on when the network dropped a message, and that drops messages for
---- the recorded reason. Returns nil if there is none, as for --loss or a node that has crashed.
+--- Returns the fault that was active when the network dropped a message, and that drops messages
+--- for the recorded reason. Returns nil if there is none, as for --loss or a node that has crashed.
 ---@param run sim.Run
 ---@param message {src: string, dest: string, drop: sim.Drop?}
 ---@return sim.Window?

@@ -1,4 +1,5 @@
---- How a run ended: whether it reached its end, which nodes were up then, and what they showed.
+--- Answers questions about the end of a run: whether it was cut short, which nodes were still up,
+--- and which nodes the final operations checked.
 
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
@@ -7,7 +8,7 @@ local lists = require "sim.base.lists"
 local workloads = require "sim.workloads"
 
 local ending = {
-  --- Why a check that needs answers was off.
+  --- The reason to show when a check is skipped because too few nodes are left to answer.
   NO_MAJORITY = "no node has to answer, since half of them or more have crashed",
 }
 
@@ -20,15 +21,15 @@ function ending.is_early(run)
   end)[1] ~= nil
 end
 
---- Whether a run ended before the final operations on which its checker relies. That checker would
---- take it for a run that lost its data.
+--- Returns whether a run ended before the final operations on which its checker relies. The checker
+--- would mistake such a run for a run that lost its data.
 ---@param run sim.Run
 ---@return boolean
 function ending.lacks_final_phase(run)
   return workloads.get(run.workload).final ~= nil and ending.is_early(run)
 end
 
---- The time of a window in words: "from 1.000 s to 2.500 s".
+--- Describes the period of a fault, such as "from 1.000 s to 2.500 s".
 ---@param window sim.Window
 ---@return string
 function ending.span(window)
@@ -37,9 +38,10 @@ function ending.span(window)
     end_us == math.huge and "on" or "to " .. format.seconds(end_us * 1000))
 end
 
---- The nodes that no fault has taken away for good. Only these have to answer in the end.
+--- Returns the nodes that no fault has removed permanently. Only these nodes have to answer at the
+--- end of a run.
 ---@param run sim.Run
----@param ids string[]? among these; default: the nodes that have clients
+---@param ids string[]? the nodes to consider; default: the nodes that have clients
 ---@return string[]
 function ending.live_nodes(run, ids)
   ids = ids or run.opts.roles and run.opts.client_nodes or run.opts.nodes
@@ -55,8 +57,8 @@ function ending.live_nodes(run, ids)
   return lists.filter(ids, function(id) return not is_gone[id] end)
 end
 
---- Whether most nodes of each role are left. As in TigerBeetle's VOPR, nodes only have to answer
---- if that holds.
+--- Returns whether a majority of the nodes of each role is still alive. As in TigerBeetle's VOPR,
+--- nodes have to answer only if such a majority exists.
 ---@param run sim.Run
 ---@return boolean
 function ending.has_majority(run)
@@ -99,7 +101,7 @@ end
 ---@return string[]
 function ending.mostly_down(run)
   local load_us, down_us, until_us = run.opts.time_limit * 1e6, {}, {}
-  for _, window in ipairs(run.faults) do -- in the order in which they began
+  for _, window in ipairs(run.faults) do -- the faults are sorted by their start
     local to_us = math.min(faults.end_us(window), load_us)
     for _, id in ipairs(window.silenced or {}) do
       local from_us = math.max(window.from_us, until_us[id] or 0)

@@ -1,5 +1,5 @@
---- Turns what nodes have stated about themselves (node.claim, node.always) into the incidents or
--- the problems of a run.
+--- Turns a violation of the invariants that nodes state with node.claim and node.always into an
+--- incident of the run, or under --strict into a problem.
 
 local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
@@ -10,17 +10,17 @@ local warnings = require "sim.base.warnings"
 ---@field kind string see core/node/statement.h
 ---@field subject string
 ---@field value string
----@field file string "" if it is not known
+---@field file string the source file that made the statement; "" if it is unknown
 ---@field line integer
 ---@field node string
----@field time_us integer by the clock of the world
----@field count integer of the statements about its subject
+---@field time_us integer when it was made, by the clock of the world
+---@field count integer the number of statements about the same subject
 ---@field has_held boolean
 
 local facts = {}
 
-local QUOTED = 60 -- columns of a value in a summary
-local DESCRIBED = 200 -- and in a full sentence
+local QUOTED = 60 -- columns that a value may take in a summary
+local DESCRIBED = 200 -- columns that a value may take in a full sentence
 
 --- The source line of a statement, as in "mine.lua:12"; nil if it is not known.
 ---@param statement sim.Statement
@@ -32,20 +32,20 @@ function facts.place(statement)
   end
 end
 
---- Whether the library has made a statement, and not the script.
+--- Returns whether a statement comes from our library, and not from the user's script.
 ---@param statement sim.Statement
 ---@return boolean
 function facts.is_librarys(statement)
   return statement.file:find("lua/hearsay/", 1, true) ~= nil
 end
 
--- The details that follow "false" in an always.
+-- Returns the details that follow "false" in a failed node.always, in parentheses.
 local function details_of(statement)
   local details = statement.value:match("^%S+%s+(.+)")
   return details and " (" .. details .. ")" or ""
 end
 
----@param statement sim.Statement of the kind "counted"
+---@param statement sim.Statement a statement of the kind "counted"
 ---@return string
 local function describe_count(statement)
   local number, id = statement.value:match("^(%d+) (.*)")
@@ -53,9 +53,9 @@ local function describe_count(statement)
     :format(id, statement.subject, number, id)
 end
 
---- A statement in words, without its node and time.
+--- Describes a statement, without naming its node and time.
 ---@param statement sim.Statement
----@param conflicting sim.Statement? the claim that it contradicts
+---@param conflicting sim.Statement? the claim that the statement contradicts
 ---@return string
 function facts.describe(statement, conflicting)
   if statement.kind == "replica" then
@@ -73,9 +73,9 @@ function facts.describe(statement, conflicting)
   return format.clean(text) .. (place and ", at " .. place or "")
 end
 
---- The first broken fact in words, without its node and time.
+--- Describes the first violation of a run, without naming its node and time.
 ---@param broken table see world:broken
----@param start_us integer from when times count
+---@param start_us integer the start of the load, by the clock of the world
 ---@return string
 function facts.describe_broken(broken, start_us)
   local first, earlier = broken.first, broken.earlier
@@ -95,7 +95,8 @@ local function summarize(first, earlier)
     return ("%s counts an entry that is not on a disk"):format(first.node)
   elseif not earlier then
     return ('%s breaks the rule "%s"'):format(first.node, first.subject)
-  elseif first.value == earlier.value then -- only their beginnings were kept
+  -- the values look equal since only their beginnings were kept
+  elseif first.value == earlier.value then
     return ("%s differs for %s and %s, after its first %s"):format(first.subject, earlier.node,
       first.node, format.count(#first.value, "byte"))
   end
@@ -108,7 +109,7 @@ local function collect_broken(run, broken)
   local first, summary = broken.first, format.clean(summarize(broken.first, broken.earlier))
   local time_us, text = first.time_us - run.start_us, facts.describe_broken(broken, run.start_us)
   local rule = "fact " .. (facts.place(first) or format.clean(first.subject):gsub("%d+", ""))
-  if run.opts.strict then -- it has ended the run
+  if run.opts.strict then -- under --strict, the violation has ended the run
     table.insert(run.problems, { node = first.node, time = time_us * 1000, text = text,
       summary = summary, code = "broken fact", rule = rule })
   else
@@ -117,7 +118,8 @@ local function collect_broken(run, broken)
   end
 end
 
---- Adds to the incidents or, with --strict, to the problems of a run that has ended.
+--- Records the first violation of a run that has ended, as an incident or with --strict as a
+--- problem.
 ---@param run table see sim.run.runner
 function facts.collect(run)
   local broken = run.world:broken()

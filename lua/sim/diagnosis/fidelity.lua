@@ -1,5 +1,5 @@
---- The reasons why a run may say little about the user's script on real nodes. Each is an incident,
---- and a finding with the same name.
+--- Finds the reasons why a simulated run may not show how the user's script behaves on real nodes.
+--- Each reason becomes an incident, and later a finding with the same name.
 
 local find_graph_mistake = require "sim.diagnosis.graphs"
 local incidents = require "sim.record.incidents"
@@ -25,7 +25,8 @@ function fidelity.collect(run)
   end
 end
 
---- A sentence for each, for a command that shows no warnings.
+--- Returns a sentence for each of these incidents, for commands that do not show the warnings of a
+--- run.
 ---@param run sim.Run
 ---@return string[]
 function fidelity.warnings(run)

@@ -1,4 +1,5 @@
---- Says where a script's floats come from, if its replies are malformed only for having 5.0 for 5.
+--- Explains where a script's floats come from, if its replies are malformed only because they have
+--- a float such as 5.0 in place of an integer.
 
 local lists = require "sim.base.lists"
 local system = require "sim.base.system"
@@ -8,7 +9,7 @@ local CJSON = "lua-cjson decodes every number as a float; hearsay.json keeps int
 local ARITHMETIC = "In Lua, / and ^ give floats; // and math.tointeger give integers"
 
 ---@param run sim.Run
----@param script string its path
+---@param script string the path of the script
 ---@return boolean
 local function requires_cjson(run, script)
   return lists.find(lists.append({ script }, run.world:sources()), function(path)
@@ -16,8 +17,8 @@ local function requires_cjson(run, script)
   end) ~= nil
 end
 
---- Adds that to the warning about malformed replies.
----@param run sim.Run whose world is open
+--- Appends the explanation to the run's warning about malformed replies.
+---@param run sim.Run a run whose world has not been closed yet
 return function(run)
   local warning = warnings.find(run.warnings, "malformed replies")
   local first = warning and run.opts.engine.is_script and lists.find(run.history, function(op)

@@ -1,5 +1,6 @@
---- Finds graph code that does not give all real nodes the same graph. Nodes state what they have
---- built (hearsay.gossip.own_graph), and sim.graph.rehearsal has run their graph files.
+--- Finds graph code that would not give all real nodes the same graph. The evidence has two
+--- sources: nodes report the graphs that they have built (hearsay.gossip.own_graph), and
+--- sim.graph.rehearsal has run their graph files.
 
 local declared = require "sim.graph.declared"
 local disagreement = require "sim.graph.disagreement"
@@ -10,7 +11,7 @@ local topology = require "hearsay.topology"
 
 local BY_DESIGN = " If they should differ, see `hearsay help graphs`."
 
----@param title string of the graph
+---@param title string the name of the graph in the message
 ---@param found sim.graph.Disagreement
 ---@return sim.Incident
 local function different(title, found)
@@ -33,7 +34,8 @@ local function of_file(file)
   return found.disagreement and different("topology " .. file.name, found.disagreement)
 end
 
--- The statements about each graph of the script. Under --mix, only those of one group must agree.
+-- Groups the nodes' reports by the graph that they describe. Under --mix, only the nodes of one
+-- group must agree, so each group gets its own list.
 ---@param cluster table
 ---@return table[][]
 local function statements_by_graph(cluster)
@@ -53,7 +55,7 @@ local function statements_by_graph(cluster)
 end
 
 ---@param cluster table
----@param built table a statement with a name
+---@param built table a node's report of a graph that has a name
 ---@return sim.graph.View?
 local function view_of(cluster, built)
   local file = lists.find(cluster.graph_files, function(one) return one.name == built.name end)
@@ -84,7 +86,8 @@ local function of_statements(cluster, statements)
   return found and different(named[2] and "the topology" or statements[1].title, found)
 end
 
---- The first such mistake in a cluster whose nodes have had their init.
+--- Returns the first mistake in the graph code, if any. Call this after the nodes have had their
+--- init.
 ---@param cluster table see sim.run.cluster
 ---@return sim.Incident?
 return function(cluster)

@@ -1,5 +1,6 @@
---- Tells of the nodes that the world has stopped reading, as Maelstrom does after a line that it
---- cannot deliver. Every later request to such a node times out, so this is a cause.
+--- Reports the nodes whose output the simulator has stopped reading, as Maelstrom does after a line
+--- that it cannot deliver. Every later request to such a node times out, so this explains
+--- time-outs.
 
 local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
@@ -12,9 +13,9 @@ local LATE = "A client leaves when its request times out, here after %g s. Does 
 
 ---@class sim.Ignored
 ---@field node string
----@field time_us integer since the load began
----@field text string why, with the line
----@field is_late boolean it has answered a request that had timed out
+---@field time_us integer when the simulator stopped reading, since the load began
+---@field text string the reason, which quotes the offending line
+---@field is_late boolean the offending line answered a request that had timed out
 
 ---@param run sim.Run
 ---@param node string
@@ -38,8 +39,8 @@ local function find(run)
   end)
 end
 
---- Adds an incident, unless the world reads every node.
----@param run sim.Run whose world is open
+--- Adds the incident "ignored node" if the simulator has stopped reading any node.
+---@param run sim.Run a run whose world has not been closed yet
 function ignored.collect(run)
   local found = find(run)
   local first = found[1]

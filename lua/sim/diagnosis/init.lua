@@ -1,5 +1,5 @@
---- The one place that turns the evidence of a run into causes. Each part checks what must be true
---- of the run for its claim, and otherwise says only what was seen:
+--- Turns the evidence of a run into causes. Each module of this folder names a cause only if the
+--- run proves it, and otherwise reports only what was observed:
 ---
 ---   replies    why a node did not answer, and who ended a run early
 ---   losses     why a value was lost; `carriers`: which messages had it
@@ -48,17 +48,19 @@ local warnings = require "sim.base.warnings"
 
 local diagnosis = {}
 
--- A run is a storm if it exceeds both: messages in all, and messages per operation and link.
+-- A run counts as a message storm if it exceeds both numbers: the total of messages between nodes,
+-- and the messages per operation and pair of nodes.
 local STORM, STORM_ON_LINK = 50000, 20
 
-local OWN_WARNING = "hearsay: warning " -- in the log of a node, before its text
+local OWN_WARNING = "hearsay: warning " -- precedes the text of a warning in a node's log
 
 local EARLY = "it sent a message to %s, which had not had its init yet. Here the message waits. "
   .. "Maelstrom may deliver it first, and aborts if the answer has no src. Wait for the first "
   .. "message of a client"
 
--- Warns of a program that writes to its peers as it starts. A Lua script holds back what comes
--- before its init, and the world warns of a message to the first node.
+-- Warns of a program that sends messages to its peers before they have had their init. Lua scripts
+-- are exempt: a script holds back messages that come before its init, and the world itself warns of
+-- a message to the first node.
 ---@param run sim.Run
 local function warn_of_early_messages(run)
   local words = run.opts.program.words
@@ -92,8 +94,8 @@ local function collect_race(run, id, log)
   end
 end
 
--- Collects warnings from the world of a run: nodes that are no longer read, errors in logs, a
--- storm that did not end the run, a full journal.
+-- Collects the warnings and incidents that the world of a run has recorded: nodes that are no
+-- longer read, errors in logs, a message storm that did not end the run, and a full journal.
 ---@param run sim.Run
 local function collect_warnings(run)
   local list, world, start_us = run.warnings, run.world, run.start_us
@@ -107,7 +109,8 @@ local function collect_warnings(run)
   for _, id in ipairs(run.opts.nodes) do
     local log = world:log(id)
     local count, first = crashes.find(world:unexcused_log(id))
-    if count > 0 and run.opts.engine.server then -- it logs the errors that it has handled too
+    -- a real server also logs the errors that it has handled
+    if count > 0 and run.opts.engine.server then
       warnings.add(list, "logged errors", id, nil, first, count)
     elseif count > 0 then
       script_errors.add(run, id, assert(first), count)
@@ -138,7 +141,8 @@ local function collect_warnings(run)
   end
 end
 
--- A handler may require a module long after the script has loaded.
+-- Warns if a script error may come from a C module that is not available. This is checked after the
+-- run, since a handler may require a module long after the script has loaded.
 ---@param run sim.Run
 local function warn_of_c_modules(run)
   local errors, _, missing = incidents.first(run, "script error"), run.world:modules()
@@ -152,7 +156,7 @@ end
 
 --- Adds problems, incidents and warnings to a run that has ended, while its world is still open.
 ---@param run sim.Driver
----@param message string? the failure that ended it early
+---@param message string? the error that ended the run early
 function diagnosis.conclude(run, message)
   local code = select(3, run.world:ending()).code
   if message and not run.interrupted and code ~= "broken fact" then

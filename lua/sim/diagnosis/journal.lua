@@ -8,35 +8,35 @@ local lists = require "sim.base.lists"
 ---@field id integer
 ---@field src string
 ---@field dest string
----@field kind string its field `kind`, or else `type`
+---@field kind string the field `kind` of the body, or else its `type`
 ---@field body table
----@field sent_us integer since the load began
----@field received_us integer? of two arrivals, the later one
----@field drop sim.Drop? why it is lost: the network dropped it, and no copy of it arrived
----@field sent_at integer the place of its sending among all events
----@field words string? that a story has for it, in place of its fields
----@field quoted string|false|nil of a server's bytes: those words, unless they only count the bytes
----@field is_handshake boolean? of a server's bytes: they only set up a connection
----@field is_clients boolean it is from or to a client
----@field request sim.Message? that it answers by `in_reply_to`
----@field reply sim.Message? the first one that answers it so
+---@field sent_us integer when it was sent, in microseconds since the load began
+---@field received_us integer? when it arrived; if it arrived twice, the later time
+---@field drop sim.Drop? why the network dropped the message; nil if any copy of it arrived
+---@field sent_at integer the index of its send event among all events of the journal
+---@field words string? a description that a story shows in place of the message's fields
+---@field quoted string|false|nil for a server's bytes: `words`, unless that only counts the bytes
+---@field is_handshake boolean? for a server's bytes: they only set up a connection
+---@field is_clients boolean the message is from or to a client
+---@field request sim.Message? the request that this message answers with `in_reply_to`
+---@field reply sim.Message? the first message that answers this message with `in_reply_to`
 
 ---@class sim.Arrival
 ---@field message sim.Message
 ---@field time_us integer
----@field at integer its place among all events
+---@field at integer the index of the arrival among all events of the journal
 
 ---@class sim.Journal
 ---@field messages sim.Message[] in the order of sending
 ---@field by_id table<integer, sim.Message>
----@field arrivals table<string, sim.Arrival[]> by receiver, in order
+---@field arrivals table<string, sim.Arrival[]> maps each receiver to its arrivals, in order
 
 local journal = {}
 
 local EVENT = '{"time":(%d+),"event":"(%l+)","id":(%d+),[^{]-"message":([^\n]*)}\n'
 
----@param text string a message
----@return table? message without what only the journal knows
+---@param text string the JSON text of a message
+---@return table? message a sim.Message that still lacks its id and its times
 local function decode(text)
   local found = json.decode(text)
   local body = type(found) == "table" and found.body

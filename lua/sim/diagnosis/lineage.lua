@@ -1,8 +1,10 @@
---- Follows an event at a node back through the messages that could have caused it.
+--- Follows an event at a node back through the messages that could have caused it. Stories use this
+--- to choose the messages that they show.
 ---
---- Nearly every earlier message could have, by Lamport's happened-before. So this keeps to the
---- closest ones: a reply is caused by its request, and anything else by what its node has received
---- last, if that was a moment ago. Answers to one broadcast count together, as a quorum does.
+--- By Lamport's happened-before relation, nearly every earlier message is a possible cause. So this
+--- module keeps only the closest causes: a reply is caused by its request, and any other event by
+--- the last message that its node received, if that message arrived shortly before. The replies to
+--- one broadcast count together, as a quorum does.
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
@@ -11,17 +13,17 @@ local lists = require "sim.base.lists"
 ---@class sim.Anchor
 ---@field node string
 ---@field time_us integer since the load began
----@field before integer? only events of the journal before this place can have caused it
+---@field before integer? only events of the journal up to this index can have caused it
 
 local lineage = {}
 
-local REACTION_US = 10000 -- beside the time that a busy node or its disk may take
+local REACTION_US = 10000 -- time to react to a message, not counting a busy node or its disk
 local SLOW_DISK_US = 200000
 local KINDS = 3
-local DEPTH = 6 -- messages, one after the other
-local QUORUM = 4 -- answers
+local DEPTH = 6 -- the longest chain of messages that is followed back
+local QUORUM = 4 -- at most this many replies to one broadcast count together
 
--- The place in a list of the last arrival that an anchor can depend on.
+-- Returns the index of the last arrival on which an anchor can depend, or 0 if there is none.
 ---@param arrivals sim.Arrival[]
 ---@param anchor sim.Anchor
 ---@return integer
@@ -52,7 +54,7 @@ local function are_siblings(a, b)
     and a.time_us == b.time_us
 end
 
--- The messages that have set off an event.
+-- Returns the messages that directly triggered an event.
 ---@param journal sim.Journal
 ---@param anchor sim.Anchor
 ---@param reaction_us number
@@ -73,8 +75,8 @@ local function triggers(journal, anchor, reaction_us)
   return found
 end
 
--- The last message of each kind that a node may still have been working on, while it waited for its
--- disk or was busy.
+-- Returns the last message of each kind that a node may still have been processing at the time of
+-- an event, because it was busy or waited for its disk.
 ---@param journal sim.Journal
 ---@param anchor sim.Anchor
 ---@param reaction_us number
@@ -94,7 +96,7 @@ local function waiting(journal, anchor, reaction_us)
   return found
 end
 
--- How long a node may take to act on a message.
+-- Returns how long a node may take to act on a message.
 ---@param run sim.Run
 ---@return number microseconds
 local function reaction_time(run)
@@ -105,8 +107,9 @@ local function reaction_time(run)
     + (has_slow_disk and SLOW_DISK_US or 0)
 end
 
---- Whether a node sends a message to itself only as a part of a broadcast, or answers such a one.
---- The other parts tell the same. Any other message to itself takes time too, and may be overtaken.
+--- Returns whether a message is the copy of a broadcast that a node sends to itself, or the reply
+--- to that copy. A story can omit it, since the other copies show the same. Other messages of a
+--- node to itself matter, because they take time and may be overtaken.
 ---@param journal sim.Journal
 ---@param message sim.Message
 ---@return boolean
@@ -122,7 +125,7 @@ function lineage.is_own_share(journal, message)
   return false
 end
 
---- The messages that have set off the sending of another.
+--- Returns the messages that triggered the sending of a message.
 ---@param journal sim.Journal
 ---@param message sim.Message
 ---@param run sim.Run
@@ -132,7 +135,7 @@ function lineage.triggers(journal, message, run)
     { node = message.src, time_us = message.sent_us, before = message.sent_at }, reaction_time(run))
 end
 
---- The set of all messages that happened before some events, by Lamport's relation.
+--- Returns the set of all messages that happened before any of the anchors, by Lamport's relation.
 ---@param journal sim.Journal
 ---@param anchors sim.Anchor[]
 ---@return table<sim.Message, true>
@@ -155,7 +158,7 @@ function lineage.past(journal, anchors)
   return past
 end
 
---- The messages between servers that lead to some events, the closest first.
+--- Returns the messages between servers that led to the anchors, the closest causes first.
 ---@param journal sim.Journal
 ---@param anchors sim.Anchor[]
 ---@param run sim.Run

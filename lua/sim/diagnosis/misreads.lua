@@ -1,5 +1,5 @@
---- Tells of the fields that scripts have read and found nil, in a table that had a field of nearly
---- that name. See hearsay.internal.misreads.
+--- Warns of likely typos: a script has read a field that was nil, in a table that had a field with
+--- a similar name. See hearsay.internal.misreads.
 
 local facts = require "sim.diagnosis.facts"
 local format = require "sim.base.format"
@@ -9,9 +9,10 @@ local system = require "sim.base.system"
 local warnings = require "sim.base.warnings"
 
 local misreads = {
-  --- The kind of the warning about `node`, the parameters, a graph or the envelope of a message.
+  --- The kind of the warning about a field of `node`, the parameters, a graph or an envelope.
   NAMES = "unknown names",
-  --- The same for bodies. A field may be optional, so this counts only in a run that has failed.
+  --- The kind of the warning about a field of a message body. Such a field may be optional, so a
+  --- run with the mark VALID does not show this warning.
   FIELDS = "absent fields",
 }
 
@@ -20,9 +21,9 @@ local OWNERS = { node = "node has", parameters = "the parameters have", graph = 
 local ASSIGNMENTS = { "%.NAME%s*=[^=]", "\n[%w_., \t]*%.NAME *,[%w_., ]*=[^=]",
   "[\"']NAME[\"']%s*%]%s*=[^=]", "function%s+[%w_.]+[.:]NAME%s*%(" }
 local MAX_QUOTED_BYTES = 200
-local SHOWN = 3 -- reads in a warning
+local SHOWN = 3 -- the maximum number of reads that a warning lists
 
----@param read any any program can make a statement
+---@param read any untrusted, since any program can write such a statement
 ---@return boolean
 local function is_read(read)
   return type(read) == "table" and OWNERS[read.owner] ~= nil and type(read.file) == "string"
@@ -30,8 +31,8 @@ local function is_read(read)
     and math.type(read.line) == "integer"
 end
 
--- Whether the script keeps a field of its own under that name. Its source shows this even if the
--- run has not reached the assignment.
+-- Returns whether the script assigns a field with that name somewhere. This searches the source,
+-- since the run may not have reached the assignment.
 ---@param run sim.Run
 ---@param read table
 ---@return boolean
@@ -46,7 +47,7 @@ local function is_assigned(run, read)
 end
 
 ---@param read table
----@return string[]? # the row that quotes its line
+---@return string[]? # a single row that quotes the source line of the read
 local function excerpt_of(read)
   local source = read.file:find("%.lua$") and system.is_file(read.file) and system.read(read.file)
   local number = 0

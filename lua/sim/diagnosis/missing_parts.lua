@@ -8,8 +8,8 @@ local lists = require "sim.base.lists"
 
 local missing_parts = {}
 
---- Says why a program could not run, if its last error names something that is missing.
----@param run sim.Driver it has ended, and its world is open
+--- Says why a program could not start, if its last error names something that is missing.
+---@param run sim.Driver a run that has ended, and whose world has not been closed yet
 ---@return string?
 function missing_parts.find(run)
   local id, _, ending = run.world:ending()
@@ -17,7 +17,7 @@ function missing_parts.find(run)
     or not lists.contains(run.opts.nodes, id) or run.layout:engine_of(id).is_script then
     return nil
   elseif incidents.first(run, "limit") then
-    return nil -- in real time a runtime may download the package
+    return nil -- our limit may be the cause: in real time, a runtime may download the package
   end
   local last = crashes.last_error(run.world:log(id)) or ""
   local patterns = require("sim.program.languages").collect("lacks")

@@ -1,6 +1,7 @@
---- Finds scripts in whose place an old parameter has run another program: see
---- hearsay.compat.parameters. For our own script that is what the user asked for. For an edited one
---- the run says nothing about the edits.
+--- Finds scripts that were replaced by another program because the user passed a parameter of an
+--- earlier release; see hearsay.compat.parameters. If the script is one that we shipped, the user
+--- asked for that replacement. If the user has edited the script, the run says nothing about the
+--- edits.
 
 local assets = require "sim.base.assets"
 local digest = require "hearsay.digest"
@@ -9,7 +10,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local source = require "sim.server.source"
 
---- The hashes of these scripts in earlier releases.
+--- The hashes of the affected scripts as earlier releases shipped them.
 local RELEASED = {
   ["broadcast_3c.lua"] = {
     0xca5b14a93bdf5e22, 0x222a11c6fde9a9bb, 0x2573041c1e58867e,
@@ -23,15 +24,16 @@ local RELEASED = {
 
 local old_programs = {}
 
--- `new` writes another first line, and git may change the line ends.
+-- Hashes a script without its shebang line and its carriage returns, since `new` writes another
+-- first line, and git may change the line ends.
 ---@param text string
 ---@return integer
 local function hash_of(text)
   return digest.bytes((text:gsub("\r\n", "\n"):gsub("^#![^\n]*\n", "")))
 end
 
---- Whether some release has this text as a script in `challenges`.
----@param file string its name
+--- Returns whether some release shipped this text as a script in `challenges`.
+---@param file string the name of the script's file
 ---@param text string
 ---@return boolean
 ---@return integer hash
@@ -40,7 +42,8 @@ function old_programs.is_shipped(file, text)
   return lists.contains(RELEASED[file], hash) or today ~= nil and hash == hash_of(today), hash
 end
 
---- An incident for each such script that is one of ours, or for each that is not.
+--- Returns an incident for each replaced script. `is_shipped` selects either the scripts that we
+--- shipped, or the scripts that the user has edited.
 ---@param world table
 ---@param is_shipped boolean
 ---@return sim.Incident[]

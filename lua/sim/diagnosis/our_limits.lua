@@ -1,10 +1,10 @@
---- Finds where a run met a limit of the simulator or of this machine. That is never the fault of
---- the program, so every command says it before the verdict. If the limit ended the run, the
+--- Finds out whether a run hit a limit of the simulator or of this machine. That is never the fault
+--- of the program, so every command mentions it before the verdict. If the limit ended the run, the
 --- verdict is "cannot judge".
 ---
---- To add a kind, add an entry to KINDS. If an engine ends the run for it, its `code` is enough
---- (see world:ending). For other evidence, write `find`. The limits of a run are among its
---- incidents, so they are stored and shown without further work.
+--- To add a kind of limit, add an entry to KINDS. If an engine ends the run at that limit, the
+--- entry needs only a `code` (see world:ending). Otherwise give it a `find` function. A limit is
+--- recorded as an incident, so it is stored and shown without further work.
 
 local crashes = require "sim.program.crashes"
 local incidents = require "sim.record.incidents"
@@ -14,18 +14,20 @@ local starvation = require "sim.diagnosis.starvation"
 
 ---@class sim.LimitEvidence
 ---@field node string
----@field text string continues "n1: ..", and says what would help
----@field time_us integer? by the clock of the world
+---@field text string the words after "n1: ", which also say what would help
+---@field time_us integer? when the limit was hit, by the clock of the world
 ---@field is_the_end boolean? the text says why the run ended, so the screen need not repeat that
----@field excuses sim.Excuses? default: node
+---@field excuses sim.Excuses? the failures that the limit may have caused; default: "node"
 
 ---@class sim.LimitKind
 ---@field name string a few words in lower case; the label on the screen
----@field code string? of the failure that ended the run
----@field find? fun(run: sim.Run, suspects: string[]): sim.LimitEvidence? it is called while the
---- world is open, with the nodes that are processes. Those with a problem come first
+---@field code string? the code with which an engine ends a run at this limit
+---@field find? fun(run: sim.Run, suspects: string[]): sim.LimitEvidence? looks for the limit before
+---   the world is closed. `suspects` are the nodes that run as processes, with the failed nodes
+---   first
 
--- The refusals of a node, newest first, without those that it survived at its start.
+-- Returns the calls of a node that the supervisor refused, newest first. It leaves out the refusals
+-- that the node survived at its start.
 ---@param world table
 ---@param id string
 ---@return {text: string, time_us: integer}[]
@@ -42,7 +44,8 @@ local function refusals_of(world, id)
   return notes
 end
 
--- A node that has ended most likely did so by its latest refusal.
+-- Finds a refused call. If the run has a problem, this reports the node's latest refusal, which
+-- most likely caused it; otherwise it reports the first refusal.
 ---@param run sim.Run
 ---@param suspects string[]
 ---@return sim.LimitEvidence?
@@ -60,7 +63,8 @@ local function find_refusal(run, suspects)
   end
 end
 
--- Servers look for updates and the like, so a run that goes on after that is judged.
+-- Finds an attempt to reach an address outside the simulated network. Servers often look for
+-- updates, so a run that continues after such an attempt is still judged.
 ---@param run sim.Run
 ---@param suspects string[]
 ---@return sim.LimitEvidence?
@@ -120,8 +124,8 @@ local function evidence_of(run, kind)
     time_us = run.world:now_us(), is_the_end = true }
 end
 
---- Adds the limits that a run met to its incidents.
----@param run sim.Run it has ended, and has its problems
+--- Adds an incident for each limit that a run has hit.
+---@param run sim.Run a run that has ended, and whose problems are recorded
 function our_limits.collect(run)
   for _, kind in ipairs(KINDS) do
     local found = evidence_of(run, kind)

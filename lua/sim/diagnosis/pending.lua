@@ -1,22 +1,22 @@
---- The timers and the waiting tasks of scripts at one instant, by line. A run that lacks values or
---- replies lists them, and blames none.
+--- Lists the timers and the waiting tasks of scripts at one instant, grouped by source line. A run
+--- that lacks values or replies shows this list as a hint, without blaming any entry.
 
 local facts = require "sim.diagnosis.facts"
 local format = require "sim.base.format"
 local schema = require "sim.base.schema"
 
----@class sim.Pending all of one kind at one line
+---@class sim.Pending all timers, all handlers or all tasks that wait at one source line
 ---@field kind "timer"|"handler"|"task"
 ---@field place string file and line
 ---@field is_library boolean
 ---@field count integer
----@field node string the first that has one
+---@field node string the first node that has such a timer, handler or task
 ---@field node_count integer
 ---@field time integer when they were counted, in nanoseconds since the load began
----@field period_us integer? the longest
----@field min_period_us integer? the shortest
----@field left_us integer? until the last one is due; nil if they have no time-out
----@field age_us integer? of the youngest handler
+---@field period_us integer? the longest period of the repeating timers
+---@field min_period_us integer? the shortest period of the repeating timers
+---@field left_us integer? the time until the last of them is due; nil if they have no time-out
+---@field age_us integer? the age of the youngest handler
 
 local pending = {}
 
@@ -38,7 +38,7 @@ local function comes_first(a, b)
 end
 
 ---@param run sim.Driver
----@return sim.Pending[]? all those of the user's files first; nil if there are none
+---@return sim.Pending[]? all sorted with the user's files first; nil if nothing is waiting
 function pending.read(run)
   local all, by_line, last_node = {}, {}, {}
   for _, id in ipairs(run.opts.nodes) do
@@ -73,7 +73,7 @@ local function duration(microseconds)
   return (seconds >= 100 and format.whole(seconds) or ("%.3g"):format(seconds)) .. " s"
 end
 
---- Such as "mine.lua:8: a timer every 200 s, on 5 nodes".
+--- Describes an entry, such as "mine.lua:8: a timer every 200 s, on 5 nodes".
 ---@param of sim.Pending
 ---@return string
 function pending.describe(of)

@@ -5,7 +5,7 @@ local lists = require "sim.base.lists"
 
 local reach = {}
 
---- The kinds of faults that a run had, in the order in which they first struck.
+--- Returns the kinds of faults that a run had, in the order of their first occurrence.
 ---@param run sim.Run
 ---@return string[]
 function reach.kinds(run)
@@ -31,7 +31,7 @@ local function overlaps_itself(run, name)
   return false
 end
 
---- Lists what a run has and Maelstrom lacks.
+--- Lists the faults and conditions of a run that Maelstrom cannot produce.
 ---@param run sim.Run
 ---@return string[]
 function reach.beyond_maelstrom(run)

@@ -1,6 +1,6 @@
---- Tells of the messages that scripts have refused without anybody hearing of it, or from each
---- other: those that had no handler, and those that lacked a declared field.
---- See hearsay.internal.refusals.
+--- Reports the messages that a script refused because it had no handler for them, or because a
+--- declared field was missing or wrong. This covers messages from other nodes, and messages whose
+--- sender never learns of the refusal. See hearsay.internal.refusals.
 
 local command_line = require "hearsay.command_line"
 local format = require "sim.base.format"
@@ -10,12 +10,12 @@ local lists = require "sim.base.lists"
 
 ---@class sim.Refusal the messages of one type that were refused for one reason
 ---@field type string
----@field field string? the declared one; nil if there is no handler
----@field kind string? of that field
----@field got string? the start of its value, if it is of another kind
+---@field field string? the declared field that was missing or wrong; nil if there is no handler
+---@field kind string? the declared type of that field
+---@field got string? the start of the field's value, if the value has the wrong type
 ---@field names string[] the types that the node handles, or the fields that the first message has
----@field src string who sent the first
----@field node string who refused it
+---@field src string the sender of the first message
+---@field node string the node that refused the first message
 ---@field time_us integer by the clock of the world
 ---@field count integer
 
@@ -24,12 +24,12 @@ local refusals = {
   KINDS = { "no handler", "bad field" },
 }
 
-local SHOWN = 3 -- kinds of messages in a warning
-local NAMES = 12 -- that are listed
+local SHOWN = 3 -- the maximum number of refusals that a warning describes
+local NAMES = 12 -- the maximum number of known names that a warning lists
 
 local ENVELOPE = { "type", "msg_id" }
 
----@param found any any program can make a statement
+---@param found any untrusted, since any program can write such a statement
 ---@return boolean
 local function is_refusal(found)
   return type(found) == "table" and type(found.type) == "string" and type(found.src) == "string"
@@ -37,7 +37,7 @@ local function is_refusal(found)
     and not lists.find(found.names, function(name) return type(name) ~= "string" end)
 end
 
---- The refusals so far, oldest first.
+--- Returns the refusals so far, oldest first.
 ---@param world table
 ---@return sim.Refusal[]
 function refusals.find(world)
@@ -62,7 +62,7 @@ local function advice(word, names, lead)
   return ("%s %s"):format(lead, names[1] and format.list(names, NAMES) or "none")
 end
 
---- A refusal in a few words.
+--- Summarizes a refusal for the headline.
 ---@param of sim.Refusal
 ---@return string
 function refusals.summarize(of)
@@ -74,7 +74,7 @@ function refusals.summarize(of)
     messages, of.field))
 end
 
---- A refusal with the names that were known.
+--- Describes a refusal in full, with the nearest known name, or else with all known names.
 ---@param of sim.Refusal
 ---@return string
 function refusals.describe(of)
@@ -91,7 +91,7 @@ function refusals.describe(of)
   return format.clean(("%s, the first from %s; %s"):format(refusals.summarize(of), of.src, more))
 end
 
---- Adds an incident for each of the two reasons to a run that has ended.
+--- Adds the incidents "no handler" and "bad field" to a run that has ended, where they apply.
 ---@param run sim.Run
 function refusals.collect(run)
   local by_kind = {}

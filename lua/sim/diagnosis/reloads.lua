@@ -1,4 +1,5 @@
---- The simulator's trials of a Raft script's `save` and `load`: see hearsay.raft.agreement.
+--- Reads and describes the reloads of a run. In a reload, the simulator tests a Raft script by
+--- passing its state through `save` and `load`; see hearsay.raft.agreement.
 
 local format = require "sim.base.format"
 local json = require "hearsay.json"
@@ -7,17 +8,17 @@ local json = require "hearsay.json"
 ---@field node string
 ---@field time_us integer by the clock of the world
 ---@field entry integer
----@field saved string the start of the state's text
----@field missing? string[] the fields that `load` has read, and not found
+---@field saved string the beginning of the saved state, as text
+---@field missing? string[] the fields that `load` has read, and that the saved state lacked
 
 local reloads = {}
 
-local QUOTED = 60 -- columns
+local QUOTED = 60 -- columns that the quoted state may take
 
---- What Maelstrom lacks, if a run fails only through them.
+--- Names the feature that Maelstrom lacks, for a run that fails only because of a reload.
 reloads.NAME = "early trial of `save` and `load`"
 
---- Returns those of a run, in the order of time.
+--- Returns the reloads of a run, oldest first.
 ---@param world table
 ---@return sim.Reload[]
 function reloads.read(world)

@@ -2,17 +2,18 @@
 
 local lists = require "sim.base.lists"
 
----@class sim.Repeat
----@field last sim.Message the last of them that was answered, if any was
+---@class sim.Repeat the messages of one kind on one link
+---@field last sim.Message the last message that was answered; if none was, the last that arrived
 ---@field first_us integer
 ---@field count integer
 
 local repeats = {}
 
-local MIN_COUNT = 3 -- times
+local MIN_COUNT = 3 -- fewer messages than this do not count as a repetition
 
---- The kinds of messages that go over a link again and again, the most frequent first. Replies
---- count with their requests. If some are from or to the node, the others are left out.
+--- Returns the kinds of messages that were sent over a link again and again since `from_us`, the
+--- most frequent first. Replies count with their requests. If some repetitions involve `node`, only
+--- those are returned.
 ---@param journal sim.Journal
 ---@param node string
 ---@param from_us integer

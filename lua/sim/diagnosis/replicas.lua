@@ -1,4 +1,5 @@
---- Explains two statements of replicas that differ, see hearsay.raft.agreement.
+--- Explains why two Raft replicas differ, from the statements that they made about one log entry.
+--- See hearsay.raft.agreement.
 
 local format = require "sim.base.format"
 local json = require "hearsay.json"
@@ -7,15 +8,15 @@ local json = require "hearsay.json"
 ---@field entry integer
 ---@field operation string
 ---@field what "result"|"state"|"state's checksum"
----@field text string of that
----@field input string? what the script has last read, such as "the clock"
----@field reader ("apply"|"save")? in which function
----@field place string? where it has
+---@field text string the result, the state or the checksum, as text
+---@field input string? the last nondeterministic input that the script read, such as "the clock"
+---@field reader ("apply"|"save")? the function that read this input
+---@field place string? the file and line of that read
 ---@field has_loaded boolean? whether its state has been through `save` and `load`
 
 local replicas = {}
 
-local QUOTED = 60 -- columns
+local QUOTED = 60 -- columns that a quoted value may take
 local NOT_KEPT = "not kept"
 local LOST_LOG = "a majority lost its log, as when nodes restart without a disk"
 
@@ -23,12 +24,12 @@ local LOST_LOG = "a majority lost its log, as when nodes restart without a disk"
 ---@return sim.ReplicaNote
 local function note_of(statement)
   local note = json.decode(statement.value:match("^%S+ (.*)") or "")
-  return type(note) == "table" and note -- or else the simulator had no room to keep it
+  return type(note) == "table" and note -- a note is missing if the simulator had no room for it
     or { entry = tonumber(statement.subject:match("%d+$")), operation = NOT_KEPT, what = "result",
       text = "?" }
 end
 
---- A sentence on what in the script may have caused a difference.
+--- Returns a sentence that names the likely causes of a difference in the script.
 ---@param later sim.Statement
 ---@param earlier sim.Statement
 ---@return string
@@ -56,7 +57,7 @@ function replicas.cause(later, earlier)
   return format.clean("Likely cause: " .. table.concat(causes, ", or "))
 end
 
---- One replica's side, as in "has the result 7 at entry 5".
+--- Describes what one replica has, such as "has the result 7 at entry 5".
 ---@param statement sim.Statement
 ---@param other_side sim.Statement?
 ---@return string
@@ -66,14 +67,14 @@ function replicas.describe(statement, other_side)
     format.excerpt(note.text, other_side and note_of(other_side).text, QUOTED), note.entry)
 end
 
---- A headline.
+--- Summarizes a difference for the headline.
 ---@param statement sim.Statement
 ---@return string
 function replicas.summarize(statement)
   return ("replicas differ at entry %d"):format(note_of(statement).entry)
 end
 
---- The whole difference, as it continues the name of the later replica.
+--- Describes a difference in full. The text is meant to follow the name of the later replica.
 ---@param later sim.Statement
 ---@param earlier sim.Statement
 ---@return string

@@ -1,5 +1,5 @@
--- Works out why a node did not answer, from what it wrote and what happened to it. Each answer
--- quotes its evidence.
+-- Works out why a node did not answer a request, from its output and from the faults that affected
+-- it. Each explanation quotes its evidence.
 
 local crashes = require "sim.program.crashes"
 local ending = require "sim.diagnosis.ending"
@@ -13,13 +13,14 @@ local value = require "sim.base.value"
 local witness = require "sim.diagnosis.witness"
 local workloads = require "sim.workloads"
 
-local QUOTED = 160 -- columns of a message
-local HEADLINE = 300 -- columns
+local QUOTED = 160 -- columns that a quoted message may take
+local HEADLINE = 300 -- columns that a headline may take
 
---- Why a request timed out. The history keeps it, so a stored run says the same.
+--- The reason why a request timed out. The history keeps it, so a stored run gives the same reason.
 ---@class sim.Cause
----@field kind "reply"|"ignored"|"silent"|"unanswered" a reply that the client cannot match; output
---- that the world no longer reads; no output since the request; output, but no reply
+---@field kind "reply"|"ignored"|"silent"|"unanswered" reply: the client cannot match the reply.
+---   ignored: the simulator no longer reads the node. silent: the node wrote nothing since the
+---   request. unanswered: it wrote other messages, but no reply
 ---@field text string
 
 ---@class sim.Asked
@@ -34,14 +35,14 @@ local function quote(text)
   return format.cut(format.clean(text), QUOTED)
 end
 
--- Returns a key of a body that is in_reply_to in another spelling.
+-- Returns the key of a body that looks like a misspelling of in_reply_to.
 local function misspelt_key(body)
   return lists.filter(sorted.keys(body), function(key)
     return key:lower():gsub("[^%l]", ""):find("repl[yi]")
   end)[1]
 end
 
--- Says why a client did not take a message for its reply.
+-- Says why a client did not accept a message as the reply to its request.
 local function unmatched(request, body)
   local id, wanted, shown = body.in_reply_to, request.body.msg_id, quote(value.text(body))
   if id == nil and misspelt_key(body) then
@@ -58,7 +59,8 @@ local function unmatched(request, body)
     wanted, shown)
 end
 
--- Finds a reply that a node sent to itself in place of a client. The line may be cut.
+-- Describes a reply that a node sent to itself instead of to a client. This uses patterns, since
+-- the recorded line may be truncated.
 local function misaddressed(output, request_type)
   local line = output.to_itself
   if not line or not line:find(('"%s_ok"'):format(request_type), 1, true) then
@@ -82,7 +84,7 @@ local function on_stderr(world, request)
     .. ". Write it to stdout, and flush after each line"
 end
 
--- Whether some handler of the node that got a request has not returned.
+-- Returns whether the receiver of a request has a handler that has not returned yet.
 local function has_waiting_handler(world, request)
   return lists.find(select(3, world:timers(request.dest)), function(wait)
     return wait.kind == "handler"
@@ -92,7 +94,7 @@ end
 local function silence(world, request, output)
   if not world:is_running(request.dest) then
     return request.dest .. " is down"
-  elseif pcall(world.types, world, request.dest) then -- only a script has handlers
+  elseif pcall(world.types, world, request.dest) then -- this succeeds only for a Lua script
     return "it has sent nothing since" .. (has_waiting_handler(world, request) and ""
       or ". A handler must return its reply")
   elseif output.unread_bytes then
@@ -106,8 +108,8 @@ local function silence(world, request, output)
   return on_stderr(world, request) or "it wrote nothing at all. Flush stdout after each line"
 end
 
---- Finds the cause when a request has just timed out. It knows nothing of faults: see
---- replies.why_timed_out.
+--- Finds the cause of a time-out from the node's output. The client calls this at the moment when
+--- its request times out. Faults are considered later, by replies.why_timed_out.
 ---@param world table see hearsay.world
 ---@param request sim.Asked
 ---@param stray table? the body of a message that the client got in place of its reply
@@ -124,7 +126,8 @@ function replies.observe(world, request, stray)
     return { kind = "reply", text = mistake }
   elseif is_ignored then
     return { kind = "ignored", text = format.clean(warning) }
-  elseif output.unfinished and is_silent then -- else it ends its lines, and is just writing one
+  -- a node that has written lines since may be in the middle of a line
+  elseif output.unfinished and is_silent then
     return { kind = "reply", text = unfinished(output) }
   elseif is_silent then
     return { kind = "silent", text = silence(world, request, output) }
@@ -134,7 +137,7 @@ function replies.observe(world, request, stray)
 end
 
 local function is_cut_off(fault, node)
-  local is_searched = {} -- many receivers share a list
+  local is_searched = {} -- many receivers share one list of senders
   for receiver, senders in pairs(fault.cut or {}) do
     if receiver == node and senders[1]
       or not is_searched[senders] and lists.contains(senders, node) then
@@ -145,8 +148,8 @@ local function is_cut_off(fault, node)
   return false
 end
 
--- Describes a fault that struck a node while an operation waited for it. A node that was down
--- explains more than one that was cut off.
+-- Describes a fault that affected a node while an operation waited for its reply. A fault that took
+-- the node down is preferred to a fault that only cut it off.
 local function describe_fault(windows, op)
   local cut
   for _, fault in ipairs(windows) do
@@ -169,8 +172,8 @@ local function describe_fault(windows, op)
   return cut
 end
 
---- Says why an operation that failed got no reply. A mistake in the node's output
---- comes first, then a fault, and only then its silence.
+--- Says why a failed operation got no reply. It prefers a mistake in the node's output, then a
+--- fault, and only then the node's silence.
 ---@param run table see sim.run.runner
 ---@param op sim.Operation
 ---@return string? cause nil if it did not time out
@@ -185,10 +188,10 @@ function replies.why_timed_out(run, op)
   return describe_fault(run.faults, op) or cause and cause.text
 end
 
---- Says who ended a run early, and why.
+--- Says which node ended a run early, and why.
 ---@param run table see sim.run.runner
----@param message string the failure that ended it
----@return string node or "the cluster"
+---@param message string the error that ended the run
+---@return string node the id of the node, or "the cluster"
 ---@return string text
 function replies.of_end(run, message)
   local world, failed = run.world, run.cluster.failed or {}
@@ -199,7 +202,8 @@ function replies.of_end(run, message)
   end
   local cause, parts = failed.error and failed.error.cause, { message }
   parts[2] = cause and cause.text or misaddressed(world:output(id), "init")
-  if not (cause and cause.kind == "ignored") then -- else the cause has said it
+  -- an "ignored" cause already contains this warning
+  if not (cause and cause.kind == "ignored") then
     parts[#parts + 1] = world:warning(id)
   end
   if run.opts.engine.server then
@@ -211,10 +215,11 @@ function replies.of_end(run, message)
   return id, table.concat(parts, "; ")
 end
 
---- Adds the `headline` to the problem that ended a run early, and for a program its crash and log.
+--- Adds the `headline` to the problem that ended a run early. For a node that runs as a program, it
+--- also adds the crash message and the path of the log.
 ---@param run table see sim.run.runner
 ---@param problem sim.Problem
----@param message string the failure that ended it
+---@param message string the error that ended the run
 function replies.add_headline(run, problem, message)
   local id, clause = problem.node, message:match("^(.-)[.;] ") or message:gsub("%.$", "")
   local is_program = lists.contains(run.opts.nodes, id) and not run.opts.engine.server
@@ -232,7 +237,8 @@ function replies.add_headline(run, problem, message)
   problem.log = log ~= "" and ("node-logs/%s.log"):format(id) or nil
 end
 
--- Counts the operations for which describe(op) has a text. Returns the first and the count.
+-- Finds the operations for which describe(op) returns a text. Returns a record with the first
+-- operation, its text and their count, or nil if there is none.
 local function first_of(history, describe)
   local found
   for _, op in ipairs(history) do
@@ -256,7 +262,7 @@ function replies.misfit(run)
   end)
 end
 
---- Lists mistakes in replies that nothing else reports, since the run went on.
+--- Lists the mistakes in replies that no other row reports, because the run continued after them.
 ---@param run table see sim.run.runner
 ---@return {label: string, text: string, case: table}[]
 function replies.mistakes(run)

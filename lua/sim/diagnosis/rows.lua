@@ -1,32 +1,34 @@
---- The rows of evidence in a verdict, and the page to which a workload adds its own.
+--- Defines the rows of evidence in a verdict, and the page on which a workload writes its own rows.
 
---- error: it shows what is wrong. warning: the program may be wrong, or Maelstrom overlooks it.
---- remark: it is legal, or about the conditions of the run. figure: a measurement. limit: see
---- sim.diagnosis.our_limits.
+--- The severity of a row. error: the row shows what is wrong. warning: the program may be wrong, or
+--- Maelstrom overlooks the mistake. remark: the behaviour is legal, or the row is about the
+--- conditions of the run. figure: a measurement. limit: see sim.diagnosis.our_limits.
 ---@alias sim.Severity "error"|"warning"|"remark"|"figure"|"limit"
 
 ---@class sim.Row
----@field label string empty if it continues the row before
+---@field label string empty if the row continues the previous row
 ---@field text string
 ---@field severity sim.Severity
----@field quote string? an error in its text, which the headline or an earlier row may have too
----@field brief string? the text without that repetition
+---@field quote string? an error message within `text` that the headline or an earlier row may have
+---   too
+---@field brief string? a shorter `text` that does not repeat this error message
 ---@field about "nodes"|"history"|"scripts"|"simulator"|"options"
----@field kind string? of the warning behind it; or "problem", or "no success"
----@field log string? the log of a node that has more, below the folder of the run
----@field case any the part of the checker's result that it is about
----@field color string? that a workload has asked for
+---@field kind string? the kind of the underlying warning, or a word such as "problem" or "no
+---   success"
+---@field log string? the path of a node's log with more details, relative to the run's folder
+---@field case any the part of the checker's result that the row describes
+---@field color string? the colour that a workload has asked for
 
 local losses = require "sim.diagnosis.losses"
 local records = require "sim.record"
 
---- What the `words` of a workload write on.
+--- The page that the functions in a workload's `words` fill with rows.
 ---@class sim.EvidencePage
 ---@field run sim.Run
 ---@field why_lost fun(lost: table): string? see sim.diagnosis.losses
 ---@field rows sim.Row[]
----@field is_late boolean? the missing values come after a longer wait
----@field usual sim.Severity of a row that names none
+---@field is_late boolean? the missing values arrive if the run waits longer
+---@field usual sim.Severity the severity of a row that is added without a severity
 local Page = {}
 Page.__index = Page
 

@@ -8,8 +8,8 @@ local script_errors = {}
 
 local SOURCE_LINE = "[%w_.-]+%.%a+:%d+"
 
---- Splits the text of an error. hearsay.gossip puts the name of a graph before an error that the
---- graph's function has raised.
+--- Splits the text of an error into its located message and its origin. There is an origin if a
+--- graph's function raised the error, since hearsay.gossip then puts the name of the graph first.
 ---@param text string
 ---@return string? located the error as "file:line: message"; nil if it names no line
 ---@return string? origin such as "the topology function"
@@ -24,8 +24,9 @@ function script_errors.split(text)
   return nil
 end
 
--- Quotes the line of an error that the library has caught and raised again, so that the traceback
--- lacks it. Only a file that the nodes have loaded is read. Lua shortens a long path with "...".
+-- Quotes the source line of an error that the library has caught and raised again, so that the
+-- traceback lacks that line. This reads only files that the nodes have loaded. It matches the end
+-- of the path, since Lua shortens a long path with "...".
 ---@param run sim.Run
 ---@param text string
 ---@return string[]?
@@ -38,11 +39,11 @@ local function excerpt_of_text(run, text)
   return lines and lines[1] and lines or nil
 end
 
---- Adds the errors in the log of one node.
----@param run sim.Run whose world is open
+--- Records the errors in the log of one node.
+---@param run sim.Run a run whose world has not been closed yet
 ---@param id string
 ---@param first string the first error in that log
----@param count integer of the errors in that log
+---@param count integer the number of errors in that log
 function script_errors.add(run, id, first, count)
   local earlier = incidents.first(run, "script error")
   if earlier and (first:match(SOURCE_LINE) or first)

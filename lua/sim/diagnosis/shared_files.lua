@@ -1,5 +1,5 @@
---- Finds a path that two nodes use under the supervisor. In real time that is one file, but there
---- each node has its own.
+--- Finds a path that two nodes use under the supervisor. In real time the nodes would share that
+--- file, but under the supervisor each node has its own copy.
 
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
@@ -12,15 +12,16 @@ local TEXT = "it %s %s, %s. In virtual time each node has its own files. Put the
 local OF_SERVERS = "it wrote its own copy of %s, as %s did: nodes share no files, not even in "
   .. "{dir}. Keep shared data in a role of its own, or run the programs that share it on one node"
 
----@class sim.Sharing one way in which two nodes meet at a path
----@field own string what a node does, see world:notes
----@field other string what another one does
+---@class sim.Sharing a pattern in which two nodes use the same path
+---@field own string what one node does with the path, as a kind of world:notes
+---@field other string what another node does with the path
 ---@field verb string
----@field rest string with %s for the other node
+---@field rest string the end of the sentence, with %s for the other node
 ---@field excuses sim.Excuses
 
--- The strongest evidence comes first. Nodes that wait for a lock take turns at one file on purpose.
--- A file that no node looks for cannot have ended the run.
+-- The pattern with the strongest evidence comes first. Nodes that lock a file share it on purpose,
+-- so that excuses any failure. A file that no node looks for cannot have ended the run, so writing
+-- alone excuses nothing.
 ---@type sim.Sharing[]
 local PATTERNS = {
   { own = "locked", other = "locked", verb = "locked", rest = "as %s did", excuses = "all" },
@@ -36,7 +37,7 @@ local function is_log(path)
   return path:lower():find("log[^/]*$") ~= nil
 end
 
--- For each path, the first and the last node that have a note of a kind about it.
+-- Maps each path to the first and the last node that have a note of the given kind about the path.
 ---@param run sim.Run
 ---@param kind string
 ---@return table<string, string[]>
@@ -57,7 +58,7 @@ end
 local function evidence_of(run, sharing, ids)
   local users = users_of(run, sharing.other)
   for path in pairs(sharing.own == "locked" and {} or users_of(run, "read back")) do
-    users[path] = nil -- it is each node's own disk
+    users[path] = nil -- a node that reads its own file back uses it as a private disk
   end
   for _, id in ipairs(ids) do
     for _, note in ipairs(run.world:notes(id, sharing.own)) do
@@ -71,7 +72,8 @@ local function evidence_of(run, sharing, ids)
   end
 end
 
--- Each server has a machine of its own, but the folder of the server file looks like a shared one.
+-- Finds a data file that several servers wrote in the folder of the server file. That folder looks
+-- shared, but each server has a machine of its own.
 ---@param run sim.Run
 ---@return sim.LimitEvidence?
 local function find_in_folder(run)
@@ -88,9 +90,9 @@ local function find_in_folder(run)
   end
 end
 
---- The `find` of a limit, see sim.diagnosis.our_limits.
+--- Looks for a shared file. sim.diagnosis.our_limits calls this for the limit "shared file".
 ---@param run sim.Run
----@param suspects string[] all nodes, with those first that have a problem
+---@param suspects string[] all nodes, with the failed nodes first
 ---@return sim.LimitEvidence?
 function shared_files.find(run, suspects)
   if run.opts.engine.server then

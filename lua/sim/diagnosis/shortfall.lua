@@ -11,14 +11,14 @@ local sources = require "sim.nemesis.sources"
 local timeline = require "sim.record.timeline"
 local warnings = require "sim.base.warnings"
 
--- A run is slow if it has less than this share of its operations. With fewer planned operations
--- than PLANNED, chance alone could cause that.
+-- A run gets the warning "lower rate" if it completes less than SHARE of its planned operations. A
+-- run that plans fewer than PLANNED operations is exempt, since chance alone could cause that.
 local SHARE, PLANNED = 0.8, 1000
 
 local shortfall = {}
 
 ---@param run sim.Run
----@param of sim.Effects of a fault that has not struck
+---@param of sim.Effects the effects of a fault that never took effect
 ---@return string
 local function why_idle(run, of)
   local fault, opts = faults.get(of.fault), run.opts
@@ -36,7 +36,7 @@ local function why_idle(run, of)
   return fault.effect and fault.effect.idle or "the fault itself reported none"
 end
 
--- One warning names all idle faults.
+-- Adds a single warning that names all faults which had no effect.
 ---@param run sim.Run
 local function check_faults(run)
   local all = effects.of(sources.names(run.opts, { in_time = true }), run.faults)

@@ -1,5 +1,6 @@
---- Finds the nodes that have stopped answering: each answered at first, and then never again, also
---- long after all faults. That explains more than a fault at the time when it began.
+--- Finds the nodes that have stopped answering: such a node answered at first, and then never
+--- again, not even long after the last fault. That is a better explanation of its time-outs than
+--- the fault that was active when they began.
 
 local ending = require "sim.diagnosis.ending"
 local faults = require "sim.nemesis.faults"
@@ -10,19 +11,19 @@ local workloads = require "sim.workloads"
 
 ---@class sim.Silence
 ---@field node string
----@field last_us integer when it last answered
+---@field last_us integer when the node last answered, since the load began
 ---@field first sim.Operation the first request after that, which timed out
----@field count integer such requests
+---@field count integer the number of requests that timed out since then
 
 local silence = {}
 
-local GRACE_US = 5000000 -- after the last fault, from when a node has no excuse
-local MIN_TIMEOUTS = 2 -- time-outs in a row
+local GRACE_US = 5000000 -- the time after a fault in which that fault may explain a time-out
+local MIN_TIMEOUTS = 2 -- a node has stopped only after this many time-outs in a row
 
 ---@type table<sim.Operation[], sim.Silence[]>
 local found_in = setmetatable({}, { __mode = "k" })
 
--- From when no fault can explain a time-out.
+-- Returns the time from which no fault can explain a time-out.
 ---@param run sim.Run
 ---@return number microseconds
 local function fault_free_from(run)
@@ -53,7 +54,7 @@ local function search(run)
     then
       local of = by_node[op.node]
         or { node = op.node, last_us = last_us[op.node], first = op, count = 0 }
-      local cause = op.error.cause -- a mistake in its replies has its own row
+      local cause = op.error.cause -- a mistake in the node's replies is reported separately
       by_node[op.node], of.count = of, of.count + 1
       is_proven[op.node] = is_proven[op.node]
         or op.invoke_us >= healed_us and cause and cause.kind ~= "reply" and cause.kind ~= "ignored"
@@ -64,8 +65,9 @@ local function search(run)
   end)
 end
 
---- The nodes that have stopped answering, in the order of the run's nodes. None has if all
---- answered under --recovery, and --loss can explain any time-out.
+--- Returns the nodes that have stopped answering, in the order of the run's nodes. The list is
+--- empty if all nodes answered under --recovery, or if --loss is set, which can explain any
+--- time-out.
 ---@param run sim.Run
 ---@return sim.Silence[]
 function silence.find(run)
@@ -77,7 +79,7 @@ function silence.find(run)
   return found_in[run.history]
 end
 
---- The silence of one node, if it has stopped answering.
+--- Returns the record of one node if that node has stopped answering.
 ---@param run sim.Run
 ---@param node string
 ---@return sim.Silence?

@@ -1,21 +1,21 @@
 --- Finds out whether a process missed its start because the machine was too busy to run it.
 ---
---- A node is starved if it still wants a processor when its time is over, and has had little of
---- one. A node that sleeps or waits for input is not, and neither is one that spins on an idle
+--- A node is starved if it is still runnable when its time is over, and has had little CPU time. A
+--- node that sleeps or waits for input is not starved, and neither is a node that spins on an idle
 --- machine.
 
 local lists = require "sim.base.lists"
 local system = require "sim.base.system"
 
-local MIN_CPU_SECONDS = 3 -- seconds of a processor; a node has 10 s for its init
-local SAMPLES = 3 -- a node that polls may be runnable by chance, but not in all of these
-local TICKS = 100 -- in a second, as /proc counts
+local MIN_CPU_SECONDS = 3 -- a starved node has had less; it has 10 s for its init
+local SAMPLES = 3 -- a node that polls may be runnable by chance, but not in all samples
+local TICKS = 100 -- clock ticks per second in /proc
 
 local starvation = {}
 
----@class sim.Usage of the processes of a node
+---@class sim.Usage the CPU usage of all processes of a node
 ---@field is_runnable boolean a thread wants a processor, or waits for the disk
----@field seconds number of a processor, so far
+---@field seconds number the CPU time so far
 
 ---@param group integer the id of a process group
 ---@return sim.Usage
@@ -23,7 +23,7 @@ local function usage_on_linux(group)
   local usage = { is_runnable = false, seconds = 0 }
   local text = system.run("cat /proc/[0-9]*/task/*/stat 2>/dev/null; true") or ""
   for rest in (text .. "\n"):gmatch("%) ([^\n)]*)\n") do
-    local fields = lists.matches(rest, "%S+") -- from the state on, see proc(5)
+    local fields = lists.matches(rest, "%S+") -- field 1 is the state, see proc(5)
     if tonumber(fields[3]) == group then
       usage.is_runnable = usage.is_runnable or fields[1] == "R" or fields[1] == "D"
       usage.seconds = usage.seconds + (fields[12] + fields[13]) / TICKS
@@ -47,7 +47,7 @@ local function usage_by_ps(group)
 end
 
 --- Returns the evidence, if a run ended because a starved node did not answer at its start.
----@param run sim.Run with its world still open
+---@param run sim.Run a run whose world has not been closed yet
 ---@return sim.LimitEvidence?
 function starvation.find(run)
   local failed = run.cluster.failed

@@ -4,53 +4,57 @@
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 
----@class sim.Place in one of the user's files; its fields are nil inside the library
+---@class sim.Place a position in one of the user's files; its fields are nil inside the library
 ---@field file string?
 ---@field line integer?
----@field call integer? tells apart the calls of a task that are under way; 0 if it is not known
+---@field call integer? distinguishes the active calls of a task; 0 if it is unknown
 
 ---@alias sim.ActionKind "load"|"call"|"line"|"return"|"set"|"add"|"send"|"raise"|"cut"
 ---  |"update"|"request"|"sleep"|"wait"|"end"
 
---- One thing that a step does. Its last one is a request, a sleep, a wait or the end of the task.
---- "load" is a line of the main part. After "cut", lines are missing until a new one runs.
---- "update" only has the new text of a variable whose timer has fired or was cancelled.
+--- One action within a step. The last action of a step is a request, a sleep, a wait or the end of
+--- the task. "load" is a line of the script's top level. After "cut", lines are not recorded until
+--- a new line runs. "update" only gives the new text of a variable whose timer has fired or was
+--- cancelled.
 ---@class sim.Action: sim.Place
 ---@field kind sim.ActionKind
----@field name string? of a variable
+---@field name string? the name of the variable
 ---@field path string? the indexes that follow the name
----@field value string? as text; of "raise", the error
----@field whole string? a top-level variable after the change
+---@field value string? the value as text; for "raise", the error message
+---@field whole string? the text of the whole top-level variable after the change
 ---@field is_state boolean? the change outlives the call
----@field id integer? of the message that it sends
----@field message sim.Message? the same, unless the journal is full
+---@field id integer? the id of the message that the action sends
+---@field message sim.Message? that message, unless the journal was full
 ---@field duration_us integer?
 
---- Its place is where the task has waited, or where its function begins.
+--- One step of a task: everything that it does from waking up until it waits again or ends. The
+--- place of a step is the line at which the task had waited, or at which its function begins.
 ---@class sim.ScriptStep: sim.Place
 ---@field cause "start"|"message"|"reply"|"timeout"|"resume"|"timer"|"spawn"
 ---@field node string
 ---@field time_us integer since the load began
----@field next_id integer of the next message in the cluster
+---@field next_id integer the id that the next message in the cluster gets
 ---@field task integer?
----@field id integer? of the message that has woken it
+---@field id integer? the id of the message that woke the task
 ---@field events sim.Action[]
----@field number integer its place among all steps
----@field message sim.Message? that has woken it
----@field is_copy boolean that message has arrived before
----@field is_last_firing true? no timer with its function fires later or is still pending
----@field request sim.Message? whose reply it then waits for
----@field previous sim.ScriptStep? of its task
+---@field number integer the index of this step among all steps
+---@field message sim.Message? the message that woke the task
+---@field is_copy boolean that message is a duplicate, and has arrived before
+---@field is_last_firing true? no timer with the same function fires later or is still pending
+---@field request sim.Message? the request whose reply the task waits for after this step
+---@field previous sim.ScriptStep? the previous step of the same task
 ---@field next sim.ScriptStep?
----@field asker sim.ScriptStep? that has asked for its message, and no longer waits for it
----@field op sim.Operation? that its task handles
----@field is_scripts boolean whether any line or variable of the user has a part in it
+---@field asker sim.ScriptStep? if `message` is a reply that nobody waits for any more, the step
+---   that sent the request
+---@field op sim.Operation? the client's operation that the task handles
+---@field is_scripts boolean whether the step involves any line or variable of the user's script
 
 ---@class sim.Steps
----@field list sim.ScriptStep[] in their true order
----@field sender table<integer, sim.ScriptStep> by the id of a message
+---@field list sim.ScriptStep[] the steps in the order in which they ran
+---@field sender table<integer, sim.ScriptStep> maps the id of a message to the step that sent it
 ---@field request_of table<sim.Operation, sim.Message>
----@field code table<string, table<integer, true>> by file, the lines known to have instructions
+---@field code table<string, table<integer, true>> maps each file to the set of its executable
+---   lines, as far as they are known
 ---@field coarse_us integer? from then on, lines were not recorded
 ---@field blind_us integer? from then on, variables were not watched
 ---@field full_us integer? from then on, nothing was recorded
@@ -59,7 +63,8 @@ local lists = require "sim.base.lists"
 
 local steps = {}
 
--- A client sends its request as it begins an operation.
+-- Maps each operation to its request message. A client sends the request at the instant when the
+-- operation begins, so the node and the time identify it.
 ---@param run sim.Run
 ---@param journal sim.Journal
 ---@return table<sim.Operation, sim.Message>
@@ -94,7 +99,8 @@ local function link_actions(self, step, journal)
   end
 end
 
--- After `return node.rpc(..)`, the stack no longer has the line at which the task waits.
+-- Copies the line at which a task waited from its previous step, if this step has no line. After a
+-- tail call such as `return node.rpc(..)`, the stack no longer has that line.
 ---@param step sim.ScriptStep
 local function inherit_place(step)
   local wait = step.previous.events[#step.previous.events]
@@ -105,7 +111,8 @@ local function inherit_place(step)
   end
 end
 
--- The record names a file only where it changes.
+-- Gives each action its file. The recorder names a file only when it differs from the previous
+-- file.
 ---@param step sim.ScriptStep
 local function fill_files(step)
   local file = step.file
@@ -118,7 +125,7 @@ end
 ---@param self sim.Steps
 ---@param run sim.Run
 local function mark_last_firings(self, run)
-  local last = {} -- by node and line
+  local last = {} -- the last step of each timer, by node and line
   for _, step in ipairs(self.full_us and {} or self.list) do
     if step.cause == "timer" and step.line then
       last[step.node .. ":" .. step.line] = step
@@ -131,8 +138,8 @@ local function mark_last_firings(self, run)
   end
 end
 
---- Reads the record. It is empty if the run has none.
----@param run sim.Run whose world is open
+--- Reads the recorded steps of a run. The list is empty if the run recorded none.
+---@param run sim.Run a run whose world has not been closed yet
 ---@param journal sim.Journal
 ---@return sim.Steps
 function steps.read(run, journal)

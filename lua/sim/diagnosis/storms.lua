@@ -1,14 +1,14 @@
---- Explains a storm of messages by the most frequent ones.
+--- Explains a message storm by the most frequent types of messages.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 
-local SHOWN = 3 -- types
-local MAJORITY = 0.5 -- of the messages, for a kind of them to be the cause
-local STANDSTILL = 100000 -- messages that suggest that they stopped the time
-local LONG_AFTER_US = 5000000 -- after the load, when no value should be under way any more
-local RECENT_US = 2000000 -- before the end of a run
-local ROUNDS = 2 -- times the number of nodes: hops that no value needs to reach them all
+local SHOWN = 3 -- the number of message types that the explanation names
+local MAJORITY = 0.5 -- the share of the messages that a pattern must exceed to be the cause
+local STANDSTILL = 100000 -- with this many messages, they are probably why time stands still
+local LONG_AFTER_US = 5000000 -- this long after the load, no value should still be in transit
+local RECENT_US = 2000000 -- a chain of messages is still active if it grew this recently
+local ROUNDS = 2 -- no value needs more hops than this many times the number of nodes
 
 local storms = {}
 
@@ -30,7 +30,7 @@ local function count_types(lines)
   return types
 end
 
--- Some libraries write null for a field that a request lacks.
+-- Returns whether a message is a reply. Some libraries write `"in_reply_to": null` in a request.
 ---@param line string
 ---@return boolean
 local function is_reply(line)
@@ -71,8 +71,8 @@ local function detail(lines, commonest, timeouts)
 end
 
 --- Says what the latest messages between servers were.
----@param run sim.Run whose world is open
----@return string sentences empty without messages
+---@param run sim.Run a run whose world has not been closed yet
+---@return string sentences empty if there were no messages
 function storms.explain(run)
   local lines = run.world:samples()
   local types = count_types(lines)
@@ -83,8 +83,9 @@ function storms.explain(run)
     detail(lines, types[1], timed_out_requests(run)) }, " ") or ""
 end
 
---- Says if values were still being passed from node to node when a run ended, long after its load.
---- Only messages that a script sends while it handles another count, so gossip on a timer does not.
+--- Describes values that nodes were still forwarding when a run ended, long after its load, or
+--- returns nil. Only a message that a script sends while it handles another message counts, so
+--- gossip on a timer does not.
 ---@param run sim.Run
 ---@return string? sentences
 function storms.circling(run)
@@ -98,7 +99,7 @@ function storms.circling(run)
     after_us / 1e6, format.count(hops, "hop"), storms.explain(run))
 end
 
---- Adds the explanation to the failure that ended a run, if that was a storm.
+--- Adds an explanation to the error that ended a run, if a message storm caused that error.
 ---@param run sim.Run
 ---@param message string
 ---@return string
@@ -109,7 +110,8 @@ function storms.amend(run, message)
   if ending.code == "storm" and lines[1] then
     return ("%s %s One of them: %s"):format(ending.reason, storms.explain(run), ending.example)
   end
-  -- Time also stands still for a node that sleeps for no time, and sends nothing.
+  -- Time also stands still if a node sleeps for 0 s in a loop without sending anything, so blame
+  -- the messages only if there are many.
   if ending.code == "standstill" and lines[1] and world:counts().servers.sent >= STANDSTILL then
     return "time stands still: a million events at one instant. " .. storms.explain(run)
   end

@@ -1,22 +1,23 @@
---- Finds the operations of the history that a case of a checker names.
+--- Finds the operations of the history that prove a failure. A case is a part of a checker's result
+--- that describes one failure, and its witness is the operations that prove it.
 ---
---- A checker names an operation by its process, and by the index or the time of its beginning or
---- end, or gives the operation itself. A case may list its `witness`; otherwise all operations that
---- it names anywhere are that.
+--- A checker names an operation by its process, together with the index or the time of its start or
+--- end. It may also give the operation itself. A case may list these operations under `witness`;
+--- otherwise all operations that it names anywhere are its witness.
 
 local sorted = require "hearsay.sorted"
 
 local witness = {}
 
---- The case that names one operation.
+--- Returns a case that names a single operation.
 ---@param op sim.Operation
 ---@return table
 function witness.case(op)
   return { op = { process = op.process, time = op.invoke_us * 1000 } }
 end
 
---- Returns a function from a part of a case to the place in the history of the operation that it
---- names, or to nil.
+--- Returns a function that takes a part of a case, and returns the index in the history of the
+--- operation that this part names, or nil.
 ---@param history sim.Operation[]
 ---@return fun(event: table): integer?
 function witness.finder(history)
@@ -33,7 +34,7 @@ function witness.finder(history)
   end
 end
 
---- The places in the history of the witness of a case, in order.
+--- Returns the indexes in the history of the operations that prove a case, in ascending order.
 ---@param case any
 ---@param find fun(event: table): integer? see witness.finder
 ---@return integer[]
