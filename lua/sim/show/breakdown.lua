@@ -16,14 +16,14 @@ local breakdown = {}
 
 ---@class sim.BreakdownRow
 ---@field label string
----@field cells string[] one for each column, or fewer if `remark` stands for the rest
+---@field cells string[] one for each column, or fewer if `remark` replaces the remaining cells
 ---@field remark string?
 
 ---@class sim.BreakdownTable
 ---@field title string
 ---@field short string the title for a narrow table
 ---@field columns sim.BreakdownColumn[]
----@field rows sim.BreakdownRow[] empty if there is nothing but notes
+---@field rows sim.BreakdownRow[] empty if the table has only notes
 ---@field notes string[]
 
 ---@class sim.BreakdownStyle
@@ -35,7 +35,7 @@ local MARGINS = 2 -- columns that a screen leaves free
 local GAPS = { wide = 3, narrow = 2 }
 local LABEL = 24 -- columns that the name of a type may take
 local MAX_ROWS = 8
-local NOTABLE = 0.05 -- of all messages; a smaller waste gets no note
+local NOTABLE = 0.05 -- the share of all messages below which wasted messages get no note
 
 -- These complete the sentence "Values could not be traced: ..".
 ---@type table<string, string>
@@ -70,9 +70,9 @@ local EXAMPLES = { { "typical", "a typical value" }, { "slowest", "the slowest v
 local STABLE_NOTE = "Stable latency can be lower: Maelstrom sees a delay only when a read misses."
 
 -- Rounds the total and its parts so that the printed parts add up to the printed total. The largest
--- part takes the rounding error.
+-- part absorbs the rounding error.
 ---@param delay table an entry of `time-breakdown`
----@return table<string, string> by key
+---@return table<string, string> # the text of each time, by its key
 local function rounded_times(delay)
   local total = delay["total-ms"]
   local digits = total >= 100 and 0 or total >= 1 and 1 or 2
@@ -109,7 +109,8 @@ local function time_row(label, delay, columns)
   return { label = label, cells = lists.map(columns, function(of) return texts[of.key] end) }
 end
 
---- The table of where the time goes. Nil if the run has no such figures, or only one node.
+--- Builds the table of where the time goes. Returns nil if the run has no such figures, or only one
+--- node.
 ---@param spread table? the `spread` of a run's results
 ---@return sim.BreakdownTable?
 function breakdown.time_table(spread)
@@ -150,7 +151,7 @@ local WASTES = {
   { key = "sent-back", heading = "sent back", short = "sent back",
     meaning = "Sent back: these values went back to the node that they came from." },
 }
--- These columns appear only where they have something to show.
+-- Each of these columns appears only if some message type has a share above 0% in it.
 local RARER_WASTES = {
   { key = "duplicate", heading = "duplicate", short = "duplicate",
     meaning = "Duplicate: the receiver already had these values from another node." },
@@ -168,7 +169,7 @@ local function percent(part, whole)
   return whole > 0 and math.floor((part or 0) / whole * 100 + 0.5) or 0
 end
 
--- Describes a type whose messages have no shares to show.
+-- Returns the remark that replaces the percentages of a message type, if they would be meaningless.
 ---@param row table an entry of `message-types`
 ---@return string?
 local function remark_on(row)
@@ -227,10 +228,11 @@ local function sum_of(types, key)
   return sum
 end
 
--- Explains the largest group of wasted messages, if it matters: a column, or a whole type.
+-- Returns a note that explains the largest group of wasted messages, unless that group is small.
+-- The group is either a column, or a whole type that never brought a new value.
 ---@param types table[] the entries of `message-types` that have shares
 ---@param columns sim.BreakdownColumn[]
----@param total number of all messages
+---@param total number the number of all messages
 ---@return string?
 local function largest_waste(types, columns, total)
   local meaning, most = nil, NOTABLE * total
@@ -247,9 +249,10 @@ local function largest_waste(types, columns, total)
   return meaning
 end
 
---- The table of where the messages go. Nil if the run has no such figures, or no messages.
+--- Builds the table of where the messages go. Returns nil if the run has no such figures, or no
+--- messages.
 ---@param spread table? the `spread` of a run's results
----@param max_types integer the rarest types share the last of this many rows
+---@param max_types integer the maximum number of rows; the rarest types share the last row
 ---@return sim.BreakdownTable?
 function breakdown.message_table(spread, max_types)
   local all = spread and spread["message-types"]
@@ -285,7 +288,7 @@ end
 ---@class sim.BreakdownLayout
 ---@field title string
 ---@field headings string[]
----@field widths integer[] of the columns, each with the gap before it
+---@field widths integer[] the width of each column, including the gap before it
 ---@field label integer the width of the labels
 ---@field total integer
 
@@ -311,7 +314,8 @@ local function layout_of(built, title, is_narrow)
   return layout
 end
 
--- The widest layout that fits. If none does, long labels are cut, and then the last columns go.
+-- Returns the widest layout that fits. If none fits, this shortens long labels, and then drops the
+-- last columns.
 ---@param built sim.BreakdownTable
 ---@param width integer
 ---@return sim.BreakdownLayout
@@ -364,7 +368,8 @@ local function lines_of(built, style, shorten)
   return lines
 end
 
---- The lines of where the time goes, or of why values could not be traced. There may be none.
+--- Returns the lines that show where the time goes, or why values could not be traced. The list may
+--- be empty.
 ---@param spread table? the `spread` of a run's results
 ---@param style sim.BreakdownStyle
 ---@return string[]
@@ -372,7 +377,7 @@ function breakdown.time(spread, style)
   return lines_of(breakdown.time_table(spread), style, format.cut)
 end
 
---- The lines of where the messages go. There may be none.
+--- Returns the lines that show where the messages go. The list may be empty.
 ---@param spread table? the `spread` of a run's results
 ---@param style sim.BreakdownStyle
 ---@param max_rows integer? rare types share a row to stay within this many lines; default 8

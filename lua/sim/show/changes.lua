@@ -14,13 +14,14 @@ local terminal = require "cli.terminal"
 local verdicts = require "sim.show.verdict"
 
 ---@class sim.WatchedFigure
----@field label string identifies the figure, and names it in output that is not a terminal
----@field name string names it in a terminal
+---@field label string identifies the figure, and is its name when the output is not a terminal
+---@field name string the name of the figure in a terminal
 ---@field value number
----@field kind "ratio"|"ms"|"count"|"part"|"own" more is better only for "part"; "own" is a metric
----@field is_minor boolean? a terminal leaves it out to make room for a breakdown
----@field limit string? of the challenge, with its unit
----@field remark string? how it misses that limit
+---@field kind "ratio"|"ms"|"count"|"part"|"own" a higher value is better only for "part", which is
+---   a fraction. "own" is a user's metric
+---@field is_minor boolean? a terminal may omit the figure to make room for a breakdown or evidence
+---@field limit string? the challenge's limit for the figure, with its unit
+---@field remark string? says how the figure misses that limit, such as "too slow"
 
 ---@class sim.Watched what `watch` keeps of a run
 ---@field verdict sim.Verdict
@@ -32,18 +33,18 @@ local verdicts = require "sim.show.verdict"
 ---@field policy_note string? see header.policy
 ---@field fingerprint string?
 ---@field standing string? see headline.standing
----@field additions string? what `challenge` would add
----@field note string? about the watched files
+---@field additions string? says which further checks `challenge` would make
+---@field note string? a note about the watched files
 ---@field hides_log boolean?
 ---@field step sim.NextStep?
 
 local changes = {}
 
 local WIDTH = 80
-local PLAIN = { label = 36, cell = 10 } -- columns
+local PLAIN = { label = 36, cell = 10 } -- the widths of the table's columns outside a terminal
 local TERMINAL = { label = 26, cell = 11 }
-local BELOW = 4 -- rows that may follow a result
-local MESSAGE_ROWS = 5 -- of the breakdown of messages, beside the breakdown of time
+local BELOW = 4 -- rows that are kept free below a result
+local MESSAGE_ROWS = 5 -- the maximum rows for the message table, if the time table is shown too
 local paint = terminal.paint
 
 local SHOW = {
@@ -87,8 +88,8 @@ function changes.figures(run)
   return figures
 end
 
---- Returns what the next run is compared with. After a run without figures, such as one whose
---- script failed at its start, the earlier figures stay.
+--- Returns the baseline with which the next run is compared. After a run without figures, such as a
+--- run whose script failed at its start, the baseline keeps the earlier figures.
 ---@param before sim.Watched?
 ---@param now sim.Watched
 ---@return sim.Watched
@@ -103,7 +104,7 @@ end
 --- Breaks the lines that are too long for the terminal at spaces.
 ---@param text string
 ---@param style table see cli.terminal
----@param taken integer? the columns before the text
+---@param taken integer? the number of columns that precede the text on its first line
 ---@return string
 function changes.wrapped(text, style, taken)
   local width = (style.width or math.huge) - 2 - (taken or 0)
@@ -115,7 +116,7 @@ end
 
 local wrapped = changes.wrapped
 
--- How much a figure has changed: "▼ 71 %", or "▲ 12 x" for twelve times as much.
+-- Describes how much a figure has changed: "▼ 71 %", or "▲ 12 x" for twelve times as much.
 ---@param before number?
 ---@param figure sim.WatchedFigure
 ---@param style table
@@ -149,7 +150,8 @@ local function values_of(figures)
   return values
 end
 
--- Metrics are not part of a fingerprint, so they may differ between runs with the same messages.
+-- Returns whether two runs have the same fingerprint and the same figures. Metrics are not part of
+-- a fingerprint, so they may differ between runs with the same messages.
 ---@param before sim.Watched?
 ---@param now sim.Watched
 ---@return boolean
@@ -162,7 +164,7 @@ local function is_same_run(before, now)
     and not lists.find(now.figures, function(figure) return old[figure.label] ~= figure.value end)
 end
 
--- A terminal gets units, and the limits of the challenge.
+-- Returns the table of figures. In a terminal, the table also has units and the challenge's limits.
 ---@param before sim.Watched?
 ---@param figures sim.WatchedFigure[]
 ---@param style table
@@ -192,7 +194,8 @@ local function table_lines(before, figures, style)
   return lines
 end
 
--- The graph that the values took, and the policy if it is new or not the script's.
+-- Returns the lines that name the graph which the values took. They also name the gossip policy if
+-- it has changed since the last run, or if it is not the policy that the script asked for.
 ---@param before sim.Watched?
 ---@param now sim.Watched
 ---@param style table
@@ -214,14 +217,15 @@ local function setup_lines(before, now, style)
   return lists.append(lines, { now.policy_note and wrapped(now.policy_note, style) })
 end
 
--- The mark with its cause, and the notes that belong to it.
+-- Returns the lines with the mark, its cause, and the notes that belong to it.
 ---@param before sim.Watched?
 ---@param now sim.Watched
 ---@param style table
 ---@return string[]
 local function mark_lines(before, now, style)
   local verdict, explained = now.verdict, now.explanation
-  local has_limits = style.is_terminal and (style.width or WIDTH) >= WIDTH -- in the table
+  -- whether the table shows limits
+  local has_limits = style.is_terminal and (style.width or WIDTH) >= WIDTH
   local word, text = verdicts.words(verdict, has_limits and explained.headline or nil)
   local was = before and verdicts.words(before.verdict)
   local mark = terminal.signs(style)[verdict.mark] .. " " .. word

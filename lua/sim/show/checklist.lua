@@ -1,4 +1,5 @@
---- Shows the checklist of a search as a table, and says which cells are open.
+--- Shows the checklist of a search as a table of roles and faults, and says which cells have
+--- neither passed nor failed.
 
 local cells_of = require "sim.verdict.cells"
 local format = require "sim.base.format"
@@ -7,7 +8,7 @@ local terminal = require "cli.terminal"
 
 local checklist = {}
 
-local NAMED = 4 -- cells in a sentence
+local NAMED = 4 -- the maximum number of cells that a sentence names
 
 ---@type table<sim.CellMark, sim.Mark>
 local PAINTS = { passed = "VALID", doubt = "DOUBT", failed = "INVALID", unknown = "UNKNOWN" }
@@ -32,7 +33,7 @@ local function sign_of(mark, look)
   return sign --[[@as string]]
 end
 
--- The different values of a field, in order.
+-- Returns the distinct values of a field, in the order of their first occurrence.
 ---@param cells sim.Cell[]
 ---@param field "role"|"column"
 ---@return string[]
@@ -46,7 +47,7 @@ local function values_of(cells, field)
   return values
 end
 
--- A sign in the middle of a column.
+-- Returns the sign of a cell, centred in its column.
 ---@param cell sim.Cell?
 ---@param width integer
 ---@param look table
@@ -95,7 +96,7 @@ function checklist.lines(cells, look)
   return lists.append(lines, { legend[1] and (" "):rep(margin + 3) .. table.concat(legend, "   ") })
 end
 
--- A cell in words, as in "long pause of db".
+-- Returns the name of a cell, such as "long pause of db".
 ---@param cell sim.Cell
 ---@param has_roles boolean
 ---@return string

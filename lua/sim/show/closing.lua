@@ -1,23 +1,24 @@
---- The end of a command's output: the mark with its cause, the evidence, and one next command. They
---- fit a terminal of 24 rows, with the prompt. Evidence that does not fit comes before the mark.
+--- Lays out the end of a command's output: the mark with its cause, the evidence, and the next
+--- command. These lines fit a terminal of 24 rows, together with the prompt. Evidence that does not
+--- fit is printed before the mark.
 
 local clone = require "sim.program.clone"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 
 ---@class sim.Closing
----@field mark string[] lines, with the cause
+---@field mark string[] the lines with the mark and its cause
 ---@field evidence string[][]? blocks of lines, the most important first
 ---@field step string[] lines of the next command
 ---@field width integer? columns of the terminal
----@field spare integer? rows that the caller adds
+---@field spare integer? the number of rows to keep free for lines that the caller adds
 
 local closing = {}
 
 local ROWS, COLUMNS = 23, 80
 
---- The rows of a terminal that some lines take.
----@param lines string[] they may have colours, and wrap
+--- Returns the number of terminal rows that the lines take.
+---@param lines string[] may contain colour codes, and may be wider than the terminal
 ---@param width integer?
 ---@return integer
 function closing.rows(lines, width)
@@ -30,8 +31,8 @@ function closing.rows(lines, width)
   return rows
 end
 
---- The rows that are left on the last screen after some lines; negative if they do not fit.
----@param lines string[] they may have colours, and wrap
+--- Returns how many rows of one screen are left after the lines; negative if the lines do not fit.
+---@param lines string[] may contain colour codes, and may be wider than the terminal
 ---@param width integer?
 ---@return integer
 function closing.room(lines, width)
@@ -49,7 +50,7 @@ function closing.lines(parts)
     local all = lists.append(lists.append(lists.append({}, below), block), step)
     return closing.room(all, parts.width) >= (parts.spare or 0)
   end
-  if not fits({}) then -- the command lists a large load
+  if not fits({}) then -- the command is too long, as when it lists a large load
     above, step = lists.append({}, step), {}
   end
   for _, block in ipairs(parts.evidence or {}) do

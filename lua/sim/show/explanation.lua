@@ -17,23 +17,24 @@ local verdicts = require "sim.show.verdict"
 ---@class sim.EvidenceBlock the rows of a verdict that share a label
 ---@field label string
 ---@field texts string[] one for each row
----@field severity sim.Severity of the first row
----@field kind string? of the first row
+---@field severity sim.Severity the severity of the first row
+---@field kind string? the kind of the first row
 
 ---@class sim.Explanation
----@field headline string that of the verdict, without the figures of missed limits
----@field source string[] the line of the script's error, and advice about it
+---@field headline string the verdict's headline, without the figures of missed limits
+---@field source string[] the source line of the script's error, and advice about it
 ---@field cause string? a sentence about the known cause
 ---@field timeline sim.LossTimeline?
----@field blocks sim.EvidenceBlock[] the evidence that these do not cover
+---@field blocks sim.EvidenceBlock[] the evidence that the cause and the timeline do not cover
 ---@field is_too_slow boolean? a breakdown can explain a missed latency limit
----@field sends_too_much boolean? the same for the limit on messages
+---@field sends_too_much boolean? a breakdown can explain a missed limit on messages
 
 local explanation = {}
 
-local INDENT = "  " -- before the further lines of a block
-local SOURCE_ROWS = 3 -- of one quoted line
-local COLORS = { limit = "UNKNOWN", warning = "UNKNOWN", error = "INVALID" } -- of a label
+local INDENT = "  " -- indents all lines of a block but the first
+local SOURCE_ROWS = 3 -- the maximum number of rows for one quoted source line
+-- the colour of a label, by the severity of its block
+local COLORS = { limit = "UNKNOWN", warning = "UNKNOWN", error = "INVALID" }
 
 -- Whether a row is about a value that a read lacks, see sim.checkers.set_full.
 ---@param row sim.Row
@@ -54,7 +55,8 @@ local function follows_from(row, known)
     or row.kind == "node warnings" and known.incident.kind == "disconnected graph"
 end
 
--- Whether even a typical value missed some nodes. Then there is no time to break down.
+-- Returns whether even a typical value missed some nodes. In that case there is no delivery time to
+-- break down.
 ---@param run sim.Run
 ---@return boolean
 local function is_mostly_lost(run)
@@ -71,7 +73,8 @@ local function block_of(rows, store)
 end
 
 ---@param run sim.Run
----@param decision sim.Decision? under the policy of a command; default: the run's own
+---@param decision sim.Decision? the decision under a command's own policy; default: the run's
+---   decision
 ---@return sim.Explanation
 function explanation.of(run, decision)
   decision = decision or run.decision
@@ -86,7 +89,7 @@ function explanation.of(run, decision)
   for _, rows in ipairs(verdicts.blocks(run, decision)) do
     local timeline = not built.timeline and is_lost_value(rows[1])
       and loss_timeline.of(run, rows[1].case, is_late)
-    if timeline and (not known or timeline.has_drop) then -- a drop is a cause of its own
+    if timeline and (not known or timeline.has_drop) then -- a dropped message is a separate cause
       built.timeline = timeline
     elseif not (known and follows_from(rows[1], known)) then
       table.insert(built.blocks, block_of(rows, run.store))
@@ -94,7 +97,8 @@ function explanation.of(run, decision)
   end
   local limits = not known and finding.first(decision.findings, "over the limits")
   if limits then
-    local missed = limits.evidence.missed -- a run that was cut short for its messages has none
+    -- nil if the run was stopped early for sending too many messages
+    local missed = limits.evidence.missed
     built.is_too_slow = missed and missed[#missed].key ~= "servers" and not is_mostly_lost(run)
     built.sends_too_much = not missed or missed[1].key == "servers"
   end
@@ -103,9 +107,9 @@ end
 
 --- Returns the breakdowns of the limits that a run has missed, each as a list of lines.
 ---@param wanted {is_too_slow: boolean?, sends_too_much: boolean?} such as an explanation
----@param spread table? that of the run's results
+---@param spread table? the `spread` of the run's results
 ---@param style sim.BreakdownStyle
----@param max_rows integer? of the breakdown of messages
+---@param max_rows integer? the maximum number of rows for the message table
 ---@return string[][]
 function explanation.breakdowns(wanted, spread, style, max_rows)
   local messages = wanted.sends_too_much and breakdown.messages(spread, style, max_rows) or {}

@@ -1,4 +1,4 @@
---- The groups of a mixed cluster on the screen, see sim.run.groups.
+--- Shows the groups of a mixed cluster (--mix) on the screen; see sim.run.groups.
 
 local format = require "sim.base.format"
 local gauges = require "sim.base.gauges"
@@ -8,7 +8,7 @@ local spread = require "sim.show.spread"
 
 local shown = {}
 
-local NAMED = 8 -- nodes of a group
+local NAMED = 8 -- the maximum number of nodes of a group that are named
 
 local COLUMNS = {
   { "nodes", "nodes", function(ids) return format.whole(#ids) end },
@@ -18,7 +18,7 @@ local COLUMNS = {
   { "answer ms", "answer-ms", format.number },
 }
 
---- Says which nodes run what, with a sentence for each part of --mix: "n1, n4 run slow.lua".
+--- Returns a sentence for each part of --mix that says which nodes run it: "n1, n4 run slow.lua".
 ---@param groups {number: integer, name: string, nodes: string[]}[]?
 ---@return string[]
 function shown.sentences(groups)

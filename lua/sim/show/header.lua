@@ -12,7 +12,8 @@ local header = {}
 
 local SHAPES = { "ring", "star", "line", "grid" } -- graphs whose names are ordinary nouns
 
--- The graph that the values took, or else the graph that the nodes were given.
+-- Returns the name of the graph that the values took, or else of the graph that the nodes were
+-- given.
 ---@param opts sim.Description
 ---@param figures table?
 ---@return string
@@ -42,10 +43,10 @@ local function latency_fact(opts)
     opts.latency_dist == "constant" and "" or opts.latency_dist .. " ")
 end
 
---- Returns the conditions of a run, in a few words each. Its faults come last.
+--- Returns the conditions of a run, each as a short phrase. The faults come last.
 ---@param opts sim.Description
 ---@param workload string
----@param figures table? the `spread` of its results, which names the graph that it used
+---@param figures table? the `spread` of the run's results, which names the graph that was used
 ---@return string[]
 function header.facts(opts, workload, figures)
   local facts, graph = { format.count(opts.node_count, "node") }, graph_of(opts, figures)
@@ -110,7 +111,7 @@ end
 --- Adds the header to a page, and the rule below it.
 ---@param page sim.ScreenPage
 ---@param run sim.Run
----@param max_rows integer? for the conditions; the rest is cut
+---@param max_rows integer? the maximum number of rows for the conditions; the rest is cut
 function header.add(page, run, max_rows)
   local seed = ("seed %d"):format(run.results.seed)
   local workload = format.cut(run.workload, page.width // 2)

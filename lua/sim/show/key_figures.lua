@@ -1,4 +1,4 @@
---- The few figures that matter in a run, beside the limits of its challenge.
+--- Shows the most important figures of a run, beside the limits of its challenge.
 
 local challenges = require "sim.options.challenges"
 local format = require "sim.base.format"
@@ -6,8 +6,8 @@ local lists = require "sim.base.lists"
 
 local key_figures = {}
 
-local NAME, CELL = 28, 13 -- columns
-local NARROW_CELL = 9 -- in a terminal of under 70 columns
+local NAME, CELL = 28, 13 -- the widths of the name column and of a value column
+local NARROW_CELL = 9 -- the width of a value column in a terminal of under 70 columns
 
 --- Says how a figure misses its limit. Returns nil if it meets the limit, or has none.
 ---@param row table see challenges.judge
@@ -27,7 +27,7 @@ end
 local function line_of(page, name, value, limit)
   local cell = page.width < 70 and NARROW_CELL or CELL
   local room = math.min(NAME, page.width - 2 - 2 * cell)
-  local label = format.cut(name, room) -- a wide value takes the spaces after it
+  local label = format.cut(name, room) -- a wide value may use the free space after a short name
   return label .. " " .. format.pad_left(value, room + cell - format.columns(label) - 1)
     .. (limit and format.pad_left(limit, cell) or "")
 end
@@ -44,7 +44,8 @@ local function add_row(page, row)
   page:line(page:paint(remark and "UNKNOWN", line))
 end
 
--- The typical time in which a value reached every node. Stable latency can be far below it.
+-- Returns the row with the median time in which a value reached every node. Stable latency can be
+-- far below that time.
 ---@param run sim.Run
 ---@return table?
 local function delivery_row(run)

@@ -1,4 +1,4 @@
---- The command that dumps the nodes at the failure: see sim.dump.
+--- Builds the command that replays a failed run and dumps the state of its nodes; see sim.dump.
 
 local escape = require "sim.base.escape"
 local finding = require "sim.verdict.finding"
@@ -11,7 +11,8 @@ local REPLAY = "replay --dump dump"
 
 look_inside.HEADING = "To look inside the nodes"
 
---- Whether a run has a failure, a defect, or an exit after which it went on.
+--- Returns whether a dump is worth suggesting: the run has failed, has a defect, or continued after
+--- a program exited.
 ---@param run sim.Run
 ---@return boolean
 function look_inside.is_worth(run)
@@ -21,9 +22,9 @@ function look_inside.is_worth(run)
       and finding.first(run.findings or {}, "restarted", "unclean shutdown", "crashed child") ~= nil
 end
 
---- Returns the command; nil for a run that does not repeat.
+--- Returns the command, or nil for a run that is not in virtual time and so cannot be replayed.
 ---@param opts sim.Description
----@param stored string? the folder of the run, which then gets the dump too
+---@param stored string? the folder of the stored run; the dump is written there too
 ---@return string?
 function look_inside.command(opts, stored)
   if not (opts.engine and opts.engine.is_virtual) then

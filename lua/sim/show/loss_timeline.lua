@@ -1,5 +1,5 @@
---- Tells how a value was lost as a few events in the order of their times. Each event is a recorded
---- fact: an operation of the history, a message of the journal, a drop, or a fault.
+--- Shows how a value was lost, as a short timeline. Each event is a recorded fact: an operation of
+--- the history, a message of the journal, a drop, or a fault.
 
 local dropping_fault = require "sim.diagnosis.dropping_fault"
 local faults = require "sim.nemesis.faults"
@@ -23,7 +23,7 @@ local terminal = require "cli.terminal"
 
 local loss_timeline = {}
 
-local TIME = 10 -- columns
+local TIME = 10 -- the width of the column of times
 local TYPE = 30 -- columns that the type of a message may take
 
 ---@type table<sim.DropReason, string>
@@ -85,7 +85,7 @@ end
 -- Adds the attempts of the node that was the last to send the value to a node that lacks it.
 ---@param run sim.Run
 ---@param way sim.LossWay
----@param all sim.Carrier[] none of these arrived
+---@param all sim.Carrier[] the messages with the value that did not arrive
 ---@param is_late boolean? the value arrives if the run waits longer
 ---@param add sim.AddLossEvent
 local function add_tries(run, way, all, is_late, add)
@@ -127,7 +127,7 @@ local function add_follow_up(run, lost, arrival, add)
   end
 end
 
--- Adds the first kill of a node since some time, and the time when it stopped answering.
+-- Adds the first kill of a node since `from_us`, and the time when the node stopped answering.
 ---@param run sim.Run
 ---@param node string
 ---@param from_us integer
@@ -143,7 +143,8 @@ local function add_stops(run, node, from_us, add)
   end
 end
 
--- Adds what the messages and the faults show. Returns the end of the title.
+-- Adds the messages and faults on the path of the value. Returns the end of the timeline's title,
+-- or nil for the default.
 ---@param run sim.Run
 ---@param lost table
 ---@param way sim.LossWay
@@ -153,7 +154,8 @@ end
 local function add_path(run, lost, way, is_late, add)
   local read, known_us = lost["last-absent"], lost.known.time // 1000
   local arrival, tries = way.arrival, way.tries
-  local holders = { [way.origin] = known_us } -- nodes whose end matters, with the time since when
+  -- maps each node whose kill matters to the time from which it does
+  local holders = { [way.origin] = known_us }
   if tries[1] then
     add_tries(run, way, tries, is_late, add)
     holders[tries[#tries].src] = tries[#tries].sent_us
@@ -185,7 +187,8 @@ local function add_path(run, lost, way, is_late, add)
     :format(read.node)
 end
 
--- Joins the acknowledgement with the first message, if one node did both at the same time.
+-- Merges the acknowledgement and the first message into one event, if one node sent both in the
+-- same millisecond.
 ---@param events sim.LossEvent[]
 ---@param known sim.LossEvent
 ---@param node string
@@ -221,7 +224,7 @@ function loss_timeline.of(run, lost, is_late)
   local way = losses.way(run, lost)
   local ending
   if (run.results.spread or {}).untraced and (way.arrival or way.tries[1] or way.dead_end) then
-    add_stops(run, read.node, known.time // 1000, add) -- some other number only equals the value
+    add_stops(run, read.node, known.time // 1000, add) -- a number in a message may match by chance
   else
     ending = add_path(run, lost, way, is_late, add)
   end

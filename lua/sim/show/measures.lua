@@ -1,4 +1,4 @@
---- The measures of a run on the screen, see sim.run.measures.
+--- Shows the metrics of a run on the screen; see sim.run.measures.
 
 local format = require "sim.base.format"
 local gauges = require "sim.base.gauges"
@@ -9,14 +9,14 @@ local shown = {}
 
 local KEYS = { "count", "mean", "median", "p95", "p99", "max" }
 local ROLES = { [0] = "no leader", "follower", "leader" }
-local NAMED = 4 -- nodes of a value, and values of a gauge
+local NAMED = 4 -- the maximum number of nodes per value, and of values per gauge, to name
 
---- The last value of a gauge: "3", or "3 (n0, n2), 1 (n1)" if the nodes differ.
+--- Describes the last value of a gauge: "3", or "3 (n0, n2), 1 (n1)" if the nodes differ.
 ---@param name string
 ---@param measure sim.Measure
 ---@return string
 function shown.last(name, measure)
-  if not measure.last then -- 0.10.0 did not store it
+  if not measure.last then -- runs stored by 0.10.0 lack the last value
     return (measure.min < measure.max and "at most " or "") .. format.number(measure.max)
   end
   local by_value = {}
@@ -25,7 +25,7 @@ function shown.last(name, measure)
   end
   local values = sorted.keys(by_value)
   table.sort(values, function(a, b) return a > b end)
-  -- A new leader counts its whole log as a node's lag, until that node answers.
+  -- A new leader counts its whole log as a follower's lag, until that follower answers.
   local is_behind = gauges.is_lag(name) and (values[1] or 0) > 0
   return format.list(values, NAMED, function(value)
     local text, ids = name == "raft role" and ROLES[value] or format.number(value), by_value[value]
@@ -52,7 +52,7 @@ function shown.add_table(page, measures)
   end
 end
 
---- Adds that table, and then the last values of the gauges.
+--- Adds the table of the measures, and then the last values of the gauges.
 ---@param page sim.ScreenPage
 ---@param measures table<string, sim.Measure>?
 function shown.add(page, measures)

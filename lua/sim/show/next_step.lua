@@ -1,4 +1,4 @@
---- Chooses the one command that follows a verdict.
+--- Chooses the command that the screen suggests after a verdict.
 
 local challenges = require "sim.options.challenges"
 local escape = require "sim.base.escape"
@@ -10,8 +10,9 @@ local printer = require "sim.options.printer"
 local program = require "cli.program"
 local verdicts = require "sim.show.verdict"
 
---- story: shrink the run. inside: dump its nodes. report: open its page. pass: the same,
---- unless the race detector can check the program.
+--- The kind of the suggested command. story: shrink the run. inside: dump its nodes. report: open
+--- its report. pass: run the program under the race detector if that is possible, or else open the
+--- report.
 ---@alias sim.StepKind "story"|"inside"|"report"|"pass"
 
 ---@class sim.NextStep
@@ -24,7 +25,8 @@ local next_step = {}
 local HAS_STORY = { "broken fact", "script error", "late", "late recovery", "stuck", "history",
   "defect", "inconclusive", "availability", "diverged", "no success" }
 
---- Returns nil after an interrupt, and for an error that shows its line.
+--- Chooses the kind of command to suggest. Returns nil after an interrupt or a data race, and for
+--- an error whose source line is already on the screen.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return sim.StepKind?
@@ -40,14 +42,14 @@ function next_step.kind(run, decision)
   elseif not (engine.is_virtual and look_inside.is_worth(run)) or run.interrupted then
     return "report"
   elseif engine.server or run.opts.load or cause.code == "exited" then
-    return "inside" -- servers take minutes to shrink, and a listed load is shrunk already
+    return "inside" -- servers take minutes to shrink, and an explicit load is already shrunk
   end
   return lists.contains(HAS_STORY, cause.code) and "story" or "report"
 end
 
---- The step after Go source has passed; nil for any other program.
+--- Suggests the race detector after Go source has passed. Returns nil for any other program.
 ---@param opts sim.Description
----@param form sim.CommandForm of the command that has passed
+---@param form sim.CommandForm the form of the command that has passed
 ---@return sim.NextStep?
 function next_step.race_detector(opts, form)
   local source = opts.program and not opts.wasm and opts.program.source
@@ -61,7 +63,7 @@ function next_step.race_detector(opts, form)
 end
 
 ---@param kind sim.StepKind?
----@param opts sim.Description of the run
+---@param opts sim.Description the description of the run
 ---@param where {challenge: string?, store: string?} the user's --challenge, and the run's folder
 ---@return sim.NextStep?
 function next_step.of(kind, opts, where)
@@ -86,7 +88,7 @@ function next_step.of(kind, opts, where)
     or command("test --open") }
 end
 
---- A step in lines that can be copied.
+--- Returns the heading and the command of a step, in lines that can be pasted into a shell.
 ---@param step sim.NextStep?
 ---@param width integer
 ---@return string[]

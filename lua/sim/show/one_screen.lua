@@ -1,7 +1,7 @@
---- The result of `test` in a terminal of 80 by 24: what ran, the figures that matter, the verdict
---- with its cause, and one next command. The header, the verdict and the command are always there.
---- The other parts get the remaining rows in the order of their importance, and one line names the
---- evidence that did not fit. sim.show.screen has everything.
+--- Renders the result of `test` for a terminal of 80 by 24: what ran, the key figures, the verdict
+--- with its cause, and the next command. The header, the verdict and the command always appear. The
+--- other parts get the remaining rows in the order of their importance, and one line names the
+--- parts that did not fit. sim.show.screen prints the full result.
 
 local clone = require "sim.program.clone"
 local closing = require "sim.show.closing"
@@ -25,15 +25,16 @@ local verdicts = require "sim.show.verdict"
 ---@class sim.ScreenPart
 ---@field lines string[]
 ---@field rank integer parts with a lower rank get their rows first
----@field name string? names the part if it does not fit. Figures have no name
----@field is_spaced boolean? an empty line goes before it, if rows are left over
----@field may_be_cut boolean? it shows its first lines if the rest does not fit
+---@field name string? names the part in the hint if it does not fit; a part without a name is
+---   omitted silently
+---@field is_spaced boolean? an empty line precedes the part, if rows are left over
+---@field may_be_cut boolean? the first lines of the part are shown if the whole does not fit
 
 local one_screen = {}
 
 local WORD = 12 -- the column at which the headline begins
 local HEADER_ROWS, HEADLINE_ROWS = 2, 4
-local MESSAGE_ROWS = 5 -- of the breakdown of messages, beside the breakdown of time
+local MESSAGE_ROWS = 5 -- the maximum rows for the message table, if the time table is shown too
 local MIN_CUT_ROWS = 2
 local EMPTY_ROWS = 3
 
@@ -41,7 +42,7 @@ local EMPTY_ROWS = 3
 local NAMES = { error = "more evidence", warning = "warnings", limit = "warnings",
   remark = "notes" }
 
--- The ranks of the parts.
+-- The ranks of the parts, from the most important to the least important.
 local CAUSE, KEY_FIGURES, BREAKDOWN, WARNING, REMARK, DETAIL, EXTRA = 1, 2, 3, 4, 5, 6, 7
 
 ---@param page sim.ScreenPage
@@ -93,7 +94,7 @@ local function misses_limit(run)
   return finding.first(run.findings, "over the limits") ~= nil
 end
 
--- The parts above the verdict.
+-- Returns the parts that appear above the verdict.
 ---@param page sim.ScreenPage
 ---@param run sim.Run
 ---@param explained sim.Explanation
@@ -117,7 +118,7 @@ local function figure_parts(page, run, explained)
 end
 
 ---@param block sim.EvidenceBlock
----@param is_first boolean it is the first evidence of a run that has not passed
+---@param is_first boolean the block is the first evidence of a run that has not passed
 ---@return integer
 local function rank_of(block, is_first)
   if block.severity == "figure" then
@@ -128,7 +129,7 @@ local function rank_of(block, is_first)
   return is_first and CAUSE or WARNING
 end
 
--- The parts between the verdict and the next command.
+-- Returns the parts that appear between the verdict and the next command.
 ---@param page sim.ScreenPage
 ---@param run sim.Run
 ---@param explained sim.Explanation
@@ -188,7 +189,8 @@ local function add_verdict(page, run, explained)
     page:line((i == 1 and mark or indent) .. page:paint("bold", line))
   end
   page:add(explanation.cause(explained, page.width - 2, WORD))
-  local standing = not misses_limit(run) and headline.standing(run) -- else the table shows it
+  -- the table shows a missed limit
+  local standing = not misses_limit(run) and headline.standing(run)
   for _, line in ipairs(pages.wrap(standing or "", page.width - 2 - WORD)) do
     page:line(indent .. line)
   end
@@ -208,7 +210,7 @@ local function add_step(page, step)
   end
 end
 
--- Chooses the lines of each part that fit into some rows.
+-- Chooses the lines to show of each part, so that all of them fit into `room` rows.
 ---@param parts sim.ScreenPart[]
 ---@param room integer
 ---@param width integer
@@ -237,7 +239,7 @@ local function fit(parts, room, width)
   return shown, omitted
 end
 
--- Names the parts that did not fit, as far as one line allows, and counts the others.
+-- Returns a line that names the parts which did not fit, as many as that line can hold.
 ---@param omitted string[]
 ---@param width integer
 ---@return string
@@ -290,7 +292,7 @@ function one_screen.render(run, style, more)
   local below = evidence_parts(page, run, explained, more)
   local parts = lists.append(lists.append({}, below), above)
   local fixed = lists.append(lists.append(lists.append({}, top), verdict), step)
-  local room = closing.room(fixed, page.width) - 1 -- for the rule above the verdict
+  local room = closing.room(fixed, page.width) - 1 -- one row is for the rule above the verdict
   local shown, omitted = fit(parts, room, page.width)
   if omitted[1] then
     shown, omitted = fit(parts, room - 1, page.width)

@@ -1,4 +1,5 @@
---- The lines of a screen while it is being built. Each line begins with a space.
+--- A page collects the lines of a screen while the screen is being built. Each line of text begins
+--- with a space.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -28,8 +29,8 @@ function pages.new(style)
     width = math.max(NARROWEST, math.min(WIDTH, style.width or WIDTH)) }, Page)
 end
 
---- Breaks a text into lines, and cuts it after some number of lines. A word that is longer than a
---- line, such as a path, is split, so that the terminal does not add rows of its own.
+--- Breaks a text into lines, and cuts it after `max_rows` lines. A word that is longer than a line,
+--- such as a path, is split, so that the terminal does not add rows of its own.
 ---@param text string
 ---@param width integer
 ---@param max_rows integer?
@@ -56,7 +57,7 @@ function Page:line(text)
   table.insert(self.lines, text and " " .. text or "")
 end
 
---- Adds lines that are already broken and painted.
+--- Adds lines that are already wrapped and coloured.
 ---@param lines string[]
 function Page:add(lines)
   for _, line in ipairs(lines) do
@@ -68,7 +69,7 @@ function Page:rule()
   self:line(self:paint("dim", self.signs.rule:rep(self.width - 2)))
 end
 
---- Adds a text over the whole width.
+--- Adds a text that is wrapped to the full width of the page.
 ---@param text string
 ---@param color string?
 ---@param max_rows integer?
@@ -94,7 +95,8 @@ function Page:row(label, text, color, label_color)
   end
 end
 
---- Returns the lines that a function adds, and leaves the page as it was.
+--- Calls `add` with an empty copy of the page, and returns the lines that it adds. The page itself
+--- does not change.
 ---@param add fun(part: sim.ScreenPage)
 ---@return string[]
 function Page:lines_of(add)
@@ -116,12 +118,13 @@ end
 --- Adds a table. Each row has a label and as many right-aligned cells as fit. The first row is the
 --- heading. A long label has a line of its own.
 ---@param rows string[][]
----@param strong integer? the row that is bold
+---@param strong integer? the index of the row that is bold
 function Page:cells(rows, strong)
   for i, cells in ipairs(rows) do
     local parts, last = {}, math.min(#cells, 1 + (self.width - 1 - INDENT) // CELL)
     for at = 2, last do
-      local cell = #cells[at] < CELL and cells[at] or cells[at]:gsub(",", "") -- from 10,000,000
+      -- 10,000,000 and above fit only without commas
+      local cell = #cells[at] < CELL and cells[at] or cells[at]:gsub(",", "")
       parts[at - 1] = " " .. format.pad_left(cell, CELL - 1)
     end
     local text = self:paint(i == 1 and "dim" or i == strong and "bold" or nil, table.concat(parts))

@@ -31,9 +31,10 @@ local function table_of(stacks, view, max_rows)
     end, max_rows))
 end
 
---- A table by handler and one by line, the costliest first.
+--- Returns two tables of instruction counts, one by handler and one by line, each with the
+--- costliest entry first.
 ---@param stacks sim.Profile
----@param max_rows integer? of each
+---@param max_rows integer? the maximum number of rows in each table
 ---@return string
 function profile.tables(stacks, max_rows)
   if not next(stacks) then
@@ -44,7 +45,8 @@ function profile.tables(stacks, max_rows)
   end), "\n")
 end
 
---- The input of flame graphs: a line for each stack, with semicolons between its frames.
+--- Returns the profile in the folded format that flame graph tools read: a line for each stack,
+--- with semicolons between its frames.
 ---@param stacks sim.Profile
 ---@return string
 function profile.folded(stacks)

@@ -1,4 +1,5 @@
---- Prints a shrunk finding: its size, its story, its cause and its command.
+--- Prints the result of shrinking a failure: the size of the smallest run, its story, its cause,
+--- and the command that repeats it.
 
 local closing = require "sim.show.closing"
 local format = require "sim.base.format"
@@ -10,13 +11,13 @@ local terminal = require "cli.terminal"
 local verdicts = require "sim.show.verdict"
 
 local shrunk = {
-  --- The option of the commands that print a story.
+  --- The option --all-messages, which the commands that print a story share.
   option = { name = "all-messages", is_neutral = true,
     help = "When explaining a failure, also show the messages and claims of library protocols such "
       .. "as Raft" },
 }
 
-local COLUMNS = 100 -- outside a terminal
+local COLUMNS = 100 -- the width of the output when it is not a terminal
 
 local function cause_of(found)
   local challenge = found["in-challenge"]
@@ -57,7 +58,8 @@ local function reach_of(found)
     format.join(found.needs, " or "))
 end
 
---- The last lines for a failure: its timers and waiting tasks, its mark and cause, and a command.
+--- Returns the last lines for a failure: its timers and waiting tasks, its mark and cause, and a
+--- command.
 ---@param found sim.Shrunk|sim.Failure
 ---@param style table see cli.terminal
 ---@param step string[] the lines of the command
@@ -67,7 +69,8 @@ function shrunk.closing(found, style, step)
     return table.concat(format.wrap(format.clean(text), (style.width or math.huge) - 2), "\n  ")
   end
   local record = type(found[verdicts.KEY]) == "table" and found[verdicts.KEY] or {}
-  local mark = record.mark or "INVALID" -- after an interrupt, a defect may lack its --strict
+  -- after an interrupt, a defect may not have been rerun with --strict
+  local mark = record.mark or "INVALID"
   local sign = terminal.paint(style, mark, terminal.signs(style)[mark])
   return lists.append(lists.map(verdicts.pending(record), wrapped), closing.lines({
     mark = { sign .. " " .. wrapped(found.verdict) }, step = step, width = style.width }))
@@ -76,7 +79,7 @@ end
 --- Returns the text for a shrunk finding.
 ---@param found sim.Shrunk
 ---@param style table see cli.terminal
----@param shows_all boolean? also the events that are folded
+---@param shows_all boolean? also shows the library's events, which are hidden by default
 ---@return string
 function shrunk.render(found, style, shows_all)
   local width = math.max(style.width or COLUMNS, 40)
@@ -115,7 +118,8 @@ function shrunk.render(found, style, shows_all)
   if found["look-inside"] and not (found.parting or has_steps) then
     lists.append(lines, { look_inside.HEADING .. ":", "  " .. format.clean(found["look-inside"]) })
   end
-  local step = { style.width and "Run it again after a fix:" } -- parts it from a wrapped cause
+  -- separates the command from a wrapped cause
+  local step = { style.width and "Run it again after a fix:" }
   table.insert(step, "  " .. format.clean(found.command))
   lists.append(lines, shrunk.closing(found, style, step))
   return table.concat(lines, "\n") .. "\n"

@@ -1,4 +1,5 @@
---- The true figures of a run on the screen, see sim.spread.
+--- Shows how values spread in a run: the measured delivery times, and the cost in messages and
+--- bytes. See sim.spread.
 -- @module sim.show.spread
 
 local format = require "sim.base.format"
@@ -9,7 +10,7 @@ local POINTS = { "0", "0.5", "0.95", "0.99", "1" }
 local TIMES = { { "half-ms", "half of the nodes" }, { "p99-ms", "99% of the nodes" },
   { "all-ms", "all nodes" } }
 
---- A size in three digits: "812 B", "1.20 MB".
+--- Formats a size with three significant digits: "812 B", "1.20 MB".
 ---@param bytes number
 ---@return string
 function shown.bytes(bytes)
@@ -21,7 +22,7 @@ function shown.bytes(bytes)
   return ("%." .. digits .. "f %s"):format(bytes, units[at])
 end
 
---- Names the network of a run, unless it is Maelstrom's.
+--- Names the network of a run. Returns nil for Maelstrom's plain network.
 ---@param opts table see sim.options.table
 ---@param spread? table
 ---@return string?

@@ -1,5 +1,6 @@
---- The mistakes that lead the headline of an invalid run: an error in the script, or a graph that
---- is not connected. The user should fix these first, so their symptoms come after them.
+--- Finds the mistake with which the headline of an invalid run begins, such as an error in the
+--- script or a graph that is not connected. The user should fix that mistake first, so the headline
+--- names its symptoms after it.
 
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
@@ -9,8 +10,8 @@ local script_errors = require "sim.diagnosis.script_errors"
 ---@class sim.KnownCause
 ---@field incident sim.Incident
 ---@field phrase string the start of the headline
----@field sentence string says more about it
----@field explains sim.Problem? the early end of the run, if that only repeats the error
+---@field sentence string a sentence with details, shown below the headline
+---@field explains sim.Problem? the problem that ended the run, if its text only repeats the error
 
 local causes = {}
 
@@ -18,7 +19,7 @@ local causes = {}
 ---@param incident sim.Incident
 ---@return string
 local function where_raised(run, incident)
-  local count = incident.node_count or 1 -- runs of earlier releases do not have it
+  local count = incident.node_count or 1 -- runs stored by earlier releases lack this count
   if count == 1 then
     return incident.node
   elseif count == run.opts.node_count then
@@ -34,7 +35,7 @@ local function script_error(run, decision)
   local found = finding.first(decision.findings, "script error")
   local fatal = finding.fatal(decision.findings)
   local incident, problem = found and found.evidence.incident, fatal and fatal.evidence.problem
-  if not (found and incident) or problem and problem.crash then -- a crash names its own error
+  if not (found and incident) or problem and problem.crash then -- a crash already names its error
     return nil
   end
   local located, origin = script_errors.split(incident.text)
@@ -56,8 +57,8 @@ local function disconnected_graph(run, decision)
   return nil
 end
 
---- Returns nil unless the run is invalid and has such a mistake. A broken invariant and a node that
---- is stuck say more than these.
+--- Returns the known cause of an invalid run, or nil. It also returns nil if a broken invariant, a
+--- script error or a stuck node decides the verdict, since the headline then names that finding.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return sim.KnownCause?

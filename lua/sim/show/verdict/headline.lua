@@ -31,7 +31,7 @@ end
 
 ---@param found sim.Finding
 ---@param run sim.Run
----@param beside integer? other kinds of anomaly in the headline
+---@param beside integer? the number of other findings in the same headline
 ---@return string
 local function refuted(found, run, beside)
   local wrong = {}
@@ -49,7 +49,8 @@ local function unknown(found, run)
   return type(text) == "function" and text(found.evidence.result) or text
 end
 
--- A code without an entry has a summary in its evidence.
+-- For each code, the function that describes a finding. A finding whose code has no entry here has
+-- a summary in its evidence.
 ---@type table<sim.Code, fun(found: sim.Finding, run: sim.Run): string>
 local PHRASES = {
   ["history"] = refuted, ["inconclusive"] = refuted, ["nothing to judge"] = refuted,
@@ -99,7 +100,7 @@ local PHRASES = {
   end,
 }
 
---- A finding in a few words.
+--- Describes a finding in a few words.
 ---@param found sim.Finding
 ---@param run sim.Run
 ---@return string
@@ -122,7 +123,7 @@ local function phrases(findings, run, separator)
   end), separator or ", ")
 end
 
--- The findings that explain time-outs. An ignored node counts if nothing else does.
+-- Returns the findings that explain time-outs. An ignored node counts only if nothing else does.
 ---@param findings sim.Finding[]
 ---@return sim.Finding[]
 local function stalls_in(findings)
@@ -138,14 +139,14 @@ end
 
 ---@param run sim.Run
 ---@param decision sim.Decision
----@param known sim.KnownCause? it comes before these, so they leave it out
+---@param known sim.KnownCause? the cause that the headline names first; it is not repeated here
 ---@return string
 local function symptoms(run, decision, known)
   local cause = assert(decision.cause)
   local findings = lists.filter(finding.unexplained(decision.findings), function(found)
     return not known or found.evidence.incident ~= known.incident
   end)
-  if finding.first({ cause }, "broken fact", "script error", "stuck") then -- it says most
+  if finding.first({ cause }, "broken fact", "script error", "stuck") then -- enough on its own
     return headline.phrase(cause, run)
   end
   local failing = lists.filter(findings, function(found)
@@ -154,10 +155,11 @@ local function symptoms(run, decision, known)
   local refutations = finding.all(failing, "history", "inconclusive", "nothing to judge")
   local named = lists.append({ finding.fatal(findings) }, stalls_in(findings))
   lists.append(named, refutations)
-  if finding.fatal(findings) and ending.is_early(run) then -- the rest follows from that
+  if finding.fatal(findings) and ending.is_early(run) then -- the other findings are consequences
     return phrases(named, run)
   end
-  -- In a short load, some kind often has no success. That is no news beside another reason.
+  -- In a short load, some kind of operation often never succeeds. So mention that only if it
+  -- decides the verdict.
   if not (run.opts.load or run.opts.operations) or cause.code == "no success" then
     lists.append(named, finding.all(failing, "no success"))
   end
@@ -235,7 +237,7 @@ local function with_caveats(text, run, decision)
   return caveats[1] and text .. "; " .. phrases(caveats, run, "; ") or text
 end
 
---- Says why a run has the mark "!"; nil if it has another.
+--- Says why a run has the mark "!". Returns nil if the run has another mark.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return string?
@@ -254,7 +256,8 @@ function headline.reservation(run, decision)
     or phrases(named, run, ", and ")
 end
 
---- Says how a run stands against the limits of its challenge, unless its headline does.
+--- Says whether a run meets the limits of its challenge. Returns nil if the headline already says
+--- so, or if there is nothing to compare.
 ---@param run sim.Run
 ---@return string?
 function headline.standing(run)
@@ -273,7 +276,7 @@ function headline.standing(run)
     own_topology.warning(run) and ", but without using --topology " .. run.opts.topology or "")
 end
 
---- The line that follows the word VALID, INVALID or UNKNOWN.
+--- Returns the headline, which is the text that follows the word VALID, INVALID or UNKNOWN.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@param is_brief boolean? leaves out the figures of missed limits, since a table shows them

@@ -1,5 +1,6 @@
---- The verdict of a run with its words, as one record. Commands, pages and files only render such
---- records. None of them reads a sentence or a colour to learn what happened.
+--- Builds the verdict of a run as one record, with its mark, its headline and its evidence.
+--- Commands, pages and files only render such records. None of them parses a sentence or a colour
+--- to learn what happened.
 
 local effects = require "sim.nemesis.effects"
 local extension = require "sim.base.extension"
@@ -18,17 +19,17 @@ local sources = require "sim.nemesis.sources"
 ---@field mark sim.Mark
 ---@field valid sim.Validity
 ---@field kind string a code for the reason; lua/docs/results.md lists them
----@field policy sim.PolicyName? of a single run
----@field findings sim.Detected[]? of a single run, each with its `code` and without evidence
+---@field policy sim.PolicyName? set only in the verdict of a single run
+---@field findings sim.Detected[]? set only for a single run; each has its `code`, but no evidence
 ---@field headline string the reason, in one line
----@field seed integer? of the run, where the record stands for several
----@field limit string? the limit of ours that kept the run from being judged
+---@field seed integer? the seed of this run, if its verdict represents several runs
+---@field limit string? describes the simulator limit that kept the run from being judged
 ---@field rows sim.Row[] the evidence
----@field faults sim.Effects[] what each fault of the options did
+---@field faults sim.Effects[] the effects of each fault that the options asked for
 ---@field checks-off sim.Omission[]
 
 local verdicts = {
-  --- The key under which JSON has a record.
+  --- The key under which JSON output has the verdict record.
   KEY = "verdict-record",
 }
 
@@ -36,11 +37,12 @@ local function any_mark(v, path)
   return not lists.contains(marks.all, v) and path .. " is not a mark" or nil
 end
 
---- The schema of a record in a file, as far as a merge reads it.
+--- The schema of a verdict record in a file. It covers only the fields that a merge reads.
 verdicts.schema = schema.object({ mark = any_mark, headline = schema.text, seed = schema.integer },
   nil, schema.any)
 
--- The `kind` of earlier releases covers these codes too.
+-- Maps newer codes to the `kind` that earlier releases reported for them, so that the key keeps its
+-- values.
 ---@type table<sim.Code, sim.Code>
 local KINDS = { ["nothing to judge"] = "too little", ["undecided"] = "too little",
   ["late recovery"] = "late" }
@@ -84,9 +86,10 @@ local function build(run, decision)
     end) }
 end
 
---- The verdict of a judged run. It is built once, when somebody first asks for it.
+--- Returns the verdict of a judged run. The verdict is built on the first call, and then cached.
 ---@param run sim.Run
----@param decision sim.Decision? under the policy of a command; default: the run's own
+---@param decision sim.Decision? the decision under a command's own policy; default: the run's
+---   decision
 ---@return sim.Verdict
 function verdicts.of(run, decision)
   decision = decision or run.decision
@@ -94,7 +97,7 @@ function verdicts.of(run, decision)
   return built[decision]
 end
 
---- A verdict without evidence, such as that of a whole search.
+--- Returns a verdict without evidence, such as the verdict of a whole search.
 ---@param mark sim.Mark
 ---@param kind string
 ---@param headline string
@@ -105,7 +108,7 @@ function verdicts.new(mark, kind, headline)
     ["checks-off"] = json.array() })
 end
 
---- A verdict with the mark of another, and further details.
+--- Returns a copy of a verdict, with some details added or replaced.
 ---@param verdict sim.Verdict
 ---@param details table any of `seed`, `limit`, `rows` and `checks-off`
 ---@return sim.Verdict
@@ -120,16 +123,17 @@ function verdicts.with(verdict, details)
   return frozen.verdict(copy)
 end
 
---- The verdict of a run that was given up.
+--- Returns the verdict UNKNOWN for a run that was abandoned.
 ---@param kind string
----@param limit string why, in a sentence
+---@param limit string a sentence that says why the run was abandoned
 ---@return sim.Verdict
 function verdicts.given_up(kind, limit)
   return verdicts.with(verdicts.new("UNKNOWN", kind, headlines.CANNOT_JUDGE .. limit),
     { limit = limit })
 end
 
---- A record for JSON and for other threads. Its rows do not refer to the results.
+--- Returns a copy of a verdict that can be encoded as JSON or sent to another thread. Its rows do
+--- not refer to the checker's results.
 ---@param verdict sim.Verdict
 ---@return sim.Verdict
 function verdicts.plain(verdict)
@@ -140,7 +144,7 @@ function verdicts.plain(verdict)
   return verdicts.with(verdict, { rows = rows })
 end
 
---- The verdict in one line, such as "INVALID: 3 values lost".
+--- Returns the verdict as one line, such as "INVALID: 3 values lost".
 ---@param verdict sim.Verdict
 ---@return string
 function verdicts.line(verdict)
@@ -150,7 +154,7 @@ end
 --- Returns the word that follows the sign of a verdict, and the text after that word. A valid run
 --- with the sign "!" gets the word WARNING, since "! VALID" reads as "not valid".
 ---@param verdict sim.Verdict
----@param headline string? replaces the verdict's own
+---@param headline string? replaces the verdict's own headline
 ---@return sim.Word word
 ---@return string text
 function verdicts.words(verdict, headline)
@@ -161,7 +165,8 @@ function verdicts.words(verdict, headline)
   return assert(marks.word(verdict.valid)), headline
 end
 
---- The other limits of ours that a run has met, a sentence for each.
+--- Returns a sentence for each simulator limit that a run has hit, apart from the limit that
+--- decides its verdict.
 ---@param verdict sim.Verdict
 ---@return string[]
 function verdicts.limits(verdict)
@@ -170,7 +175,8 @@ function verdicts.limits(verdict)
   end)
 end
 
---- The options and fields with which a user says that the finding is by design, as sentences.
+--- Returns sentences that name the options and fields with which a user can declare the behaviour
+--- to be intended.
 ---@param verdict sim.Verdict
 ---@return string[]
 function verdicts.remedies(verdict)
@@ -179,7 +185,8 @@ function verdicts.remedies(verdict)
   end)
 end
 
---- The text of a row below its headline. With the folder of its run, it names the log with more.
+--- Returns the text of a row, without an error message that already appears above it. If `store`,
+--- the folder of the run, is given, the text also names the log that has more details.
 ---@param row sim.Row
 ---@param store string?
 ---@return string
@@ -188,8 +195,9 @@ function verdicts.text(row, store)
   return store and row.log and ("%s (%s/%s)"):format(text, store, row.log) or text
 end
 
---- The rows for a screen, in blocks that each begin with a label. Of the cases of one kind that our
---- checkers have found, only the first is there. Remarks on the conditions of the run come last.
+--- Groups the rows for a screen into blocks, each of which begins with a label. If one of our
+--- checkers found several cases of one kind, only the first case is kept. Remarks on the conditions
+--- of the run come last.
 ---@param run sim.Run
 ---@param decision sim.Decision? default: the run's own
 ---@return sim.Row[][]
@@ -215,14 +223,14 @@ function verdicts.blocks(run, decision)
     lists.filter(blocks, is_aside))
 end
 
---- A row as a sentence, with its label.
+--- Returns a row as a sentence that begins with its label.
 ---@param row sim.Row
 ---@return string
 function verdicts.sentence(row)
   return (row.label == "" and "" or row.label .. ": ") .. verdicts.text(row)
 end
 
---- The timers and waiting tasks of a run that lacks values or replies, as sentences.
+--- Returns sentences about the timers and waiting tasks of a run that lacks values or replies.
 ---@param verdict sim.Verdict
 ---@return string[]
 function verdicts.pending(verdict)
@@ -231,15 +239,15 @@ function verdicts.pending(verdict)
   end)
 end
 
---- The quoted lines of the script's errors, and their advice.
+--- Returns the quoted source lines of the script's errors, and the advice about them.
 ---@param verdict sim.Verdict
 ---@return string[]
 function verdicts.excerpts(verdict)
   return lists.map(verdict.rows, function(row) return row.kind == "excerpt" and row.text or nil end)
 end
 
---- The rows about the nodes as sentences: why the run ended early, why no operation of some kind
---- succeeded, and warnings.
+--- Returns the rows about the nodes as sentences: why the run ended early, why no operation of some
+--- kind succeeded, and warnings.
 ---@param verdict sim.Verdict
 ---@return string[]
 function verdicts.notes(verdict)

@@ -1,4 +1,5 @@
---- Names the options and fields with which a user says that a finding is by design.
+--- Suggests the options and fields with which a user can declare that a finding is intended
+--- behaviour.
 
 local exits = require "sim.verdict.exits"
 local faults = require "sim.nemesis.faults"
@@ -9,7 +10,7 @@ local timeline = require "sim.record.timeline"
 
 local MAY_REFUSE = "If only some nodes, such as a leader, accept requests, add --may-refuse."
 
--- A stored run has no engine.
+-- Returns whether a run tested real servers. A stored run has no engine, so its journal decides.
 ---@param run sim.Run
 ---@return boolean
 local function has_servers(run)
@@ -61,7 +62,7 @@ local function has_erased_memory(run)
   end) ~= nil
 end
 
--- Whether a node misses a value that it has shown before. Such a value is not merely late.
+-- Returns whether a node lacks a value that it has shown before. Such a value is not merely late.
 ---@param run sim.Run
 ---@return boolean
 local function has_vanished(run)
@@ -70,7 +71,8 @@ local function has_vanished(run)
   end) ~= nil
 end
 
--- The final reads have been repeated, so values are missing.
+-- Returns suggestions for a run of real servers whose final reads were repeated, which means that
+-- values are missing.
 ---@param run sim.Run
 ---@return string[]
 local function of_losses(run)
@@ -85,7 +87,9 @@ local function of_losses(run)
   return texts
 end
 
--- The challenges ask for far less than the model that Maelstrom checks by default.
+-- Returns whether a run of transactions on several nodes fails under Maelstrom's default
+-- consistency model. The challenges ask for a far weaker model, so the user may not have meant the
+-- default.
 ---@param run sim.Run
 ---@param cause sim.Finding
 ---@return boolean
@@ -101,7 +105,7 @@ end
 local BY_CODE = { ["stuck"] = of_recovery, ["degraded"] = of_recovery, ["exited"] = of_exit,
   ["mostly fails"] = of_failures }
 
---- Returns a sentence for each, about the finding that decides a verdict.
+--- Returns the suggestions, as sentences, for the finding that decides a verdict.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return string[]

@@ -1,4 +1,4 @@
---- Puts the evidence of the findings of a run, and its warnings, into rows (sim.diagnosis.rows).
+--- Turns the evidence of a run's findings, and its warnings, into rows (sim.diagnosis.rows).
 
 local causes = require "sim.show.verdict.causes"
 local convergence = require "sim.checkers.convergence"
@@ -24,8 +24,8 @@ local workloads = require "sim.workloads"
 
 ---@alias sim.AddRow fun(label: string, severity: sim.Severity, text: string, more: table)
 
-local QUOTED = 600 -- characters of a node's output
-local SILENCES, PENDING = 4, 10 -- that get a row
+local QUOTED = 600 -- the maximum number of characters of a node's output in a row
+local SILENCES, PENDING = 4, 10 -- the maximum rows for silent nodes, and for waiting tasks
 
 -- Kinds of warnings that say nothing against the program.
 local REMARKS = { "idle faults", "lower rate", "checks off", "logged errors", "late values",
@@ -56,7 +56,7 @@ local function add_silences(run, severity, add)
         case = witness.case(of.first) })
   end
   local ids = run.opts.nodes
-  if #ending.live_nodes(run, ids) == #ids then -- else it may wait for a node that is gone
+  if #ending.live_nodes(run, ids) == #ids then -- otherwise a node may wait for a dead peer
     add("", severity, "No fault explains that. Does a handler return with a lock held, or wait "
       .. "without a time-out?", { kind = "silence" })
   end
@@ -71,7 +71,7 @@ local function add_failures(run, decision, add)
     local op, message = found.evidence.first, workloads.message(run.workload, found.location)
     if decision.policy[found.code] == "VALID" then
       add("No success", "warning", headline.phrase(found, run), { kind = found.code })
-    elseif op and op.error.name ~= workloads.MALFORMED then -- else a warning covers it
+    elseif op and op.error.name ~= workloads.MALFORMED then -- a malformed reply has its own warning
       local cause = not has_stalled and replies.why_timed_out(run, op)
       add("No " .. message, "error", ("%s: %s%s"):format(op.node, printable(op.error.text),
         cause and "; " .. printable(cause) or ""),
@@ -105,11 +105,11 @@ end
 ---@param add sim.AddRow
 local function add_warnings(run, decision, add)
   local fatal = finding.fatal(run.findings)
-  local crash = fatal and fatal.evidence.problem.crash -- the headline has it
+  local crash = fatal and fatal.evidence.problem.crash -- the headline already quotes a crash
   local is_quoted = {}
   for _, warning in ipairs(run.warnings) do
     local is_harmless = warning.kind == misreads.FIELDS and decision.mark == "VALID"
-      or warning.kind == incidents.LABELS["disconnected graph"] -- it has a row if it is the cause
+      or warning.kind == incidents.LABELS["disconnected graph"] -- see of_nodes
     if warning.text ~= crash and not warning["our-limit"] and not is_harmless then
       local log = lists.contains(FROM_LOGS, warning.kind) and "node-logs/" .. warning.node .. ".log"
       add((warning.kind:gsub("^%l", string.upper)),
@@ -130,7 +130,7 @@ local function add_warnings(run, decision, add)
   end
 end
 
--- Why the run ended early, why operations failed, and warnings.
+-- Returns the rows about the nodes: why the run ended early, why operations failed, and warnings.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return sim.Row[]
@@ -207,7 +207,8 @@ local function of_history(run, decision)
   if diverged and decision.policy[diverged.code] == "INVALID" then
     convergence.explain(diverged.evidence.result, page)
   end
-  if not finding.first(findings, "cannot judge") then -- else the history shows the limit's effects
+  -- such a history only shows the limit's effects
+  if not finding.first(findings, "cannot judge") then
     note_unchecked(page, run)
     if phrases.note and not finding.first(run.findings, "checker failed") then
       page.usual = "figure"
@@ -217,7 +218,8 @@ local function of_history(run, decision)
   return page.rows
 end
 
--- Whether values or replies are missing. Faults explain some time-outs.
+-- Returns whether values or replies are missing. Time-outs in a run with faults count only if the
+-- run shows too little to judge, since the faults explain them.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return any
@@ -227,7 +229,7 @@ local function lacks_results(run, decision)
     or lists.find(decision.findings, function(found) return found.class == "hang" end)
 end
 
--- The timers and the waiting tasks of such a run.
+-- Returns the rows about timers and waiting tasks, if values or replies are missing.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return sim.Row[]
@@ -243,7 +245,8 @@ local function of_pending(run, decision)
   return rows
 end
 
---- Limits come first, and then the nodes, since an error in a script may cause all the rest.
+--- Returns all rows of a verdict. Simulator limits come first. The rows about the nodes follow,
+--- since an error in a script may cause all the other findings.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return sim.Row[]

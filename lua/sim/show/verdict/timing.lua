@@ -1,4 +1,4 @@
---- The words for late values, slow replies and missed limits.
+--- Builds the sentences about late values, slow replies and missed limits.
 
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
@@ -44,7 +44,7 @@ function words.slow_reply(_, run)
 end
 
 --- Says what kind of limit a run has missed, such as "too slow".
----@param found sim.Finding with the code "over the limits"
+---@param found sim.Finding a finding with the code "over the limits"
 ---@return string
 function words.shortfall(found)
   local missed = found.evidence.missed or {}
@@ -73,7 +73,7 @@ function words.limits(found)
 end
 
 ---@param run sim.Run
----@param options string those of the longer wait
+---@param options string the options with which the run was extended
 ---@return string
 local function waited_in_vain(run, options)
   local wait, workload = assert(run.wait), run.results.workload
@@ -87,7 +87,8 @@ local function waited_in_vain(run, options)
   return ("The run also fails with %s."):format(options)
 end
 
---- Says which options allow a delay, or how long the run has waited in vain.
+--- Returns the rows that say which options would allow a delay, or that a longer wait did not help
+--- or was not tried.
 ---@param run sim.Run
 ---@return sim.Row[]
 function words.rows(run)
