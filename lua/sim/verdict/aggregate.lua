@@ -14,16 +14,16 @@ local marks = require "sim.verdict.marks"
 ---| "valid"
 
 ---@class (exact) sim.Tally
----@field passed integer seeds
+---@field passed integer the number of seeds that passed
 ---@field failed integer
 ---@field unknown integer
 ---@field is_interrupted boolean?
----@field is_limited boolean? a limit of ours kept some seed from being judged
+---@field is_limited boolean? a simulator limit kept some seed from being judged
 ---@field is_empty boolean? the seeds had no operations
 ---@field has_doubt boolean?
 ---@field has_checker_failed boolean? a checker raised an error
----@field needs_all boolean? one unknown seed makes the whole unknown, as for a challenge
----@field is_incomplete boolean? something that had to be tried was not
+---@field needs_all boolean? one unknown seed makes the result unknown, as in a challenge
+---@field is_incomplete boolean? the search has not tried everything that it had to try
 
 ---@class sim.AggregateModule
 local aggregate = {}
@@ -52,8 +52,7 @@ function aggregate.decide(tally)
   return "VALID", "valid"
 end
 
---- The validity of a whole whose parts must all be valid: the seeds of a row, or the rows of a
---- table.
+--- Combines validities that must all be valid, such as the seeds of a row or the rows of a table.
 ---@param parts sim.Validity[]
 ---@return sim.Validity
 function aggregate.all(parts)
@@ -64,14 +63,15 @@ function aggregate.all(parts)
     unknown = count("unknown"), needs_all = true })))
 end
 
---- The validity of a whole of which one valid part is enough.
+--- Combines validities of which a single valid one is enough.
 ---@param parts sim.Validity[]
 ---@return sim.Validity
 function aggregate.any(parts)
   return lists.contains(parts, true) or lists.contains(parts, "unknown") and "unknown"
 end
 
---- The verdict that stands for two seeds: the worse one, or else that of the lower seed.
+--- Chooses the verdict that represents two seeds: the worse verdict, or on a tie the verdict of the
+--- lower seed.
 ---@param a sim.Verdict
 ---@param b sim.Verdict
 ---@return sim.Verdict

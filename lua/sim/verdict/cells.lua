@@ -1,5 +1,6 @@
---- The results of a search's checklist (sim.explore.checklist). A cell has passed only if its fault
---- struck, and enough was judged afterwards.
+--- Keeps the results of a search's checklist (sim.explore.checklist), which has a cell for each
+--- role and fault. A cell has passed only if its fault took effect, and enough operations were
+--- judged afterwards.
 
 local faults = require "sim.nemesis.faults"
 local finding = require "sim.verdict.finding"
@@ -11,19 +12,21 @@ local schema = require "sim.base.schema"
 local strikes = require "sim.nemesis.strikes"
 local timeline = require "sim.record.timeline"
 
---- unknown: too little was judged after the fault. idle: the fault struck nothing. partial: some
---- runs of the cell have passed, and the others were idle.
+--- unknown: too few operations were judged after the fault. idle: the fault had no effect. partial:
+--- some runs of the cell have passed, and the others were idle.
 ---@alias sim.CellMark "untried"|"unknown"|"idle"|"partial"|"passed"|"doubt"|"failed"
 
---- One kind of run of a cell. It has the most telling mark of its seeds.
+--- One variant of the runs of a cell. Its mark is the most informative mark of its seeds (see
+--- MARKS).
 ---@class sim.CellRun
 ---@field fault string
----@field file string? the pattern of the files that it strikes
+---@field file string? the pattern of the files that the fault affects
 ---@field variation string? see sim.explore.checklist.dimensions; nil for a plain run
 ---@field is-long boolean
 ---@field mark sim.CellMark
----@field seed integer? the first with that mark
----@field needs-time-limit integer? if the given one is too short for it
+---@field seed integer? the first seed with that mark
+---@field needs-time-limit integer? the --time-limit that the variant needs, if the given limit is
+---   too short
 
 ---@class sim.Cell
 ---@field role string
@@ -31,36 +34,40 @@ local timeline = require "sim.record.timeline"
 ---@field mark sim.CellMark
 ---@field runs sim.CellRun[]
 
---- What followed the faults of a run.
+--- A summary of the faults of a run and of the operations after them, from which a cell gets its
+--- mark.
 ---@class sim.Aftermath
----@field struck string[] the faults that have struck
+---@field struck string[] the faults that took effect
 ---@field is_cut_short boolean? the first fault ended before it had reached all its nodes
----@field needs_no_fault boolean? the run fails without its faults too, or none has struck
+---@field needs_no_fault boolean? the run also fails without its faults, or no fault took effect
 ---@field is_degraded_anyway boolean? its nodes are degraded without any fault too
----@field load integer operations of the load that began after the last fault
----@field successes integer operations after it that succeeded, final ones and judged probes too
+---@field load integer the number of operations of the load that began after the last fault
+---@field successes integer the number of successful operations after the last fault, including
+---   final operations and judged probes
 
---- A fault that has caused a failure, in the terms of the checklist.
+--- A fault that has caused a failure, with the fields that identify its cell in the checklist.
 ---@class sim.Suspect
 ---@field fault string
 ---@field role string
 ---@field is-long boolean
----@field seed integer? of the failure
+---@field seed integer? the seed of the failure
 
 ---@class sim.CellsModule
 ---@field schema function
 local cells = {}
 
---- The name of a role that has none.
+--- The role name that the checklist uses for a cluster without roles.
 cells.ONLY_ROLE = "nodes"
 
-local ENOUGH = 3 -- operations
-local LONG_US = 5000000 -- a longer fault outlasts the time-out of an operation
+local ENOUGH = 3 -- a cell needs this many operations and successes after its fault
+local LONG_US = 5000000 -- a fault is long if it outlasts the time-out of an operation
 
 ---@type sim.CellMark[]
-local MARKS = { "untried", "unknown", "idle", "passed", "doubt", "failed" } -- the last tell most
+-- from least to most informative
+local MARKS = { "untried", "unknown", "idle", "passed", "doubt", "failed" }
 ---@type sim.CellMark[]
-local OF_CELL = { "failed", "doubt", "unknown", "untried", "passed", "idle" } -- the first wins
+-- a cell gets the first of these marks that one of its variants has
+local OF_CELL = { "failed", "doubt", "unknown", "untried", "passed", "idle" }
 
 local RANKS = {}
 for rank, mark in ipairs(MARKS) do
@@ -88,7 +95,7 @@ local function needs_no_fault(run)
     or run.wait and run.wait.delay and run.wait.delay.needs_no_fault
 end
 
---- What followed the faults of a run.
+--- Summarizes the faults of a run and the operations after them.
 ---@param run sim.Run
 ---@return sim.Aftermath
 function cells.aftermath(run)
@@ -107,7 +114,7 @@ function cells.aftermath(run)
     is_cut_short = first and first.is_cut_short, load = #load, successes = #successes }
 end
 
--- The nodes at which a fault was aimed, or else those that it struck.
+-- Returns the nodes at which a fault was aimed, or else the nodes that it affected.
 ---@param run sim.Run
 ---@param window sim.Window
 ---@return string[]
@@ -122,10 +129,10 @@ local function targets_of(run, window)
   return ids
 end
 
---- The faults that have caused the failure of a run.
+--- Returns the faults that have caused the failure of a run.
 ---@param run sim.Run
----@param causes string[]? the kinds that it needs. If nobody knows, a fault counts only if no other
---- kind has struck
+---@param causes string[]? the kinds of faults that the failure needs. If they are unknown, faults
+---   are blamed only if all that took effect are of one kind
 ---@return sim.Suspect[]
 function cells.suspects(run, causes)
   local struck, suspects, is_listed = timeline.struck(run), json.array(), {}
@@ -151,10 +158,10 @@ function cells.suspects(run, causes)
   return suspects
 end
 
---- The mark that one seed gives.
+--- Returns the mark that the run of one seed gives to a cell.
 ---@param verdict sim.Verdict
----@param aftermath sim.Aftermath? nil if the run was given up
----@param fault string that of the cell; another only prepares it, or follows it up
+---@param aftermath sim.Aftermath? nil if the run was abandoned
+---@param fault string the fault of the cell; other faults of the run only prepare it or follow it
 ---@return sim.CellMark
 function cells.mark_of(verdict, aftermath, fault)
   if aftermath and (aftermath.needs_no_fault and verdict.mark ~= "VALID"
@@ -196,7 +203,7 @@ local function add_run(cell, more)
   end
 end
 
---- Adds the cells of a seed, or of another machine.
+--- Merges the cells of one seed, or of a search on another machine, into `sum`.
 ---@param sum sim.Cell[]
 ---@param more {role: string, column: string, runs: sim.CellRun[]}[]
 function cells.add(sum, more)
@@ -214,8 +221,8 @@ function cells.add(sum, more)
   end
 end
 
---- The cells that a search still lacks for its ✔. A wrong clock that the program did not read earns
---- none for its cell, but there is nothing more to try.
+--- Returns the cells that keep a search from getting ✔. A clock fault without effect is not among
+--- them: the program did not read the clock, so there is nothing more to try.
 ---@param list sim.Cell[]
 ---@return sim.Cell[]
 function cells.open(list)
@@ -224,7 +231,7 @@ function cells.open(list)
   end)
 end
 
---- The cells that have one of some marks.
+--- Returns the cells that have one of the given marks.
 ---@param list sim.Cell[]
 ---@param ... sim.CellMark
 ---@return sim.Cell[]

@@ -1,31 +1,34 @@
---- Compares what a search promised with what it observed. It reads nothing else, so the parts of
---- several machines give the same result as one search.
+--- Compares what a search planned to try with what it actually tried. The result depends only on
+--- the argument, so the merged searches of several machines give the same result as a single
+--- search.
 
 local cells_of = require "sim.verdict.cells"
 local effects = require "sim.nemesis.effects"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 
---- How the survey ended, if not well.
+--- How the calibration before the search ended, if it did not succeed.
 ---@alias sim.SurveyGap "failed"|"unfinished"
 
 ---@class sim.Search
----@field cells sim.Cell[] all that the checklist has promised, with the marks of their seeds
+---@field cells sim.Cell[] all cells of the checklist, with the marks from their seeds
 ---@field requested string[] the faults that the user has named
----@field effects sim.Effects[] of all seeds
----@field suspects sim.Suspect[] the faults that caused its failures
+---@field effects sim.Effects[] the effects of each fault, summed over all seeds
+---@field suspects sim.Suspect[] the faults that caused the failures of the search
 ---@field faultless integer[]? the seeds whose failures have shrunk to a run without faults
 ---@field survey sim.SurveyGap?
 
 ---@class sim.Coverage
----@field cells sim.Cell[] where no cause of a failure has a pass
+---@field cells sim.Cell[] the cells, corrected so that a fault which caused a failure has not
+---   passed
 ---@field idle string[] the requested faults that never had an effect
 ---@field survey sim.SurveyGap?
----@field is_complete boolean all that was promised has been tried
+---@field is_complete boolean the search has tried everything that it planned
 
 local coverage = {}
 
--- The cell that stands for a fault. If two have that fault, its length decides.
+-- Returns the cell and its variant for a fault. If two cells have that fault, the duration of the
+-- fault decides.
 ---@param cells sim.Cell[]
 ---@param suspect sim.Suspect
 ---@return sim.Cell?
@@ -44,7 +47,8 @@ local function cell_of(cells, suspect)
   return found, found_run
 end
 
--- A copy of a cell, in which a failure that needs no fault says nothing about the cell's fault.
+-- Returns a copy of a cell in which a failure that also occurs without faults counts as "unknown",
+-- since it says nothing about the cell's fault.
 ---@param cell sim.Cell
 ---@param faultless integer[] seeds
 ---@return sim.Cell

@@ -1,4 +1,4 @@
---- Decides the verdict of a run from its findings and a policy. It reads nothing else.
+--- Decides the verdict of a run. The decision depends only on the run's findings and on a policy.
 
 local finding = require "sim.verdict.finding"
 local frozen = require "sim.record.frozen"
@@ -8,10 +8,11 @@ local lists = require "sim.base.lists"
 ---@field mark sim.Mark
 ---@field valid sim.Validity
 ---@field cause sim.Finding? the first finding with that mark; nil if the mark is VALID
----@field findings sim.Finding[] those that count, in order of precedence
+---@field findings sim.Finding[] the findings that count, in order of precedence
 ---@field policy sim.Policy
 
--- A proven defect says more than a gap does.
+-- The first of these marks that any finding has decides the run. A proven defect comes before
+-- UNKNOWN, since it is more informative than a lack of evidence.
 ---@type sim.Mark[]
 local PRECEDENCE = { "INVALID", "DEFECT", "UNKNOWN", "DOUBT" }
 
@@ -28,7 +29,9 @@ local function excuses(limit, found)
   return (found.class == "crash" or found.class == "hang") and is_in_scope and not is_earlier
 end
 
--- The limit of ours that excuses the first crash or hang which would fail the run, or else all.
+-- Returns the simulator limit that keeps a run from being judged, if any. If a crash or a hang
+-- would fail the run, the limit must excuse the first of them. For any other failure, the limit
+-- must excuse all findings.
 ---@param findings sim.Finding[]
 ---@param policy sim.Policy
 ---@return sim.Finding?
@@ -46,9 +49,10 @@ local function obstacle_in(findings, policy)
     and lists.find(limits, function(limit) return limit.evidence.excuses == "all" end)
 end
 
--- After an interrupt nothing else counts, since the nodes might have recovered. After an excused
--- crash or hang only violations do, since all the rest may follow from it. A limit that excuses
--- all leaves nothing.
+-- Returns the findings that count. After an interrupt only the interrupt counts, since the nodes
+-- might have recovered. After a crash or hang that a limit excuses, only that limit and the
+-- violations count, since everything else may be a consequence. A limit that excuses all findings
+-- counts alone.
 ---@param findings sim.Finding[]
 ---@param policy sim.Policy
 ---@return sim.Finding[]
@@ -66,7 +70,9 @@ local function counted(findings, policy)
   end)
 end
 
--- A finding that explains others shares their mark, or else has its own mark in place of theirs.
+-- Handles a finding that explains others, as "late" explains lost values. If its policy is SAME, it
+-- gets the mark of the findings that it explains. Otherwise its own mark applies, and the explained
+-- findings are removed.
 ---@param findings sim.Finding[]
 ---@param policy sim.Policy
 ---@return sim.Finding[]

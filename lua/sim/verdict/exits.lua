@@ -1,5 +1,5 @@
---- Judges the exits of programs. The supervisor reports each one, and the table here says what it
---- means, from the state of the node and the faults that had struck.
+--- Judges the exits of programs. The supervisor reports each exit, and RULES decides what it means,
+--- from the state of the node and the faults that had taken effect.
 
 local lists = require "sim.base.lists"
 local timeline = require "sim.record.timeline"
@@ -8,35 +8,35 @@ local timeline = require "sim.record.timeline"
 ---| "child"
 ---| "finished" # with status 0
 
---- The circumstances of an exit. A rule names only those that matter to it.
+--- The circumstances of an exit. A rule lists only the circumstances that it tests.
 ---@class sim.Circumstances
----@field is_restarted boolean? by `restart`
----@field is_child boolean? a program has started the process
----@field is_clean boolean? the status is 0
+---@field is_restarted boolean? the program was started again, because of `restart`
+---@field is_child boolean? the process is a child of one of the node's programs
+---@field is_clean boolean? the exit status is 0
 ---@field is_stopping boolean? the node has had SIGTERM
 ---@field is_set_up boolean? the first start of the servers is over
----@field has_bad_disk boolean? a call has failed, or a file is damaged
+---@field has_bad_disk boolean? a disk operation has failed, or a file is damaged
 ---@field is_memory_fault boolean? SIGSEGV or the like has ended the program
----@field is_abort boolean? another signal that dumps core has ended it
----@field is_fault_free boolean? no fault has struck yet
----@field is_late boolean? in the wait of --outlast-timers, after the time to recover
+---@field is_abort boolean? another signal that dumps core has ended the program
+---@field is_fault_free boolean? no fault has taken effect yet
+---@field is_late boolean? the exit is after the recovery time, in the wait of --outlast-timers
 
 ---@class sim.ExitRule
 ---@field when sim.Circumstances
 ---@field cause sim.ExitCause
----@field code sim.Code? nil: the exit is expected
+---@field code sim.Code? the code of the finding; nil if the exit is expected
 
 ---@class sim.Exit
 ---@field event sim.NodeEvent
 ---@field cause sim.ExitCause
 ---@field code sim.Code?
----@field is_fatal boolean it ends the run
+---@field is_fatal boolean the exit ends the run
 
 local exits = {}
 
 local MEMORY_FAULTS = { 4, 7, 11 } -- SIGILL, SIGBUS, SIGSEGV
 local ABORTS = { 5, 6, 8, 31 } -- SIGTRAP, SIGABRT, SIGFPE, SIGSYS
-local PASSED_ON_US = 100000 -- in which a shell or a launcher ends after its child
+local PASSED_ON_US = 100000 -- a shell or a launcher exits within this time after its child
 
 -- The first rule that fits decides.
 ---@type sim.ExitRule[]
@@ -79,7 +79,8 @@ function exits.is_crash(event)
   return lists.contains(MEMORY_FAULTS, event.signal) or lists.contains(ABORTS, event.signal)
 end
 
--- The exits, without the children that did not crash, or whose program ended by their signal.
+-- Returns the exits with the state of their nodes. The exit of a child process is included only if
+-- the child crashed, and its program did not then exit with the same signal.
 ---@param events sim.NodeEvent[]
 ---@return {event: sim.NodeEvent, state: sim.NodeState}[]
 local function moments_of(events)
@@ -124,7 +125,7 @@ function exits.judge(run)
   end)
 end
 
---- The earliest of the gravest exits.
+--- Returns the most severe exit of a list; on a tie, the earliest exit.
 ---@param list sim.Exit[]
 ---@return sim.Exit?
 function exits.worst(list)
@@ -139,10 +140,11 @@ function exits.worst(list)
 end
 
 ---@class sim.ExitGroup
----@field kind "restarts"|"exits"|"crashes" of the warning that describes it
+---@field kind "restarts"|"exits"|"crashes" the kind of the warning that describes the group
 ---@field list sim.Exit[]
 
---- The exits that a verdict mentions, apart from one that has ended the run: that is a problem.
+--- Groups the exits that a verdict mentions. An exit that has ended the run is left out, since it
+--- is recorded as a problem.
 ---@param run sim.Run
 ---@return sim.ExitGroup[]
 function exits.groups(run)

@@ -52,37 +52,41 @@ local lists = require "sim.base.lists"
 ---| "over the limits"
 ---| "defects failed"
 
---- What a limit of ours may have caused: the crashes and hangs of its "node", those of the whole
---- "run", or "all" findings, since it has changed what the nodes read.
+--- The findings that a simulator limit may have caused. "node": the crashes and hangs of the node
+--- that hit the limit. "run": the crashes and hangs of any node. "all": every finding, since the
+--- limit has changed what the nodes read.
 ---@alias sim.Excuses "nothing"|"node"|"run"|"all"
 
---- A gap means that the run shows too little.
+--- The class of a finding. A "gap" means that the run has too little evidence for a verdict.
 ---@alias sim.Class "limit"|"violation"|"crash"|"hang"|"gap"
 
---- What a finding rests on. Each code has a few of these fields.
+--- The evidence for a finding. Each code uses only a few of these fields.
 ---@class (exact) sim.Evidence
----@field summary string? a few words that were recorded with it, or that a workload gave
+---@field summary string? a few words for the headline, from the record of the run or from a
+---   workload
 ---@field problem sim.Problem?
 ---@field incident sim.Incident?
 ---@field exit sim.Exit?
----@field group string? of that exit, see sim.ExitGroup
+---@field group string? the kind of the exit's group, see sim.ExitGroup
 ---@field defect sim.Defect?
----@field result table? of a checker
+---@field result table? the result of a checker
 ---@field symptoms string[]? the kinds of errors in that result
----@field effects sim.Finding[]? the findings that it explains, since more time removes them
----@field missed table[]? limits, see sim.options.challenges
+---@field effects sim.Finding[]? the findings that this finding explains: they vanish with more time
+---@field missed table[]? the limits that the run missed, see sim.options.challenges
 ---@field silences sim.Silence[]?
----@field excuses sim.Excuses? of a limit
+---@field excuses sim.Excuses? for a simulator limit: the findings that it may have caused
 ---@field first sim.Operation? the first operation that failed
----@field failed integer? operations
----@field total integer? operations
----@field is_decline boolean? these count from the first one on; the earlier ones mostly succeeded
+---@field failed integer? the number of failed operations
+---@field total integer? the number of operations that were considered
+---@field is_decline boolean? `failed` and `total` count from `first` on; earlier operations mostly
+---   succeeded
 
----@class (exact) sim.Detected what a detector knows of a finding
----@field class sim.Class? if it is not the usual one of its code
+---@class (exact) sim.Detected the fields of a finding that a detector supplies
+---@field class sim.Class? overrides the usual class of the code
 ---@field node string?
 ---@field time integer? nanoseconds since the load began
----@field location string? tells findings of one code apart: a source line, a rule, an operation
+---@field location string? distinguishes findings with one code: a source line, a rule or an
+---   operation
 ---@field evidence sim.Evidence?
 
 ---@class (exact) sim.Finding: sim.Detected
@@ -93,7 +97,7 @@ local lists = require "sim.base.lists"
 ---@class (exact) sim.CodeEntry
 ---@field code sim.Code
 ---@field class sim.Class
----@field meaning string for the manual
+---@field meaning string the description of the code in the manual
 
 ---@class sim.FindingModule
 ---@field CODES sim.CodeEntry[] in order of precedence
@@ -188,7 +192,7 @@ function finding.new(code, seen)
     location = seen.location, evidence = seen.evidence or {} }
 end
 
---- The findings that have one of some codes, in the order of these codes.
+--- Returns the findings that have one of the given codes, in the order of those codes.
 ---@param findings sim.Finding[]
 ---@param ... sim.Code
 ---@return sim.Finding[]
@@ -204,7 +208,7 @@ function finding.all(findings, ...)
   return chosen
 end
 
---- The first of those.
+--- Returns the first finding that finding.all would return for the given codes, or nil.
 ---@param findings sim.Finding[]
 ---@param ... sim.Code
 ---@return sim.Finding?
@@ -220,21 +224,22 @@ function finding.sorted(findings)
   return finding.all(findings, table.unpack(codes))
 end
 
---- The finding with which the run ended, such as a crash or a stuck node.
+--- Returns the finding that ended the run, such as a crash or a stuck node.
 ---@param findings sim.Finding[]
 ---@return sim.Finding?
 function finding.fatal(findings)
   return lists.find(findings, function(found) return found.evidence.problem end)
 end
 
---- What the run itself shows of a finding: its first effect, or else the finding.
+--- Returns the visible symptom of a finding: the first finding that it explains, or else the
+--- finding itself.
 ---@param found sim.Finding?
 ---@return sim.Finding?
 function finding.symptom(found)
   return found and found.evidence.effects and found.evidence.effects[1] or found
 end
 
---- The findings that no other one explains.
+--- Returns the findings that no other finding explains.
 ---@param findings sim.Finding[]
 ---@return sim.Finding[]
 function finding.unexplained(findings)
@@ -253,7 +258,8 @@ function finding.refutes_history(found)
     or found.code == "defect" and (found.location == "workload" or found.location == "refused adds")
 end
 
---- Whether two findings may show one bug. What either of them lacks does not tell them apart.
+--- Returns whether two findings may show the same bug. A location or a list of symptoms is compared
+--- only if both findings have it.
 ---@param a sim.Finding
 ---@param b sim.Finding
 ---@return boolean
@@ -266,7 +272,8 @@ function finding.are_alike(a, b)
   return a.code == b.code and (a.location == b.location or not (a.location and b.location))
 end
 
---- The parts of a finding that `are_alike` compares. They fit into JSON.
+--- Returns the outline of a finding: the fields that `are_alike` compares, in a form that JSON can
+--- hold.
 ---@param found sim.Finding
 ---@return table
 function finding.outline(found)

@@ -1,7 +1,7 @@
 --- The marks of a verdict, and what each one means for the exit status.
 
---- DEFECT and DOUBT are shown as "!", and leave the exit status alone. The run proves a defect, or
---- gives a reason to doubt its verdict.
+--- DEFECT and DOUBT are both shown as "!", and do not change the exit status. DEFECT means that the
+--- run proves a bug, and DOUBT that there is a reason to doubt its verdict.
 ---@alias sim.Mark "VALID"|"DOUBT"|"DEFECT"|"UNKNOWN"|"INVALID"
 
 ---@alias sim.Validity true|false|"unknown" it decides the exit status
@@ -16,7 +16,7 @@ local RANKS = { VALID = 1, DOUBT = 2, DEFECT = 3, UNKNOWN = 4, INVALID = 5 }
 local WORDS = { [true] = "VALID", [false] = "INVALID", unknown = "UNKNOWN" }
 local STATUSES = { [true] = 0, [false] = 1, unknown = 2 }
 
---- The word for a validity; nil for anything else.
+--- Returns the word for a validity, or nil for any other argument.
 ---@param valid any
 ---@return "VALID"|"INVALID"|"UNKNOWN"|nil
 function marks.word(valid)
@@ -30,7 +30,8 @@ function marks.status(valid)
   return STATUSES[valid]
 end
 
---- The validity of a mark. A run with a defect may also be unknown.
+--- Returns the validity that a mark implies. DEFECT gives true here, although a run with that mark
+--- may also be unknown.
 ---@param mark sim.Mark
 ---@return sim.Validity
 function marks.validity(mark)

@@ -1,21 +1,24 @@
---- What each code of a finding means for the mark of a run. lua/docs/results.md is made from this.
+--- A policy maps the code of each finding to the mark that it gives a run. The table of findings in
+--- lua/docs/results.md is generated from this file.
 
 local workloads = require "sim.workloads"
 
---- maelstrom: a node in one of Maelstrom's workloads. hearsay: servers and all other workloads.
---- jepsen: a history that Maelstrom did not write.
+--- The base policies. maelstrom: for nodes in one of Maelstrom's workloads. hearsay: for real
+--- servers and all other workloads. jepsen: for a history that Maelstrom did not write.
 ---@alias sim.PolicyName "maelstrom"|"hearsay"|"jepsen"
 
---- strict: --strict. short: --load or --operations. search: a seed of `explore`.
---- compared: the search has added --converge. latency: it has added latency to a challenge.
---- slowed: it has chosen a latency or a size. deadline: the user has said how long nodes may take.
---- hopeless: a challenge has ended the run for its many messages.
+--- An amendment changes a policy under some condition. strict: --strict is set. short: --load or
+--- --operations is set. search: the run is a seed of `explore`. challenge: the run is part of a
+--- challenge. compared: the search has added --converge. latency: latency was added to a challenge
+--- that has none. slowed: the search has chosen a latency or a size. deadline: the user has said
+--- how long nodes may take. hopeless: a challenge has stopped the run for sending too many
+--- messages.
 ---@alias sim.Amendment "strict"|"short"|"search"|"challenge"|"compared"|"latency"
 ---| "slowed"
 ---| "deadline"
 ---| "hopeless"
 
---- SAME: the finding gets the mark of its effects, and only names their cause.
+--- With SAME, a finding gets the mark of the findings that it explains, and only names their cause.
 ---@alias sim.Policy table<sim.Code, sim.Mark|"SAME">
 
 ---@class sim.PolicyModule
@@ -88,9 +91,10 @@ policy.CHANGES = {
   },
   jepsen = { ["no success"] = "VALID" },
   strict = { ["broken fact"] = "INVALID", ["script error"] = "INVALID", ["defect"] = "INVALID" },
-  -- A shrunk command must pass once its bug is fixed.
+  -- A shrunk command must pass once its bug is fixed, although it has very few operations.
   short = { ["nothing to judge"] = "VALID", ["too little"] = "VALID" },
-  -- The faults, the latency and the load that a search draws can cause these in a correct program.
+  -- The faults, the latency and the load that a search generates can cause these findings in a
+  -- correct program.
   search = {
     ["late recovery"] = "DOUBT",
     ["inconclusive"] = "UNKNOWN",
@@ -103,11 +107,13 @@ policy.CHANGES = {
   slowed = { ["slow reply"] = "DOUBT" },
   deadline = { ["late recovery"] = "SAME" },
   hopeless = { ["over the limits"] = "INVALID" },
-  -- The challenges do not ask that nodes agree. A script that did not run cannot pass.
+  -- The challenges do not require that nodes agree. If another program ran in place of the script,
+  -- the script cannot pass.
   challenge = { ["diverged"] = "DOUBT", ["other program"] = "UNKNOWN" },
   -- A weak consistency model allows replicas to differ.
   compared = { ["diverged"] = "DOUBT" },
-  -- The challenge has no latency, so no run with it fails, and a node may be slow.
+  -- The challenge itself has no latency. So a run with added latency is never INVALID for these
+  -- findings, and its nodes may be slow.
   latency = {
     ["broken fact"] = "DEFECT",
     ["endless loop"] = "DEFECT",
@@ -132,7 +138,7 @@ policy.CHANGES = {
   },
 }
 
---- Returns a policy. Later amendments win.
+--- Returns a base policy with amendments applied. Later amendments override earlier amendments.
 ---@param name sim.PolicyName
 ---@param ... sim.Amendment
 ---@return sim.Policy
@@ -157,7 +163,8 @@ function policy.choose(workload, has_servers)
   return not has_servers and workloads.is_maelstroms(workload) and "maelstrom" or "hearsay"
 end
 
---- The policy of a run, with the amendments of a command and those of the run's options.
+--- Returns the policy of a run, with the given amendments and the amendments that its options
+--- imply.
 ---@param run sim.Run
 ---@param ... sim.Amendment
 ---@return sim.Policy

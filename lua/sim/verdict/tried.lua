@@ -1,5 +1,6 @@
---- What a series of runs has tried: the faults that struck, those that were left out, the checks
---- that were off, and why seeds were unknown. A result without a failure means little without it.
+--- Records what a series of runs has tried: which faults took effect, which faults were left out,
+--- which checks were off, and why seeds were unknown. Without this record, a result that has no
+--- failure says little.
 
 local effects = require "sim.nemesis.effects"
 local format = require "sim.base.format"
@@ -10,16 +11,16 @@ local schema = require "sim.base.schema"
 --- A fault that was left out, or a check that was off.
 ---@class sim.Omission
 ---@field name string
----@field why string it also says how to change that
----@field seeds integer? in which it was so; nil: in all
+---@field why string the reason, which also says how to enable the fault or the check
+---@field seeds integer? the number of seeds to which this applies; nil means all seeds
 
 --- The seeds that were unknown for one kind of reason.
 ---@class sim.Unknowns
 ---@field kind string see sim.Verdict
 ---@field seeds integer
----@field seed integer the first
----@field headline string of that one
----@field command string? that repeats it
+---@field seed integer the lowest of these seeds
+---@field headline string the headline of that seed
+---@field command string? the command that repeats that seed
 ---@field invalid-in-test true? that command says INVALID, since `test` keeps Maelstrom's verdict
 
 ---@class sim.Tried
@@ -31,8 +32,8 @@ local schema = require "sim.base.schema"
 
 local tried = {}
 
-local FEW = 2 -- faults; each of them gets its effects too
-local QUOTED = 160 -- columns of a headline
+local FEW = 2 -- with up to this many faults, the summary describes the effects of each
+local QUOTED = 160 -- columns that a quoted headline may take
 
 local integer, text = schema.integer, schema.text
 local OMISSIONS = schema.list(schema.object({ name = text, why = text }, { seeds = integer }))
@@ -46,9 +47,9 @@ tried.schema = schema.object({
     headline = text }, { command = text, ["invalid-in-test"] = schema.exactly(true) })),
 }, nil, schema.any)
 
---- The record of no runs.
+--- Returns an empty record, to which runs can be added.
 ---@param planned? {faults: string[]?, left_out: sim.Omission[]?, checks_off: sim.Omission[]?} what
---- is known before the first one; `faults` are those that may be drawn
+---   is known before the first run; `faults` are the faults that a seed may choose
 ---@return sim.Tried
 function tried.new(planned)
   planned = planned or {}
@@ -92,7 +93,7 @@ local function add_unknowns(sum, more)
   table.sort(sum, function(a, b) return a.seed < b.seed end)
 end
 
---- Adds another record.
+--- Merges another record into `self`.
 ---@param self sim.Tried
 ---@param more sim.Tried
 function tried.add(self, more)
@@ -107,7 +108,7 @@ end
 ---@param self sim.Tried
 ---@param verdict sim.Verdict
 ---@param seed integer
----@param command string? that repeats the run, if its options were drawn
+---@param command string? the command that repeats the run, if its options were generated
 ---@param is_invalid_in_test true? see sim.Unknowns
 function tried.add_run(self, verdict, seed, command, is_invalid_in_test)
   effects.add(self.faults, verdict.faults)
@@ -145,7 +146,8 @@ local function fault_lines(self)
   return lines
 end
 
--- One line for each reason. A fault that some seeds had after all was not left out.
+-- Returns a line for each reason why faults were left out. It skips a fault that some seeds had
+-- after all.
 ---@param self sim.Tried
 ---@return string[]
 local function left_out_lines(self)

@@ -1,11 +1,12 @@
---- Finds the problems that ended a run, and the errors after which a node went on.
+--- Finds the problems that ended a run, and the uncaught errors after which a node continued.
 
 local finding = require "sim.verdict.finding"
 local incidents = require "sim.record.incidents"
 
-local SOURCE_LINE = "[%w_.-]+%.%a+:%d+" -- in the error of a program
+local SOURCE_LINE = "[%w_.-]+%.%a+:%d+" -- matches the file and line in an error message
 
--- Releases up to 0.4.0 stored only the rule. A node that a limit of ours ended has not answered.
+-- Returns the code of a problem. Releases up to 0.4.0 stored no code, so the rule decides then. Any
+-- other problem, such as a node that a simulator limit ended, counts as "no answer".
 ---@param problem sim.Problem
 ---@return sim.Code
 local function code_of(problem)
@@ -41,7 +42,7 @@ return function(run, report)
       evidence = { problem = problem, summary = problem.summary or problem.headline } })
     if raised and (code == "script error" or problem.crash == raised.text
       or code == "endless loop" and problem.node == raised.node) then
-      raised = nil -- it is the error with which the node ended
+      raised = nil -- the node ended with this error, so it is already reported
     end
   end
   if raised then

@@ -17,11 +17,11 @@ local words = require "sim.diagnosis.words"
 local workloads = require "sim.workloads"
 
 ---@class sim.Defect
----@field kind string the rule that it breaks; the shrinker keeps to it
+---@field kind string the rule that is broken; the shrinker keeps only runs that break the same rule
 ---@field summary string a few words for the headline
----@field evidence {label: string, text: string, case: table?}[]? unless a warning has it
+---@field evidence {label: string, text: string, case: table?}[]? nil if a warning has the evidence
 
---- What a workload gets to report its defects.
+--- The object through which a workload's `defects` function reports defects.
 ---@class sim.Proof
 ---@field run sim.Run
 ---@field details table the second result of the checker
@@ -30,17 +30,18 @@ local workloads = require "sim.workloads"
 local Proof = {}
 Proof.__index = Proof
 
---- Reports a defect. The rows that follow are its evidence.
+--- Reports a defect. The rows that are added after this call are its evidence.
 ---@param kind string
 ---@param summary string
 function Proof:defect(kind, summary)
   table.insert(self.found, { kind = kind, summary = format.clean(summary) })
 end
 
---- Adds a row, as on a page of sim.diagnosis.words.
+--- Adds a row of evidence to the last defect. It takes the same arguments as the `row` of a page in
+--- sim.diagnosis.words.
 ---@param label string
 ---@param text string
----@param _ string? the severity; evidence of a defect is an error
+---@param _ string? an ignored severity; the evidence of a defect is always an error
 ---@param case table?
 function Proof:row(label, text, _, case)
   local defect = self.found[#self.found]
@@ -55,14 +56,15 @@ local function had_copies(run)
   end)[1] ~= nil
 end
 
--- The incidents that prove a defect. Each returns its summary, or nil if this run does not.
+-- For each kind of incident that can prove a defect, a function that returns the summary of the
+-- defect, or nil if this run does not prove it.
 ---@type table<sim.IncidentKind, fun(incident: sim.Incident, run: sim.Run): string?>
 local OF_INCIDENTS = {
   ["malformed reply"] = function(incident)
     return format.count(incident.count, "reply is", "replies are") .. " malformed"
   end,
   ["second reply"] = function(incident, run)
-    if not had_copies(run) then -- else a node may have forwarded the request only once
+    if not had_copies(run) then -- otherwise a fault may have duplicated a forwarded request
       return format.count(incident.count, "request was", "requests were") .. " answered again"
     end
   end,
@@ -93,7 +95,8 @@ local function find_in_history(proof, result, report)
     end
   end
   local prove = workloads.get(name).defects
-  if prove and extension.is_file(name) then -- it may be a copy of ours, with another checker
+  -- a user's copy of our workload may have another checker
+  if prove and extension.is_file(name) then
     local is_done, why = pcall(prove, result, proof)
     if not is_done then
       report("defects failed", { evidence = { summary = tostring(why) } })

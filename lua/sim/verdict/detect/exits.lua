@@ -1,4 +1,4 @@
---- Finds the unexpected exits after which a run went on.
+--- Finds the unexpected exits of programs after which the run continued.
 
 local exits = require "sim.verdict.exits"
 

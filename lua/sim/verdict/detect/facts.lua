@@ -1,4 +1,5 @@
---- Finds a broken fact after which the run went on. With --strict it is a problem instead.
+--- Finds a violated invariant after which the run continued. With --strict, a violation ends the
+--- run, and sim.verdict.detect.crashes reports it.
 
 local incidents = require "sim.record.incidents"
 

@@ -1,9 +1,9 @@
---- Turns a run into findings. Detectors read only what a stored run has, so `check` finds the same.
---- They know nothing of policies and commands.
+--- Turns a run into findings. Detectors read only what a stored run contains, so `check` gets the
+--- same findings as the live run. Detectors know nothing of policies and commands.
 
 local finding = require "sim.verdict.finding"
 
---- What the checkers say of a history.
+--- The results of all checkers for one history.
 ---@class (exact) sim.Checked
 ---@field workload table
 ---@field details table the second result of the workload's checker

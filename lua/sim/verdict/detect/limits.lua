@@ -1,4 +1,4 @@
---- Finds an interrupt, and the limits of ours that a run met (see sim.diagnosis.our_limits).
+--- Finds an interrupt, and the simulator limits that a run has hit (see sim.diagnosis.our_limits).
 
 local incidents = require "sim.record.incidents"
 

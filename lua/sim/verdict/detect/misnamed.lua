@@ -1,5 +1,6 @@
 --- Finds a user's workload that reuses one of our checkers, but has other names for the operations
---- or their fields. The checker skips those, and may so accept any history.
+--- or their fields. The checker skips operations that it does not know, so it may accept any
+--- history.
 
 local extension = require "sim.base.extension"
 local format = require "sim.base.format"
@@ -9,7 +10,7 @@ local workloads = require "sim.workloads"
 
 ---@alias sim.CheckerName "counter"|"echo"|"kafka"|"linearizable"|"set_full"|"txn"|"unique_ids"
 
---- By checker, the operations that it needs. Any name of an inner list will do.
+--- Maps each checker to the operations that it needs. An inner list has alternative names.
 ---@type table<sim.CheckerName, string[][]>
 local NEEDS = {
   counter = { { "add" }, { "read" } },
@@ -50,11 +51,12 @@ end
 
 ---@alias sim.RegisterChange "write"|"cas"
 
---- By operation, the field in which the checker of registers finds the new value.
+--- Maps each operation to the field in which the linearizability checker finds the new value.
 ---@type table<sim.RegisterChange, string>
 local NEW_VALUE = { write = "value", cas = "to" }
 
---- A change without a new value deletes. If all do, the checker never sees a value.
+--- Says which field the writes lack, if no write or cas has a new value. The checker takes such an
+--- operation for a delete, so it would never see a value.
 ---@param history table[]
 ---@return string? need
 local function missing_field(history)
@@ -79,7 +81,7 @@ local function find_need(run, checked)
     or checker == "linearizable" and missing_field(run.history)
   if need then
     return checker, need
-  elseif type(field) == "string" then -- also if the workload's own checker has called ours
+  elseif type(field) == "string" then -- this also covers a user's checker that calls ours
     return "linearizable", ('the field "key" to tell registers apart. The reads have "%s" instead, '
       .. "so they were not judged"):format(field)
   end

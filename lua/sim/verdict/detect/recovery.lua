@@ -1,4 +1,5 @@
---- Finds servers that have not fully recovered. Those that are stuck are a problem.
+--- Finds servers that work after the faults, but have not fully recovered. A stuck server is a
+--- problem of the run, which sim.verdict.detect.crashes reports.
 
 local incidents = require "sim.record.incidents"
 

@@ -1,4 +1,5 @@
---- Finds the mistakes of programs whose incident says all, such as a message without a handler.
+--- Reports the incidents that need no further analysis, such as a message without a handler. Each
+--- becomes a finding with the same name.
 
 local fidelity = require "sim.diagnosis.fidelity"
 local incidents = require "sim.record.incidents"

@@ -1,4 +1,5 @@
---- Finds nodes that do not serve, although no fault keeps them from it.
+--- Finds nodes that do not serve requests, although no fault prevents it, and runs in which faults
+--- let almost no operation succeed.
 
 local answers = require "sim.record.answers"
 local format = require "sim.base.format"
@@ -11,9 +12,11 @@ local sorted = require "hearsay.sorted"
 local timeline = require "sim.record.timeline"
 local workloads = require "sim.workloads"
 
-local MIN_OPERATIONS = 10 -- of which a share is taken
-local MIN_DECLINE, FEW = 0.1, 0.1 -- shares: of the operations in a decline, of failures before it
-local MANY_PLANNED = 200 -- operations
+local MIN_OPERATIONS = 10 -- a share of fewer operations is not meaningful
+-- A decline must cover at least MIN_DECLINE of the operations, and at most FEW of the operations
+-- before it may have failed.
+local MIN_DECLINE, FEW = 0.1, 0.1
+local MANY_PLANNED = 200 -- only a run that planned this many operations can have "few answers"
 
 ---@param run sim.Run
 ---@param op sim.Operation
@@ -26,7 +29,8 @@ local function has_failed(run, op)
   return answers.of(asker, op.f, op.error) == "failed"
 end
 
--- The operations that should succeed. With --may-refuse, a node that serves none is a follower.
+-- Returns the operations that should succeed. With --may-refuse, a node that never serves some kind
+-- of operation is taken for a follower, so its refusals of that kind are left out.
 ---@param run sim.Run
 ---@return sim.Operation[]
 local function expected(run)
@@ -43,7 +47,8 @@ local function expected(run)
   end)
 end
 
--- The end of the operations in which failures prevail most, if few have failed before it.
+-- Returns the suffix of the operations in which failures outnumber the others by the most. Returns
+-- an empty list if that suffix is short, or if many operations failed before it.
 ---@param run sim.Run
 ---@param ops sim.Operation[]
 ---@return sim.Operation[]
@@ -62,10 +67,11 @@ local function declining_end(run, ops)
   return is_long and has_worked and table.move(ops, from, #ops, 1, {}) or {}
 end
 
--- Most of the last quarter must fail too: a cluster may need a while to elect its first leader.
+-- Checks whether most operations failed. Most of the last quarter must have failed too, since a
+-- cluster may need a while to elect its first leader.
 ---@param run sim.Run
 ---@param ops sim.Operation[]
----@return sim.Evidence? evidence if most of them failed
+---@return sim.Evidence? evidence nil unless most of the operations failed
 local function find_failures(run, ops)
   local failed, late, quarter = {}, 0, #ops // 4
   for at, op in ipairs(ops) do
@@ -114,7 +120,8 @@ local function judge_failures(run, report, find)
   return is_found
 end
 
--- Faults can keep nodes down for so long that the history proves next to nothing.
+-- Reports a run in which almost no operation was answered. Faults can keep nodes down for so long
+-- that the history proves almost nothing.
 ---@param run sim.Run
 ---@param report sim.Report
 local function count_answers(run, report)

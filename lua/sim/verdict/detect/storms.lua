@@ -1,4 +1,5 @@
---- Finds a storm of retries that the run outlived. A storm that ends the run is a problem.
+--- Finds a storm of retries after which the run continued. A storm that ends the run is a problem,
+--- which sim.verdict.detect.crashes reports.
 
 local incidents = require "sim.record.incidents"
 

@@ -1,12 +1,13 @@
---- Finds late values, slow replies and missed limits. These rest on the other findings of a run
---- and on its figures, so they come last.
+--- Finds late values, slow replies and missed limits. These depend on the other findings of a run
+--- and on its figures, so this detector runs last.
 
 local challenges = require "sim.options.challenges"
 local finding = require "sim.verdict.finding"
 local lists = require "sim.base.lists"
 local timing = require "sim.record.timing"
 
--- The findings that some outlines stand for; nil if the run has lost them, as an edited one may.
+-- Returns the findings that match `cured`, the outlines of the findings that an extended run no
+-- longer had. Returns nil if none matches, which can happen in a stored run that was edited.
 ---@param findings sim.Finding[]
 ---@param cured sim.Finding[]
 ---@return sim.Finding[]?
@@ -45,7 +46,7 @@ local function find_slow_reply(run, findings)
 end
 
 ---@param run sim.Run
----@param findings sim.Finding[] of the other detectors
+---@param findings sim.Finding[] the findings of the other detectors
 ---@param figures table see sim.run.results
 ---@return sim.Finding[] all in order of precedence
 return function(run, findings, figures)
