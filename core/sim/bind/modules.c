@@ -2,10 +2,13 @@
 
 #include <string.h>
 
-static const luaL_Reg modules[] = {
-  {"hearsay.editor", bind_editor}, {"hearsay.images", bind_images},
-  {"hearsay.inputs", bind_inputs}, {"hearsay.machine", bind_machine},
-  {"hearsay.world", bind_world},   {NULL, NULL}};
+static const luaL_Reg modules[] = {{"hearsay.editor", bind_editor},
+                                   {"hearsay.images", bind_images},
+                                   {"hearsay.inputs", bind_inputs},
+                                   {"hearsay.journal", bind_journal},
+                                   {"hearsay.machine", bind_machine},
+                                   {"hearsay.world", bind_world},
+                                   {NULL, NULL}};
 
 /* The last searcher of require: modules of the simulator by their names in earlier releases. */
 static int search_old_names(lua_State *L)

@@ -8,6 +8,7 @@
 int bind_editor(lua_State *L);  /* hearsay.editor: a line from a terminal, for the console */
 int bind_images(lua_State *L);  /* hearsay.images: temporary files that all threads share */
 int bind_inputs(lua_State *L);  /* hearsay.inputs: the files that runs have read */
+int bind_journal(lua_State *L); /* hearsay.journal: the messages of a run, for its page */
 int bind_machine(lua_State *L); /* hearsay.machine: files, time and threads */
 int bind_world(lua_State *L);   /* hearsay.world: the simulated cluster */
 

@@ -10,6 +10,7 @@ local finding = require "sim.verdict.finding"
 local gauges = require "sim.base.gauges"
 local graph = require "sim.graph"
 local header = require "sim.show.header"
+local journals = require "hearsay.journal"
 local json = require "hearsay.json"
 local keys = require "sim.store.keys"
 local layout = require "sim.options.layout"
@@ -254,54 +255,21 @@ function data.build(run, has_saves)
   return built
 end
 
-local RECEIVED = '^{"time":(%d+),"event":"recv","id":(%d+),'
-local SENT = '^{"time":(%d+),"event":"send","id":(%d+),[^{]-"message":'
-  .. '{"src":(".-"),"dest":(".-"),"body":(.*)}}$'
-local LISTS = '([^\\]":%[)([%d.,-]+)%]' -- of numbers; a quote in a text has a \ before it
-local LONG = 100 -- bytes of such a list; longer ones are cut in messages to clients
-
-local function shorten(body)
-  return (body:gsub(LISTS, function(start, list)
-    return #list > LONG and start .. list:sub(1, LONG):gsub("[^,]*$", "") .. '"…"]' or nil
-  end))
-end
-
 --- Shortens the message journal to an array of `[sent, src, dest, body, received, ..]`, in
--- microseconds since the load began. A duplicate has two `received`. A lost message has the reason
--- for its drop instead, and one that is still on its way has neither. Copies bodies as text, since
--- decoding them takes ten times as long. Takes 0.5 s for 100,000 messages.
+-- microseconds since the load began. core/sim/network/short_journal.h describes the form.
 -- @tparam string journal the text of messages.jsonl
 -- @tparam integer start_us when the load began, by the journal's clock
--- @tparam[opt] table dropped see drops.read in sim.record.drops
+-- @tparam[opt] string drops the text of drops.jsonl
 -- @treturn[1] string JSON, a line for each message
 -- @treturn[2] nil
 -- @treturn[2] string which line is not as `./sim test` writes it
-function data.messages(journal, start_us, dropped)
-  local lines, ids, received, number, at = {}, {}, {}, 0, 1
-  while at <= #journal do
-    local ending = journal:find("\n", at, true) or #journal + 1 -- quicker than gmatch
-    local line = journal:sub(at, ending - 1)
-    local time, id = line:match(RECEIVED)
-    number, at = number + 1, ending + 1
-    if time then
-      received[id] = (received[id] or "") .. "," .. time - start_us
-    else
-      local src, dest, body
-      time, id, src, dest, body = line:match(SENT)
-      if not time then
-        return nil, ("messages.jsonl, line %d: expected time, event, id and message in this order")
-          :format(number)
-      end
-      ids[#ids + 1] = id
-      lines[#ids] = ("[%s,%s,%s,%s"):format(time - start_us, src, dest,
-        #body > LONG and dest:find('^"c%d') and shorten(body) or body)
-    end
+function data.messages(journal, start_us, drops)
+  local text, line = journals.shorten(journal, start_us, drops or "")
+  if not text then
+    return nil, ("messages.jsonl, line %d: expected time, event, id and message in this order")
+      :format(line)
   end
-  for i, id in ipairs(ids) do
-    local drop = not received[id] and dropped and dropped[tonumber(id)]
-    lines[i] = lines[i] .. (drop and (',"%s"'):format(drop.reason) or received[id] or "") .. "]"
-  end
-  return "[" .. table.concat(lines, ",\n") .. "]"
+  return text
 end
 
 return data

@@ -3,7 +3,6 @@
 
 local clone = require "sim.program.clone"
 local data = require "sim.report.data"
-local drops = require "sim.record.drops"
 local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"
@@ -55,7 +54,7 @@ end
 -- a failure if its journal is malformed. `extras` is a sim.PageExtras, or nil.
 function report.render(run, extras)
   local journal = data.is_large(run) and "" or run.journal
-  local messages, why = data.messages(journal, run.results["start-us"], drops.read(run))
+  local messages, why = data.messages(journal, run.results["start-us"], run.drops)
   failure.need(messages, ("%s: %s"):format(run.store, why))
   local built = data.build(run, extras ~= nil and extras.saves ~= nil)
   return render(title_of(built), built.isLarge and LARGE_PANELS or PANELS, built, extras, messages)

@@ -77,6 +77,11 @@ static const struct scene scenes[] = {
    "if not w:is_running('n2') then assert(w:start('n2')) end "
    "w:send('c', 'n2', {type = 'init', msg_id = 1, node_id = 'n2', node_ids = {'n1', 'n2'}}) "
    "local before, n = got, ticks assert(w:run(2)) assert(got > before) end"},
+  {"journal", "local line = '{\"time\":1,\"event\":\"send\",\"id\":1,\"message\":' "
+              ".. '{\"src\":\"n1\",\"dest\":\"n2\",\"body\":{}}}\\n' "
+              "local shorten, long = require 'hearsay.journal'.shorten, line:rep(99) "
+              "local whole = assert(shorten(long, 0, '')) "
+              "return function() assert(shorten(long, 0, '') == whole) end, function() end"},
   {"sweep", "local machine = require 'hearsay.machine' "
             "return function() local next = 5 "
             "machine.sweep({module = 'tests.lua.fixtures.sweep_module', argument = "

@@ -71,8 +71,9 @@ describe("the page", function()
     local cut = messages[2][4].list -- a client's reply shows the beginning of a long list
     assert.same({ 123456, "…", nil }, { cut[1], cut[#cut], messages[2][5] })
     assert(#cut < 20)
-    local drop = { reason = "partition" } -- one copy of the first message arrives all the same
-    messages = json.decode(data.messages(text, 1000000, { [4] = drop, [5] = drop }))
+    -- One copy of the first message arrives all the same.
+    local drop = '{"time":1000250,"id":%d,"reason":"partition"}\n'
+    messages = json.decode(data.messages(text, 1000000, drop:format(4) .. drop:format(5)))
     assert.same({ 300, "partition" }, { messages[1][5], messages[2][5] })
     assert.equal("messages.jsonl, line 5: expected time, event, id and message in this order",
       select(2, data.messages(text .. "{}\n", 0)))

@@ -1,0 +1,28 @@
+/* short_journal.h - the message journal in the form that a run's page embeds.
+ *
+ * The journal has a line for each send and for each arrival, and both lines repeat the message. The
+ * short form is a JSON array with a line for each message, in the order of sending:
+ *
+ *   [[100,"n1","n2",{"type":"gossip"},300],           it arrived
+ *   [120,"n1","n3",{"type":"gossip"},310,450],        it was duplicated
+ *   [150,"n2","n3",{"type":"gossip"},"partition"],    no copy arrived, and the network dropped it
+ *   [180,"n2","c1",{"messages":[1,2,3,"…"]}]]         it was still on its way
+ *
+ * Bodies are copied as text and are not validated. In a message to a client, a field's list of
+ * numbers is cut after 100 bytes, since the replies to reads would otherwise fill the page. */
+#ifndef HEARSAY_SIM_NETWORK_SHORT_JOURNAL_H
+#define HEARSAY_SIM_NETWORK_SHORT_JOURNAL_H
+
+#include "base/bytes.h"
+
+struct journal_texts {
+  struct slice events; /* the journal, as network.c writes it */
+  struct slice drops;  /* the record of drops.h; lines of another form are ignored */
+  int64_t start_us;    /* is subtracted from every time */
+};
+
+/* Appends the short form to `out`. Returns 0; or the number of the first malformed line of the
+ * journal, counted from 1; or -1 on out of memory. After a failure `out` may hold a part. */
+int64_t short_journal_write(struct bytes *out, const struct journal_texts *texts);
+
+#endif
