@@ -75,7 +75,8 @@ local function judge_key(op, key, before, list, errors)
 end
 
 -- Finds the highest offset of a key that the same node listed before `op` began. On a tie it takes
--- the list that ended first. Returns {offset, op}, or nil.
+-- the list that ended first. `assigns` are the earlier operations that listed the key. Returns
+-- {offset, op}, or nil.
 local function highest_before(assigns, op, key)
   local highest
   for _, earlier in ipairs(assigns) do
@@ -99,9 +100,11 @@ function commits.judge(history, errors)
       table.sort(keys)
       for _, key in ipairs(keys) do
         listed_count = listed_count + (op.result[key] and 1 or 0)
-        judge_key(op, key, highest_before(assigns, op, key), by_key[key] or {}, errors)
+        judge_key(op, key, highest_before(assigns[key] or {}, op, key), by_key[key] or {}, errors)
       end
-      assigns[#assigns + 1] = op
+      for key in pairs(op.result) do
+        lists.add(assigns, key, op)
+      end
     end
   end
   return commit_count, listed_count

@@ -12,7 +12,7 @@ local lists = require "sim.base.lists"
 
 ---@class sim.kafka.Reader a client in the final polls
 ---@field reached table<string, integer> the highest offset of each key that a node has served it
----@field dropped {key: string, after: number, last: integer}[] the offsets of its failed polls
+---@field dropped table<string, {after: number, last: integer}[]> offsets of failed polls, by key
 ---@field has_news boolean its last poll with an answer showed a new message
 ---@field process integer
 ---@field has_crashed boolean a commit had an unknown outcome, so it has lost its positions
@@ -33,7 +33,7 @@ local function final_readers(history)
         if offset > after then
           reader.reached[key], reader.has_news = offset, true
           if op.outcome ~= "ok" then
-            table.insert(reader.dropped, { key = key, after = after, last = offset })
+            lists.add(reader.dropped, key, { after = after, last = offset })
           end
         end
       end
@@ -53,9 +53,9 @@ local function why_unseen(readers, key, offset)
   local found
   for _, reader in pairs(readers) do
     local is_ahead = (reader.reached[key] or -math.huge) < offset
-    if reader.has_crashed and is_ahead or lists.filter(reader.dropped, function(range)
-      return range.key == key and range.after < offset and offset <= range.last
-    end)[1] then
+    if reader.has_crashed and is_ahead or lists.find(reader.dropped[key] or {}, function(range)
+      return range.after < offset and offset <= range.last
+    end) then
       return "refused commit"
     elseif reader.has_news and is_ahead then
       found = "out of time"
@@ -64,21 +64,52 @@ local function why_unseen(readers, key, offset)
   return found
 end
 
---- Whether a client dropped a poll of a log between the two polls of a skip.
+-- Lists the failed polls that tried to commit, by process and key, in the order of invocation.
 ---@param history sim.Operation[]
----@param skip {key: string, ops: sim.Operation[]}
----@return boolean
-function excuses.is_dropped(history, skip)
-  local before, after = skip.ops[1], skip.ops[2]
+---@return table<integer, table<string, sim.Operation[]>>
+local function refused_commits(history)
+  local by_process = {}
   for _, op in ipairs(history) do
-    if op.invoke_index >= after.invoke_index then
-      break
-    elseif op.process == after.process and op.invoke_index > before.invoke_index
-      and op.outcome == "fail" and op.commit and op.commit[skip.key] then
-      return true
+    if op.outcome == "fail" and op.commit then
+      by_process[op.process] = by_process[op.process] or {}
+      for key in pairs(op.commit) do
+        lists.add(by_process[op.process], key, op)
+      end
     end
   end
-  return false
+  return by_process
+end
+
+-- Returns the first operation that began after the event `index`, by binary search.
+---@param ops sim.Operation[] in the order of invocation
+---@param index integer
+---@return sim.Operation?
+local function first_after(ops, index)
+  local low, high = 1, #ops + 1
+  while low < high do
+    local middle = (low + high) // 2
+    if ops[middle].invoke_index > index then
+      high = middle
+    else
+      low = middle + 1
+    end
+  end
+  return ops[low]
+end
+
+--- Returns a function that says whether the client itself caused a skip: between the two polls of
+--- the skip, it dropped a poll of the same log because the node refused the commit.
+---@param history sim.Operation[]
+---@return fun(skip: {key: string, ops: sim.Operation[]}): boolean
+function excuses.drop_test(history)
+  local refused
+  return function(skip)
+    refused = refused or refused_commits(history) -- most histories have no skip
+    local before, after = skip.ops[1], skip.ops[2]
+    local polls = refused[after.process] and refused[after.process][skip.key]
+    local dropped = polls and first_after(polls, before.invoke_index)
+    return dropped ~= nil and dropped.invoke_index < after.invoke_index
+  end
 end
 
 --- Says why errors prove nothing; nil if one of them does.
@@ -88,12 +119,13 @@ end
 ---@return sim.kafka.Excuse?
 function excuses.find(history, kinds, by_kind)
   local readers, found = kinds[1] and final_readers(history), nil
+  local is_dropped = excuses.drop_test(history)
   for _, kind in ipairs(kinds) do
     for _, err in ipairs(by_kind[kind]) do
       local excuse
       if kind == "unseen" or kind == "lost-write" then
         excuse = why_unseen(readers, err.fields.key, err.at.result)
-      elseif kind == "poll-skip" and excuses.is_dropped(history, err.fields) then
+      elseif kind == "poll-skip" and is_dropped(err.fields) then
         excuse = "refused commit"
       end
       if not excuse then

@@ -29,7 +29,8 @@ local WARNINGS = {
 }
 local LISTED = 32 -- unseen messages of a key, and skipped ones, that are named; as in Jepsen
 
--- Errors by kind, each a list.
+-- Errors by kind, each a list. The results show only the first `listed` elements of a list in an
+-- error.
 local Errors = {}
 Errors.__index = Errors
 
@@ -114,13 +115,14 @@ end
 -- @treturn table `lags` of all messages in milliseconds, and `known_us`, when each began to exist
 function kafka.check(history)
   local found = require("sim.checkers.kafka.versions").read(history)
-  local errors = setmetatable({ by_kind = {} }, Errors)
+  local errors = setmetatable({ by_kind = {}, listed = LISTED }, Errors)
   require("sim.checkers.kafka.messages").judge(found, errors)
   require("sim.checkers.kafka.order").judge(history, found, errors)
   local committed, listed = require("sim.checkers.kafka.commits").judge(history, errors)
   local lags, known_us, worst = require("sim.checkers.kafka.lag").measure(history, found)
+  local is_dropped = excuses.drop_test(history)
   local late = lists.filter(errors.by_kind["late-poll-skip"] or {}, function(err)
-    return not excuses.is_dropped(history, err.fields)
+    return not is_dropped(err.fields)
   end)
   errors.by_kind["late-poll-skip"] = late[1] and late
   local unrecorded = lists.filter(history, function(op) return op.lacks_result end)

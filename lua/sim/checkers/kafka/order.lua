@@ -27,9 +27,10 @@ end
 
 local function report(errors, kind, earlier, later, ops, are_offsets_right)
   local log, delta = later.log, distance(earlier, later)
+  local skipped = delta > 1 and table.move(log.by_rank, earlier.rank + 1,
+    earlier.rank + math.min(delta - 1, errors.listed), 1, {}) or nil
   errors:add(kind, ops[#ops], {
-    key = log.key, values = { earlier, later }, delta = delta, ops = ops,
-    skipped = delta > 1 and table.move(log.by_rank, earlier.rank + 1, later.rank - 1, 1, {}) or nil,
+    key = log.key, values = { earlier, later }, delta = delta, ops = ops, skipped = skipped,
     ["from-duplicate"] = are_offsets_right or nil,
   }, are_offsets_right and -1 or math.abs(delta))
 end

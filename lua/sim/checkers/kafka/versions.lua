@@ -51,9 +51,19 @@ local function find_message(log, sent)
   return message
 end
 
+-- Whether a message was seen at an offset before. A faulty node can make either list long, so this
+-- searches the shorter list.
+local function is_placed(log, offset, message)
+  local there = log.at[offset]
+  if there and #there < #message.offsets then
+    return lists.contains(there, message)
+  end
+  return there ~= nil and lists.contains(message.offsets, offset)
+end
+
 -- Notes that a message was seen at an offset.
 local function place(log, offset, message)
-  if not lists.contains(message.offsets, offset) then
+  if not is_placed(log, offset, message) then
     table.insert(message.offsets, offset)
     lists.add(log.at, offset, message)
   end
