@@ -30,7 +30,7 @@ end
 ---@param engine sim.Engine
 ---@param name string of a fault
 ---@return sim.Engine? # the first of its parts that cannot do the fault
-local function unable(engine, name)
+local function first_unsupporting(engine, name)
   return lists.filter(engine.parts or { engine }, function(part)
     local fault = faults.get(name)
     return not lists.contains(fault.engines, part.name) or fault.needs_servers and not part.server
@@ -42,7 +42,7 @@ end
 ---@param name string of the fault
 ---@return boolean
 function engines.can(engine, name)
-  return not unable(engine, name)
+  return not first_unsupporting(engine, name)
 end
 
 --- Says why the engine of a run cannot do a fault, or returns nil if it can.
@@ -50,7 +50,7 @@ end
 ---@param name string of the fault
 ---@return string?
 function engines.why_not(opts, name)
-  local engine = unable(opts.engine, name)
+  local engine = first_unsupporting(opts.engine, name)
   if not engine then
     return nil
   end

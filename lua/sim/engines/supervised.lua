@@ -35,7 +35,7 @@ function engine.why_absent(machine)
 end
 
 -- The supervisor is a file in a clone, and a part of the one executable.
-local function look()
+local function find_supervisor()
   local machine = system.run("uname -sm") or "another system"
   local path = assets.path("build/native/supervisor")
   local start, check = "--", " --check"
@@ -45,9 +45,9 @@ local function look()
   if not path then
     return nil, engine.why_absent(machine)
   end
-  local said, why = system.run(kinds.quote(path) .. check)
-  if said then
-    engine.warning = said ~= "" and "a run may not repeat: " .. said or nil
+  local output, why = system.run(kinds.quote(path) .. check)
+  if output then
+    engine.warning = output ~= "" and "a run may not repeat: " .. output or nil
     return { path, start }
   end
   return nil, why ~= "" and why or "this system kills the supervisor process; in Docker, add "
@@ -59,7 +59,7 @@ end
 ---@return string[]?, string?
 function engine.find()
   if not words and not obstacle then
-    words, obstacle = look()
+    words, obstacle = find_supervisor()
   end
   return words, obstacle and "native programs cannot run in virtual time here: " .. obstacle
 end

@@ -44,7 +44,7 @@ local function lines_of(log)
 end
 
 -- Removes the time and the name that our own nodes put in front.
-local function sentence(line)
+local function unstamped(line)
   return (line:gsub("^ *%d+%.%d%d%d %S+ ", ""))
 end
 
@@ -56,19 +56,19 @@ end
 ---@param lines string[]
 ---@return sim.CrashReport[]
 local function reports_in(lines)
-  local found, awaited, forms = {}, nil, lines[1] and report_forms() or {}
+  local found, pending, forms = {}, nil, lines[1] and report_forms() or {}
   for at, line in ipairs(lines) do
     local before = lines[at - 1] or ""
-    if awaited and not line:find("^%s") then
-      table.insert(found, { form = awaited.form, at = awaited.at, reason_at = at })
-      awaited = nil
+    if pending and not line:find("^%s") then
+      table.insert(found, { form = pending.form, at = pending.at, reason_at = at })
+      pending = nil
     end
-    for _, form in ipairs(awaited and {} or forms) do
+    for _, form in ipairs(pending and {} or forms) do
       if line:find(form[1]) then
         if form[2] == "here" then
           table.insert(found, { form = form, at = at, reason_at = at })
         elseif form[2] == "after" then
-          awaited = { form = form, at = at }
+          pending = { form = form, at = at }
         elseif form[2] == "before" or before:find("^%a*Error") or before:find("^error: ") then
           table.insert(found, { form = form, at = at, reason_at = at - 1 })
         end
@@ -84,7 +84,7 @@ end
 ---@return string
 local function describe(report, lines)
   local form, reason = report.form, lines[report.reason_at] or ""
-  local text = form[3] and traces.describe(form[3], lines, report.at, reason) or sentence(reason)
+  local text = form[3] and traces.describe(form[3], lines, report.at, reason) or unstamped(reason)
   local caller = form.caller and form.caller(lines, report.at)
   if caller and not text:find(caller .. ":", 1, true) then
     return ("%s (from %s)"):format(text, caller)

@@ -4,7 +4,7 @@
 
 local traces = {}
 
-local LONGEST = 400 -- lines of a report that are read
+local MAX_REPORT_LINES = 400 -- lines of a report that are read
 
 ---@class sim.Frame
 ---@field file string
@@ -53,7 +53,7 @@ end
 ---@type sim.TraceReader
 function traces.go(lines, at)
   local frames = {}
-  for i = at + 1, math.min(#lines, at + LONGEST) do
+  for i = at + 1, math.min(#lines, at + MAX_REPORT_LINES) do
     local file, line = lines[i]:match("^%s+(.-%.go):(%d+)")
     if file then
       local found = frame(file, line, { "@v%d", "/vendor/", "%f[%w]runtime/[%w_/]+%.go$" })
@@ -69,7 +69,7 @@ end
 ---@type sim.TraceReader
 function traces.python(lines, at)
   local frames = {}
-  for i = at, math.min(#lines, at + LONGEST) do
+  for i = at, math.min(#lines, at + MAX_REPORT_LINES) do
     local file, line = lines[i]:match('^  File "(.-)", line (%d+)')
     if file then
       table.insert(frames, 1, frame(file, line, { "/site%-packages/", "/dist%-packages/",
@@ -89,7 +89,7 @@ function traces.rust(lines, at)
     file, line = lines[at]:match("panicked at (.-):(%d+):%d+:$")
   end
   local frames = { file and frame(file, line, foreign) }
-  for i = at + 1, math.min(#lines, at + LONGEST) do -- with RUST_BACKTRACE
+  for i = at + 1, math.min(#lines, at + MAX_REPORT_LINES) do -- with RUST_BACKTRACE
     file, line = lines[i]:match("^%s+at (.-%.rs):(%d+)")
     if file then
       frames[#frames + 1] = frame(file, line, foreign)
@@ -103,7 +103,7 @@ end
 ---@type sim.TraceReader
 function traces.javascript(lines, at)
   local frames, foreign = {}, { "^node:", "/node_modules/", "^internal/" }
-  for i = at, math.min(#lines, at + LONGEST) do
+  for i = at, math.min(#lines, at + MAX_REPORT_LINES) do
     if not lines[i]:find("^%s+at ") then
       break
     end
@@ -126,7 +126,7 @@ function traces.ruby(lines, at)
     file, line, message = lines[at]:match("(%S+):(%d+): (.*)$")
   end
   local frames = { file and frame(file, line, foreign) }
-  for i = at + 1, math.min(#lines, at + LONGEST) do
+  for i = at + 1, math.min(#lines, at + MAX_REPORT_LINES) do
     file, line = lines[i]:match("^\tfrom (.-):(%d+):in ")
     if file then
       frames[#frames + 1] = frame(file, line, foreign)
@@ -145,7 +145,7 @@ local JAVA_LIBRARIES = { "^java", "^jdk%.", "^sun%.", "^com%.sun%.", "^com%.fast
 function traces.java(lines, at)
   local frames, message = {}, lines[at]:match('^Exception in thread ".-" (.*)$')
   local place = 1 -- the frames of a cause go before those of what it caused
-  for i = at + 1, math.min(#lines, at + LONGEST) do
+  for i = at + 1, math.min(#lines, at + MAX_REPORT_LINES) do
     local method, file, line = lines[i]:match("^\tat (%S+)%((%S-):(%d+)%)")
     if file then
       table.insert(frames, place,
@@ -165,7 +165,7 @@ end
 ---@param at integer where it begins
 ---@return string?
 function traces.own_lua(lines, at)
-  for i = at + 1, math.min(#lines, at + LONGEST) do
+  for i = at + 1, math.min(#lines, at + MAX_REPORT_LINES) do
     local place = lines[i]:match("^\t(.-%.lua:%d+): in ")
     if not lines[i]:find("^\t") then
       break

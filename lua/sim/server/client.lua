@@ -147,9 +147,10 @@ function Client:resume(...)
   if not self.task then
     return
   end
-  local heard = self.sockets.exchanges
+  local exchanged = self.sockets.exchanges
   self.context.file.sandbox.on_catch = function(err)
-    heard.error = errors.is(err) and (err.text or err.name) or type(err) == "string" and err or nil
+    exchanged.error = errors.is(err) and (err.text or err.name)
+      or type(err) == "string" and err or nil
   end
   local ok, result = coroutine.resume(self.thread, ...)
   if not ok and errors.is(result) then
@@ -158,7 +159,7 @@ function Client:resume(...)
     self:finish(nil, self:blame_file(self:at_line(result)))
   elseif coroutine.status(self.thread) == "dead" then
     self:finish(result)
-  elseif heard.repeats >= MAX_REPEATS then
+  elseif exchanged.repeats >= MAX_REPEATS then
     self:finish(nil, self:blame_file(self:describe_loop()))
   else
     self:begin_wait(result, ... == "alarm" and result.address == self.awaited)
@@ -227,13 +228,14 @@ end
 ---@param dest string
 ---@param request_type string
 function Client:note_success(dest, request_type)
-  local heard, context = self.sockets.exchanges, self.context
-  if not heard.is_rejected then
+  local exchanged, context = self.sockets.exchanges, self.context
+  if not exchanged.is_rejected then
     context.is_accepted[request_type] = true
   end
-  if heard.error then
-    table.insert(context.swallowed, { type = request_type, node = dest, text = heard.error,
-      time_us = context.world:now_us(), reply = heard.is_rejected and heard:last_reply() or nil })
+  if exchanged.error then
+    table.insert(context.swallowed, { type = request_type, node = dest, text = exchanged.error,
+      time_us = context.world:now_us(),
+      reply = exchanged.is_rejected and exchanged:last_reply() or nil })
   end
 end
 

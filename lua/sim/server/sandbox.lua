@@ -11,7 +11,7 @@ local sorted = require "hearsay.sorted"
 ---@class sim.Sandbox
 ---@field on_catch fun(err: any)? gets each error that the file's pcall catches
 ---@field private globals table
----@field private is_users table<string, true> the sources of the chunks that it has loaded
+---@field private is_user_source table<string, true> the sources of the chunks that it has loaded
 local Sandbox = {}
 Sandbox.__index = Sandbox
 
@@ -108,7 +108,7 @@ function sandbox.new(seed, find)
       end
       io.stderr:write(table.concat(words, "\t"), "\n")
     end }
-  local self = setmetatable({ globals = globals, is_users = {} }, Sandbox)
+  local self = setmetatable({ globals = globals, is_user_source = {} }, Sandbox)
   local modules = { ["hearsay.json"] = copy(json) }
   for _, name in ipairs(HARMLESS) do
     globals[name] = _G[name]
@@ -147,7 +147,7 @@ end
 ---@param path string
 ---@return function?, string?
 function Sandbox:load(source, path)
-  self.is_users["@" .. path] = true
+  self.is_user_source["@" .. path] = true
   local code = source:gsub("^\xEF\xBB\xBF", ""):gsub("^#[^\n]*", "")
   return load(code, "@" .. path, "t", self.globals)
 end
@@ -193,7 +193,7 @@ function Sandbox:explain(thread, err)
     local frame = debug.getinfo(thread, level, "Sl")
     if not frame then
       break
-    elseif self.is_users[frame.source] then
+    elseif self.is_user_source[frame.source] then
       return ("%s:%d: %s"):format(frame.source:sub(2), frame.currentline,
         (text:gsub("^[^\n]-%.lua:%d+: ", "")))
     end

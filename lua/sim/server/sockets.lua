@@ -48,7 +48,7 @@ function sockets.new(world, id)
 end
 
 ---@param body table
-function Socket:tell(body)
+function Socket:send_segment(body)
   body.port, body.src_id, body.dest_id = self.port, self.id, self.peer_id
   self.owner:send(self.node, body)
 end
@@ -104,11 +104,11 @@ function Socket:send(bytes)
   end
   self.owner.exchanges:note_sent(bytes)
   if self.is_udp then
-    self:tell({ type = "udp", from = self:own_port(), data = segments.escape(bytes) })
+    self:send_segment({ type = "udp", from = self:own_port(), data = segments.escape(bytes) })
     return
   end
   for at = 0, #bytes - 1, SEGMENT_BYTES do
-    self:tell({ type = "tcp_data", seq = self.sent + at,
+    self:send_segment({ type = "tcp_data", seq = self.sent + at,
       data = segments.escape(bytes:sub(at + 1, at + SEGMENT_BYTES)) })
   end
   self.sent = self.sent + #bytes
@@ -122,7 +122,7 @@ function Socket:close(ending)
   self.ending = ending or "closed"
   self.owner:forget(self)
   if self.peer_id and self.ending == "closed" then
-    self:tell({ type = "tcp_fin", seq = self.sent })
+    self:send_segment({ type = "tcp_fin", seq = self.sent })
   end
 end
 
@@ -195,7 +195,7 @@ function Sockets:open(node, port, is_udp)
       socket:fail()
     elseif has_passed then
       pause = 2 * pause
-      socket:tell({ type = "tcp_syn", from = socket:own_port() })
+      socket:send_segment({ type = "tcp_syn", from = socket:own_port() })
     end
     has_passed = socket:wait(has_passed and pause or nil)
   end

@@ -10,7 +10,7 @@ local value = require "sim.base.value"
 
 local edn_reader = {}
 
-local DEEPEST = 100
+local MAX_DEPTH = 100
 local CLOSING = { ["["] = "]", ["("] = ")", ["{"] = "}" }
 local WORD = '^[^%s,;"%[%](){}]+'
 local CONSTANTS = { ["nil"] = json.null, ["true"] = true, ["false"] = false }
@@ -145,8 +145,8 @@ end
 ---@param depth integer
 ---@return any
 function Reader:form(depth)
-  if depth > DEEPEST then
-    self:refuse(self.at, ("values are nested more than %d deep"):format(DEEPEST))
+  if depth > MAX_DEPTH then
+    self:refuse(self.at, ("values are nested more than %d deep"):format(MAX_DEPTH))
   end
   local c = self:peek(depth)
   if c == "{" then

@@ -105,9 +105,9 @@ local function shape_of(cut, nodes)
   local smaller, is_split = math.min(#first, #other), #first + #other == #nodes
   local is_ring = not is_split
   for _, id in ipairs(nodes) do
-    local unheard = #(cut[id] or {})
-    is_split = is_split and (unheard == #first or unheard == #other)
-    is_ring = is_ring and unheard < #nodes / 2
+    local blocked = #(cut[id] or {})
+    is_split = is_split and (blocked == #first or blocked == #other)
+    is_ring = is_ring and blocked < #nodes / 2
   end
   if is_split then
     return smaller == 1 and ":one" or smaller == #nodes // 2 and ":majority"
@@ -221,20 +221,20 @@ function jepsen_history.texts(run, text_of)
     by_index[op.invoke_index], by_index[op.complete_index or 0] = op, op
     last = math.max(last, op.complete_index or op.invoke_index)
   end
-  local value_of, names, asked = VALUES[run.workload] or plain_values(text_of), {}, {}
+  local value_of, names, invoked = VALUES[run.workload] or plain_values(text_of), {}, {}
   local is_own = not lists.contains(workloads.names, run.workload)
   for index = 1, last do
     local op = by_index[index]
     if op and op.invoke_index == index then
-      names[op.f], asked[op] = names[op.f] or edn.encode(keyword(op.f)), value_of(op)
+      names[op.f], invoked[op] = names[op.f] or edn.encode(keyword(op.f)), value_of(op)
       add_faults(op.invoke_us)
-      add(op.invoke_us, "invoke", op.process, names[op.f], asked[op], op.final)
+      add(op.invoke_us, "invoke", op.process, names[op.f], invoked[op], op.final)
     elseif op then
       add_faults(op.complete_us)
       add(op.complete_us, op.outcome, op.process, names[op.f],
-        op.outcome == "ok" and value_of(op, op.result) or asked[op], op.final,
+        op.outcome == "ok" and value_of(op, op.result) or invoked[op], op.final,
         op.error and error_of(op.error), is_own and op.result == true)
-      asked[op] = nil
+      invoked[op] = nil
     end
   end
   add_faults(math.maxinteger)

@@ -17,7 +17,7 @@ local value = require "sim.base.value"
 local lone_history = {}
 
 local NAMES = { "history.jsonl", "history.edn" }
-local TOO_LITTLE = 2 -- exit status
+local NOTHING_TO_JUDGE = 2 -- exit status
 
 -- The workload that has an operation of this name, if only one has.
 local BY_OPERATION = { echo = "echo", generate = "unique-ids", broadcast = "broadcast",
@@ -108,7 +108,7 @@ function lone_history.read(text, name, folder)
     history, has_times = failure.need(found, why and why:gsub("^history%.jsonl[,:] ", "")), true
   else
     history, has_times = jepsen_reader.read(text)
-    failure.need(history[1], "it has no operations", TOO_LITTLE)
+    failure.need(history[1], "it has no operations", NOTHING_TO_JUDGE)
     name = name or infer(history)
     if name == "kafka" and folder then
       jepsen_reader.complete_polls(history, system.read(folder .. "history.txt") or "")
@@ -157,7 +157,7 @@ function lone_history.open(path, given)
   end)
   history = failure.need(history, ("%s: %s"):format(path, wrong), status)
   failure.need(lists.filter(history, function(op) return op.outcome == "ok" end)[1],
-    path .. ": no operation succeeded, so there is nothing to judge", TOO_LITTLE)
+    path .. ": no operation succeeded, so there is nothing to judge", NOTHING_TO_JUDGE)
   local words, logged = { "--bin", "history", "-w", name }, logged_options(folder)
   for _, option in ipairs({ "consistency-models", "availability" }) do
     local chosen = given[option] or logged and logged[option]

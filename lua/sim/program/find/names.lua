@@ -60,13 +60,13 @@ local function find_words(text, pattern)
   end
 end
 
-local function spaced(name)
+local function normalized(name)
   local words = lists.matches(name:gsub("(%l)(%u%l)", "%1 %2"):lower():gsub("%d+", " %0 "), "%w+")
   return " " .. table.concat(words, " ") .. " "
 end
 
 -- The topics whose words a part has, in the order of these words.
-local function worded(text)
+local function topics_by_word(text)
   local found, place, is_hidden = {}, {}, {}
   for rank, topic in ipairs(TOPICS) do
     for i = 3, #topic do
@@ -86,7 +86,7 @@ local function with_number(number)
 end
 
 -- The topic of the number in a part, if it has one that may name a challenge.
-local function numbered(text)
+local function topic_by_number(text)
   local before, number = text:match("(%w*) 0?([1-6]) ")
   return lists.contains(BEFORE_NUMBER, before) and with_number(number) or nil
 end
@@ -99,7 +99,7 @@ local function topics_of(parts)
     if certain then
       return { certain }
     end
-    local words, number = worded(parts[i]), numbered(parts[i])
+    local words, number = topics_by_word(parts[i]), topic_by_number(parts[i])
     if lists.contains(words, number) and not confirmed then
       confirmed = number
       by_word = by_word or { number }
@@ -139,8 +139,8 @@ end
 ---@param name string a path inside a project, without the extension
 ---@return sim.Reading[]
 function names.readings(name)
-  local parts = lists.map(lists.matches(name, "[^/]+"), spaced)
-  local text = spaced(name)
+  local parts = lists.map(lists.matches(name, "[^/]+"), normalized)
+  local text = normalized(name)
   local topics = topics_of(parts)
   if not topics[1] then -- as in "part3/b"
     topics[1] = with_number(text:match(" 0?([356]) [a-e] "))

@@ -55,14 +55,14 @@ end
 
 ---@param text string a format
 ---@param ... string
-local function tell(text, ...)
+local function print_note(text, ...)
   io.stderr:write("hearsay: ", format.clean(text:format(...)), "\n")
 end
 
 ---@param binary string
 ---@param why string the failure of its source's build
-local function tell_of_binary(binary, why)
-  tell("judging the binary %s, since %s", binary, why:match("^(.-):?%f[\n\0]"))
+local function print_binary_note(binary, why)
+  print_note("judging the binary %s, since %s", binary, why:match("^(.-):?%f[\n\0]"))
 end
 
 -- A build that we have to guess replaces only a binary that is of no use, and an old one only if
@@ -83,9 +83,9 @@ local function should_build(binary, source)
   end
   local _, why = failure.catch(build.program, source.path, "native")
   if why then
-    tell_of_binary(binary.path, why)
+    print_binary_note(binary.path, why)
   else
-    tell("%s is out of date, so judging a plain build of %s", binary.path, source.path)
+    print_note("%s is out of date, so judging a plain build of %s", binary.path, source.path)
   end
   return not why
 end
@@ -125,7 +125,7 @@ function origins.runnable(found)
     chosen[found.path] = found.path
     if why and obstacles.has(found.path) then
       chosen[found.path] = binary
-      tell_of_binary(binary, why)
+      print_binary_note(binary, why)
     end
   end
   return chosen[found.path] or found.path
