@@ -1,4 +1,4 @@
---- The engines, each a value with the interface of sim.engines.record, and the choice among them.
+--- Lists the engines, which implement the interface in sim.engines.record, and chooses among them.
 
 local failure = require "sim.base.failure"
 local faults = require "sim.nemesis.faults"
@@ -12,7 +12,8 @@ local engines = {
   live = require "sim.engines.live",
 }
 
---- The engine of a mixed cluster. It is the first one, but promises only what all of them do.
+--- Returns the engine of a mixed cluster. It behaves like the first engine of the list, but gives
+--- only the guarantees that all engines give.
 ---@param list sim.Engine[] all in virtual time, or all in real time
 ---@return sim.Engine
 function engines.together(list)
@@ -28,8 +29,8 @@ function engines.together(list)
 end
 
 ---@param engine sim.Engine
----@param name string of a fault
----@return sim.Engine? # the first of its parts that cannot do the fault
+---@param name string the name of a fault
+---@return sim.Engine? # the engine, or the first of its parts, that does not support the fault
 local function first_unsupporting(engine, name)
   return lists.filter(engine.parts or { engine }, function(part)
     local fault = faults.get(name)
@@ -37,17 +38,18 @@ local function first_unsupporting(engine, name)
   end)[1]
 end
 
---- Whether an engine can do a fault.
+--- Returns whether an engine supports a fault.
 ---@param engine sim.Engine
----@param name string of the fault
+---@param name string the name of the fault
 ---@return boolean
 function engines.can(engine, name)
   return not first_unsupporting(engine, name)
 end
 
---- Says why the engine of a run cannot do a fault, or returns nil if it can.
+--- Explains why the engine of a run does not support a fault. Returns nil if the engine supports
+--- it.
 ---@param opts sim.Description
----@param name string of the fault
+---@param name string the name of the fault
 ---@return string?
 function engines.why_not(opts, name)
   local engine = first_unsupporting(opts.engine, name)
@@ -63,13 +65,15 @@ function engines.why_not(opts, name)
       table.concat(fault.engines, ", "), engine.name))
 end
 
---- Chooses real or virtual time for a native program. Raises a failure if it cannot have the one
---- that is needed.
+--- Chooses real or virtual time for a native program. If the supervisor is unavailable, a command
+--- that only prefers virtual time falls back to real time. Any other request for virtual time
+--- raises a failure.
 ---@param opts sim.Description
 ---@param command sim.Command
----@param is_source boolean? we have built it, and then every command prefers virtual time
+---@param is_source boolean? true if Hearsay built the program; every command then prefers virtual
+---   time
 ---@return sim.Engine engine
----@return sim.Changes changes of the options, so that a printed command chooses the same
+---@return sim.Changes changes the options to set so that a printed command picks the same engine
 ---@return string[] notes for the user
 function engines.for_native(opts, command, is_source)
   local is_needed = opts.virtual_time or opts.native or command.in_virtual_time

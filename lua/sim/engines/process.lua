@@ -1,11 +1,11 @@
---- The engine of real time: each node is a process of this machine, as under Maelstrom.
+--- The real-time engine: each node is a process on this machine, as under Maelstrom.
 
 local record = require "sim.engines.record"
 
 return record.new({
   name = "process", is_virtual = false, is_exact = false, is_process = true,
   world = { real_time = true },
-  start_time = 0.002, -- a process adds its own delay
+  start_time = 0.002, -- a process adds its own startup time
   first_delay = 0.05, -- Maelstrom starts its services first
   why_not = function(fault, opts)
     if fault.strikes == "clocks" then

@@ -1,43 +1,46 @@
---- The interface of an engine: what runs the nodes of a cluster.
+--- Defines the interface of an engine. An engine runs the nodes of a cluster.
 
 local retries = require "sim.services.retries"
 local services = require "sim.services"
 
 ---@class sim.Engine
----@field name string as the records of faults name it
----@field is_virtual boolean it runs in virtual time, so a run has a fingerprint
----@field is_exact boolean a seed surely repeats its run
----@field warning string? about a promise that it cannot keep on this machine
----@field is_script boolean the nodes are Lua states, whose handlers and files can be looked at
----@field is_process boolean the nodes are ordinary commands
----@field is_simulated boolean the network and the services are ours
----@field server sim.ServerFile? the nodes are real servers, which this file describes
----@field parts sim.Engine[]? those of the groups of a mixed cluster
----@field world table its options of hearsay.world.new
----@field launcher fun(): string[] the words in front of a node's command
+---@field name string the name by which a fault's `engines` list refers to the engine
+---@field is_virtual boolean true if nodes run in virtual time, which gives a run a fingerprint
+---@field is_exact boolean true if the same seed is guaranteed to give the same run
+---@field warning string? describes a guarantee that the engine cannot give on this machine
+---@field is_script boolean true if nodes are Lua states, whose handlers and files we can inspect
+---@field is_process boolean true if nodes are operating system processes
+---@field is_simulated boolean true if the simulator provides the network and the services
+---@field server sim.ServerFile? the server file, if the nodes are real servers
+---@field parts sim.Engine[]? in a mixed cluster, the engines of the groups
+---@field world table the options that the engine passes to hearsay.world.new
+---@field launcher fun(): string[] returns the arguments that go before a node's command
 ---@field max_nodes integer?
----@field cost integer of a message, in messages of a script
+---@field cost integer the relative cost of simulating one message; a Lua script has cost 1
 ---@field start_time number seconds that Maelstrom needs to start a node
----@field first_delay number? seconds at most before the first node starts
----@field set_up fun(world: table, opts: table, note: sim.Note): table? prepares a new world. It
---- returns the list of stale answers, see sim.services.stale, or raises a failure
----@field target fun(cluster: table): table what the nemesis strikes in place of the cluster
----@field why_not fun(fault: sim.Fault, opts: sim.Description): string? why it cannot do a fault,
---- and what would help. It is asked only about faults whose records do not name it
+---@field first_delay number? the longest extra delay before the first node starts, in seconds
+---@field set_up fun(world: table, opts: table, note: sim.Note): table? prepares a new world, and
+---   returns the list of stale answers (see sim.services.stale) or raises a failure
+---@field target fun(cluster: table): table returns the object that the nemesis applies faults to
+---@field why_not fun(fault: sim.Fault, opts: sim.Description): string? explains why the engine does
+---   not support a fault, and what would help. It is called only for unsupported faults
 
 local record = {}
 
-local PIPE_TIME = 0.0002 -- seconds, on average; nodes then compete for a key as in Maelstrom
+-- The mean delay of a pipe, in seconds. It makes nodes compete for a key as they do under
+-- Maelstrom.
+local PIPE_TIME = 0.0002
 
 local DEFAULTS = {
   is_virtual = true, is_exact = true, is_script = false, is_process = false, is_simulated = true,
   world = {}, max_nodes = 1000, cost = 8, start_time = 0.005,
   launcher = function() return {} end,
   set_up = function(world, opts, note)
-    local is_exact = opts.latency_dist == "exact" and opts.latency > 0 -- or time would stand still
+    -- With zero latency, the pipe delay must stay, or time would never advance.
+    local is_exact = opts.latency_dist == "exact" and opts.latency > 0
     world:pipe_time(is_exact and 0 or PIPE_TIME)
     if opts.engine and opts.engine.is_process and opts.engine.is_virtual then
-      retries.watch_peers(world, note) -- a script is quick enough without that
+      retries.watch_peers(world, note) -- Lua scripts are fast enough without this check
     end
     return services.add_all(world, opts.seed, note)
   end,
@@ -45,7 +48,7 @@ local DEFAULTS = {
   why_not = function() return nil end,
 }
 
---- Makes an engine from the fields in which it differs from a program in virtual time.
+--- Creates an engine. Omitted fields get the defaults, which describe a program in virtual time.
 ---@param fields table
 ---@return sim.Engine
 function record.new(fields)

@@ -6,7 +6,7 @@ local launch = require "sim.server.launch"
 local record = require "sim.engines.record"
 local supervised = require "sim.engines.supervised"
 
---- Makes the engine for a server file. Raises a failure if the file has a mistake, or cannot run
+--- Creates the engine for a server file. Raises a failure if the file has a mistake or cannot run
 --- on this machine.
 ---@param path string
 ---@param args string[]

@@ -16,10 +16,10 @@ local engine = record.new({
 
 local HAS_SUPERVISOR = { ["Linux x86_64"] = true, ["Linux aarch64"] = true }
 
-local words, obstacle -- what engine.find has found
+local words, obstacle -- the cached result of engine.find
 
 --- Says why this build has no supervisor, and what would help.
----@param machine string what `uname -sm` prints
+---@param machine string the output of `uname -sm`
 ---@return string
 function engine.why_absent(machine)
   if HAS_SUPERVISOR[machine] then
@@ -34,7 +34,8 @@ function engine.why_absent(machine)
     .. "that builds for WebAssembly"):format((machine:gsub(" ", " on ", 1)))
 end
 
--- The supervisor is a file in a clone, and a part of the one executable.
+-- Locates the supervisor and checks that it works here. It is a separate file in a source tree, and
+-- built into the single `hearsay` executable.
 local function find_supervisor()
   local machine = system.run("uname -sm") or "another system"
   local path = assets.path("build/native/supervisor")
@@ -54,8 +55,8 @@ local function find_supervisor()
     .. "--security-opt seccomp=unconfined"
 end
 
---- Returns the two words that start the supervisor, or nil and a sentence that says why it cannot
---- run here and what would help.
+--- Returns the two arguments that start the supervisor. If it cannot run here, returns nil and a
+--- message that says why and what would help.
 ---@return string[]?, string?
 function engine.find()
   if not words and not obstacle then

@@ -5,7 +5,7 @@ local failure = require "sim.base.failure"
 local record = require "sim.engines.record"
 local system = require "sim.base.system"
 
-local OLDEST = 18 -- version of Node.js
+local OLDEST = 18 -- the oldest supported major version of Node.js
 
 local engine = record.new({
   name = "wasm", world = { wasm = true },
@@ -18,10 +18,10 @@ local engine = record.new({
   end,
 })
 
-local words -- what engine.launcher has found
+local words -- the cached result of engine.launcher
 
---- Returns the two words that start our engine in Node.js, or raises a failure. It checks the
---- version, since `node` may also be our own program.
+--- Returns the two arguments that start our engine in Node.js, or raises a failure. The version
+--- check also tells Node.js from Hearsay's own program `node`.
 ---@return string[]
 function engine.launcher()
   if words then
