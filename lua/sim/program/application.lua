@@ -1,4 +1,4 @@
---- The files of the application that a server file runs, for `watch`.
+--- Lists the files of the application that a server file runs, so that `watch` can follow them.
 
 local languages = require "sim.program.languages"
 local lists = require "sim.base.lists"
@@ -7,12 +7,13 @@ local tree = require "sim.program.tree"
 
 local application = {}
 
--- Beside those of scripts and source code. Results, such as .json and .xml, would rerun for ever.
+-- The extensions to watch besides those of scripts. Output formats such as .json and .xml are left
+-- out, because every run could rewrite them and trigger another run.
 local EXTENSIONS = lists.append({ "sql", "conf", "ini", "toml", "yaml", "yml", "jar", "class" },
   languages.collect("watched"))
 
---- The modules of a server file. If it uses {dir}, also the files that it names there, and the code
---- and the configuration below that folder.
+--- Returns the modules of a server file. If the file uses {dir}, the list also has the files that
+--- it names in that folder, and all code and configuration below the folder.
 ---@param file sim.ServerFile?
 ---@return string[]
 function application.files(file)

@@ -1,16 +1,16 @@
---- Reads from the header of a binary which system it is for.
+--- Reads the header of a binary to find out whether this machine can run it.
 
 local format = require "sim.base.format"
 local kinds = require "sim.base.kinds"
 local obstacles = require "sim.program.obstacles"
 local system = require "sim.base.system"
 
-local HEADER = 20 -- bytes, up to the processor of an ELF file
-local FIRST_PAGE = 4096 -- bytes, which hold the table of segments
-local PT_INTERP = 3 -- the segment with the path of the loader
-local CANNOT_EXECUTE, NOT_FOUND = 126, 127 -- the status of a shell
+local HEADER = 20 -- bytes, enough to include the processor field of an ELF header
+local FIRST_PAGE = 4096 -- bytes to read for the ELF segment table
+local PT_INTERP = 3 -- the type of the segment that holds the loader's path
+local CANNOT_EXECUTE, NOT_FOUND = 126, 127 -- exit statuses of a shell
 
--- How machine code begins: ELF, Mach-O, Mach-O for several processors, and PE.
+-- The magic numbers of ELF, Mach-O, universal Mach-O and PE files.
 local SYSTEMS = { ["\x7fELF"] = "Linux", ["\xcf\xfa\xed\xfe"] = "macOS",
   ["\xca\xfe\xba\xbe"] = "macOS", ["MZ\x90\0"] = "Windows" }
 local ELF_PROCESSORS = { ["\x3e\0"] = "x86-64", ["\xb7\0"] = "arm64" }
@@ -33,7 +33,7 @@ local function this_machine()
   return host
 end
 
---- What a file is built for. It has no system unless it is machine code.
+--- Returns the platform that a file is built for. `system` is nil unless the file is machine code.
 ---@param path string
 ---@return sim.Platform
 function binaries.platform(path)
@@ -43,7 +43,7 @@ function binaries.platform(path)
   return { system = name, processor = name == "Linux" and ELF_PROCESSORS[header:sub(19)] or nil }
 end
 
--- The dynamic loader that a 64-bit ELF file names, such as that of musl or of Nix.
+-- Returns the path of the dynamic loader that a 64-bit ELF file needs, such as musl's or Nix's.
 ---@param path string
 ---@return string?
 local function loader_of(path)
@@ -63,7 +63,7 @@ local function loader_of(path)
   return nil
 end
 
---- Says why a binary does not fit this machine; nil if it does, or is no binary.
+--- Explains why a binary does not match this machine. Returns nil if it matches or is not a binary.
 ---@param path string
 ---@return string?
 function binaries.why_foreign(path)
@@ -79,7 +79,8 @@ function binaries.why_foreign(path)
     and ("is built for a system with the loader %s"):format(format.clean(loader)) or nil
 end
 
--- Linux may have an emulator, as under Docker Desktop and WSL. Only a start shows that.
+-- Returns whether a foreign binary runs anyway. Linux may have an emulator, as under Docker Desktop
+-- and WSL, and the only way to find out is to start the binary.
 ---@param path string
 ---@return boolean
 local function is_emulated(path)

@@ -1,7 +1,7 @@
 -- Builds source code in Go, Rust or C, for this machine or for WebAssembly.
 --
--- A build happens in a folder of its own, and is then renamed to builds/HASH/NAME in the cache.
--- So a program never changes under a command that runs it. NAME links to the newest build.
+-- Each build runs in a temporary folder, and its result then moves to builds/HASH/NAME in the
+-- cache. So a program never changes while a command runs it. NAME links to the newest build.
 
 local caches = require "sim.base.caches"
 local engine = require "sim.engines.wasm"
@@ -18,9 +18,9 @@ local CACHE = "store/programs"
 local THREADS = "it uses threads, which WebAssembly does not have"
 local LONGEST_NAME = 100 -- bytes
 
--- Commands for a shell in the cache. The first makes the folder of a build, with a copy of the last
--- one, since Go does not link a program again that is up to date. It also removes builds that no
--- command has asked for in a week.
+-- Shell scripts that run in the cache folder. PREPARE creates the temporary folder of a build and
+-- copies the previous program into it, so that Go can skip linking if the program is up to date. It
+-- also removes builds that were unused for a week. PUBLISH moves the result into place.
 local PREPARE = [[
 mkdir -p builds && work=$(mktemp -d builds/new-XXXXXX) || exit
 find builds -mindepth 1 -maxdepth 1 -mtime +7 -exec rm -rf {} + 2>/dev/null
@@ -33,22 +33,22 @@ hash=$({ sha256sum || shasum -a 256; } <"$work/$name" 2>/dev/null | cut -c 1-16)
 ln -s "builds/$hash/$name" "$work/link" && mv -f "$work/link" "$name"
 echo "builds/$hash/$name"]]
 
---- What to build for. "any": WebAssembly if the program can run there, and otherwise this machine.
+--- The target of a build. "any" means WebAssembly if the program can run there, or else native.
 ---@alias sim.Target "native"|"wasm"|"any"
 
 ---@class sim.Source
 ---@field folder string
----@field attempts string[] arguments for the compiler; the first that build are used
----@field is_library boolean? the file belongs to no program
----@field why_native string? why it certainly cannot run as WebAssembly
+---@field attempts string[] alternative compiler arguments, tried in order until a build succeeds
+---@field is_library boolean? true if the file is not part of any program
+---@field why_native string? the reason, if we know before building that WebAssembly cannot work
 
 ---@class sim.Built
----@field path string of the program
+---@field path string the path of the built program
 ---@field is_wasm boolean
 ---@field why_native string? why it is not WebAssembly, unless the caller asked for a native build
 
 local build = {
-  --- What was built so far, by target and source. The threads of a sweep get a copy.
+  --- The programs built so far, keyed by target and source path. Worker threads get a copy.
   ---@type table<string, sim.Built>
   built = {},
 }
@@ -86,14 +86,14 @@ function build.is_pending(path)
   return not is_built(path) and find(path) ~= nil
 end
 
---- Whether a path is source code that is not built yet, and we would have to guess how to do that.
+--- Returns whether a path is unbuilt source code whose build command we would have to guess.
 ---@param path string
 ---@return boolean
 function build.is_guess(path)
   return not is_built(path) and (find(path) or {}).is_guessed == true
 end
 
-local cache -- the folder for programs, once it is made
+local cache -- the folder for built programs, once it exists
 
 local function make_cache()
   cache = cache or system.run(("mkdir -p %s && test -w %s"):format(CACHE, CACHE)) and CACHE
@@ -110,7 +110,8 @@ local function need_no_interrupt()
   interrupts.raise_if_pending()
 end
 
--- Runs a command of a language. `output` is a path in the cache. Returns as system.run does.
+-- Runs one of a language's shell commands in the source's folder. `output` is a path in the cache,
+-- which the command sees as $program. Returns the results of system.run.
 local function run(language, source, command, output)
   local text, why = system.run(("cache=$(cd %s && pwd) || exit\nprogram=$cache/%s\n"
     .. "cd -- %s || exit\n%s\n%s"):format(kinds.quote(make_cache()), kinds.quote(output or "none"),
@@ -148,7 +149,7 @@ local function compile(language, source, command, name)
   return nil, errors
 end
 
--- The line of a compiler's output that says most about why it failed.
+-- Returns the line of a compiler's output that best explains why the build failed.
 local function first_error(language, errors)
   return errors:match("%f[%w]error: ([^\n]+)")
     or language.error_pattern and errors:match(language.error_pattern)
@@ -159,7 +160,7 @@ local function uses_threads(language, program)
   return language.uses_threads ~= nil and language.uses_threads(system.read(program))
 end
 
--- Returns the program in WebAssembly, or nil and why there is none.
+-- Builds for WebAssembly. Returns the program's path, or nil and the reason why that failed.
 local function try_wasm(language, source, path)
   if source.why_native then
     return nil, source.why_native
@@ -201,9 +202,9 @@ local function build_native(language, source, path)
   failure.raise(("%s does not compile:\n%s"):format(path, details))
 end
 
---- Builds a source unless that was done before. Raises a failure with the errors of the native
---- build, which are those that the author knows.
----@param path string for which build.is_source holds
+--- Builds a source, unless it is already built. If it does not compile, the failure shows the
+--- errors of the native build, since those are the errors that the author is used to.
+---@param path string a path that build.is_source accepts
 ---@param target sim.Target
 ---@return sim.Built
 function build.program(path, target)
@@ -229,7 +230,8 @@ function build.program(path, target)
   return built
 end
 
-local WATCHED = languages.collect("watched") -- of all languages, since Go and Rust may include C
+-- We watch the extensions of all languages, since Go and Rust programs may include C.
+local WATCHED = languages.collect("watched")
 
 ---@param folder string
 ---@return string[]
@@ -239,7 +241,7 @@ local function sources_below(folder)
   end)
 end
 
---- Lists the files in the folder of a source.
+--- Lists the source files in and below the folder of a source.
 ---@param path string?
 ---@return string[]
 function build.files(path)
@@ -247,10 +249,11 @@ function build.files(path)
   return source and sources_below(source.folder) or {}
 end
 
----@type table<string, string[]> by source
+---@type table<string, string[]> the last non-empty result of build.inputs for each source
 local last_inputs = {}
 
---- Lists those files, and the user's other files that the build reads. The source need not compile.
+--- Lists the files of build.files, plus the user's other files that the build reads. This also
+--- works if the source does not compile.
 ---@param path string
 ---@return string[]
 function build.inputs(path)
@@ -268,7 +271,7 @@ function build.inputs(path)
       lists.append(files, system.is_folder(found) and sources_below(found) or { found })
     end
   end)
-  -- An edit may leave no program to find, as when it breaks the manifest.
+  -- After a bad edit, such as a broken manifest, we may find no program. Keep the previous list.
   last_inputs[path] = files[1] and files or last_inputs[path]
   return last_inputs[path] or {}
 end

@@ -27,8 +27,8 @@ local function attributes(path, field)
   return field and mode or { mode = mode }
 end
 
--- Busted needs a little of three C modules. The executable of the tarball is static and cannot load
--- them, so these take their place.
+-- Busted uses a few functions of three C modules. The tarball's executable is statically linked and
+-- cannot load C modules, so these tables replace them.
 local STAND_INS = {
   lfs = { attributes = attributes, symlinkattributes = attributes,
     dir = function(path)
@@ -42,7 +42,7 @@ local STAND_INS = {
   ["term.core"] = { isatty = function() return false end },
 }
 
---- Whether a script is a spec, by busted's rule for names. A node with such a name is none.
+--- Returns whether a script is a spec: its name ends in _spec.lua, and it handles no messages.
 ---@param path string
 ---@param args string[]
 ---@return boolean
@@ -54,7 +54,8 @@ function busted.is_spec(path, args)
   return not (node and node.types[1])
 end
 
--- The specs in a folder, unless it is that of a program.
+-- Returns the specs in a folder. A folder that also holds a program gives none, unless the folder
+-- is named "spec".
 ---@param folder string
 ---@return string[]
 local function specs_in(folder)
@@ -67,10 +68,10 @@ local function specs_in(folder)
   return is_meant and specs or {}
 end
 
---- Reads a command line that names several specs, or folders of them. The word .busted leaves the
---- choice to busted.
+--- Parses a command line that names several specs, or folders of specs. The argument .busted lets
+--- busted choose the specs.
 ---@param words string[]
----@return string[]? paths nil if it is another command line
+---@return string[]? paths the specs; nil if the command line is not of this kind
 ---@return string[]? args busted's own options
 function busted.find(words)
   if words[1] == ".busted" and (words[2] or "--") == "--" then
@@ -111,14 +112,15 @@ end
 return { default = { ROOT = { io.open("spec") and "spec" or "." } } }
 ]]
 
---- The text of a .busted with which plain `busted` works, in any version of Lua.
+--- Returns the text of a .busted file that makes plain `busted` work, under any version of Lua.
 ---@return string
 function busted.settings()
   local is_in_path = program.sim == "hearsay" and tree.has_command("hearsay")
   return SETTINGS:format(is_in_path and "hearsay" or escape.command(assert(program.words("sim"))))
 end
 
--- Busted catches the errors of a spec with xpcall, so that is where we can explain a slip.
+-- Adds our hints about common Lua mistakes to the errors of specs. Busted catches those errors with
+-- xpcall, so this function wraps xpcall.
 local function explain_errors()
   local plain_xpcall = xpcall
   rawset(_G, "xpcall", function(fn, handler, ...)
@@ -126,7 +128,8 @@ local function explain_errors()
   end)
 end
 
--- Without root, `make test` unpacks busted inside the clone.
+-- Lets `require` find the copy of busted that `make test` unpacks into the source tree when it
+-- lacks root.
 local function add_unpacked_modules()
   local folder = bundle.root .. "/vendor/local/usr/share/lua/5.4"
   if not bundle.is_embedded and system.is_folder(folder) then
@@ -150,7 +153,8 @@ function busted.run(paths, args)
   coverage.stand_in()
   explain_errors()
   local exit = os.exit
-  rawset(os, "exit", function(failed) exit(math.min(failed, 1), true) end) -- not 2, or 256
+  -- always 0 or 1, never a count
+  rawset(os, "exit", function(failed) exit(math.min(failed, 1), true) end)
   rawset(_G, "arg", lists.append(lists.append({}, paths), args))
   require("busted.runner")({ standalone = false })
   return 0

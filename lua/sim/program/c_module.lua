@@ -1,6 +1,6 @@
---- Tells whether a script has asked the sandbox for a C module.
+--- Detects whether a sandboxed script has tried to load a C module.
 
---- Returns the first module that a process would have found as a C library.
+--- Returns the first missing module that would load as a C library outside the sandbox.
 ---@param missing string[] the modules that the sandbox did not find
 ---@param scripts string[] the paths of the scripts
 ---@return string?

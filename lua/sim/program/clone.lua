@@ -1,5 +1,5 @@
---- The installed command has its own copy of the library. This notices when it runs in a clone
---- whose copy differs, since the user then believes that an edit has run.
+--- Warns when the installed `hearsay` runs inside a clone of Hearsay with edited Lua files. The
+--- installed command uses its own copy of the library, so the user's edits have no effect.
 
 local bundle = require "hearsay.bundle"
 local format = require "sim.base.format"
@@ -14,7 +14,7 @@ local COLUMNS = 80
 
 local clone = {}
 
--- The paths in a clone of the files that nodes have loaded, and then those of the simulator.
+-- Returns the loaded files as paths within a clone: first the nodes' files, then the simulator's.
 ---@return string[]
 local function loaded_files()
   local prefix = bundle.root .. "/"
@@ -29,7 +29,8 @@ local function loaded_files()
   return names
 end
 
---- The note for the runs so far; nil if no loaded file differs.
+--- Returns a note that names an edited file which the runs so far did not use, or nil if no loaded
+--- file differs from the clone's.
 ---@return string?
 function clone.note()
   local landmark = bundle.is_embedded and tree.find_above(".", LANDMARK)
@@ -41,7 +42,7 @@ function clone.note()
     local theirs = system.read(root .. name)
     local ours = theirs and bundle.read(bundle.root .. "/" .. name)
     if ours then
-      inputs.note(root .. name) -- so that `watch` answers a save with this note
+      inputs.note(root .. name) -- a save then makes `watch` rerun and show this note
     end
     if ours and ours ~= theirs and not lists.contains(edited, root .. name) then
       table.insert(edited, root .. name)
@@ -55,7 +56,7 @@ function clone.note()
     others, bundle.name, root == "" and "./" or root)
 end
 
---- That note in lines; none if there is no note.
+--- Returns clone.note wrapped into lines, or an empty list if there is no note.
 ---@param width integer?
 ---@return string[]
 function clone.lines(width)
@@ -63,7 +64,7 @@ function clone.lines(width)
   return note and format.wrap("Note: " .. note, (width or COLUMNS) - 2) or {}
 end
 
---- Prints that note to standard error, for output that has no mark.
+--- Prints clone.note to standard error. This is for output that has no verdict line.
 function clone.print_note()
   for _, line in ipairs(clone.lines()) do
     io.stdout:flush()

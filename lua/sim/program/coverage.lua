@@ -1,5 +1,5 @@
 --- Adds the lines that simulated nodes ran to the statistics of LuaCov, for `busted --coverage`.
---- Where LuaCov is not installed, this module writes its file.
+--- If LuaCov is not installed, this module writes LuaCov's statistics file itself.
 
 local bundle = require "hearsay.bundle"
 local sorted = require "hearsay.sorted"
@@ -8,7 +8,7 @@ local worlds = require "hearsay.world"
 
 local RUNNER, STATS = "luacov.runner", "luacov.stats.out"
 
---- By file: the count of each line that ran, the last such line, and the highest count.
+--- For each file: the hit count of each executed line, the last such line, and the highest count.
 ---@alias sim.LineCounts table<string, {[integer]: integer, max: integer, max_hits: integer}>
 
 local coverage = {}
@@ -25,9 +25,10 @@ local function add(data, path, line, count)
   file.max, file.max_hits = math.max(file.max, line), math.max(file.max_hits, file[line])
 end
 
--- A report needs the source, so this leaves out temporary scripts and the files inside Hearsay.
+-- Moves the line counts of simulated nodes into `data`. A coverage report needs the source, so this
+-- skips temporary scripts and the files embedded in Hearsay.
 ---@param data sim.LineCounts
----@param name_of fun(path: string): string? nil leaves a file out
+---@param name_of fun(path: string): string? returns the name to record, or nil to skip the file
 local function add_taken(data, name_of)
   for path, counts in pairs(worlds.take_coverage()) do
     local name = not path:find("^<hearsay>/") and name_of((path:gsub("^%./", "")))
@@ -39,8 +40,8 @@ local function add_taken(data, name_of)
   end
 end
 
--- Adds the files below the working folder to the statistics. These have two lines for a file:
--- "LINES:PATH", and each line's count with a space behind it.
+-- Adds the counts of the files below the working folder to the statistics file. It has two lines
+-- per source file: "LINES:PATH", and then each line's count followed by a space.
 local function save()
   local data, texts, here = {}, {}, (system.run("pwd -P") or ".") .. "/"
   for path, counts in (system.read(STATS) or ""):gmatch("%d+:([^\n]*)\n([^\n]*)") do
@@ -67,7 +68,7 @@ local function save()
   end
 end
 
--- As LuaCov does, this saves at os.exit, or when the state closes.
+-- Starts counting lines. Like LuaCov, it saves the counts at os.exit or when the Lua state closes.
 ---@param runner table
 local function start(runner)
   local exit = os.exit
@@ -85,14 +86,14 @@ local function start(runner)
   worlds.cover_caller()
 end
 
---- Gives busted the little that it needs of LuaCov, unless LuaCov is installed.
+--- Installs a minimal stand-in for LuaCov's runner, which busted loads, unless LuaCov is installed.
 function coverage.stand_in()
   if not package.searchpath(RUNNER, package.path) then
     package.loaded[RUNNER] = setmetatable({ configuration = { exclude = {} } }, { __call = start })
   end
 end
 
--- Makes LuaCov save the lines of nodes with its own.
+-- Patches the real LuaCov so that it saves the nodes' line counts together with its own.
 ---@param runner table
 local function join(runner)
   local save_stats = runner.save_stats
@@ -111,7 +112,8 @@ local function join(runner)
   end
 end
 
---- Whether a new world should count lines. If so, they will be saved.
+--- Returns whether a new world should count executed lines, and arranges for the counts to be
+--- saved.
 ---@return boolean
 function coverage.attach()
   local runner = package.loaded[RUNNER]

@@ -8,27 +8,28 @@ local crashes = {}
 
 local TAIL_LINES, TAIL_COLUMNS, TAIL_BYTES = 4, 200, 256 << 10
 
--- How a crash looks in the log of a program: a pattern for a line, and where to find the reason.
--- "here" is that line, "before" the line above it, "after" the next line that is not indented, and
--- "error" the line above it if that names an error. A third item reads its frames, see
--- sim.program.traces; or `caller` finds the user's line, where the reason may have another.
+-- Returns the crash formats of all languages. Item 1 of a format is a pattern for a log line. Item
+-- 2 says where the reason is: "here" is that line, "before" the line above, "after" the next
+-- unindented line, and "error" the line above if it names an error. The optional item 3 parses the
+-- stack frames (see sim.program.traces). The optional `caller` finds the user's source line, for a
+-- reason that may point at other code.
 ---@return table[]
 local function report_forms()
   return require("sim.program.languages").collect("crashes")
 end
 
--- Lines that name an error in any language. They count only near the end of a dead program's log.
+-- Patterns for error lines in any language. They count only near the end of a dead program's log.
 local ERRORS = { "^[Ee]rror[:%[]", "^[%w.]*Error[: ]", "^[%w.]*Exception[: ]", "^%*%* %(",
   "^Unhandled exception", "^Fatal error", "^escript: ", "^terminate called", "^Can't locate " }
 local NEAR_THE_END = 60 -- lines
-local LINE_BYTES = 4096 -- that are read of a line
+local LINE_BYTES = 4096 -- longer lines are truncated
 
 local function without_colours(log)
   return log:find("\27", 1, true) and log:gsub("\27%[[%d;]*m", "") or log
 end
 
--- The lines of a log, without the far end of very long ones. Searches for plain text are many times
--- faster than patterns, and a log may have 32 MiB.
+-- Splits a log into non-empty lines, and truncates very long lines. It uses plain searches, which
+-- are many times faster than patterns, because a log can be 32 MiB.
 local function lines_of(log)
   log = without_colours(log)
   log = log:find("\r", 1, true) and log:gsub("\r", "\n") or log
@@ -43,15 +44,15 @@ local function lines_of(log)
   return lines
 end
 
--- Removes the time and the name that our own nodes put in front.
+-- Removes the timestamp and node id that Hearsay's nodes put before each log line.
 local function unstamped(line)
   return (line:gsub("^ *%d+%.%d%d%d %S+ ", ""))
 end
 
 ---@class sim.CrashReport
 ---@field form table see report_forms
----@field at integer the line that matches it
----@field reason_at integer the line with the reason
+---@field at integer the index of the line that matches the format
+---@field reason_at integer the index of the line that gives the reason
 
 ---@param lines string[]
 ---@return sim.CrashReport[]
@@ -101,14 +102,14 @@ end
 --- Finds the errors in the log of a program.
 ---@param log string
 ---@return integer count
----@return string? first its reason in one line; "file:line: message" if the log says where
+---@return string? first the first error in one line, as "file:line: message" if its place is known
 function crashes.find(log)
   local lines = lines_of(log)
   local reports = reports_in(lines)
   return #reports, reports[1] and describe(reports[1], lines)
 end
 
---- The first error in the log of a program, or else its last line; nil if the log is empty.
+--- Returns the first error in a program's log, or else its last line. Returns nil for an empty log.
 ---@param log string
 ---@return string?
 function crashes.last_words(log)
@@ -122,8 +123,8 @@ function crashes.last_words(log)
   return why or lines[#lines]
 end
 
---- The last error in the log of a server, or else its last line; nil if the log is empty. A server
---- also logs the errors that it survives, so an earlier one does not explain its end.
+--- Returns the last error in a server's log, or else its last line, or nil for an empty log. A
+--- server also logs errors that it survives, so an earlier error does not explain why it exited.
 ---@param log string
 ---@return string?
 function crashes.last_error(log)
@@ -137,8 +138,9 @@ function crashes.last_error(log)
   return report and describe(report, lines) or lines[#lines]
 end
 
---- The last few lines of a server's log in one, after the error that a stack trace may have pushed
---- out of them; nil if the log is empty.
+--- Joins the last few lines of a server's log into one line. If a stack trace has pushed the error
+--- out of those lines, it returns the error and the last line instead. Returns nil for an empty
+--- log.
 ---@param log string
 ---@return string?
 function crashes.tail(log)
@@ -154,7 +156,7 @@ function crashes.tail(log)
   end), " | ")
 end
 
---- The lines that a Lua node adds to its first traceback: see core/script/excerpt.h.
+--- Returns the source excerpt that a Lua node adds to its first traceback (core/script/excerpt.h).
 ---@param log string
 ---@return string[]?
 function crashes.excerpt(log)

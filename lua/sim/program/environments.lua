@@ -1,4 +1,4 @@
---- Finds a project's own environment: a virtual one of Python, or the commands that npm installed.
+--- Finds a project's own environment: a Python virtual environment, or commands installed by npm.
 
 local launch = require "sim.program.launch"
 local system = require "sim.base.system"
@@ -8,7 +8,7 @@ local environments = {}
 
 local FOLDERS = { ".venv", "venv", "env" }
 
---- Whether a file is a command that was installed into such an environment.
+--- Returns whether a file is a command in a virtual environment or in node_modules/.bin.
 ---@param path string
 ---@return boolean
 function environments.has_command(path)
@@ -17,9 +17,10 @@ function environments.has_command(path)
     or folder ~= nil and system.is_file(folder .. "/pyvenv.cfg"))
 end
 
---- The Python of the environment nearest to a script, unless the script names its own by a path.
+--- Returns the Python of the virtual environment nearest to a script. Returns nil if there is none,
+--- or if the script's #! line is anything other than `env python` or `env python3`.
 ---@param path string
----@param root string the repository, above which nothing counts
+---@param root string the repository's folder; the search does not go above it
 ---@return string?
 function environments.python_for(path, root)
   local line = tree.extension(path) == "py" and launch.first_line(path)

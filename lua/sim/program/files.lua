@@ -1,5 +1,5 @@
---- Adds the files of a program to hearsay.inputs. The sandbox does that itself for a script, but we
---- do not see what a compiler or an interpreter reads.
+--- Adds the files of a program to hearsay.inputs. The sandbox records the files of a Lua script
+--- itself, but we cannot see which files a compiler or an interpreter reads.
 
 local inputs = require "hearsay.inputs"
 local lists = require "sim.base.lists"
@@ -8,11 +8,11 @@ local script_files = require "hearsay.internal.script_files"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
 
-local DEPTH = 3 -- folders below an interpreted program in which its modules may lie
+local DEPTH = 3 -- how deep to look for an interpreted program's modules
 
 local files = {}
 
--- The files that a command names, and those in the same language beside an interpreted one.
+-- Returns a command's executable and scripts, plus the nearby files with a script's extension.
 ---@param words string[]
 ---@return string[]
 local function of_command(words)
@@ -32,8 +32,8 @@ local function of_command(words)
   return paths
 end
 
---- The files that a program may read, as they are now.
----@param opts sim.Description with one program
+--- Lists the files that a program may read, based on what is on disk now.
+---@param opts sim.Description a description with a single program
 ---@return string[]
 function files.list(opts)
   local program = opts.program
@@ -49,13 +49,15 @@ function files.list(opts)
   return of_command(lists.append(lists.append({}, program.words), opts.args))
 end
 
---- Notes those files.
----@param opts sim.Description with one program
+--- Records the files of files.list in hearsay.inputs, along with a script's modules and graph
+--- files.
+---@param opts sim.Description a description with a single program
 function files.note(opts)
   for _, path in ipairs(files.list(opts)) do
     inputs.note(path)
   end
-  local found = opts.program.script and probe(opts.program.script) -- it notes the modules
+  -- probing records the script's modules
+  local found = opts.program.script and probe(opts.program.script)
   for _, file in ipairs(found and found.graphs.files or {}) do
     for _, path in ipairs(script_files.places(file.name, file.script)) do
       inputs.note(path)

@@ -8,15 +8,15 @@ local lists = require "sim.base.lists"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
 
-local LISTED = 20 -- commands
+local LISTED = 20 -- the most commands that a list of choices shows
 
 ---@class sim.Program
 ---@field words string[] the command; for WebAssembly the .wasm file and its arguments
 ---@field is_wasm boolean
----@field source string? the path that it was built from
----@field why_native string? why that source is not built for WebAssembly
----@field note string? what the user should know about it
----@field caveat string? see sim.program.find.age
+---@field source string? the source path, if Hearsay built the program
+---@field why_native string? the reason why the source was not built for WebAssembly
+---@field note string? a remark about the program for the user
+---@field caveat string? a warning that the program is older than its source
 
 local program = {}
 
@@ -25,11 +25,11 @@ local function is_path(word)
   return word:find("/", 1, true) ~= nil or word == "." or word == ".."
 end
 
---- Returns the path that the first word of a command stands for. A name in the current folder
---- comes before the PATH, except that a folder `ruby` does not hide the command "ruby echo.rb".
+--- Resolves the first word of a command to a path. A name in the current folder takes priority over
+--- PATH, except that a folder `ruby` does not hide the command "ruby echo.rb".
 ---@param word string
 ---@param has_arguments boolean
----@return string path the word itself if it is for the PATH
+---@return string path the word unchanged, if it is to be looked up in PATH
 function program.locate(word, has_arguments)
   if word:find("^~/") and os.getenv("HOME") and not system.exists(word) then
     return os.getenv("HOME") .. word:sub(2)
@@ -48,7 +48,7 @@ function program.is_folder(path)
   return is_path(path) and system.is_folder(path)
 end
 
---- Whether a path is a folder in which a program has to be chosen.
+--- Returns whether a path is a folder that we must search for a program, rather than build as one.
 ---@param path string see program.locate
 ---@return boolean
 function program.is_repository(path)
@@ -59,7 +59,7 @@ function program.is_repository(path)
   return not build.is_source(path) or build.is_guess(path) and projects.has_built(path)
 end
 
--- Lists the candidates that come closest, as commands.
+-- Returns the error message that lists the best candidates, each as a command to run.
 local function choices(folder, wanted, all, best, command_for)
   local goal = wanted.challenge and "challenge " .. wanted.challenge or wanted.workload
   local related = require("sim.program.find.search").best(all, wanted.workload)
@@ -74,8 +74,8 @@ local function choices(folder, wanted, all, best, command_for)
     table.concat(lines, "\n  "))
 end
 
---- Returns the program of a repository whose name fits. If that is not clear, it raises a failure
---- that lists the candidates as commands.
+--- Returns the program in a repository whose name fits the wanted workload or challenge. If there
+--- is no single best program, it raises a failure that lists the candidates as commands.
 ---@param folder string
 ---@param wanted {workload: string?, challenge: string?}
 ---@param command_for fun(candidate: sim.Candidate): string
@@ -95,7 +95,7 @@ end
 --- Finds how to start a program, and builds it if it is source code. Raises a failure that says
 --- what to type if it cannot start.
 ---@param words string[] the program, see program.locate, and its arguments
----@param target sim.Target of source code
+---@param target sim.Target the target to build source code for
 ---@return sim.Program
 function program.prepare(words, target)
   local build, launch = require "sim.program.build", require "sim.program.launch"

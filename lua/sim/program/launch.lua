@@ -11,7 +11,7 @@ local ours = require "cli.program"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
 
-local HEAD = 512 -- bytes that hold the first line
+local HEAD = 512 -- bytes to read for the first line
 
 local launch = {}
 
@@ -27,8 +27,8 @@ local function refuse(text, path, ...)
   failure.raise(text:gsub("FILE", "%%s", 1):format(kinds.quote(path), ...))
 end
 
--- Checks a #! line. The system reports each of these mistakes as a missing file. Returns the words
--- that the line stands for.
+-- Checks a #! line, and returns its interpreter and arguments. The system would report each of
+-- these mistakes only as a missing file, so we explain them here.
 local function read_first_line(path, line)
   if line:find("^\xEF\xBB\xBF") then
     refuse("FILE begins with a byte order mark, which hides its #! line; save it as UTF-8 without "
@@ -67,7 +67,7 @@ local function interpreter_of(path)
   return words
 end
 
---- The command with which the user builds a source file.
+--- Returns the command that the user can run to build a source file.
 ---@param path string
 ---@param language sim.Language
 ---@return string
@@ -76,7 +76,7 @@ function launch.by_hand(path, language)
     { FILE = kinds.quote(path), NAME = kinds.quote(path:match("^(.*)%.")) }))
 end
 
--- Whether a file tells another tool how to start an application.
+-- Returns whether a file is a Procfile, a Dockerfile, a Containerfile or a Compose file.
 ---@param path string
 ---@return boolean
 local function describes_services(path)
@@ -85,10 +85,10 @@ local function describes_services(path)
     or name:find("compose.*%.ya?ml$") ~= nil
 end
 
---- Returns the words that start a file as a process. Raises a failure if nothing can.
----@param path string a file; it has a slash
----@return string[] words the last one is the file
----@return string? note what the user should know about it
+--- Returns the command that starts a file as a process. Raises a failure if the file cannot run.
+---@param path string the path of a file, containing a slash
+---@return string[] words the command, whose last argument is the file
+---@return string? note a remark about the file for the user
 function launch.command(path)
   if path:find("^<hearsay>/") or launch.first_line(path):find("^#!.* hearsay node$") then
     return lists.append(ours.words("node"), { path }) -- hearsay need not be in PATH

@@ -1,14 +1,16 @@
---- Remembers the programs that this machine cannot run or build. That is no fault of theirs.
+--- Records the programs that this machine cannot run or build, so that they are not blamed for a
+--- bug.
 
 local failure = require "sim.base.failure"
 
 local obstacles = {}
 
-local is_blocked = {} ---@type table<string, boolean> by path
+local is_blocked = {} ---@type table<string, boolean> keyed by the program's path
 
---- Raises a failure unless this machine has what a program needs.
+--- Raises a failure, and records the program as blocked, if this machine lacks something that the
+--- program needs.
 ---@param is_available any
----@param path string of the program
+---@param path string the path of the program
 ---@param why string
 function obstacles.need(is_available, path, why)
   is_blocked[path] = not is_available

@@ -1,5 +1,5 @@
---- Runs the build of a user's project. That is code of the project, so the user must ask for it:
---- with --build, or by answering a question in a terminal.
+--- Runs the build system of a user's project. A build executes the project's code, so the user must
+--- ask for it, either with --build or by answering a prompt in a terminal.
 
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
@@ -11,7 +11,7 @@ local projects = require "sim.program.find.projects"
 local search = require "sim.program.find.search"
 local tree = require "sim.program.tree"
 
-local SHOWN = 3 -- commands
+local SHOWN = 3 -- the most commands or problems that a message lists
 
 local own_build = {}
 
@@ -31,7 +31,7 @@ local function is_accepted(list)
   return (io.read() or ""):find("^%s*[Yy]") ~= nil
 end
 
--- Builds projects, with their output on stderr. Returns what went wrong.
+-- Builds projects, and sends their output to stderr. Returns the error messages.
 ---@param list sim.Project[]
 ---@return string[]
 local function run(list)
@@ -79,8 +79,8 @@ end
 --- Builds the projects in a folder if the user wants that. Raises a failure if the folder has no
 --- node without a build.
 ---@param folder string
----@param is_asked boolean with --build
----@param command string the user's command with --build
+---@param is_asked boolean true if the user passed --build
+---@param command string the user's command with --build added, to suggest in a message
 ---@return string[] notes for the user
 function own_build.prepare(folder, is_asked, command)
   local root = folder:gsub("/+$", "")

@@ -4,13 +4,13 @@ local declared = require "sim.graph.declared"
 local worlds = require "hearsay.world"
 
 ---@class sim.Probe
----@field types string[] of the messages that it handles
+---@field types string[] the message types that the script handles
 ---@field graphs sim.graph.Declared
 
 ---@param words string[] the script and its arguments
----@param limits string[]? options of ./node and their values
----@return sim.Probe? # nil if it does not load as a node
----@return {why: string, missing: string[]}? # then its error, and the modules that were not found
+---@param limits string[]? the --max options of ./node and their values
+---@return sim.Probe? # nil if the script does not load as a node
+---@return {why: string, missing: string[]}? # the load error, and the modules that were not found
 return function(words, limits)
   local is_made, made = pcall(worlds.new, { seed = 1, limits = limits })
   if not is_made then
@@ -18,7 +18,7 @@ return function(words, limits)
   end
   local world <close> = made
   local is_possible, has_started, why = pcall(world.add_node, world, "n0", words)
-  if not (is_possible and has_started) then -- the run says why
+  if not (is_possible and has_started) then -- the real run will report the error
     return nil, is_possible and { why = why, missing = select(2, world:modules()) } or nil
   end
   return { types = world:types("n0"), graphs = declared.of(world) }

@@ -9,14 +9,14 @@ local traces = require "sim.program.traces"
 
 ---@class sim.RacingAccess
 ---@field verb string "read" or "write"
----@field place string the deepest line of the user's code, or else of all
+---@field place string the innermost line of the user's code, or else the innermost line
 ---@field source string? the text of that line
----@field is_init boolean Maelstrom's library stores the node's id there
+---@field is_init boolean true if the access is in the init handler of Maelstrom's Go library
 
 local races = {}
 
 local START = "WARNING: DATA RACE\n"
-local REPORT_BYTES = 32768 -- that are read of a report
+local REPORT_BYTES = 32768 -- the most bytes to read of one report
 local LIBRARY = "maelstrom/demo/go%."
 
 ---@param frame sim.Frame
@@ -28,7 +28,8 @@ local function source_of(frame)
   return line and format.cut(line:gsub("%s+", " "), 120)
 end
 
--- A stack has a heading, and two lines for each call. Go may have lost that of the earlier access.
+-- Parses the stack of one access, which has a heading and two lines per call. The stack of the
+-- earlier access may be empty, if Go has lost it.
 ---@param stack string
 ---@return sim.RacingAccess
 local function access_of(stack)
@@ -46,8 +47,8 @@ local function access_of(stack)
     is_init = not own and stack:find(LIBRARY .. "%(%*Node%)%.handleInitMessage") ~= nil }
 end
 
---- The first race in a log, as its two accesses. One with the library's `init` does not count:
---- a timer that asks for the node's id cannot avoid it.
+--- Returns the two accesses of the first race in a log. Races with the library's `init` handler are
+--- skipped, because a timer that reads the node's id cannot avoid them.
 ---@param log string
 ---@return sim.RacingAccess[]?
 function races.first(log)
@@ -63,10 +64,11 @@ function races.first(log)
   return nil
 end
 
---- The variables that turn the detector on for a source; nil if it is not Go, or they are set.
+--- Returns the environment variables that turn on the race detector for a source. Returns nil if
+--- the source is not Go, or if the detector is already on.
 ---@param source string?
----@return string? variables for a shell
----@return boolean? has_compiler for C, which the detector needs
+---@return string? variables assignments to put before a shell command
+---@return boolean? has_compiler whether there is a C compiler, which the detector needs
 function races.variables(source)
   if not (source and go.find(source)) or (os.getenv("GOFLAGS") or ""):find("-race", 1, true) then
     return nil
@@ -74,13 +76,14 @@ function races.variables(source)
   local variables = "CGO_ENABLED=1 GOFLAGS=-race"
   if system.run(go.set .. '\nset -- $(go env CC) && command -v "$1"') then
     return variables, true
-  elseif system.run("command -v cc") then -- Go may name the compiler of its own build
+  elseif system.run("command -v cc") then -- Go's default may be the compiler that built Go
     return "CC=cc " .. variables, true
   end
   return variables, false
 end
 
---- A command with the variables by which the user has turned the detector on.
+--- Prefixes a command with the user's current GOFLAGS, CGO_ENABLED and CC, so that it repeats the
+--- run with the race detector.
 ---@param command string
 ---@return string
 function races.with_variables(command)

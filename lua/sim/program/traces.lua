@@ -1,18 +1,18 @@
---- Reads the stack traces of Go, Python, Rust, JavaScript, Ruby and Java. Each reader gets the
---- lines of a log and the place at which a report begins, and finds the deepest frame of the
---- user's own code. If no frame is the user's, the deepest of all counts.
+--- Parses the stack traces of Go, Python, Rust, JavaScript, Ruby and Java. Each reader gets the
+--- lines of a log and the index at which a crash report begins. traces.describe then picks the
+--- innermost frame of the user's code, or the innermost frame if none is the user's.
 
 local traces = {}
 
-local MAX_REPORT_LINES = 400 -- lines of a report that are read
+local MAX_REPORT_LINES = 400 -- the most lines to read of one report
 
 ---@class sim.Frame
 ---@field file string
 ---@field line string
 ---@field is_own boolean
 
---- Returns the frames of a report, the deepest first, and its message if that is not the line that
---- sim.program.crashes has found.
+--- Returns the frames of a crash report, the innermost first. It also returns the error message, if
+--- that differs from the line that sim.program.crashes found.
 ---@alias sim.TraceReader fun(lines: string[], at: integer): sim.Frame[], string?
 
 ---@param text string
@@ -111,7 +111,8 @@ function traces.javascript(lines, at)
     local file, line = place:gsub("^async ", ""):match("^(.-):(%d+):%d+")
     frames[#frames + 1] = file and frame(file, line, foreign)
   end
-  for i = math.max(1, at - 4), at - 2 do -- a syntax error has its place only above the source line
+  -- a syntax error gives its location only above the quoted source line
+  for i = math.max(1, at - 4), at - 2 do
     local file, line = lines[i]:match("^(%S.*%.[cm]?[jt]s):(%d+)$")
     frames[#frames + 1] = file and frame(file, line, foreign)
   end
@@ -144,7 +145,7 @@ local JAVA_LIBRARIES = { "^java", "^jdk%.", "^sun%.", "^com%.sun%.", "^com%.fast
 ---@type sim.TraceReader
 function traces.java(lines, at)
   local frames, message = {}, lines[at]:match('^Exception in thread ".-" (.*)$')
-  local place = 1 -- the frames of a cause go before those of what it caused
+  local place = 1 -- the frames of a "Caused by" go before the outer exception's frames
   for i = at + 1, math.min(#lines, at + MAX_REPORT_LINES) do
     local method, file, line = lines[i]:match("^\tat (%S+)%((%S-):(%d+)%)")
     if file then
@@ -160,9 +161,9 @@ function traces.java(lines, at)
   return frames, message and (message:gsub("^java%.lang%.", ""))
 end
 
---- The deepest line of the user's own Lua in a traceback, such as "mine.lua:12".
+--- Returns the innermost line of the user's Lua code in a traceback, such as "mine.lua:12".
 ---@param lines string[]
----@param at integer where it begins
+---@param at integer the index of the traceback's first line
 ---@return string?
 function traces.own_lua(lines, at)
   for i = at + 1, math.min(#lines, at + MAX_REPORT_LINES) do
@@ -176,11 +177,11 @@ function traces.own_lua(lines, at)
   return nil
 end
 
---- Puts a report into one line, "file:line: message". A path from the root is cut to its last part.
+--- Summarises a crash report as "file:line: message". An absolute path is cut to its file name.
 ---@param read sim.TraceReader
 ---@param lines string[]
 ---@param at integer where the report begins
----@param reason string its line with the message
+---@param reason string the line of the report that has the error message
 ---@return string
 function traces.describe(read, lines, at, reason)
   local frames, message = read(lines, at)

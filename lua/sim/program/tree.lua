@@ -1,29 +1,30 @@
--- Paths, and the files below a folder of the user.
+-- Helpers for working with paths, and for listing the files in a user's folders.
 
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local system = require "sim.base.system"
 
-local DEPTH = 6 -- folders
-local AT_ONCE = 200 -- paths in one command
+local DEPTH = 6 -- how many folder levels a search goes down or up
+local AT_ONCE = 200 -- the most paths in one shell command
 
--- These hold other people's code, results or tests, and no program of the user.
+-- Folders that hold dependencies, build output or tests, and never the user's program.
 local SKIPPED = { ".?*", "node_modules", "vendor", "target", "testdata", "test", "tests",
   "examples", "benches", "__pycache__", "venv", "CMakeFiles" }
 
--- An action of `find`. Reading a pipe, or a link to a device such as /dev/stdout, may never end.
+-- A `find` action that prints only regular files. Reading a pipe, or a link to a device such as
+-- /dev/stdout, could block for ever.
 local PRINT_REGULAR = [[-exec sh -c 'for f do [ -f "$f" ] && printf "%s\0" "$f"; done' sh {} +]]
 
 local tree = {}
 
 ---@param path string
----@return string folder that has the path; "." for a bare name
+---@return string folder the folder that contains the path; "." for a bare name
 function tree.parent(path)
   return path:match("^(.*[^/])/+[^/]*$") or path:match("^/") or "."
 end
 
 ---@param path string
----@return string name its last part
+---@return string name the last component of the path
 function tree.name(path)
   return path:match("([^/]*)/*$")
 end
@@ -40,7 +41,7 @@ function tree.stem(path)
   return (path:gsub("([^/])%.%w+$", "%1"))
 end
 
---- The same paths without the working folder in front, for the user.
+--- Removes the working folder from the start of each path, for display.
 ---@param paths string[]
 ---@return string[]
 function tree.shortened(paths)
@@ -68,8 +69,8 @@ end
 --- Lists the regular files below a folder, sorted. Each path begins with the folder. Leaves out
 --- dependencies, tests, stored runs and the demos of an unpacked Maelstrom.
 ---@param folder string
----@param depth integer? 1 for the folder alone
----@param tests string? more tests of `find`, such as "-perm -100"
+---@param depth integer? how many levels to search; 1 excludes all subfolders
+---@param tests string? extra tests for `find`, such as "-perm -100"
 ---@return string[]
 function tree.files(folder, depth, tests)
   local skipped = lists.map(SKIPPED, function(name) return "-name " .. kinds.quote(name) end)
@@ -84,7 +85,7 @@ function tree.files(folder, depth, tests)
   return files
 end
 
---- Lists the files below a folder that match patterns of the shell, wherever they are.
+--- Lists the files below a folder that match shell globs. Unlike tree.files, it skips no folders.
 ---@param folder string
 ---@param patterns string[]
 ---@return string[]
@@ -96,7 +97,7 @@ function tree.glob(folder, patterns)
   end)
 end
 
---- Whether a path is a folder or lies below it. Both must be spelt alike.
+--- Returns whether a path equals a folder or lies below it. This compares only the strings.
 ---@param path string
 ---@param folder string
 ---@return boolean
@@ -104,7 +105,7 @@ function tree.is_below(path, folder)
   return (path .. "/"):sub(1, #folder + 1) == folder .. "/"
 end
 
---- Whether a file was written after another one.
+--- Returns whether file `a` was modified after file `b`.
 ---@param a string
 ---@param b string
 ---@return boolean
@@ -112,7 +113,7 @@ function tree.is_newer(a, b)
   return system.run(("test %s -nt %s"):format(kinds.quote(a), kinds.quote(b))) ~= nil
 end
 
---- The first of some files that has changed after another file.
+--- Returns the first of `files` that was modified after `other`.
 ---@param files string[]
 ---@param other string
 ---@return string?
@@ -128,7 +129,8 @@ function tree.first_newer(files, other)
   return nil
 end
 
---- Whether an absolute path lies below a folder, however that is spelled.
+--- Returns whether an absolute path lies below a folder. Unlike tree.is_below, it asks the file
+--- system, so the folder may be relative or a link.
 ---@param path string
 ---@param folder string
 ---@return boolean
@@ -164,7 +166,7 @@ function tree.split(files, pattern)
   return matching, others
 end
 
---- Names programs by their main files: a folder stands for its only one.
+--- Returns a path for each main file: its folder if that has no other main file, or else the file.
 ---@param mains string[]
 ---@return string[] paths
 function tree.programs(mains)
@@ -177,7 +179,7 @@ function tree.programs(mains)
   end)
 end
 
---- Returns paths below a folder as words for a shell that works in that folder.
+--- Turns paths below a folder into quoted shell arguments that are relative to that folder.
 ---@param folder string
 ---@param paths string[]
 ---@return string

@@ -1,4 +1,5 @@
---- Tells a program's data from the other files that it writes.
+--- Distinguishes a program's data files from the other files that it writes, such as logs and
+--- caches.
 
 local lists = require "sim.base.lists"
 
@@ -8,7 +9,8 @@ local written_files = {}
 local INCIDENTAL = { "%.log$", "%.pid$", "%.sock$", "^/tmp/", "^/dev/", "^/proc/", "^/run/",
   "^/var/log/", "%.cache%f[/\0]" }
 
-local caches ---@type sim.Cache[]? a run of a script does not load the languages
+-- @type sim.Cache[]? loaded on first use, so that runs of Lua scripts skip the languages
+local caches
 
 ---@param path string
 ---@param cache sim.Cache
@@ -32,7 +34,7 @@ function written_files.is_cache(path)
     or lists.find(caches, function(cache) return is_in(rooted, cache) end) ~= nil
 end
 
---- The paths in a node's notes of one kind, without those of caches.
+--- Returns the files that a node wrote, looked for or read back, leaving out runtime caches.
 ---@param world table
 ---@param id string
 ---@param kind "wrote"|"sought"|"read back"
@@ -43,7 +45,8 @@ function written_files.noted(world, id, kind)
   end)
 end
 
---- Whether a file is data by its name alone. Any other but a cache may prove to be data by its use.
+--- Returns whether a file counts as data by its path alone. Other files, except caches, may still
+--- turn out to be data by how the program uses them.
 ---@param path string
 ---@return boolean
 function written_files.is_data(path)

@@ -19,7 +19,7 @@ local function is_compiled(file)
 end
 
 ---@param path string
----@param folder string above it
+---@param folder string a folder above the program
 ---@param extensions string[]
 ---@return string?
 local function newer_below(path, folder, extensions)
@@ -29,7 +29,8 @@ local function newer_below(path, folder, extensions)
     end)
 end
 
--- Without a project, its source is the file of its name and the headers, or else any beside it.
+-- Finds a newer source for a binary that has no project. If a source beside the binary has the same
+-- name, only that source and the headers count. Otherwise any source beside it counts.
 ---@param path string
 ---@return string?
 local function newer_beside(path)
@@ -39,9 +40,10 @@ local function newer_beside(path)
   return tree.first_newer(named[1] and lists.append(named, headers) or sources, path)
 end
 
--- The symbols of a binary name its files in C, without their folders. A header goes with its file.
+-- Finds a newer C source by the binary's symbols, which name its .c files without their folders. A
+-- header counts if the .c file of the same name does.
 ---@param path string
----@param top string the highest folder that may have its source
+---@param top string the highest folder that may hold the binary's source
 ---@return string?
 local function newer_by_symbols(path, top)
   local bytes, beside = system.read(path) or "", tree.parent(path)
@@ -52,7 +54,8 @@ local function newer_by_symbols(path, top)
     end)
 end
 
--- The sources that a compiler has recorded, unless they belong to another copy of the project.
+-- Returns the sources that the compiler recorded for a binary. Returns nil if there is no record,
+-- or if the sources belong to another copy of the project.
 ---@param path string
 ---@return string[]?
 local function recorded_sources(path)
@@ -70,8 +73,8 @@ local function recorded_sources(path)
 end
 
 ---@param path string
----@param folder string above it
----@return sim.Project? # the one in that folder, if it has built the program
+---@param folder string a folder above the program
+---@return sim.Project? # the project in that folder that built the program
 local function project_of(path, folder)
   local has_tool = lists.find(tree.files(folder, 1), function(file)
     return lists.find(TOOLS, function(tool) return tree.name(file):find(tool.file) end)
@@ -83,8 +86,8 @@ end
 
 ---@param path string
 ---@param is_binary boolean
----@return string? source that has changed since the program was built
----@return sim.Project? project that builds it
+---@return string? source a source file that has changed since the program was built
+---@return sim.Project? project the project that builds the program
 local function newer_source(path, is_binary)
   local recorded = is_binary and recorded_sources(path)
   if recorded then
@@ -111,8 +114,8 @@ local function newer_source(path, is_binary)
   return newer_beside(path) or is_top and newer_by_symbols(path, folder) or nil
 end
 
---- Says what a result is about, if a program is older than its source.
----@param path string a file; it has a slash
+--- Returns a warning if a built program is older than its source, and otherwise nil.
+---@param path string the path of a file, containing a slash
 ---@return string?
 function age.caveat(path)
   local is_binary = projects.kind_of(path) == "binary" or tree.extension(path) == "jar"

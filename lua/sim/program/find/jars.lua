@@ -3,7 +3,7 @@
 local lists = require "sim.base.lists"
 local tree = require "sim.program.tree"
 
--- Patterns for names: of jars without a program, and of those that include their libraries.
+-- Name patterns for jars that hold no program, and for jars that bundle their dependencies.
 local USELESS = { "^original%-", "%-sources%.", "%-javadoc%.", "%-plain%.", "%-tests%.",
   "%-wrapper%.", "^maelstrom%.jar$" }
 local COMPLETE = { "%-all%.", "with%-dependencies", "%-shaded", "assembly", "standalone", "uber",
@@ -27,8 +27,8 @@ function jars.may_run(path)
     and not path:find("/lib/[^/]*$")
 end
 
---- Returns the `built` of a tool, see sim.program.languages.
----@param places string[] patterns of the shell
+--- Returns a function that lists a project's runnable jars, for the field `built` of a sim.Tool.
+---@param places string[] shell globs for the jars, relative to the project's folder
 ---@return fun(folder: string): string[]
 function jars.finder(places)
   return function(folder)

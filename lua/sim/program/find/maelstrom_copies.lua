@@ -1,10 +1,12 @@
---- Tells the files of a copy of Maelstrom from those of the author, who may work inside that copy.
+--- Separates the files of a copy of Maelstrom from the user's files. The user may work inside that
+--- copy.
 
 local lists = require "sim.base.lists"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
 
--- Any of these shows a release or a clone. Many repositories leave out the jar.
+-- Any of these paths marks a folder as a release or clone of Maelstrom. The jar alone would not do,
+-- since many repositories leave it out.
 local SIGNS = { "lib/maelstrom.jar", "src/maelstrom/core.clj", "doc/01-getting-ready",
   "doc/02-echo" }
 local ITS_OWN = { "^doc/0%d%-[%l-]+/", "^doc/results%.md$", "^doc/services%.md$",
@@ -22,7 +24,7 @@ end
 
 --- Returns the files that are not Maelstrom's.
 ---@param root string
----@param files string[] below it
+---@param files string[] paths below the root
 ---@return string[]
 function maelstrom_copies.without(root, files)
   local is_copy = {}

@@ -1,13 +1,14 @@
--- Reads which challenge a name stands for, such as "ch3a-broadcast", "kafka/b" or "g_counter.rs".
+-- Guesses the challenge from a name such as "ch3a-broadcast", "kafka/b" or "g_counter.rs".
 --
--- A challenge's number decides before a word, and the last part of a path before its parents. A
--- number alone may only count the folders, as in "04-multi-node-broadcast", so it decides only
--- together with a letter or with its own word.
+-- A challenge's number takes priority over a word, and the last part of a path over its parents.
+-- But a bare number may just number the folders, as in "04-multi-node-broadcast". So a number has
+-- priority only together with a letter, or with a word of the same challenge.
 
 local lists = require "sim.base.lists"
 
--- Workloads with their challenge's number and the patterns of their names. A name is in lower case,
--- and has a space around each word and number. `hides` is a workload whose words are part of these.
+-- Each entry has a workload, its challenge number, and patterns for its names. The patterns match a
+-- lower-case name with spaces around each word and number. `hides` names a workload that is ignored
+-- when this entry matches, because its patterns would match too.
 local TOPICS = {
   { "txn-list-append", nil, "list append", "datomic", hides = "txn-rw-register" },
   { "pn-counter", nil, " pn ?counter", hides = "g-counter" },
@@ -21,7 +22,7 @@ local TOPICS = {
   { "txn-rw-register", "6", " txn?s? ", "transaction", "totally ?available", " kv ?store " },
 }
 
--- Words of the challenges' titles that stand for a letter, by number. The first match counts.
+-- For each challenge number, the title words that imply a letter. The first match wins.
 local TITLES = {
   ["3"] = { { "efficien.* 2 ", "e" }, { "efficien.* ii ", "e" }, { "efficien", "d" },
     { " fault", "c" }, { "multi", "b" }, { "single", "a" } },
@@ -29,7 +30,7 @@ local TITLES = {
   ["6"] = { { "uncommitted", "b" }, { "committed", "c" }, { "single", "a" } },
 }
 
--- A number alone names a challenge only after these words: not in "python3" or "v2".
+-- A bare number names a challenge only after one of these words, so not in "python3" or "v2".
 local BEFORE_NUMBER = { "", "c", "ch", "chall", "challenge", "challenges", "task", "problem", "cmd",
   "bin", "src", "maelstrom", "mine" }
 
@@ -42,14 +43,14 @@ local JOINED = lists.matches([[echo uniq unique uniqueness id uid uuid broadcast
 
 local names = {}
 
--- Whether a word consists of known ones: "encounters" does not.
+-- Returns whether a word is a concatenation of JOINED words. "encounters" is not.
 local function is_joined(word)
   return word == "" or lists.find(JOINED, function(known)
     return word:sub(1, #known) == known and is_joined(word:sub(#known + 1))
   end) ~= nil
 end
 
--- The place of a pattern that matches whole words.
+-- Returns the position of the first match that covers whole words, or parts of a joined word.
 local function find_words(text, pattern)
   for from, to in text:gmatch("()" .. pattern .. "()") do
     local first = text:sub(1, from):match("%a*$") .. text:match("^%a*", from + 1)
@@ -65,7 +66,7 @@ local function normalized(name)
   return " " .. table.concat(words, " ") .. " "
 end
 
--- The topics whose words a part has, in the order of these words.
+-- Returns the topics whose words occur in one part of a path, in order of occurrence.
 local function topics_by_word(text)
   local found, place, is_hidden = {}, {}, {}
   for rank, topic in ipairs(TOPICS) do
@@ -85,7 +86,7 @@ local function with_number(number)
   return lists.filter(TOPICS, function(topic) return number and topic[2] == number end)[1]
 end
 
--- The topic of the number in a part, if it has one that may name a challenge.
+-- Returns the topic of the challenge number in one part of a path, if it has such a number.
 local function topic_by_number(text)
   local before, number = text:match("(%w*) 0?([1-6]) ")
   return lists.contains(BEFORE_NUMBER, before) and with_number(number) or nil
@@ -135,7 +136,7 @@ end
 ---@field workload string
 ---@field challenge string? such as "3b", if the name says which part of the challenge it is
 
---- Returns all that a name may stand for, the likeliest first.
+--- Returns every workload and challenge that a name may refer to, the likeliest first.
 ---@param name string a path inside a project, without the extension
 ---@return sim.Reading[]
 function names.readings(name)

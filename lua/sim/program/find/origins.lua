@@ -1,4 +1,4 @@
---- Replaces the binaries of a repository by their source, where we can build that.
+--- Replaces the binaries found in a repository with their sources, where Hearsay can build those.
 
 local age = require "sim.program.find.age"
 local binaries = require "sim.program.binaries"
@@ -20,7 +20,7 @@ local function names_agree(a, b)
     or a.challenge and b.challenge and a.challenge ~= b.challenge)
 end
 
--- Signs that a binary was built from a source, the surest first.
+-- Tests for whether a binary was built from a source, the most reliable test first.
 ---@type (fun(binary: sim.Candidate, source: sim.Candidate): boolean)[]
 local SIGNS = {
   function(binary, source) return tree.stem(binary.path) == tree.stem(source.path) end,
@@ -60,13 +60,14 @@ local function print_note(text, ...)
 end
 
 ---@param binary string
----@param why string the failure of its source's build
+---@param why string the error from building the binary's source
 local function print_binary_note(binary, why)
   print_note("judging the binary %s, since %s", binary, why:match("^(.-):?%f[\n\0]"))
 end
 
--- A build that we have to guess replaces only a binary that is of no use, and an old one only if
--- the guess compiles.
+-- Returns whether to build a source instead of using its binary. If we must guess the build
+-- command, we replace only a binary for another platform, or an outdated binary whose source
+-- compiles.
 ---@param binary sim.Candidate
 ---@param source sim.Candidate
 ---@return boolean
@@ -90,7 +91,8 @@ local function should_build(binary, source)
   return not why
 end
 
---- Leaves out the binaries whose source we build. That source answers to their names too.
+--- Removes from the candidates each binary whose source we will build. A source whose own name
+--- suggests no workload inherits the binary's workload and challenge.
 ---@param all sim.Candidate[]
 ---@return sim.Candidate[]
 function origins.prefer_sources(all)
@@ -110,9 +112,10 @@ function origins.prefer_sources(all)
   return kept
 end
 
-local chosen = {} ---@type table<string, string> by the path of a source
+local chosen = {} ---@type table<string, string> the path to run, keyed by the source's path
 
---- What to run for a program: its source, or its binary if this machine lacks what a build needs.
+--- Returns the path to run for a candidate: its source, or its binary if this machine lacks
+--- something that the build needs.
 ---@param found sim.Candidate
 ---@return string path
 function origins.runnable(found)

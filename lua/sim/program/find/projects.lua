@@ -1,5 +1,5 @@
---- The projects of a repository that a tool such as CMake or Maven builds, and the programs that
---- they have built. sim.program.languages has the tools.
+--- Finds the projects in a repository that a tool such as CMake or Maven builds, and the programs
+--- that they have built. sim.program.languages defines the tools.
 
 local binaries = require "sim.program.binaries"
 local kinds = require "sim.base.kinds"
@@ -15,7 +15,7 @@ local TOOLS = languages.collect("tools")
 local FOREIGN = { "_build", "deps", "_deps", "_opam", "dist%-newstyle", "zig%-cache", "obj",
   "third.?party", "external", "subprojects", "vcpkg[^/]*" }
 
--- Executable files that are no nodes, by their names in lower case.
+-- Patterns for the lower-case names of executable files that are not nodes.
 local NO_NODES = { "%.so$", "%.so%.%d", "%.dylib$", "%.dll$", "%.o$", "%.a$", "%.bat$", "%.jar$",
   "%f[%a]tests?%f[%A]", "%f[%a]spec$", "^gradlew$", "^mvnw$", "^configure$", "^createdump$",
   "^hearsay$" }
@@ -23,14 +23,14 @@ local NO_NODES = { "%.so$", "%.so%.%d", "%.dylib$", "%.dll$", "%.o$", "%.a$", "%
 ---@class sim.Project
 ---@field folder string
 ---@field tool sim.Tool
----@field command string that builds it, for a shell in the folder
----@field programs string[] that it has built
+---@field command string the shell command that builds the project, run in its folder
+---@field programs string[] the paths of the programs that the project has built
 
 local projects = {}
 
 ---@param text string
 ---@param patterns string[]
----@param form string where the pattern goes
+---@param form string a format string into which each pattern is inserted
 ---@return boolean
 local function has_any(text, patterns, form)
   return lists.filter(patterns, function(pattern) return text:find(form:format(pattern)) end)[1]
@@ -48,7 +48,7 @@ function projects.files(root, tests)
   return maelstrom_copies.without(root, files)
 end
 
---- Says what an executable file is; nil if it is certainly no node.
+--- Classifies an executable file as a binary or a script. Returns nil if it cannot be a node.
 ---@param path string
 ---@return "binary"|"script"|nil
 function projects.kind_of(path)
@@ -59,7 +59,7 @@ function projects.kind_of(path)
   return binaries.platform(path).system and "binary" or line:find("^#!") and "script" or nil
 end
 
---- Whether a build has written a script: a start script of Gradle, or an escript with its archive.
+--- Returns whether a build generated a script: a Gradle start script, or a packaged escript.
 ---@param path string
 ---@return boolean
 function projects.is_generated(path)
@@ -82,7 +82,9 @@ local function programs_of(folder, tool, files, executables)
   return lists.append(found, tool.built and tool.built(folder, files) or {})
 end
 
--- A general tool counts only where it has something to compile, and no other tool is at work.
+-- Returns whether a project's tool is responsible for building its folder. A general tool such as
+-- make counts only if it has sources to compile, and no specific tool has a project above or below
+-- it.
 ---@param project {folder: string, tool: sim.Tool}
 ---@param all {folder: string, tool: sim.Tool}[]
 ---@param files string[]
@@ -102,7 +104,7 @@ local function is_in_charge(project, all, files)
 end
 
 --- Lists the projects below a folder. A part of a larger project is left out.
----@param root string without a slash at its end
+---@param root string a folder, without a trailing slash
 ---@param files string[] see projects.files
 ---@return sim.Project[]
 function projects.find(root, files)
@@ -146,8 +148,8 @@ function projects.has_built(folder)
   end)[1] ~= nil
 end
 
---- Returns a source that has changed since a project built its last program.
----@param project sim.Project with programs
+--- Returns a source file that is newer than all of a project's programs, if there is one.
+---@param project sim.Project a project that has built at least one program
 ---@return string?
 function projects.newer_source(project)
   local tests = lists.map(project.programs, function(path)
@@ -158,7 +160,7 @@ function projects.newer_source(project)
   end)[1]
 end
 
---- The command that builds a project, for a shell in the current folder.
+--- Returns the shell command that builds a project from the current folder.
 ---@param project sim.Project
 ---@return string
 function projects.command(project)

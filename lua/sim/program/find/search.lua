@@ -15,8 +15,8 @@ local tree = require "sim.program.tree"
 local ENTRIES = { "main", "__main__", "index", "app", "server", "solution" } -- names of scripts
 local NO_ENTRIES = languages.collect("no_entries")
 
--- How sure it is that a candidate is the node as its author runs it today. Among equal names the
--- highest counts.
+-- The ranks say how confident we are that a candidate is the node that its author runs today. If
+-- several names fit equally well, the highest rank wins.
 local WRAPPER = 1 -- a shell script
 local FOREIGN = 2 -- a binary for another system
 local UNMARKED = 3 -- a script without a #! line, which may be a library
@@ -24,21 +24,21 @@ local GUESSED = 4 -- source that we would have to guess how to build
 local BUILT = 5
 local SOURCE = 6 -- source that we know how to build, or a script with a #! line
 
--- Shell scripts beside a solution usually build it or start Maelstrom: patterns for their names,
--- and for their text.
+-- A shell script beside a solution usually builds it or starts Maelstrom, and is not a node. These
+-- patterns recognise such scripts by name and by content.
 local CHORES = { "build", "setup", "install", "clean", "serve", "download", "format", "lint" }
 local STARTS_TESTS = { "maelstrom[\"'}]* +test", "%-%-bin%f[%W]", "%-%-node%-count",
   "maelstrom%.jar", "hearsay +[tce]" }
 
 ---@class sim.Candidate
 ---@field path string
----@field readings sim.Reading[] what its name may stand for
----@field workload string? that of the reading which counts, at first the likeliest
----@field challenge string? the same; such as "3b"
----@field rank integer how sure it is that this is a node
----@field language sim.Language? of source that we build
----@field binaries string[] that were built from it, and that it stands for
----@field has_project boolean? a build tool has made it
+---@field readings sim.Reading[] the workloads and challenges that the name may refer to
+---@field workload string? the workload of the chosen reading, initially the likeliest reading
+---@field challenge string? the challenge of the chosen reading, such as "3b"
+---@field rank integer our confidence that the candidate is a node; see the ranks above
+---@field language sim.Language? set if the candidate is source code that we build
+---@field binaries string[] the binaries that were built from this source, and that it replaces
+---@field has_project boolean? true if a project's build tool made the program
 
 local search = {}
 
@@ -75,7 +75,8 @@ local function rank_of_script(path, is_executable)
     return nil
   end
   local line = launch.first_line(path)
-  local is_shell = line:find("^#!.*%f[%a][bdz]?a?sh%f[%A]") -- ours have that line for Maelstrom
+  -- Hearsay's Lua scripts have a shell #! line too, so that Maelstrom can start them.
+  local is_shell = line:find("^#!.*%f[%a][bdz]?a?sh%f[%A]")
   if is_shell and not is_known then
     local is_chore = not is_executable or not projects.kind_of(path) or has_any(name, CHORES)
     local text = not is_chore and system.read(path) or ""
@@ -86,12 +87,13 @@ local function rank_of_script(path, is_executable)
   return rank and is_entry(path) and rank or nil
 end
 
--- The path of a built program without the versions and hashes that tools put into it.
+-- Returns a built program's path without its extension, version numbers and hashes.
 local function built_name(path)
   return (stem(path):gsub("/%x%x%x%x%x%x%x%x%x+/", "/"):gsub("([%a_-])%d+%.%d[%d.]*", "%1"))
 end
 
--- Of several builds of one program, such as those for debugging and release, the newest counts.
+-- Adds built programs to `found`. Of several builds of one program, such as debug and release
+-- builds, only the newest is kept.
 local function add_built(found, root, folder, paths, has_project)
   local newest = {}
   for _, path in ipairs(paths) do
@@ -108,8 +110,8 @@ local function add_built(found, root, folder, paths, has_project)
   end
 end
 
--- Adds what projects have built. Returns the set of these files, and of the scripts that they are
--- built from.
+-- Adds the programs that projects have built. Returns the set of files that must not become further
+-- candidates: those programs, and their projects' sources and jars.
 local function add_projects(found, root, files)
   local is_taken = {}
   for _, project in ipairs(projects.find(root, files)) do
@@ -158,7 +160,8 @@ function search.programs(folder)
   return origins.prefer_sources(found)
 end
 
---- The candidate for a command in a project's environment, where search.programs does not look.
+--- Returns a candidate for a command installed in a project's environment, such as .venv/bin.
+--- search.programs does not look there.
 ---@param path string
 ---@return sim.Candidate
 function search.installed(path)
@@ -181,7 +184,7 @@ function search.is_guess(found)
   return found.rank == GUESSED
 end
 
---- Returns the candidates of the highest rank.
+--- Returns the candidates of the highest rank, preferring those that search.is_likely accepts.
 ---@param candidates sim.Candidate[]
 ---@return sim.Candidate[]
 function search.surest(candidates)
@@ -196,8 +199,8 @@ end
 --- Returns the candidates whose names fit best; none if no name fits.
 ---@param candidates sim.Candidate[]
 ---@param workload string?
----@param challenge string? such as "3b". Programs for 3a do not fit it, and one that is just
---- called broadcast fits if no program is named after 3b
+---@param challenge string? such as "3b". A program named after 3a does not fit. A program that is
+---   just called broadcast fits if no program is named after 3b
 ---@return sim.Candidate[]
 function search.best(candidates, workload, challenge)
   local function narrow(list, test)
@@ -212,7 +215,7 @@ function search.best(candidates, workload, challenge)
   return search.surest(narrow(fitting, function(found) return challenge and found.challenge end))
 end
 
---- Says what to do with a folder that has no candidates.
+--- Returns the error message for a folder without candidates, with advice on what to do.
 ---@param folder string
 ---@return string
 function search.advice(folder)

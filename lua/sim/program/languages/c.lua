@@ -38,7 +38,7 @@ function c.programs(files)
   return tree.programs((tree.split(with_extension(files, "c"), MAIN)))
 end
 
--- The arguments of the compiler for a main file and all files without a main.
+-- Returns the compiler arguments for a main file, its helper files, and the headers' folders.
 local function arguments(folder, files, main, helpers)
   local words = { tree.words(folder, { main, table.unpack(helpers) }) }
   for _, header in ipairs(with_extension(files, "h")) do

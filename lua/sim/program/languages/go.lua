@@ -58,7 +58,8 @@ build -tags appengine "$@" >/dev/null 2>&1 || { echo "$errors"; exit 1; }]],
 
   native = 'go build -o "$program" "$@"',
 
-  -- A module with a version was downloaded, unless go.mod replaces it.
+  -- Lists only the user's own modules: those without a version, and those that go.mod replaces. The
+  -- other modules were downloaded.
   imports = [[
 go env GOMOD GOWORK | sed -n '/go\.[a-z]*$/p; s/\.mod$/.sum/p'
 each() { printf '{{range .%s}}{{$.Dir}}/{{println .}}{{end}}' "$@"; }
@@ -72,8 +73,8 @@ local function sources_in(files)
   end)
 end
 
--- Returns the files with a function main, and the others. A generator that the build ignores is
--- neither.
+-- Splits Go files into those that define main and the others. Tests, and files marked "go:build
+-- ignore", are in neither list.
 local function split(files)
   local _, built = tree.split(sources_in(files), "\n//go:build ignore")
   return tree.split(built, MAIN)
@@ -83,7 +84,8 @@ function go.programs(files)
   return tree.programs((split(files)))
 end
 
--- A binary has a table of the files with its functions, for stack traces. Its main comes last.
+-- Returns the source paths in the file table that a Go binary keeps for stack traces. The main
+-- package comes last.
 local function recorded_files(bytes)
   local files, from = {}, bytes:find("/runtime/proc.go\0", 1, true)
   while from do
@@ -93,7 +95,8 @@ local function recorded_files(bytes)
   return files
 end
 
--- That table lacks files without code, so those count too, as do the others of a package.
+-- Returns the sources of a binary. The file table omits files without code, so this also includes
+-- the module's files without functions, and all files of each package in the table.
 function go.built_from(binary)
   local recorded, is_used, main = recorded_files(system.read(binary) or ""), {}, nil
   for at = #recorded, 1, -1 do
@@ -125,7 +128,8 @@ function go.find(path)
     local is_module = tree.find_above(folder, "go.mod")
     return { folder = folder,
       attempts = { is_module and "." or tree.words(folder, lists.append(mains, helpers)) } }
-  elseif is_file and (is_main or not mains[1]) then -- the helpers may belong to another main
+  -- the helper files may belong to another main file
+  elseif is_file and (is_main or not mains[1]) then
     local alone = tree.words(folder, { file })
     return { folder = folder,
       attempts = { alone, is_main and helpers[1] and alone .. " " .. tree.words(folder, helpers)

@@ -1,6 +1,6 @@
 --- Haskell. sim.program.languages describes the fields.
 
--- A project may have the files of both tools.
+-- The output folders of both Stack and Cabal, since a project may have the files of both tools.
 local PLACES = {
   ".stack-work/install/*/*/*/bin/*", "dist-newstyle/build/*/*/*/x/*/build/*/*",
   "dist-newstyle/build/*/*/*/x/*/*opt/build/*/*", "dist-newstyle/build/*/*/*/build/*/*",

@@ -1,61 +1,68 @@
---- The languages that we know: each is a file in this folder that returns a record.
+--- Lists the supported languages. Each language is a file in this folder that returns a
+--- sim.Language.
 
 local lists = require "sim.base.lists"
 local system = require "sim.base.system"
 
---- A language may be one that we build (`compiler` and the fields after it), one that an
---- interpreter runs, or one that the user builds.
+--- A language is built by Hearsay (`compiler` and the fields after it), run by an interpreter, or
+--- built by the user.
 ---
---- The commands of a build are for a shell in the source's folder. A build gets the words of one
---- attempt as its arguments, and writes the file $program. It may keep files in the folder $cache.
+--- Build commands are shell code that runs in the source's folder. A build gets one of the source's
+--- `attempts` as its arguments, and must write the file $program. It may keep files in the folder
+--- $cache.
 ---@class sim.Language
 ---@field name string
----@field interpreters table<string, string[]|fun(path: string): string[]>? by extension, the words
---- in front of such a file. A function may raise a failure that says what to install
----@field no_entries string[]? extensions of scripts that a search of a repository passes over
----@field by_hand {extensions: string[], command: string}? source that the user builds. FILE and
---- NAME in the command stand for the source and the program
+---@field interpreters table<string, string[]|fun(path: string): string[]>? for each extension, the
+---   command that runs such a file. A function may raise a failure that says what to install
+---@field no_entries string[]? extensions of scripts that the repository search skips
+---@field by_hand {extensions: string[], command: string}? how the user builds a source. In the
+---   command, FILE stands for the source and NAME for the program
 ---@field tools sim.Tool[]? its build tools
----@field is_entry? fun(path: string): boolean false for a script that a search passes over
+---@field is_entry? fun(path: string): boolean returns false for a script that the search must skip
 ---@field crashes table[]? how a crash looks in a log, see sim.program.crashes
----@field lacks string[]? patterns of a program's last error when it misses a package or a command
----@field caches sim.Cache[]? where its runtimes keep files of their own, outside any .cache
+---@field lacks string[]? patterns for the error of a program that lacks a package or a command
+---@field caches sim.Cache[]? where the language's runtimes cache files, other than under .cache
 ---@field compiler string? the command that must be installed
 ---@field manifest string? the name of the file at the top of a package
----@field is_guessed boolean? the language has no rule for how to build a folder, so we guess
----@field set string? commands that go before all others
----@field wasm string? builds for WebAssembly
----@field native string? builds for this machine
----@field has_wasm string? succeeds if the compiler can build for WebAssembly
----@field wasm_needs string? what to install if it cannot
+---@field is_guessed boolean? true if there is no standard way to build a folder, so we guess
+---@field set string? shell code that runs before each of the language's commands
+---@field wasm string? the command that builds for WebAssembly
+---@field native string? the command that builds for this machine
+---@field has_wasm string? a command that succeeds if the compiler can build for WebAssembly
+---@field wasm_needs string? what the user must install if `has_wasm` fails
 ---@field watched string[]? extensions of the files that a build reads
----@field imports string? prints the user's files and folders that a build reads, one a line
----@field error_pattern string? finds the first error of its compiler, if no "error: " marks it
+---@field imports string? a command that lists the user's files and folders that a build reads
+---@field error_pattern string? captures the compiler's first error, if no line has "error: "
 ---@field download_errors string[]? patterns of the errors when a dependency cannot be downloaded
 ---@field library_error string? the pattern of the error when a header is missing
----@field link_error string? the same when a function is missing, which its own build may supply
----@field advise? fun(source: sim.Source): string? what may help when a source does not compile
----@field find? fun(path: string): sim.Source? the one program that a file or folder stands for
----@field programs? fun(files: string[]): string[], table<string, string>? the paths of all programs
---- among some files, and the names that their build files give them
----@field built_from? fun(binary: string): string[]? the sources that its compiler has recorded for
---- a binary, as absolute paths; nil if there is no such record, or they are not on this machine
----@field uses_threads? fun(program: string): boolean takes the bytes of a built program
+---@field link_error string? the pattern of the linker's error when a function is missing; the
+---   project's own build system may supply that function
+---@field advise? fun(source: sim.Source): string? returns a hint for a source that does not compile
+---@field find? fun(path: string): sim.Source? returns the single program of a file or folder
+---@field programs? fun(files: string[]): string[], table<string, string>? returns the paths of all
+---   programs among the files, and the names that their build files give them
+---@field built_from? fun(binary: string): string[]? returns the absolute source paths that the
+---   compiler recorded for a binary; nil if there is no record, or the files are not on this
+---   machine
+---@field uses_threads? fun(program: string): boolean checks the bytes of a built program for
+---   threads
 
 ---@class sim.Cache
----@field variable string? of the environment; the cache is below the folder that it names
----@field pattern string? a Lua pattern for a path, or for what follows that folder
+---@field variable string? an environment variable that names the folder above the cache
+---@field pattern string? a Lua pattern for the path, or for its part below the variable's folder
 
 --- A build tool, which runs only when the user asks for it.
 ---@class sim.Tool
 ---@field file string a Lua pattern for the name of its project file
----@field command string|fun(folder: string): string? its usual build; nil: nothing needs one here
+---@field command string|fun(folder: string): string? the usual build command. A function returns
+---   nil if the folder needs no build
 ---@field sources string[] the extensions of the files that it builds
----@field places string[]? patterns of the shell for its programs, where a search does not look
----@field built? fun(folder: string, files: string[]): string[] its programs that are not executable
----@field is_general boolean? it is used for other tasks too, so any other tool comes first
+---@field places string[]? shell globs for built programs in folders that the search skips
+---@field built? fun(folder: string, files: string[]): string[] lists built programs that are not
+---   executable files, such as jars
+---@field is_general boolean? true for a tool with other uses, such as make; other tools go first
 
--- Where two fit a folder, the earlier one counts.
+-- If two languages match a folder, the one listed first wins.
 local NAMES = {
   "rust", "go", "c", "lua", "python", "ruby", "javascript", "typescript", "java", "kotlin", "scala",
   "clojure", "elixir", "erlang", "haskell", "zig", "ocaml", "csharp", "fsharp", "swift", "cpp",
@@ -71,7 +78,7 @@ local languages = {
 ---@type sim.Language[]
 languages.compiled = lists.filter(languages.all, function(language) return language.compiler end)
 
---- Joins a field that is a list, over all languages.
+--- Concatenates a list field of all languages.
 ---@param field string
 ---@return any[]
 function languages.collect(field)
@@ -89,7 +96,7 @@ function languages.has_compiler(language)
   return system.run(("%s\ncommand -v %s"):format(language.set or "", language.compiler)) ~= nil
 end
 
---- Returns what runs files with an extension.
+--- Returns the interpreter command for files with an extension, or a function that finds it.
 ---@param extension string?
 ---@return (string[]|fun(path: string): string[])?
 function languages.interpreter(extension)
@@ -102,7 +109,7 @@ function languages.interpreter(extension)
   return nil
 end
 
---- Returns the language of source files that the user builds.
+--- Returns the language of an extension, if users must build such files themselves.
 ---@param extension string?
 ---@return sim.Language?
 function languages.built_by_hand(extension)

@@ -7,7 +7,8 @@ local tree = require "sim.program.tree"
 
 local SOURCES = { "java", "kt", "scala" }
 
--- Returns the `command` of a tool whose projects may carry a wrapper for it.
+-- Returns the `command` of a build tool. It uses the project's wrapper, such as gradlew, if there
+-- is one.
 ---@param tool string
 ---@param wrapper string
 ---@param task string
@@ -20,7 +21,8 @@ end
 
 local gradle_jars = jars.finder({ "build/libs/*.jar", "*/build/libs/*.jar" })
 
--- A start script knows the libraries, which a plain jar lacks.
+-- Returns Gradle's jars, unless the build made start scripts. A start script sets the class path,
+-- which a plain jar lacks.
 ---@param folder string
 ---@return string[]
 local function gradle_built(folder)

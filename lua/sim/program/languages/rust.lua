@@ -11,12 +11,14 @@ local system = require "sim.base.system"
 local traces = require "sim.program.traces"
 local tree = require "sim.program.tree"
 
--- The arguments are the name of a program and more options of Cargo, or a file without a package.
--- A package that was built before is built in its own target folder, in the same profile. All
--- others share one folder for their builds, so common dependencies are compiled once.
--- There Cargo takes local packages of one name for the same, as it does with copies of a first
--- solution. So we note whose build it has, and remove that of another folder. The lock keeps
--- another command from doing that before we have copied our program.
+-- The shell script that builds a Rust program. Its arguments are a program name and further Cargo
+-- options, or a single file that has no package. A package that the user has built before is built
+-- natively in its own target folder, with the same profile. All other builds share one target
+-- folder, so common dependencies are compiled once.
+--
+-- In the shared folder, Cargo confuses local packages that have the same name, such as copies of a
+-- first solution. So we record which folder each package was built from, and clean a build from
+-- another folder. The lock stops another command from cleaning before we have copied our program.
 local BUILD = [[
 for=${target:+--target $target}
 case $1 in *.rs) exec rustc -O --edition 2021 $for -o "$program" "$1"; esac
@@ -62,13 +64,13 @@ local rust = {
   imports = [[cargo tree --offline --prefix none | sed -n 's/.* (\(\/[^)]*\)).*/\1/p']],
 }
 
--- Threads compile for WebAssembly, and fail when they start. The linker keeps the name of this
--- variable only if the program can start one.
+-- Code with threads compiles for WebAssembly, but fails when a thread starts. The linker keeps the
+-- string RUST_MIN_STACK only if the program can start a thread.
 function rust.uses_threads(program)
   return program:find("RUST_MIN_STACK", 1, true) ~= nil
 end
 
--- Cargo writes a rule for make beside each program.
+-- Reads the sources from the dependency file (a make rule) that Cargo writes beside each program.
 function rust.built_from(binary)
   local rule = (system.read(binary .. ".d") or ""):match(": (/[^\n]*)") or ""
   local files = lists.map(lists.matches(rule:gsub("\\ ", "\0"), "%S+"), function(word)

@@ -18,7 +18,7 @@ local function is_for_deno(path)
     or (system.read(path) or ""):find("%f[%w]Deno%.")) ~= nil
 end
 
--- Finds a program that runs TypeScript with the imports that tsc allows.
+-- Finds a tool that runs TypeScript directly and accepts the same imports as tsc.
 ---@param folder string
 ---@return string?
 local function runner(folder)
@@ -55,7 +55,7 @@ local function build_command(folder)
   return install .. "npm exec --no -- tsc"
 end
 
--- The scripts that tsc has written: each has the name of a source.
+-- Returns the JavaScript files that tsc has generated, recognised by having a source file's name.
 ---@param folder string
 ---@param files string[]
 ---@return string[]
