@@ -1,7 +1,7 @@
---- A client of real servers. It has the interface of sim.run.client, but a request calls a function
---- of the server file, in a coroutine.
+--- A client for real servers. It has the interface of sim.run.client, but each request calls a
+--- function of the server file in a coroutine.
 ---
---- That coroutine yields a sim.Wait. It is resumed with what has happened: "segment", "alarm" or
+--- The coroutine yields a sim.Wait, and is resumed with the next event: "segment", "alarm" or
 --- "timeout".
 
 local errors = require "hearsay.errors"
@@ -12,45 +12,46 @@ local nodes_of = require "sim.server.nodes"
 local sandboxes = require "sim.server.sandbox"
 local sockets_of = require "sim.server.sockets"
 
---- What the clients of a run share.
+--- The state that all clients of a run share.
 ---@class sim.ServerContext
 ---@field world table
 ---@field file sim.ServerFile
----@field ids string[] of the nodes
----@field mistake string? the first one in the file, with its line. After it no request runs
----@field blame fun(self: sim.ServerContext, text: string) notes a mistake, and ends the run
+---@field ids string[] the node ids
+---@field mistake string? the first error in the server file, with its line; it stops all requests
+---@field blame fun(self: sim.ServerContext, text: string) records such an error, and ends the run
 ---@field loop string? describes the first call that timed out in a busy loop
 ---@field swallowed sim.Swallowed[]
----@field is_accepted table<string, true> the types of requests that a server has not rejected
+---@field is_accepted table<string, true> the request types that succeeded without a server's error
 
---- An error in an operation that the client then reported as successful.
+--- An error that occurred during an operation which the server file then reported as successful.
 ---@class sim.Swallowed
----@field type string of the request
+---@field type string the type of the request
 ---@field node string
----@field time_us integer when the operation ended, as world:now_us has it
+---@field time_us integer when the operation ended, by the clock of world:now_us
 ---@field text string
 ---@field reply string? see sim.Exchanges.last_reply; only if the error was the server's last reply
 
 ---@class sim.Wait
----@field seconds number? sets the alarm
----@field address string? from which it expects a segment; nil while it sleeps
+---@field seconds number? the delay after which the coroutine gets an "alarm" event
+---@field address string? the address that the coroutine expects a segment from; nil for a sleep
 
 ---@alias sim.Answer fun(result: any, err: table?)
 
 ---@class sim.ServerClient
----@field nodes table[] as the file sees them
----@field awaited string? the address for which it last waited
+---@field nodes table[] the node objects that the server file's functions receive
+---@field awaited string? the address that the client last waited for
 ---@field private context sim.ServerContext
 ---@field private id string
 ---@field private sockets sim.ClientSockets
----@field private thread thread of the latest call
+---@field private thread thread the coroutine of the latest call
 ---@field private task {done: sim.Answer, timers: table<string, table>, call_timeout: number?}?
 local Client = {}
 Client.__index = Client
 
 local client = {}
 
--- Sendings of one request in a row. The first number is suspect if the call then times out.
+-- Limits on sending the same request in a row without a sleep. After MANY_REPEATS, a call that
+-- times out is reported as a busy loop. MAX_REPEATS is an error in the server file.
 local MANY_REPEATS, MAX_REPEATS = 100, 100000
 
 --- Adds a client to the world.
@@ -68,7 +69,7 @@ function client.new(context, id)
   return self
 end
 
--- Notes a mistake in the file. Returns the error for the operation.
+-- Records an error in the server file. Returns the error with which the operation ends.
 ---@private
 ---@param text string
 ---@return table
@@ -77,13 +78,13 @@ function Client:blame_file(text)
   return errors.new("crash", text)
 end
 
---- Quotes the last reply of the latest call, to follow a sentence.
+--- Returns a clause that quotes the latest call's last reply, to append to an error message.
 ---@return string
 function Client:last_reply()
   return self.sockets.exchanges:last_reply()
 end
 
---- Puts the line at which the latest call has stopped in front of a text.
+--- Prefixes a message with the file and line at which the latest call has stopped.
 ---@param text string
 ---@return string
 function Client:at_line(text)
@@ -112,7 +113,7 @@ end
 -- Replaces the timer that resumes the coroutine with an event.
 ---@private
 ---@param event "alarm"|"timeout"
----@param seconds number? nil only cancels it
+---@param seconds number? the delay; nil only cancels the timer
 function Client:set_timer(event, seconds)
   local timers = assert(self.task).timers
   if timers[event] then
@@ -121,11 +122,12 @@ function Client:set_timer(event, seconds)
   timers[event] = seconds and self.context.world:after(seconds, function() self:resume(event) end)
 end
 
--- A call that hangs gets an error only where the file can catch it, and try again. Elsewhere it may
--- as well wait for the deadline.
+-- Sets the timers for a wait that the coroutine has yielded. The short `call_timeout` applies only
+-- inside a pcall, where the server file can catch the error and retry. Any other wait lasts until
+-- the operation's deadline.
 ---@private
 ---@param wait sim.Wait
----@param is_retry boolean it waits as before, after an alarm
+---@param is_retry boolean true if the coroutine continues the same wait after an alarm
 function Client:begin_wait(wait, is_retry)
   local task = assert(self.task)
   if wait.seconds then
@@ -142,7 +144,7 @@ function Client:begin_wait(wait, is_retry)
 end
 
 ---@package
----@param ... any the event, or at first the arguments
+---@param ... any the event, or the function's arguments on the first resume
 function Client:resume(...)
   if not self.task then
     return
@@ -154,7 +156,8 @@ function Client:resume(...)
   end
   local ok, result = coroutine.resume(self.thread, ...)
   if not ok and errors.is(result) then
-    self:finish(nil, errors.new(result.code, result.text)) -- the file could change its own
+    -- a copy, since the file could modify its error
+    self:finish(nil, errors.new(result.code, result.text))
   elseif not ok then
     self:finish(nil, self:blame_file(self:at_line(result)))
   elseif coroutine.status(self.thread) == "dead" then
@@ -166,10 +169,11 @@ function Client:resume(...)
   end
 end
 
---- Calls a function of the file with some arguments. `done` gets its result, or nil and an error.
+--- Calls a function of the server file in a new coroutine. `done` gets the function's result, or
+--- nil and an error.
 ---@param fn function
----@param limits {timeout: number, call_timeout: number?} seconds in all, and for each wait
----@param who string whose reply it waits for
+---@param limits {timeout: number, call_timeout: number?} seconds for the whole call, and per wait
+---@param who string names the server in the message of a timeout
 ---@param done sim.Answer
 ---@param ... any
 function Client:call(fn, limits, who, done, ...)
@@ -191,7 +195,7 @@ function Client:call(fn, limits, who, done, ...)
   end
 end
 
--- A value as it would be after a message. Returns nil and a message if it cannot be in one.
+-- Returns a copy of a value after a round trip through JSON, or nil and an error message.
 ---@param value table
 ---@return table?, string?
 local function as_json(value)
@@ -247,7 +251,7 @@ end
 function Client:request(dest, body, timeout, done)
   local file = self.context.file
   local operation = file.fields.operations[body.type] or function()
-    if body.type ~= "topology" then -- a server chooses its own
+    if body.type ~= "topology" then -- servers choose their own topology
       error(("%s: the workload sends %s, and operations has no such function"):format(file.path,
         body.type), 0)
     end
@@ -261,7 +265,8 @@ function Client:request(dest, body, timeout, done)
   end, self.nodes[dest], as_json(body), self.nodes)
 end
 
---- Leaves the cluster. Its endpoint stays, to reset the connections on which a server still writes.
+--- Closes the client's sockets. Its endpoint stays in the world, so that it can reset connections
+--- on which a server still writes.
 function Client:close()
   self.sockets:close()
 end

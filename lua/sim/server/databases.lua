@@ -8,7 +8,7 @@ local sorted = require "hearsay.sorted"
 
 local databases = {}
 
--- The types of the options. All but `settings` and `schema` are fields of any role.
+-- The type of each option. All options except `settings` and `schema` are ordinary role fields.
 local OPTIONS = { name = "string", count = "number", clients = "boolean", spared = "boolean",
   restart = "boolean", files = "table", env = "table", prepare = "table", ready = "function",
   settings = "table" }
@@ -62,10 +62,11 @@ local function check(database, options, types)
   end
 end
 
--- Both servers take the last value of a setting, and read yes and no as booleans.
----@param form string of one flag, with places for the name and the value
+-- Turns settings into command-line flags. Both servers use the last value given for a setting, and
+-- accept yes and no as booleans.
+---@param form string the format string of one flag, which takes the name and the value
 ---@param settings sim.DatabaseSettings?
----@return string flags each after a space
+---@return string flags the flags, each preceded by a space
 local function flags(form, settings)
   settings = settings or {}
   return table.concat(lists.map(sorted.keys(settings), function(name)
@@ -85,7 +86,7 @@ local function new_role(options)
   return role
 end
 
---- A Redis that syncs each write before it answers.
+--- Returns a role for a Redis server that syncs each write before it replies.
 ---@param options table?
 ---@return sim.ServerRole
 function databases.redis(options)
@@ -98,7 +99,7 @@ function databases.redis(options)
   return role
 end
 
--- Debian keeps the server's programs out of the PATH.
+-- Returns a PATH that includes PostgreSQL's server programs, which Debian keeps out of PATH.
 ---@return string
 local function postgres_path()
   local path = "$PATH"
@@ -108,7 +109,8 @@ local function postgres_path()
   return path
 end
 
--- PostgreSQL listens before it accepts sessions. So this begins one, and ends it.
+-- Returns whether PostgreSQL is ready. It listens before it accepts sessions, so this check starts
+-- a session and ends it.
 ---@param node table
 ---@param port integer
 ---@return boolean
@@ -121,8 +123,8 @@ local function accepts_session(node, port)
   return reply:sub(1, 1) == "R"
 end
 
---- A PostgreSQL that lets the user `postgres` in without a password. psql loads the file `schema`,
---- and stops at its first error.
+--- Returns a role for a PostgreSQL server that accepts the user `postgres` without a password. psql
+--- loads the file `schema`, and stops at its first error.
 ---@param options table?
 ---@return sim.ServerRole
 function databases.postgres(options)

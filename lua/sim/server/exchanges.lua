@@ -1,13 +1,13 @@
---- What a client has sent and heard during one call of the server file. Messages about a mistake in
---- the file quote it.
+--- Records what a client sent and received during one call into the server file. Error messages
+--- about the file quote this record.
 
 local format = require "sim.base.format"
 local wording = require "sim.server.wording"
 
 ---@class sim.Exchanges
----@field has_sent boolean any bytes
+---@field has_sent boolean true once the client has sent any bytes
 ---@field repeats integer how often the last request was sent in a row, without a sleep
----@field error string? the latest one that a server answered, or that pcall caught
+---@field error string? the latest error that a server returned or that the file's pcall caught
 ---@field is_rejected boolean the server has answered the last request with an error
 ---@field private request string?
 ---@field private reply string? the first bytes that followed a request
@@ -18,7 +18,7 @@ Exchanges.__index = Exchanges
 
 local exchanges = {}
 
-local KEPT_BYTES, COLUMNS = 2000, 160 -- of a reply
+local KEPT_BYTES, COLUMNS = 2000, 160 -- how much of a reply is kept, and how much is quoted
 
 ---@return sim.Exchanges
 function exchanges.new()
@@ -40,13 +40,14 @@ function Exchanges:note_received(address, bytes)
   self.replier, self.is_answered = address, true
 end
 
---- The last reply was an error.
+--- Records that the last reply was an error.
 ---@param text string
 function Exchanges:note_rejected(text)
   self.error, self.is_rejected = text, true
 end
 
---- Quotes the last reply, to follow a sentence; "" if there was none.
+--- Returns a clause that quotes the last reply, to append to a message, or "" if there was no
+--- reply.
 ---@return string
 function Exchanges:last_reply()
   if not self.reply then

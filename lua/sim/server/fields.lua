@@ -4,12 +4,12 @@ local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 
---- Nodes that run the same programs. A file without `roles` has one role, without a name.
+--- A group of nodes that run the same programs. A file without `roles` has one unnamed role.
 ---@class sim.ServerRole
 ---@field name string?
----@field count integer? nil: the run decides
----@field clients boolean? false: the workload sends its nodes nothing
----@field spared boolean? from faults
+---@field count integer? the number of nodes; nil if the run's options decide
+---@field clients boolean? false if the workload sends no requests to these nodes
+---@field spared boolean? true if faults leave these nodes alone
 ---@field restart boolean?
 ---@field packages table<string, string>?
 ---@field files table<string, string>|function|nil
@@ -32,7 +32,7 @@ local sorted = require "hearsay.sorted"
 ---@class sim.ServerField
 ---@field name string
 ---@field types string
----@field example string? of a field that is needed
+---@field example string? an example value, which also marks the field as required
 
 local fields = { MAX_NODES = 250 }
 
@@ -72,7 +72,7 @@ local OF_ROLE = lists.append({
 local WITHOUT_ROLES = lists.append(lists.append({ { name = "nodes", types = "table" } }, OF_NODE),
   OF_FILE)
 
--- These are hosts already, or mean something else in --faults.
+-- A role cannot have these names, since they are already host names or have a meaning in --faults.
 local TAKEN_NAMES = { "localhost", "client", "leader", "lin-kv", "seq-kv", "lww-kv", "lin-tso" }
 
 --- Whether a table has only keys of one type, and values of one type.
@@ -96,7 +96,7 @@ local function is_count(count)
 end
 
 ---@param file sim.ServerFile
----@param given table the file's own, or a role
+---@param given table the table that the server file returned, or one of its roles
 ---@param known sim.ServerField[]
 ---@param what string such as "a server"
 local function check_table(file, given, known, what)
@@ -139,7 +139,7 @@ end
 
 ---@param file sim.ServerFile
 ---@param role sim.ServerRole
----@param taken string[] the names that it cannot have
+---@param taken string[] the names that are reserved or already used
 local function check_role(file, role, taken)
   check_table(file, role, OF_ROLE, role.name and "the role " .. tostring(role.name) or "a role")
   local name = assert(role.name)
@@ -153,7 +153,7 @@ local function check_role(file, role, taken)
   end
 end
 
--- Also fills in each role's count, and the file's number of nodes.
+-- Checks the list of roles. It also sets each role's default count and the file's number of nodes.
 ---@param file sim.ServerFile
 ---@param roles sim.ServerRole[]
 local function check_roles(file, roles)

@@ -1,4 +1,4 @@
---- A server file: how to start the programs of a node, and how a client talks to them.
+--- Loads a server file, which says how to start a node's programs and how a client talks to them.
 
 local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
@@ -11,12 +11,12 @@ local sandboxes = require "sim.server.sandbox"
 local server_fields = require "sim.server.fields"
 local server_source = require "sim.server.source"
 
---- One run of the file. Each test has its own, so that nothing carries over.
+--- A loaded server file. Each run loads the file again, so that no state carries over.
 ---@class sim.ServerFile
 ---@field path string
 ---@field source string
 ---@field args string[]
----@field modules string[] the paths of the files that it has required
+---@field modules string[] the paths of the modules that the file has required
 ---@field sandbox sim.Sandbox
 ---@field fields sim.ServerFields
 ---@field roles sim.ServerRole[]
@@ -26,7 +26,7 @@ File.__index = File
 
 local file = { MAX_NODES = server_fields.MAX_NODES }
 
--- The fields that have texts for each node: the type of their keys, and what they must be.
+-- The fields that give strings for each node: their key type, and a description for errors.
 local TEXTS = {
   files = { key = "string", expected = "a table from paths to texts" },
   env = { key = "string", expected = "a table from names to texts" },
@@ -34,10 +34,11 @@ local TEXTS = {
   prepare = { key = "number", expected = "a list of commands" },
 }
 
---- A text about a field, after the file's name and the line that sets the field, if one does.
+--- Prefixes a message about a field with the file's path and, if found, the line that sets the
+--- field.
 ---@param name string
 ---@param text string
----@param role sim.ServerRole? that has the field
+---@param role sim.ServerRole? the role that has the field
 ---@return string
 function File:about(name, text, role)
   local from = role and type(role.name) == "string"
@@ -48,7 +49,7 @@ function File:about(name, text, role)
   return ("%s%s: %s"):format(self.path, line or "", text)
 end
 
---- Raises that as a failure.
+--- Raises a failure about a field, with the location that File:about adds.
 ---@param name string
 ---@param text string
 ---@param role sim.ServerRole?
@@ -56,8 +57,8 @@ function File:refuse(name, text, role)
   failure.raise(self:about(name, text, role))
 end
 
---- The name by which a run finds a workload or a fault that the file names. A Lua file is looked
---- for beside it, and then in the working folder.
+--- Resolves the name of a workload or a fault that the server file mentions. A Lua file is looked
+--- up beside the server file first, and then in the working folder.
 ---@param name string
 ---@return string
 function File:locate(name)
@@ -66,7 +67,7 @@ function File:locate(name)
     or name
 end
 
--- Finds a module, for the sandbox.
+-- Finds a module beside the server file, for the sandbox's `require`.
 ---@package
 ---@param name any
 ---@return nil, string source, string path
@@ -76,7 +77,7 @@ function File:find_beside(name)
   return nil, source, path
 end
 
---- Runs a file. Raises a failure that has the line of a mistake.
+--- Loads and runs a server file. If it has an error, raises a failure that gives the line.
 ---@param path string
 ---@param args string[]
 ---@param seed integer
@@ -102,7 +103,7 @@ function file.run(path, args, seed)
   return self
 end
 
---- Says why the server cannot have so many nodes, or returns nil.
+--- Explains why the server file does not support `count` nodes. Returns nil if it does.
 ---@param count integer
 ---@return string?
 function File:why_not_nodes(count)
@@ -119,8 +120,8 @@ function File:why_not_nodes(count)
     is_range and ("%d to %d"):format(min, max) or format.join(lists.map(nodes, tostring), " or "))
 end
 
---- The texts that a field of its role has for a node, with {id}, {ip}, {index} and {dir} filled in.
---- Raises a failure if the field has anything else.
+--- Returns the strings of one field of a node's role, with {id}, {ip}, {index} and {dir} filled in.
+--- Raises a failure if the field has the wrong shape.
 ---@param name "files"|"env"|"programs"|"prepare"
 ---@param node table
 ---@param nodes table[]

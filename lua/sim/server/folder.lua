@@ -1,12 +1,12 @@
---- The folder of a server file, for which {dir} stands.
+--- Replaces {dir} with the folder of the server file.
 
 local escape = require "sim.base.escape"
 local system = require "sim.base.system"
 
 ---@class sim.ServerFolder
----@field real string its absolute path
----@field seen string the path that nodes get
----@field is_used boolean some text has named it
+---@field real string the folder's absolute path
+---@field seen string the path under which nodes see the folder
+---@field is_used boolean true once {dir} has been replaced in some string
 local Folder = {}
 Folder.__index = Folder
 
@@ -16,9 +16,9 @@ local folder = {}
 -- quotes, nodes get a symbolic link to it.
 local LINK = "/hearsay-dir"
 
-local absolute = {} -- by the folder as the user wrote it
+local absolute = {} -- caches absolute paths, by the folder as the user wrote it
 
----@param path string of the file
+---@param path string the path of the server file
 ---@return sim.ServerFolder
 function folder.of(path)
   local given = path:match("^.*/") or "."
@@ -42,7 +42,7 @@ local function has_own_variable(text)
   return false
 end
 
---- Replaces {dir} in a text. It leaves the shell's ${dir}, and a script's own variable.
+--- Replaces {dir} in a string, but leaves the shell's ${dir} and a script's own variable unchanged.
 ---@param text string
 ---@return string
 function Folder:fill(text)

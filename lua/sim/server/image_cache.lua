@@ -1,9 +1,9 @@
 --- Keeps prepared disks between commands, in a folder that only the user can read.
 ---
---- An entry is one file: a checksum, the size of the list of inputs, that list, and the image. It
---- counts only if its checksum is right and no input has changed. It gets its name when it is
---- whole, and a reader takes a copy. So commands need no lock, and any failure here only means
---- that `prepare` runs again.
+--- An entry is one file that holds a checksum, the size of the list of inputs, that list, and the
+--- disk image. An entry is valid only if its checksum matches and no input has changed. It is
+--- renamed into place once complete, and a reader works on a copy. So commands need no lock, and
+--- any failure here only means that `prepare` runs again.
 
 local assets = require "sim.base.assets"
 local escape = require "sim.base.escape"
@@ -13,7 +13,7 @@ local system = require "sim.base.system"
 
 ---@class sim.ImageCache
 ---@field folder string
----@field max_bytes integer of all entries
+---@field max_bytes integer the limit on the total size of all entries
 ---@field max_entries integer
 local Cache = {}
 Cache.__index = Cache
@@ -24,7 +24,7 @@ local HEADER = "<i8I4"
 local CHUNK_BYTES = 1 << 18
 local MAX_BYTES, MAX_ENTRIES = 1 << 30, 200
 
---- Returns nil if the folder cannot be made, or belongs to another user.
+--- Opens the cache. Returns nil if its folder cannot be created or belongs to another user.
 ---@param folder string? default: ~/.cache/hearsay/prepared
 ---@return sim.ImageCache?
 function image_cache.open(folder)
@@ -49,7 +49,8 @@ local function are_unchanged(inputs)
   return true
 end
 
--- Copies the rest of a file, and continues a checksum over it. Returns nil if that fails.
+-- Copies the rest of a file, and returns `checksum` updated with the copied bytes, or nil on
+-- failure.
 ---@param from file*
 ---@param to file*
 ---@param checksum integer
@@ -73,7 +74,7 @@ function Cache:path_of(key)
   return ("%s/%016x.image"):format(self.folder, images.hash(key, 0))
 end
 
---- Copies the image of a key into an empty file. After false, the file's content is of no use.
+--- Copies the cached image for a key into an empty file. If it returns false, discard that file.
 ---@param key string
 ---@param image file*
 ---@return boolean is_valid
@@ -95,7 +96,8 @@ function Cache:load(key, image)
   return true
 end
 
--- Removes the least recently used entries. The draft of a command that was killed counts as one.
+-- Removes the least recently used entries until the cache fits its limits. A temporary file left by
+-- a killed command counts as an entry.
 ---@private
 function Cache:trim()
   local names = system.run("QUOTING_STYLE=literal ls -t " .. escape.shell(self.folder)) or ""
@@ -112,7 +114,7 @@ end
 
 ---@param path string
 ---@param key string
----@param list string of inputs
+---@param list string the inputs, one per line
 ---@param image file*
 ---@return boolean is_whole
 local function write_entry(path, key, list, image)
@@ -126,7 +128,7 @@ local function write_entry(path, key, list, image)
 end
 
 --- Stores an image, unless it is too large or an input has changed already.
----@param key string all that decides the image, besides its inputs
+---@param key string everything that determines the image, other than its input files
 ---@param image file*
 ---@param inputs string[]
 function Cache:save(key, image, inputs)

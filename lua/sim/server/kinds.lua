@@ -1,4 +1,5 @@
---- Lets a server file name the kinds of the messages between nodes, so that faults can aim at them.
+--- Lets a server file classify the messages between nodes, so that faults can target a kind of
+--- message.
 
 local json = require "hearsay.json"
 local schedule = require "sim.nemesis.schedule"
@@ -8,7 +9,7 @@ local kinds = {}
 
 local MAX_BYTES = 24
 
---- Calls the file's function `kind` for each message with bytes, from now on.
+--- From now on, labels each message that carries data by calling the server file's function `kind`.
 ---@param context sim.ServerContext
 function kinds.start(context)
   local file = context.file

@@ -1,4 +1,4 @@
---- What the supervisor needs to start a server: its programs, files and environment.
+--- Builds the supervisor's instructions for starting a server: its programs, files and environment.
 
 local bundle = require "hearsay.bundle"
 local escape = require "sim.base.escape"
@@ -12,14 +12,14 @@ local system = require "sim.base.system"
 
 local launch = {}
 
-local FOLDER = "/node" -- in which the programs start; it is the node's own
-local UNPACKED = "/vendor/local/servers" -- by scripts/deps, in a clone
+local FOLDER = "/node" -- the programs' working folder, private to each node
+local UNPACKED = "/vendor/local/servers" -- where scripts/deps unpacks servers in a clone
 local LIBRARIES = { "%s/usr/lib/%s-linux-gnu", "%s/lib/%s-linux-gnu" }
 
-local found = {} -- the programs that were looked for, and are there
+local found = {} -- caches the programs that were found in PATH
 local processor ---@type string?
 
--- The two variables with the folders of programs and libraries.
+-- Returns the values of PATH and LD_LIBRARY_PATH for a node.
 ---@return string path
 ---@return string? libraries
 local function search_paths()
@@ -56,7 +56,7 @@ function launch.need_programs(file)
   end
 end
 
--- The files that let a host find the nodes, by their paths.
+-- Returns the files in /etc that let a host resolve the nodes' names, keyed by path.
 ---@param host_name string
 ---@param nodes table[]
 ---@return table<string, string>
@@ -70,7 +70,8 @@ local function system_files(host_name, nodes)
     ["/etc/hosts"] = "127.0.0.1 localhost\n" .. table.concat(hosts) }
 end
 
--- The usual variables and a role's own. In those, $PATH stands for the usual value.
+-- Returns the default environment merged with a role's variables. In a role's variable, $PATH
+-- expands to the default value.
 ---@param own table<string, string>
 ---@return string[] each as NAME=VALUE
 local function environment_with(own)
@@ -111,13 +112,13 @@ local function encode(file, host)
   return fields
 end
 
---- The fields that the supervisor reads from a node's init: see core/supervisor/main/orders.h.
---- Raises a failure for a mistake in the file.
+--- Returns the fields that the supervisor reads from a node's init message (see
+--- core/supervisor/main/orders.h). Raises a failure if the server file has an error.
 ---@param file sim.ServerFile
 ---@param node table
----@param nodes table[] as the file sees them
+---@param nodes table[] the node objects that the server file's functions receive
 ---@return table fields
----@return table? preparing the same for its `prepare` commands, if it has any
+---@return table? preparing the init fields for running the node's `prepare` commands, if it has any
 function launch.fields(file, node, nodes)
   local role = roles.at(file, node.index)
   local host = { files = system_files(node.id, nodes), env = file:texts("env", node, nodes) }
@@ -142,7 +143,7 @@ function launch.fields(file, node, nodes)
   local fields = encode(file, host)
   if role.restart then
     fields.mode = "restart"
-  elseif role.restart == nil and role.name then -- it may need another role to be up
+  elseif role.restart == nil and role.name then -- the program may exit until another role is up
     fields.mode = "restart until set up"
   end
   if not steps[1] then
@@ -154,9 +155,9 @@ function launch.fields(file, node, nodes)
   return fields, preparing
 end
 
---- The same for the host of the file's client program.
+--- Returns the init fields for the host that runs the server file's client program.
 ---@param file sim.ServerFile
----@param id string of that host
+---@param id string the id of the client's host
 ---@param nodes table[]
 ---@return table
 function launch.client_fields(file, id, nodes)

@@ -1,4 +1,5 @@
---- What a server file gets from `require "sim.server"`. lua/docs/server-files.md describes it.
+--- Implements the module that a server file gets from `require "sim.server"`.
+--- lua/docs/server-files.md describes it.
 
 local base64 = require "sim.server.protocols.base64"
 local databases = require "sim.server.databases"
@@ -10,7 +11,7 @@ local parameters = require "hearsay.internal.parameters"
 
 local library = {}
 
---- Replaces {id}, {ip} and {index} by those of a node.
+--- Replaces {id}, {ip} and {index} in a string with a node's values.
 ---@param text string
 ---@param node {id: string, ip: string, index: integer}
 ---@return string
@@ -18,7 +19,7 @@ function library.fill(text, node)
   return (text:gsub("{(%l+)}", { id = node.id, ip = node.ip, index = node.index }))
 end
 
---- Makes the module for one run of a file.
+--- Creates a fresh `sim.server` module for one load of a server file.
 ---@param on_parameters fun() called when the file reads its arguments
 ---@return table
 function library.new(on_parameters)

@@ -1,5 +1,5 @@
---- The nodes as a server file sees them, with the methods by which a client reaches them.
---- lua/docs/server-files.md describes these.
+--- Implements the node objects that a server file receives, and their methods for connecting to a
+--- node. lua/docs/server-files.md describes them.
 
 local http = require "sim.server.protocols.http"
 local msgpack = require "sim.server.protocols.msgpack"
@@ -10,7 +10,8 @@ local segments = require "sim.server.segments"
 
 local nodes = {}
 
--- Reads a reply. After one that is cut short or malformed, the connection is of no use.
+-- Reads a reply. If it is truncated or malformed, this closes the connection, which is now
+-- unusable.
 ---@param socket sim.ClientSocket
 ---@param read fun(stream: sim.Stream, ...): any, any
 ---@param ... any
@@ -91,7 +92,7 @@ end
 ---@field id string
 ---@field ip string
 ---@field sockets sim.ClientSockets
----@field connections table<sim.ClientSocket, table> as the file sees them
+---@field connections table<sim.ClientSocket, table> the server file's object for each socket
 local Node = {}
 Node.__index = Node
 
@@ -146,11 +147,11 @@ function Node:http(port, method, path, body, headers)
   return response.body, response.status, response.headers
 end
 
---- Makes the list of nodes. It also finds a node by its id or its address, and the first one of a
---- role by that name.
+--- Creates the list of node objects. The list can also be indexed by a node's id or IP address, or
+--- by a role's name, which gives the role's first node.
 ---@param file sim.ServerFile
 ---@param ids string[]
----@param sockets sim.ClientSockets? without them, the nodes have no methods
+---@param sockets sim.ClientSockets? a client's sockets; if nil, the nodes have no methods
 ---@return table[]
 function nodes.new(file, ids, sockets)
   local list, by_name, connections = {}, {}, setmetatable({}, { __mode = "k" })

@@ -1,6 +1,7 @@
---- Runs the `prepare` commands of a node once, and keeps the disk that they leave. They run in a
---- world of their own with a fixed seed, so every run gets the same disk, kept or not. The threads
---- of a command share it through hearsay.images, and later commands through sim.server.image_cache.
+--- Runs a node's `prepare` commands once, and keeps the resulting disk image. They run in a
+--- separate world with a fixed seed, so every run gets the same disk, whether it is cached or not.
+--- The threads of a command share the image through hearsay.images, and later commands reuse it
+--- through sim.server.image_cache.
 
 local caches = require "sim.base.caches"
 local failure = require "sim.base.failure"
@@ -16,7 +17,9 @@ local prepared = {}
 
 caches.register(images.forget)
 
-local LIMIT = 600 -- seconds; the clock starts so much earlier, so that no file is from the future
+-- The time limit of `prepare`, in seconds. Its clock is set back by this much, so that no prepared
+-- file has a timestamp in the future.
+local LIMIT = 600
 local WORLD = { seed = 1, native = true, server = true, lenient = true, sync_time = 0 }
 
 --- Tells a node's supervisor where its image is.
@@ -29,8 +32,8 @@ end
 
 ---@param init table
 ---@param words string[]
----@param file file* gets the image
----@return string[]? inputs the real paths that it depends on, with their stamps
+---@param file file* receives the image
+---@return string[]? inputs the real files that the image depends on, with their stamps
 ---@return {reason: string, log: string}? failed
 local function run(init, words, file)
   local id = init.node_id
@@ -50,9 +53,9 @@ local function run(init, words, file)
   return lists.map(world:notes(id, "input"), function(note) return note.text end)
 end
 
--- Everything besides real files on which an image depends.
+-- Returns the cache key, which covers everything that an image depends on except the input files.
 ---@param init table
----@param supervisor string its path
+---@param supervisor string the path of the supervisor
 ---@return string
 local function cache_key(init, supervisor)
   return json.encode({ init, WORLD, LIMIT, machine.stamp(supervisor),
@@ -64,9 +67,10 @@ local function temporary_file()
   return (failure.need(io.tmpfile(), "prepare: cannot make a temporary file"))
 end
 
---- Returns the path of the image that an init leaves. Raises a failure if it cannot be kept.
----@param init table its body, see sim.server.launch
----@param words string[] that start a supervisor
+--- Returns the path of a node's prepared disk image, and creates the image if it is not cached.
+--- Raises a failure if the image cannot be stored.
+---@param init table the body of the init message that runs `prepare`; see sim.server.launch
+---@param words string[] the command that starts a supervisor
 ---@return string? path
 ---@return {reason: string, log: string}? failed
 function prepared.image(init, words)

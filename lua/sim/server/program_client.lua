@@ -8,16 +8,16 @@ local json = require "hearsay.json"
 ---@class sim.ProgramClient
 ---@field private context sim.ServerContext
 ---@field private id string
----@field private msg_id integer of the latest request
+---@field private msg_id integer the id of the latest request
 ---@field private waiting {done: sim.Answer, deadline: table}?
 local Client = {}
 Client.__index = Client
 
 local program_client = {
-  HOST = "c0", -- to nodes, faults and figures it is a client like any other
+  HOST = "c0", -- nodes, faults and statistics treat this host as an ordinary client
 }
 
-local QUOTED = 200 -- columns of a message
+local QUOTED = 200 -- the most columns of a quoted message
 
 --- Adds a client to the world.
 ---@param context sim.ServerContext
@@ -36,7 +36,7 @@ function Client:take(body)
   if math.type(body.in_reply_to) ~= "integer" then
     self.context:blame(self.context.file:about("client", "a reply of the client program lacks "
       .. "in_reply_to, the msg_id of its request: " .. format.cut(json.encode(body, true), QUOTED)))
-  elseif waiting and body.in_reply_to == self.msg_id then -- or else it is late
+  elseif waiting and body.in_reply_to == self.msg_id then -- a late reply is ignored
     self.waiting = nil
     waiting.deadline:cancel()
     if body.type == "error" then
@@ -48,14 +48,14 @@ function Client:take(body)
 end
 
 --- Calls `done` once: with the body of a reply, or with nil and an error.
----@param dest string the node that the program is to ask
+---@param dest string the node to which the client program should send the request
 ---@param body table
 ---@param timeout number seconds
 ---@param done sim.Answer
 function Client:request(dest, body, timeout, done)
   assert(not self.waiting, "a client has one request at a time")
   local world = self.context.world
-  if body.type == "topology" then -- a server chooses its own
+  if body.type == "topology" then -- servers choose their own topology
     world:after(0, function() done({ type = "topology_ok" }) end)
     return
   end

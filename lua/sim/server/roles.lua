@@ -1,4 +1,4 @@
---- Which nodes of a run have which role.
+--- Maps the nodes of a run to the roles of a server file, and names nodes by role in the output.
 
 local format = require "sim.base.format"
 local json = require "hearsay.json"
@@ -9,17 +9,17 @@ local schema = require "sim.base.schema"
 ---@class sim.RoleNodes
 ---@field name string
 ---@field nodes string[]
----@field clients true? the workload sends them requests
----@field spared true? from faults
+---@field clients true? set if the workload sends requests to these nodes
+---@field spared true? set if faults leave these nodes alone
 
 local roles = {}
 
-local NAMED = 5 -- nodes of a role
+local NAMED = 5 -- the most nodes to list for a role
 
 roles.schema = schema.list(schema.object({ name = schema.text, nodes = schema.list(schema.text) },
   { clients = schema.exactly(true), spared = schema.exactly(true) }))
 
---- The role of a node. The roles get their nodes in the order of the file.
+--- Returns the role of the node at an index. Roles get their nodes in the order of the server file.
 ---@param file sim.ServerFile
 ---@param index integer from 1
 ---@return sim.ServerRole
@@ -30,10 +30,10 @@ function roles.at(file, index)
       return role
     end
   end
-  return file.roles[#file.roles] -- of a run that is about to be refused
+  return file.roles[#file.roles] -- too many nodes; the run will be rejected
 end
 
---- The named roles; nil if there are none.
+--- Returns each role with its node ids, or nil if the server file defines no roles.
 ---@param file sim.ServerFile?
 ---@param ids string[]
 ---@return sim.RoleNodes[]?
@@ -67,7 +67,7 @@ function roles.with_clients(list, ids)
   return chosen
 end
 
---- Says which nodes have which role, a phrase for each: "app: n0, n1".
+--- Returns one phrase per role that lists its nodes, such as "app: n0, n1".
 ---@param list sim.RoleNodes[]?
 ---@return string[]
 function roles.describe(list)
@@ -77,7 +77,7 @@ function roles.describe(list)
   end)
 end
 
---- The role that has a name, or a node.
+--- Returns the role whose name is `word`, or that has a node with that id.
 ---@param list sim.RoleNodes[]?
 ---@param word string
 ---@return sim.RoleNodes?
@@ -89,7 +89,7 @@ function roles.find(list, word)
   end
 end
 
---- A node for the user: "n2 (db)".
+--- Returns a node's id with its role, such as "n2 (db)", for display.
 ---@param list sim.RoleNodes[]?
 ---@param id string
 ---@return string
@@ -98,7 +98,7 @@ function roles.label(list, id)
   return role and ("%s (%s)"):format(id, role.name) or id
 end
 
---- A node in a story: "db", or "n0 (app)" if its role has several nodes.
+--- Returns a node's name in a story: "db", or "n0 (app)" if its role has several nodes.
 ---@param list sim.RoleNodes[]?
 ---@param id string
 ---@return string
@@ -107,7 +107,7 @@ function roles.name(list, id)
   return role and not role.nodes[2] and role.name or roles.label(list, id)
 end
 
---- A port in a story: "db:5432", or "n0:8000 (app)".
+--- Returns a node's address in a story, such as "db:5432" or "n0:8000 (app)".
 ---@param list sim.RoleNodes[]?
 ---@param id string
 ---@param port integer
@@ -116,7 +116,7 @@ function roles.address(list, id, port)
   return (roles.name(list, id):gsub("^%S+", "%0:" .. port))
 end
 
---- Replaces the node ids in a text by their names. A file's name and a quoted value keep theirs.
+--- Replaces the node ids in a string with roles.name, except inside file names and quoted values.
 ---@param text string
 ---@param list sim.RoleNodes[]?
 ---@return string

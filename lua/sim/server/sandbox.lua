@@ -1,7 +1,7 @@
---- The sandbox of a server file. As in that of a script, there are no files, no processes, no clock
---- and no finalizers, code that does not return is stopped, and everything repeats.
+--- The sandbox of a server file. Like a script's sandbox, it has no files, processes, clock or
+--- finalizers, it stops endless loops, and it is deterministic.
 ---
---- The file runs in the simulator's own Lua state. So it gets only copies of our tables.
+--- The file runs in the simulator's own Lua state, so it gets only copies of our tables.
 
 local escape = require "sim.base.escape"
 local json = require "hearsay.json"
@@ -11,14 +11,14 @@ local sorted = require "hearsay.sorted"
 ---@class sim.Sandbox
 ---@field on_catch fun(err: any)? gets each error that the file's pcall catches
 ---@field private globals table
----@field private is_user_source table<string, true> the sources of the chunks that it has loaded
+---@field private is_user_source table<string, true> the chunk names of the user's loaded files
 local Sandbox = {}
 Sandbox.__index = Sandbox
 
 local sandbox = {}
 
-local MAX_INSTRUCTIONS = 100000000 -- of one call, as for a script
-local STEP = 10000 -- instructions between two looks
+local MAX_INSTRUCTIONS = 100000000 -- the limit per call, as for a script
+local STEP = 10000 -- instructions between two checks of the limits
 local MAX_GROWTH_KB = 1 << 20
 
 local HARMLESS = { "assert", "error", "ipairs", "next", "rawequal", "rawget", "rawlen",
@@ -77,7 +77,8 @@ local function new_math(seed)
   return library
 end
 
--- The file sees only the metatables that it has set. The others belong to the simulator.
+-- Adds setmetatable and getmetatable. The server file can read only metatables that it has set
+-- itself, since the others belong to the simulator.
 ---@param globals table
 local function add_metatables(globals)
   local is_own = setmetatable({}, { __mode = "k" })
@@ -95,7 +96,8 @@ local function add_metatables(globals)
   end
 end
 
---- Makes a sandbox. `find` returns the value of a module; or nil, its source and its path.
+--- Creates a sandbox. Its `require` calls `find`, which returns either the module's value, or nil
+--- followed by the module's source code and path.
 ---@param seed integer for math.random
 ---@param find fun(name: string): any, string?, string?
 ---@return sim.Sandbox
@@ -170,7 +172,7 @@ function sandbox.thread(fn)
   return thread
 end
 
---- Whether a coroutine waits within a pcall of the file.
+--- Returns whether a suspended coroutine is inside a pcall of the server file.
 ---@param thread thread
 ---@return boolean
 function Sandbox:is_in_pcall(thread)
@@ -214,10 +216,10 @@ function Sandbox:call(fn, ...)
   return false, self:explain(thread, ok and "only ready, setup and operations can wait" or result)
 end
 
---- Makes an object for the file that has only some methods of one of ours.
+--- Returns a proxy for the server file that exposes only the named methods of one of our objects.
 ---@param object table
 ---@param names string[]
----@param fields table? its other fields; it takes over the table
+---@param fields table? further public fields; this table itself becomes the proxy
 ---@return table
 function sandbox.expose(object, names, fields)
   local public = fields or {}

@@ -1,23 +1,23 @@
---- Addresses and bytes as the supervisor writes them: see core/supervisor/net/segment.h.
+--- Converts addresses and bytes to the supervisor's format; see core/supervisor/net/segment.h.
 
 local segments = {}
 
---- The address of the node at a place in the list of nodes.
+--- Returns the IP address of the node at an index in the list of nodes.
 ---@param index integer from 1
 ---@return string
 function segments.address(index)
   return "127.1.0." .. index
 end
 
---- Whether a journal is that of real servers, whose messages have only bytes. A stored run has no
---- engine that would tell.
+--- Returns whether a journal comes from real servers, whose messages carry only bytes. A stored run
+--- has no engine to ask, so this looks at the messages.
 ---@param journal string
 ---@return boolean
 function segments.are_in(journal)
   return journal:find('"type":"tcp_syn"', 1, true) ~= nil
 end
 
---- Turns bytes into the field `data`.
+--- Percent-encodes bytes for the field `data` of a segment.
 ---@param bytes string
 ---@return string
 function segments.escape(bytes)
@@ -26,7 +26,7 @@ function segments.escape(bytes)
   end))
 end
 
---- The reverse.
+--- Decodes the field `data` of a segment into bytes.
 ---@param data string?
 ---@return string
 function segments.unescape(data)

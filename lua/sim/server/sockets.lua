@@ -1,6 +1,6 @@
---- The TCP and UDP sockets of one client. Their functions run in its coroutine, and yield until a
---- segment arrives. Nothing is lost between a client and a node that has power, so only a SYN is
---- ever sent again.
+--- Implements the TCP and UDP sockets of one client. The functions run in the client's coroutine,
+--- and yield until a segment arrives. The network loses nothing between a client and a node that
+--- has power, so only a SYN is ever retransmitted.
 
 local errors = require "hearsay.errors"
 local exchanges = require "sim.server.exchanges"
@@ -8,11 +8,11 @@ local segments = require "sim.server.segments"
 local streams = require "sim.server.protocols.stream"
 
 ---@class sim.ClientSockets
----@field exchanges sim.Exchanges the caller replaces it for each call of the file
+---@field exchanges sim.Exchanges the client replaces this record for each call into the server file
 ---@field private world table
----@field private id string of the client
----@field private by_id table<integer, sim.ClientSocket> those that are open
----@field private by_address table<string, sim.ClientSocket> the newest
+---@field private id string the client's id
+---@field private by_id table<integer, sim.ClientSocket> the open sockets
+---@field private by_address table<string, sim.ClientSocket> the newest socket for each address
 ---@field private count integer
 ---@field private instant {us: integer, sockets: integer}
 local Sockets = {}
@@ -21,13 +21,13 @@ Sockets.__index = Sockets
 ---@class sim.ClientSocket
 ---@field owner sim.ClientSockets
 ---@field id integer
----@field peer_id integer? once the server has accepted it
+---@field peer_id integer? the id of the server's socket, once the connection is accepted
 ---@field node string
 ---@field port integer
 ---@field is_udp boolean
----@field sent integer bytes
----@field pieces string[] that have arrived
----@field taken integer of those
+---@field sent integer the number of bytes sent over TCP
+---@field pieces string[] the payloads that have arrived
+---@field taken integer how many of the pieces have been read
 ---@field ending "refused"|"reset"|"closed"|nil
 ---@field stream sim.Stream
 local Socket = {}
@@ -37,7 +37,7 @@ local sockets = {}
 
 local SEGMENT_BYTES, DATAGRAM_BYTES = 32 << 10, 65507
 local FIRST_PORT, PORTS = 32768, 28232
-local MAX_AT_ONCE = 1000 -- new sockets of a client at one instant
+local MAX_AT_ONCE = 1000 -- the most sockets that a client may open at one instant
 
 ---@param world table
 ---@param id string
@@ -58,13 +58,14 @@ function Socket:own_port()
   return FIRST_PORT + self.id % PORTS
 end
 
--- Ends the operation. If it has sent nothing, it surely did not happen.
+-- Raises the error of a broken connection, which ends the operation. If the operation has sent
+-- nothing, the error is definite: the operation did not happen.
 function Socket:fail()
   error(errors.new(self.owner.exchanges.has_sent and "crash" or "temporarily_unavailable",
     ("%s:%d: connection %s"):format(self.node, self.port, self.ending)), 0)
 end
 
--- Waits for a segment, or for some seconds. Returns whether those have passed.
+-- Waits for a segment, or at most `seconds`. Returns true if the time ran out first.
 ---@package
 ---@param seconds number?
 ---@return boolean
@@ -78,7 +79,7 @@ function Socket:wait(seconds)
 end
 
 --- Waits for the next datagram, or piece of the stream.
----@param may_end boolean? then it returns nil when the server has closed the connection
+---@param may_end boolean? if true, returns nil instead of raising when the server has closed
 ---@return string?
 function Socket:next_piece(may_end)
   while self.taken == #self.pieces and not self.ending do
@@ -126,7 +127,7 @@ function Socket:close(ending)
   end
 end
 
----@param body table of a segment
+---@param body table the body of a received segment
 function Socket:take(body)
   if body.type == "tcp_accept" then
     self.peer_id = body.src_id
@@ -215,7 +216,8 @@ function Sockets:receiver_of(body, src)
   return socket and not socket.ending and socket:own_port() == body.port and socket or nil
 end
 
---- Takes a segment.
+--- Delivers a received segment to its socket. TCP data or a handshake without a socket gets a
+--- reset.
 ---@param body table
 ---@param src string
 function Sockets:take(body, src)

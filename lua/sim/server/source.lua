@@ -1,4 +1,5 @@
---- Reads a Lua file, and tells a server file from a script without loading the code for servers.
+--- Reads a Lua file, and decides whether it is a server file or a node script. It avoids loading
+--- the modules for servers.
 
 local bundle = require "hearsay.bundle"
 local inputs = require "hearsay.inputs"
@@ -18,7 +19,7 @@ function source.read(path)
 end
 
 --- Finds a module that a server file requires. Raises an error if it is not beside that file.
----@param file string its path
+---@param file string the path of the server file
 ---@param name any
 ---@return string text
 ---@return string path
@@ -33,7 +34,8 @@ function source.beside(file, name)
   return text, path
 end
 
---- Whether a Lua file is a server file: it requires sim.server when it runs in their sandbox.
+--- Returns whether a Lua file is a server file, that is, whether it requires sim.server when it
+--- runs in the sandbox for server files.
 ---@param path string
 ---@return boolean
 function source.is_server_file(path)

@@ -6,8 +6,9 @@ local lists = require "sim.base.lists"
 
 local wording = {}
 
-local MIN_RUN = 4 -- printable bytes in a row, among others
-local MIN_SHARE = 0.5 -- of the bytes in such runs; encrypted data has about a twentieth
+local MIN_RUN = 4 -- the shortest run of printable bytes that counts as text
+-- The share of the bytes that must be in such runs. Encrypted data has about a twentieth.
+local MIN_SHARE = 0.5
 
 ---@param bytes string
 ---@return string?
@@ -21,7 +22,8 @@ local function of_http(bytes)
   return first:gsub(" ?HTTP/1%.[01] ?", "") .. " " .. (body:find("[^%s -~]") and "" or body)
 end
 
--- The values of a Bind or a DataRow, from their count on. Raises if they are cut short.
+-- Formats the values of a Bind or DataRow message. `at` is the position of the value count. Raises
+-- an error if the message is truncated.
 ---@param body string
 ---@param at integer
 ---@return string?
@@ -38,7 +40,8 @@ local function postgres_values(body, at)
   return values[1] and "(" .. table.concat(values, ", ") .. ")"
 end
 
--- By the type of a message. Client and server use some letters for different messages.
+-- Extracts the readable text for each PostgreSQL message type. The client and the server use some
+-- letters for different messages.
 ---@type table<string, fun(body: string): string?>
 local POSTGRES = {
   Q = function(body) return body:match("^[^\0]*") end,
@@ -77,7 +80,8 @@ local function of_postgres(bytes)
   return table.concat(parts, " ")
 end
 
--- Text, or the runs of text in a binary protocol if those are most of it.
+-- Returns the readable text of any other protocol. For binary data it returns the printable runs,
+-- if they make up at least half of the bytes.
 ---@param bytes string
 ---@return string?
 local function of_others(bytes)
@@ -110,9 +114,10 @@ function wording.is_handshake(bytes)
   return lists.find(HANDSHAKES, function(pattern) return bytes:find(pattern) end) ~= nil
 end
 
--- A body of JSON often begins with metadata, so a long text keeps its end too.
+-- Shortens a string by cutting out its middle. A JSON body often begins with metadata, so its end
+-- matters too.
 ---@param text string
----@param columns integer at most
+---@param columns integer the maximum width
 ---@return string
 local function cut_middle(text, columns)
   if format.cut(text, columns) == text then
@@ -122,9 +127,9 @@ local function cut_middle(text, columns)
   return format.cut(text, columns - #tail) .. tail
 end
 
---- Quotes the readable part of some bytes in one line; nil if they have none.
+--- Quotes the readable part of some bytes in one line. Returns nil if no part is readable.
 ---@param bytes string
----@param columns integer at most
+---@param columns integer the maximum width
 ---@return string?
 function wording.quote(bytes, columns)
   local http = of_http(bytes)

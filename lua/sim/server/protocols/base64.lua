@@ -1,4 +1,4 @@
---- Base64 (RFC 4648), in which JSON interfaces carry bytes.
+--- Implements Base64 (RFC 4648), which JSON APIs use for binary data.
 
 local streams = require "sim.server.protocols.stream"
 
@@ -19,7 +19,7 @@ function base64.encode(bytes)
   end))
 end
 
---- Ends the operation if the text is not Base64. The padding may be missing.
+--- Decodes Base64, with or without padding. Invalid input raises an error that ends the operation.
 ---@param text string
 ---@return string
 function base64.decode(text)

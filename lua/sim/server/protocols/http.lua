@@ -7,19 +7,19 @@ local streams = require "sim.server.protocols.stream"
 
 ---@class sim.HttpResponse
 ---@field status integer
----@field headers table<string, string> by their names in lower case
----@field body any a string, or its value if it is JSON
----@field closes boolean the connection cannot be used again
+---@field headers table<string, string> keyed by lower-case name
+---@field body any the body as a string, or its decoded value if it is JSON
+---@field closes boolean true if the connection cannot be reused
 
 local http = {}
 
 local SWITCHING_PROTOCOLS = 101
 
 --- Encodes a request.
----@param host string with the port
+---@param host string the Host header, including the port
 ---@param method string
 ---@param path string
----@param body string|table|nil a table goes as JSON
+---@param body string|table|nil a table is sent as JSON
 ---@param headers table<string, string|number>?
 ---@return string
 function http.encode(host, method, path, body, headers)
@@ -54,7 +54,7 @@ local function trim(text)
   return text:match("[^ \t].*[^ \t]") or text:match("[^ \t]") or ""
 end
 
--- The items of a header that is a list, in lower case.
+-- Splits the value of a comma-separated header into lower-case items.
 ---@param value string?
 ---@return string[]
 local function items_of(value)
@@ -123,7 +123,7 @@ end
 
 --- Reads the response to a request.
 ---@param stream sim.Stream
----@param method string of the request
+---@param method string the method of the request
 ---@return sim.HttpResponse
 function http.read(stream, method)
   local version, status, headers

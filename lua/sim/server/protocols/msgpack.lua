@@ -1,4 +1,4 @@
---- MessagePack, as its specification at msgpack.org has it.
+--- Encodes and decodes MessagePack, following the specification at msgpack.org.
 
 local json = require "hearsay.json"
 local sorted = require "hearsay.sorted"
@@ -6,7 +6,7 @@ local streams = require "sim.server.protocols.stream"
 
 local msgpack = {}
 
--- By first byte: the kind of a value, and the format of the number that follows.
+-- Maps a value's first byte to its kind, and to the string.pack format of the number that follows.
 local TAGGED = {
   [0xc4] = { "bytes", ">I1" }, [0xc5] = { "bytes", ">I2" }, [0xc6] = { "bytes", ">I4" },
   [0xc7] = { "extension", ">I1" }, [0xc8] = { "extension", ">I2" }, [0xc9] = { "extension", ">I4" },
@@ -22,7 +22,7 @@ local TAGGED = {
 local CONSTANTS = { [0xc0] = json.null, [0xc2] = false, [0xc3] = true }
 local FIXED_EXTENSIONS = { [1] = 0xd4, [2] = 0xd5, [4] = 0xd6, [8] = 0xd7, [16] = 0xd8 }
 
--- The tables that stand for a type which Lua lacks, or could not tell from another.
+-- Marks the tables that represent a MessagePack type which Lua lacks or cannot distinguish.
 ---@type table<table, "map"|"binary"|"extension"|"unsigned">
 local types = setmetatable({}, { __mode = "k" })
 
@@ -37,7 +37,7 @@ function msgpack.map(t)
   return t
 end
 
---- Bytes that are sent as `bin`, even if they are valid UTF-8.
+--- Wraps a string so that it is encoded as `bin`, even if it is valid UTF-8.
 ---@param data string
 ---@return table
 function msgpack.binary(data)
@@ -49,7 +49,7 @@ function msgpack.binary(data)
   return value
 end
 
----@param number integer its type
+---@param number integer the extension type, from -128 to 127
 ---@param data string
 ---@return table
 function msgpack.extension(number, data)
@@ -66,7 +66,7 @@ local UNSIGNED = {
   __eq = function(a, b) return a.unsigned == b.unsigned end,
 }
 
--- An integer of 2^63 or more, with its decimal digits in `unsigned`.
+-- Wraps an integer of 2^63 or more in a table whose field `unsigned` holds its decimal digits.
 ---@param bits integer
 ---@return table
 local function unsigned(bits)
@@ -76,8 +76,8 @@ local function unsigned(bits)
   return value
 end
 
--- Writes a number after the first tag that has room for it. Each tag from `tag` on has twice the
--- bytes of the one before.
+-- Encodes a number with the smallest tag, from `tag` upwards, that can hold it. Each next tag holds
+-- twice as many bytes.
 ---@param tag integer
 ---@param number integer
 ---@return string
@@ -90,7 +90,8 @@ local function tagged(tag, number)
   return string.char(tag) .. form:pack(number)
 end
 
--- The first bytes of a string, an array or a map. `short` has room for counts below `room`.
+-- Encodes the header of a string, an array or a map. A count below `room` is added to the one-byte
+-- tag `short`.
 ---@param count integer
 ---@param short integer
 ---@param room integer
@@ -229,8 +230,8 @@ local function read(stream, depth)
   return items
 end
 
---- Reads a value. Nil is json.null, an extension is `{ extension = type, data = bytes }`, and an
---- integer of 2^63 or more is `{ unsigned = digits }`.
+--- Reads one value. MessagePack's nil becomes json.null, an extension becomes `{ extension = type,
+--- data = bytes }`, and an integer of 2^63 or more `{ unsigned = digits }`.
 ---@param stream sim.Stream
 ---@return any
 function msgpack.read(stream)

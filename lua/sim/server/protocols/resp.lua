@@ -8,7 +8,7 @@ local resp = {}
 local SPECIAL_DOUBLES = { inf = math.huge, ["-inf"] = -math.huge, nan = 0 / 0, ["-nan"] = 0 / 0 }
 local CONSTANTS = { ["#t"] = true, ["#f"] = false, _ = false }
 
--- A text that reads back as the same number. A whole number has no ".0".
+-- Formats a number so that it parses back to the same value. A whole number gets no ".0".
 ---@param number number
 ---@return string
 local function number_text(number)
@@ -26,7 +26,7 @@ local function number_text(number)
 end
 
 --- Encodes a command.
----@param ... string|number its words
+---@param ... string|number the command's name and arguments
 ---@return string
 function resp.encode(...)
   local words = table.pack(...)
@@ -49,7 +49,7 @@ local function refuse(line)
   streams.malformed("RESP", "a line cannot be parsed", line)
 end
 
--- The integer that follows the first byte of a line.
+-- Parses the integer that follows a line's type byte. Raises an error if it is below `min`.
 ---@param line string
 ---@param min integer
 ---@return integer
@@ -62,7 +62,7 @@ local function integer_of(line, min)
 end
 
 ---@param stream sim.Stream
----@param line string that has the length
+---@param line string the header line, which gives the string's length
 ---@return string
 local function read_string(stream, line)
   local text = stream:read(integer_of(line, 0))
@@ -76,7 +76,7 @@ end
 local read_value
 
 ---@param stream sim.Stream
----@param depth integer of the array or map that has it
+---@param depth integer the nesting depth of the enclosing array or map
 ---@return any
 local function read_item(stream, depth)
   local item, why = read_value(stream, stream:line(), depth + 1)
@@ -147,10 +147,11 @@ function read_value(stream, line, depth)
   refuse(line)
 end
 
---- Reads a reply. Null is false. An error is nil and its text, and within an array or a map
---- `{ error = text }`.
+--- Reads a reply. Null becomes false. For an error reply it returns nil and the error's text. An
+--- error inside an array or a map becomes `{ error = text }`.
 ---@param stream sim.Stream
----@param command any the first word of the request. Push messages that do not answer it are skipped
+---@param command any the name of the request's command. Push messages are skipped, unless the
+---   command is nil or a kind of SUBSCRIBE
 ---@return any value
 ---@return string? error
 function resp.read(stream, command)

@@ -5,19 +5,19 @@ local errors = require "hearsay.errors"
 ---@class sim.Stream
 ---@field private more fun(may_end: boolean?): string?
 ---@field private buffer string
----@field private at integer the first byte of it that has not been read
+---@field private at integer the position of the first unread byte in the buffer
 local Stream = {}
 Stream.__index = Stream
 
 local stream = {
-  MAX_BYTES = 64 << 20, -- of a line, or of one read
-  MAX_DEPTH = 64, -- of nested values in a reply
+  MAX_BYTES = 64 << 20, -- the limit for a line or a single read
+  MAX_DEPTH = 64, -- the limit for nesting in a reply
 }
 
---- Ends the operation, since the server's bytes do not follow its protocol.
+--- Raises an error that ends the operation, because the server's reply violates its protocol.
 ---@param protocol string
 ---@param what string
----@param bytes string? those that are wrong
+---@param bytes string? the offending bytes, to quote in the error
 function stream.malformed(protocol, what, bytes)
   local quoted = bytes and (': "%s"'):format(bytes:sub(1, 60):gsub("[^ -~]", function(c)
     return ("\\x%02x"):format(c:byte())
@@ -25,15 +25,16 @@ function stream.malformed(protocol, what, bytes)
   error(errors.new("crash", ("the reply is not %s: %s%s"):format(protocol, what, quoted or "")), 0)
 end
 
---- `more` waits for the next piece. At the end of the stream it raises an error, or returns nil if
---- the stream may end there.
+--- Creates a stream. `more` waits for the next piece and returns it. At the end of the stream,
+--- `more` returns nil if `may_end` is true, and otherwise raises an error.
 ---@param more fun(may_end: boolean?): string?
 ---@return sim.Stream
 function stream.new(more)
   return setmetatable({ more = more, buffer = "", at = 1 }, Stream)
 end
 
--- Takes pieces until `is_enough` says so for the last one and the number of all unread bytes.
+-- Buffers more pieces until `is_enough` returns true. `is_enough` gets the latest piece and the
+-- total number of unread bytes.
 ---@private
 ---@param is_enough fun(piece: string, count: integer): any
 ---@param may_end boolean?
@@ -52,7 +53,7 @@ function Stream:fill(is_enough, may_end)
   until not piece or is_enough(piece, count)
 end
 
---- Returns so many bytes.
+--- Returns the next `count` bytes, and waits for them if necessary.
 ---@param count integer
 ---@return string
 function Stream:read(count)
