@@ -1,5 +1,5 @@
---- Parses the arguments of a stored run. It needs neither the run's cluster nor its working folder,
--- and it takes numbers that today's options would refuse.
+--- Parses the arguments of a stored run. This needs neither the run's cluster nor its working
+--- folder, and it accepts numbers that today's options would reject.
 -- @module sim.store.arguments
 
 local description = require "sim.options.description"
@@ -11,9 +11,9 @@ local urls = require "sim.base.urls"
 
 local ANY_FAULT = "return { begin = function() end }" -- judging a run never starts a fault
 local NUMBERS = { ["time-limit"] = true, ["nemesis-interval"] = true, rate = true }
-local LARGEST = 1e12 -- seconds whose microseconds fit an integer
+local LARGEST = 1e12 -- the most seconds whose microseconds fit an integer
 
--- A run of format 1 may have the options of `test` too, which do not describe it.
+-- A run in format 1 may also list options of `test` that do not affect the run. We accept them.
 local STORED = { name = "test", takes_run = true, options = {
   { name = "test-count", takes = "N" }, { name = "store", takes = "DIR" }, { name = "json" },
   { name = "log-stderr" }, { name = "log-net-send" }, { name = "log-net-recv" },
@@ -22,7 +22,8 @@ local STORED = { name = "test", takes_run = true, options = {
 
 local arguments = {}
 
---- Takes the options out of the words that are set after parsing, and notes the files of faults.
+--- Removes the options that arguments.parse applies after parsing: --live, and numbers that the
+--- parser might reject. It also lists the Lua files that define faults.
 ---@param words string[]
 ---@return string[] rest
 ---@return table<string, string> taken the text of each option, by name
@@ -47,8 +48,8 @@ local function take_apart(words)
   return table.move(words, i, #words, #rest + 1, rest), taken, faults
 end
 
--- Up to 0.3.0, source code ran in WebAssembly without an option. Any other run in virtual time
--- names its engine by an option, or by the extension of its program.
+-- Returns whether a run used WebAssembly without an option that says so, as source code did up to
+-- 0.3.0. Any other run in virtual time shows its engine by an option or by its program's extension.
 ---@param run table the content of run.json
 ---@param opts sim.Description
 ---@return boolean
@@ -62,7 +63,7 @@ end
 
 --- Returns the description of a run, without its program.
 ---@param run table the content of run.json
----@param copies table<string, string> the user's files that the run has kept, see sim.base.sources
+---@param copies table<string, string> the user's files stored with the run; see sim.base.sources
 ---@param live_nodes fun(): string[] returns the ids of a real cluster
 ---@return sim.Description? opts
 ---@return string? why

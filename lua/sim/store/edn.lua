@@ -3,7 +3,7 @@
 local sorted = require "hearsay.sorted"
 local value = require "sim.base.value"
 
-local WIDTH = 80 -- columns from which a list of maps has a line for each
+local WIDTH = 80 -- a list of collections that is wider gets one line per item
 
 local PUNCTUATION = { [","] = " ", [":"] = " ", [";"] = ", " }
 
@@ -11,7 +11,7 @@ local Literal = {}
 
 local edn = {}
 
---- Returns a value that is written as it is, such as ":ok".
+--- Returns a value that is written verbatim, such as ":ok".
 ---@param text string
 ---@return table
 function edn.literal(text)
@@ -46,7 +46,7 @@ function edn.sequence(list)
   return setmetatable({ list = list, open = "(", close = ")" }, Literal)
 end
 
---- Whether a value comes from one of these functions.
+--- Returns whether a value was created by one of the constructors above.
 ---@param v any
 ---@return boolean
 function edn.is_made(v)
@@ -66,8 +66,8 @@ end
 
 --- Returns the EDN text of a value. The keys of a plain table become strings.
 ---@param v any
----@param column integer? where the text begins; with it, a map has a line for each key, as Clojure
---- prints it
+---@param column integer? the column at which the text begins. If given, a map gets one line per
+---   key, as Clojure prints it
 ---@return string
 function edn.encode(v, column)
   if value.is_null(v) then
@@ -99,9 +99,9 @@ function edn.encode(v, column)
   return "{" .. table.concat(parts, indent and not is_flat and "," .. indent or ", ") .. "}"
 end
 
---- Returns the EDN text of a JSON text. It is much faster than edn.encode while the strings have
---- no punctuation, since it then only replaces the punctuation.
----@param text string without spaces, as hearsay.json writes it
+--- Converts JSON text to EDN text. If the strings contain no punctuation, it only replaces the JSON
+--- punctuation, which is much faster than edn.encode.
+---@param text string compact JSON, as hearsay.json writes it
 ---@return string
 function edn.from_json(text)
   local has_strings = text:find('"', 1, true)

@@ -1,7 +1,7 @@
 --- Reads EDN, the notation of Clojure, into JSON values.
 ---
---- Keywords, symbols and characters become strings, lists and sets become arrays, and a key that is
---- no string becomes its JSON text. A tag such as #jepsen.history.Op is dropped.
+--- Keywords, symbols and characters become strings, and lists and sets become arrays. A key that is
+--- not a string becomes its JSON text. A tag such as #jepsen.history.Op is dropped.
 
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
@@ -18,9 +18,9 @@ local ESCAPES = { n = "\n", t = "\t", r = "\r", b = "\b", f = "\f" }
 
 ---@class sim.EdnReader
 ---@field text string
----@field at integer the next byte
----@field counted integer lines are counted up to this byte
----@field lines integer the line of that byte
+---@field at integer the position of the next byte to read
+---@field counted integer the position up to which lines have been counted
+---@field lines integer the line number at `counted`
 local Reader = {}
 Reader.__index = Reader
 
@@ -167,8 +167,8 @@ function Reader:form(depth)
   return self:word()
 end
 
---- Calls a function with each value of a text, or of the one list that it consists of. Raises a
---- failure that names a line.
+--- Calls `take` with each top-level value of an EDN text. If the text is one list, `take` gets the
+--- list's items. Invalid EDN raises a failure that gives the line.
 ---@param text string
 ---@param take fun(v: any, line: integer)
 function edn_reader.each(text, take)

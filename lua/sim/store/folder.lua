@@ -8,7 +8,8 @@ local system = require "sim.base.system"
 
 local folder = {}
 
--- Runs a shell command with paths. Returns true, or nil and the reason at the end of its message.
+-- Runs a shell command, with the quoted paths inserted for its %s. Returns true, or nil and the
+-- reason from the end of the error message.
 local function run(command, ...)
   local paths = { ... }
   for i, path in ipairs(paths) do
@@ -27,7 +28,7 @@ end
 ---@param root string
 ---@param group string any text, such as the name of a workload
 ---@param name string
----@return string place its path below the root
+---@return string place the new folder's path, relative to the root
 function folder.create(root, group, name)
   local is_link = group == "latest" or group == "current"
   local base = (is_link and group .. ".lua" or escape.file_name(group)) .. "/" .. name
@@ -38,7 +39,7 @@ function folder.create(root, group, name)
       local ok, why = run("mkdir -p %s && mkdir %s", path:match("^(.*)/"), path)
       if ok then
         return place
-      elseif not system.exists(path) then -- else another program was quicker
+      elseif not system.exists(path) then -- otherwise another process took the name first
         refuse(path, why)
       end
     end
@@ -59,8 +60,8 @@ local function write_all(path, texts)
   end
 end
 
--- Makes the links that Maelstrom has. Each is made inside the new folder: renaming it replaces the
--- old link in one step.
+-- Creates the links `latest`, `current` and `GROUP/latest`, as Maelstrom does. Each link is created
+-- inside the new folder and then renamed, which replaces the old link atomically.
 local function point_to(root, place)
   local path, group, name = root .. "/" .. place, place:match("^(.*)/(.*)$")
   local drafts = { path .. "/.latest", path .. "/.current", path .. "/.of-group" }
@@ -82,8 +83,8 @@ end
 -- If it cannot write a file, it removes the folder and raises a failure.
 ---@param root string
 ---@param place string
----@param texts table<string, string|fun(): string?> the content of each file, as system.write takes
----  it; a name may have one slash
+---@param texts table<string, string|fun(): string?> the content of each file by name, in a form
+---   that system.write accepts; a name may contain one slash
 function folder.fill(root, place, texts)
   local path = root .. "/" .. place
   local _, message = failure.catch(write_all, path, texts)

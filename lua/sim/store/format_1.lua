@@ -1,5 +1,5 @@
---- Reads a stored run of format 1, whose run.json had fewer fields and other names. The rest was in
--- results.json. The history and the journal have not changed.
+--- Reads a stored run in format 1. Its run.json had fewer fields, some under other names, and
+--- results.json held the rest. The history and the journal have not changed since.
 -- @module sim.store.format_1
 
 local json = require "hearsay.json"
@@ -25,10 +25,10 @@ local function counts_of(net)
   return { sent = net["send-count"], received = net["recv-count"] }
 end
 
---- Adds the fields that run.json has today.
+--- Upgrades the content of run.json in place, by adding the fields of the current format.
 ---@param run table the content of run.json
 ---@param results table the content of results.json
----@return string? why it cannot, with the name of the file
+---@return string? why an error message that names the damaged file; nil on success
 function format_1.upgrade(run, results)
   local why = META(run)
   if why then

@@ -1,5 +1,5 @@
--- The files of a run under Maelstrom's names, for scripts that read them: results.edn and
--- jepsen.log. sim.store.jepsen_history writes the history.
+-- Writes results.edn and jepsen.log in Maelstrom's format, for users' scripts that read those
+-- files. sim.store.jepsen_history writes the history.
 
 local edn = require "sim.store.edn"
 local escape = require "sim.base.escape"
@@ -25,12 +25,14 @@ local function set_of(text)
   return set
 end
 
--- Keys that Maelstrom prints first, in this order. Scripts count lines with grep -A.
+-- The keys that Maelstrom prints first, in this order. The order matters to scripts that use grep
+-- -A.
 local ORDER = set_of [[perf timeline exceptions stats availability net workload all clients servers
   send-count recv-count msg-count msgs-per-op count ok-count fail-count info-count by-f]]
--- Keys whose strings are keywords; whose lists are sets, or in parentheses; that are nil when
--- empty; whose own keys are numbers, or the JSON texts of values; and that hold what clients and
--- nodes have sent.
+-- These sets of keys control how `convert` writes a value. KEYWORDS: strings become keywords. SETS
+-- and SEQUENCES: a list becomes a set, or gets parentheses. NIL_IF_EMPTY: an empty table becomes
+-- nil. QUANTILES: the map's keys are numbers. KEYED: the map's keys are JSON texts. DATA: the value
+-- came from a client or a node, and stays unchanged.
 local KEYWORDS = set_of [[valid? f type anomaly-types error-types bad-error-types info-txn-causes
   consistency-models not also-not]]
 local SETS = set_of "not also-not"
@@ -54,7 +56,7 @@ local function quantiles(points, is_whole)
   return edn.map(entries)
 end
 
--- The entries of a map whose keys are JSON texts, with the values that they stand for as keys.
+-- Returns the sorted entries of a map whose keys are JSON texts, with those keys decoded.
 local function decoded_keys(map)
   local entries = lists.map(sorted.keys(map), function(text)
     return { type(text) == "string" and value.decode(text) or text, map[text] }
@@ -63,7 +65,7 @@ local function decoded_keys(map)
   return entries
 end
 
--- Converts the part of the results that has the key `name`.
+-- Converts a value of the results to Maelstrom's EDN form. `name` is the key that holds the value.
 local function convert(v, name)
   if type(v) == "string" and KEYWORDS[name] then
     return keyword(v)
@@ -95,7 +97,7 @@ local function convert(v, name)
   end))
 end
 
--- A table with some fields replaced; false removes one.
+-- Returns a copy of a table with some fields replaced. The value false removes a field.
 local function with(t, changes)
   local copy = {}
   for key, field in pairs(t) do
@@ -107,7 +109,7 @@ local function with(t, changes)
   return copy
 end
 
--- What Maelstrom's checker has otherwise than ours, by workload.
+-- For each workload, the changes that make our checker's results look like Maelstrom's.
 local CHANGES = {
   echo = function(found)
     return { errors = found.errors and not found.errors[1] and edn.sequence({}) or nil }
@@ -132,7 +134,7 @@ function jepsen.results(results, workload)
   local all = with(results, {
     timeline = valid,
     perf = with(results.perf, { ["latency-graph"] = valid, ["rate-graph"] = valid }),
-    -- Scripts take the second :msgs-per-op for that of the servers.
+    -- Users' scripts assume that the second :msgs-per-op is the servers', so the clients get none.
     net = with(results.net, { clients = with(results.net.clients, { ["msgs-per-op"] = false }) }),
     workload = changes and with(results.workload, changes(results.workload)),
   })

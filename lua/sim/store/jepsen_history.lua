@@ -1,9 +1,9 @@
---- Writes the history of a run as Maelstrom does: history.edn and history.txt. They have a line for
---- the beginning of each operation, and one for its end. Starting and ending a fault are operations
---- of the nemesis.
+--- Writes the history of a run as Maelstrom does, in history.edn and history.txt. Each operation
+--- has one line for its invocation and one for its completion. The start and the end of a fault are
+--- operations of the nemesis.
 ---
---- An operation whose result is `true` ends with the value that it began with. Where a workload of
---- one's own could also have that value as a result, `:result true` tells the two apart.
+--- An operation whose result is `true` completes with the value that it was invoked with. In a
+--- user's workload that value could also be a real result, so there we add `:result true`.
 
 local edn = require "sim.store.edn"
 local faults = require "sim.nemesis.faults"
@@ -40,7 +40,8 @@ local function micro_operations(list)
   end))
 end
 
--- The value of an operation in Maelstrom's form, by workload. `result` is nil unless it succeeded.
+-- For each workload, a function that formats an operation's :value as Maelstrom does. `result` is
+-- nil unless the operation succeeded.
 ---@type table<string, fun(op: sim.Operation, result: any): string>
 local VALUES = {
   echo = function(op, result)
@@ -67,12 +68,12 @@ local VALUES = {
 }
 VALUES["txn-list-append"] = VALUES["txn-rw-register"]
 
--- Returns a function like those of VALUES for any other workload. A read of a set usually continues
--- the last one of its node, and then only its new values are converted.
+-- Returns a formatter like those in VALUES, for any other workload. A read of a set usually extends
+-- the previous read of the same node, so only the new values are converted.
 ---@param text_of? fun(op: sim.Operation): string? see sim.store.read_texts
 ---@return fun(op: sim.Operation, result: any): string
 local function plain_values(text_of)
-  local last = {} -- by node: both texts of a list, without the closing bracket
+  local last = {} -- each node's last list as JSON and EDN, without the closing bracket
   return function(op, result)
     if result == nil or result == true then
       return data(op.value)
@@ -95,10 +96,10 @@ local function error_of(err)
     or edn.encode({ keyword((err.name:gsub("_", "-"))), err.text })
 end
 
--- The name of a partition's shape, by the number of nodes that each node does not hear.
+-- Returns Maelstrom's name for a partition's shape, based on how many peers each node cannot hear.
 ---@param cut sim.Grudge
 ---@param nodes string[]
----@return string? # nil if Maelstrom draws no such partition
+---@return string? # nil if Maelstrom never creates such a partition
 local function shape_of(cut, nodes)
   local first = cut[nodes[1]] or {}
   local other = cut[first[1]] or {}
@@ -117,7 +118,7 @@ local function shape_of(cut, nodes)
 end
 
 ---@param ids string[]
----@param value_of fun(id: string): any nil leaves the node out
+---@param value_of fun(id: string): any returns a node's value, or nil to omit the node
 ---@return string
 local function by_node(ids, value_of)
   return edn.encode(edn.map(lists.map(ids, function(id)
@@ -126,14 +127,15 @@ local function by_node(ids, value_of)
   end)))
 end
 
--- Jepsen's operations for nodes that are stopped, and what it reports for each node.
+-- For killed and paused nodes: Jepsen's operations that start and stop the fault, and the state
+-- that it reports for each node afterwards.
 local STOPS = {
   killed = { start = ":kill", stop = ":start", after = "started" },
   paused = { start = ":pause", stop = ":resume", after = "resumed" },
 }
 
--- The operations that start and end a fault: each has f, its argument and its result. Faults that
--- Jepsen does not have are described in words, like the partitions of a large cluster.
+-- Returns the nemesis operations that start and end a fault, each as { f, argument, result }.
+-- Faults that Jepsen lacks, and partitions of a large cluster, get a description in words.
 ---@param window sim.Window
 ---@param nodes string[]
 ---@return string[] start
@@ -160,7 +162,7 @@ local function nemesis_operations(window, nodes)
     { stop, "nil", ":network-healed" }
 end
 
--- The operations of the nemesis, the last one first.
+-- Returns the operations of the nemesis in reverse order of time.
 ---@param run sim.Run
 ---@return { time_us: integer, place: integer, operation: string[] }[]
 local function nemesis_events(run)
@@ -178,7 +180,7 @@ local function nemesis_events(run)
   return events
 end
 
--- Returns a function that returns the lines of a file in pieces, as sim.base.system.write takes it.
+-- Returns an iterator that joins the strings of a file into chunks, for sim.base.system.write.
 ---@param lines string[]
 ---@return fun(): string?
 local function in_pieces(lines)
@@ -195,7 +197,7 @@ end
 ---@param text_of? fun(op: sim.Operation): string? see sim.store.read_texts
 ---@return table<string, fun(): string?>
 function jepsen_history.texts(run, text_of)
-  local maps, rows, count = {}, {}, 0 -- each line is three strings, since a value may be long
+  local maps, rows, count = {}, {}, 0 -- three strings per line, to avoid copying long values
   local function add(time_us, kind, process, f, text, final, err, is_true)
     local at = 3 * count
     maps[at + 1] = ("{:index %d, :time %d, :type :%s, :process %s, :f %s, :value "):format(count,

@@ -1,6 +1,6 @@
---- Reads a history of Maelstrom or Jepsen, in EDN or JSON, into our operations. Such a history does
---- not say which node an operation went to, unless it has :node.
---- sim.store.jepsen_history writes one.
+--- Converts a Maelstrom or Jepsen history, in EDN or JSON, into our operations. Such a history does
+--- not say which node got an operation, unless it has :node. sim.store.jepsen_history does the
+--- reverse conversion.
 
 local edn_reader = require "sim.store.edn_reader"
 local failure = require "sim.base.failure"
@@ -13,12 +13,12 @@ local workloads = require "sim.workloads"
 local jepsen_reader = {}
 
 local TYPES = { "invoke", "ok", "fail", "info" }
-local NAMED = 1000000000 -- processes that have names get numbers above this
+local NAMED = 1000000000 -- named processes get numbers above this offset
 local LATEST_NS = 1 << 62
 
----@class sim.JepsenOperation: sim.Operation whose `value` and `result` are still Jepsen's
----@field line integer of its invocation
----@field lacks_result boolean? it is a poll that succeeded, but its messages were not recorded
+---@class sim.JepsenOperation: sim.Operation `value` and `result` are still in Jepsen's form
+---@field line integer the line number of the invocation
+---@field lacks_result boolean? true for a successful poll whose messages were not recorded
 
 ---@param line integer
 ---@param cause string
@@ -38,7 +38,7 @@ local function is_pair(v)
   return is_list(v) and #v == 2
 end
 
--- An :error such as :net-timeout or [:precondition-failed "text"].
+-- Converts an :error, such as :net-timeout or [:precondition-failed "text"], to our error table.
 ---@param given any
 ---@param is_definite boolean
 ---@return table
@@ -49,7 +49,7 @@ local function error_of(given, is_definite)
     text = value.is_null(given) and "no reason is given" or format.short(given) }
 end
 
--- Checks an entry of the history, and returns its process; nil for one of the nemesis.
+-- Checks an entry of the history, and returns its process. Returns nil for an entry of the nemesis.
 ---@param entry any
 ---@param line integer
 ---@return integer|string|nil
@@ -83,11 +83,12 @@ function jepsen_reader.is_json(text)
   elseif type(first) ~= "table" or first.invoke_index ~= nil then
     return false
   end
-  -- The line may be wrong in any field, so it is Jepsen's unless it has one that only ours have.
+  -- Any field may be wrong or missing, so assume Jepsen's format unless the line has one of our
+  -- fields.
   return first.type ~= nil or first.f ~= nil and first.invoke_us == nil and first.outcome == nil
 end
 
--- As edn_reader.each. In an array, an event's place counts as its line.
+-- Like edn_reader.each, but for JSON. In an array, an event's index serves as its line number.
 ---@param text string
 ---@param take fun(entry: any, line: integer)
 local function each_in_json(text, take)
@@ -115,7 +116,7 @@ end
 ---@return boolean has_times if not, each line counts as 1 ms
 function jepsen_reader.read(text)
   local history, open, events, time_us, has_times = {}, {}, 0, 0, false
-  local numbers = {} -- by process
+  local numbers = {} -- each process's number, by its id or name
   local each = jepsen_reader.is_json(text) and each_in_json or edn_reader.each
   each(text, function(entry, line)
     local process = process_of(entry, line)
@@ -150,10 +151,10 @@ function jepsen_reader.read(text)
   return history, has_times
 end
 
---- Maelstrom 0.2.3 leaves the messages of kafka's final polls out of history.edn. This takes them
---- from history.txt, if that has as many polls of the same process.
+--- Fills in the messages of kafka's final polls, which Maelstrom 0.2.3 leaves out of history.edn.
+--- It takes them from history.txt, if that file has the same number of polls for the process.
 ---@param history sim.JepsenOperation[]
----@param text string of history.txt
+---@param text string the content of history.txt
 function jepsen_reader.complete_polls(history, text)
   local written, polls = {}, {} -- by process
   for process, steps in ("\n" .. text):gmatch("\n(%d+)%s+:ok%s+:poll%s+([^\t\n]*)") do
@@ -176,7 +177,8 @@ function jepsen_reader.complete_polls(history, text)
   end
 end
 
--- Maelstrom's values are [key value]. Knossos's histories have one register, and no key.
+-- Converts a lin-kv operation. Maelstrom's values are [key value] pairs, while Knossos's histories
+-- have a single register and no key.
 ---@param op sim.JepsenOperation
 local function to_register(op)
   local v, shown, key = op.value, op.result, 0
@@ -230,7 +232,8 @@ local function to_kafka(op)
   end
 end
 
--- An operation that changes something has no result, and a read has no value.
+-- Converts an operation on a set or a counter. In our form, an update has the result true, and a
+-- read has no value.
 ---@param op sim.JepsenOperation
 local function to_change_or_read(op)
   if op.f ~= "read" then
@@ -254,20 +257,22 @@ local CONVERSIONS = {
   end,
 }
 
--- For any other workload. An operation without a value has nil there, and one without a result ends
--- with its value again.
+-- Converts an operation of any other workload, using the workload's schemas. Jepsen writes nil for
+-- a missing value, and repeats the value for a missing result.
 ---@param op sim.JepsenOperation
----@param operation table its entry in the workload
+---@param operation table the workload's definition of this operation
 local function to_declared(op, operation)
   if not operation.value and value.is_null(op.value) then
     op.value = nil
   end
-  if not operation.result(true) and operation.result(false) then -- a schema returns what is wrong
+  -- a schema returns an error, or nil for a match
+  if not operation.result(true) and operation.result(false) then
     op.result = true
   end
 end
 
--- Jepsen's own counters mark no read as final. There, a read after all adds must show the sum.
+-- Marks every read after the last add as final, since it must show the full sum. Jepsen's own
+-- counter tests mark no reads as final. A history that has a final operation stays unchanged.
 ---@param history sim.Operation[]
 local function mark_last_reads(history)
   local last = 0
@@ -283,7 +288,8 @@ local function mark_last_reads(history)
   end
 end
 
---- Gives the values of a history the form of a workload. Raises a failure that names a line.
+--- Converts the values and results of a history, in place, to the form that a workload uses. An
+--- operation that does not fit raises a failure that gives its line.
 ---@param history sim.JepsenOperation[]
 ---@param name string
 function jepsen_reader.convert(history, name)

@@ -1,4 +1,5 @@
---- The keys of results.json that repeat the verdict, as Maelstrom and earlier releases have them.
+--- Adds the keys of results.json that restate the verdict, in the form that Maelstrom and earlier
+--- releases use.
 
 local finding = require "sim.verdict.finding"
 local headline = require "sim.show.verdict.headline"
@@ -19,7 +20,7 @@ local function copy_of(from)
   return copy
 end
 
--- A script error is among them if it fails the run.
+-- Returns the entries of the key `exceptions`. A script error is included if it fails the run.
 ---@param run sim.Run
 ---@return sim.Problem[]
 local function exceptions_of(run)
@@ -33,7 +34,7 @@ local function exceptions_of(run)
   end)
 end
 
---- The results of a judged run with these keys.
+--- Returns a copy of a judged run's results, with the keys that restate the verdict.
 ---@param run sim.Run
 ---@return table
 function keys.results(run)
@@ -47,7 +48,8 @@ function keys.results(run)
   return all
 end
 
---- The same with the record of the verdict, as results.json and --json have them.
+--- Returns keys.results plus the full verdict record, which is what results.json and --json
+--- contain.
 ---@param run sim.Run
 ---@return table
 function keys.with_record(run)
@@ -56,7 +58,7 @@ function keys.with_record(run)
   return all
 end
 
---- The figures of a run (see sim.run.results) with `valid`, and with `defect` if its mark is "!".
+--- Returns a run's figures (see sim.run.results) plus `valid`, and `defect` if the mark is "!".
 ---@param run sim.Run
 ---@param decision sim.Decision? default: the run's own
 ---@return table
@@ -64,15 +66,16 @@ function keys.figures(run, decision)
   decision = decision or run.decision
   local figures = copy_of(run.details.figures)
   figures.valid = decision.valid
-  if not finding.first({ decision.cause }, "over the limits") then -- the figures show that
+  -- the figures already show missed limits
+  if not finding.first({ decision.cause }, "over the limits") then
     figures.defect = headline.reservation(run, decision)
   end
   return figures
 end
 
---- Reads the mark that stored results have, also those of an earlier release.
+--- Returns the mark of stored results, including results that an earlier release wrote.
 ---@param stored table
----@return sim.Mark? mark nil if they have no verdict
+---@return sim.Mark? mark nil if the results have no verdict
 function keys.mark(stored)
   if stored.defects and stored["valid?"] ~= false and not stored["cannot-judge"] then
     return "DEFECT"

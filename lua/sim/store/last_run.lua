@@ -21,22 +21,22 @@ local STORE, NAME, FORMAT = "store", "last-run.json", 1
 
 ---@class sim.SeenRun
 ---@field by string the command that showed it, such as "watch"
----@field command string? the `test` command that repeats it
----@field challenge string? whose limits count
+---@field command string? the `test` command that repeats the run
+---@field challenge string? the challenge whose limits apply
 ---@field fingerprint string?
 ---@field problem string? why there was no run
----@field is_stored boolean? as store/latest
+---@field is_stored boolean? true if the run was saved as store/latest
 
 ---@class sim.LastRun
 ---@field by string
----@field arguments string[]? those of `test`
+---@field arguments string[]? the arguments of `test` that repeat the run
 ---@field fingerprint string?
----@field problem string? why it cannot be repeated
+---@field problem string? why the run cannot be repeated
 ---@field is_stored boolean?
 ---@field program string such as "./sim"
 ---@field note string? see sim.program.clone
----@field files table<string, string> the hash of each file that it read or looked for
----@field after string where store/latest led at that time
+---@field files table<string, string> the hash of each file that the run read or looked for
+---@field after string the target of store/latest when the run was remembered
 
 local text = schema.text
 local check = schema.object(
@@ -55,14 +55,16 @@ local function hash_of(content)
   return content and ("%016x"):format(digest.bytes(content)) or "missing"
 end
 
--- The folders that may hold the file: the store, and its stand-in for a read-only folder.
+-- Returns the folders that may hold last-run.json: the store, and a fallback in the user's cache
+-- for a read-only working folder.
 ---@return string[]
 local function places()
   local cache = assets.user_cache()
   return { STORE, cache and ("%s/stores/%s"):format(cache, hash_of((system.run("pwd -P")))) }
 end
 
---- Makes the store, or else a folder in the user's cache.
+--- Creates and returns the store folder, or a folder in the user's cache if the store is not
+--- writable.
 ---@return string? folder nil if neither can be written
 function last_run.folder()
   return lists.find(places(), function(folder)
@@ -71,7 +73,8 @@ function last_run.folder()
   end)
 end
 
--- `test` and Maelstrom move this link, so it shows whether one of them has run since.
+-- Returns the target of store/latest. `test` and Maelstrom update this link, so a new target shows
+-- that one of them has run.
 ---@return string
 local function latest()
   return escape.terminal(system.run(("readlink %s/latest"):format(STORE)) or "")
@@ -101,9 +104,9 @@ local function arguments_of(seen)
   return words
 end
 
---- Remembers a run. That is a convenience, so it is no failure if nothing can be written.
+--- Saves a run in last-run.json. This is only a convenience, so a failed write is ignored.
 ---@param seen sim.SeenRun
----@param opts sim.Description? with its program; nil if there was no run
+---@param opts sim.Description? the description, with its program located; nil if there was no run
 function last_run.remember(seen, opts)
   local folder, problem = last_run.folder(), seen.problem
   if not folder then
@@ -151,7 +154,7 @@ function last_run.remember_search(totals, first_command, opts)
   end
 end
 
---- The remembered run, unless store/latest is newer.
+--- Returns the remembered run, or nil if there is none or store/latest is newer.
 ---@return sim.LastRun?
 function last_run.read()
   local written = lists.find(places(), function(folder)
@@ -161,7 +164,7 @@ function last_run.read()
   return type(last) == "table" and not check(last) and last.after == latest() and last or nil
 end
 
---- The files that differ from those that a run has read.
+--- Returns the files that have changed since the remembered run read them.
 ---@param last sim.LastRun
 ---@return string[]
 function last_run.changed_files(last)

@@ -13,10 +13,10 @@ local verdicts = require "sim.show.verdict"
 ---@class sim.ListedRun
 ---@field place string WORKLOAD/TIME
 ---@field workload string
----@field verdict string? its mark, see sim.verdict.marks; nil if the files do not say
+---@field verdict string? the run's mark (see sim.verdict.marks); nil if the files do not say
 ---@field text string the reason for the verdict
 ---@field script string?
----@field arguments string? those of the test
+---@field arguments string? the arguments of the test command
 ---@field figures table? see sim.run.results
 ---@field has_report boolean
 ---@field is_of_maelstrom boolean?
@@ -30,10 +30,11 @@ local function text_of(v)
   return type(v) == "string" and format.clean(v) or nil
 end
 
--- Fills in a run of ours. Its files may be damaged or from another version.
+-- Fills in the list entry for a run that Hearsay stored. Its files may be damaged or come from
+-- another version.
 local function describe(listed, meta, built)
   listed.verdict, listed.script = keys.mark(built), text_of(meta.script)
-  local record = built[verdicts.KEY] -- releases up to 0.4.0 stored only the line
+  local record = built[verdicts.KEY] -- releases up to 0.4.0 stored only the verdict line
   listed.text = type(record) == "table" and text_of(record.headline)
     or (text_of(meta.verdict) or ""):gsub("^%u+: ", "")
   local has_figures, figures = pcall(results.figures, built)
@@ -61,7 +62,7 @@ local function read(root, place)
   return listed
 end
 
--- A key that sorts runs by time. Those of one second have the suffixes -2, -3, ..
+-- Returns a key that sorts runs by time. Runs from the same second have the suffixes -2, -3, ..
 local function time_of(place)
   return (place:match("/(.*)"):gsub("%-(%d+)$", function(n) return ("-%8s"):format(n) end))
 end

@@ -1,5 +1,5 @@
---- Makes a run of a history that comes without run.json: Maelstrom's or Jepsen's history.edn, or a
---- history.jsonl. Nothing is known of its messages and faults.
+--- Builds a run from a history that has no run.json: a history.edn from Maelstrom or Jepsen, or a
+--- history.jsonl. The messages and faults of such a run are unknown.
 
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
@@ -19,12 +19,12 @@ local lone_history = {}
 local NAMES = { "history.jsonl", "history.edn" }
 local NOTHING_TO_JUDGE = 2 -- exit status
 
--- The workload that has an operation of this name, if only one has.
+-- Maps each operation name that only one workload uses to that workload.
 local BY_OPERATION = { echo = "echo", generate = "unique-ids", broadcast = "broadcast",
   write = "lin-kv", cas = "lin-kv", send = "kafka", poll = "kafka" }
 local BY_STEP = { append = "txn-list-append", w = "txn-rw-register" }
 
---- The history at a path: a file, or one in a folder or in its `latest`.
+--- Finds the history file for a path: the path itself, or a file in that folder or in its `latest`.
 ---@param path string
 ---@return string? file
 function lone_history.find(path)
@@ -60,7 +60,7 @@ local function workload_of(op, history)
   return nil
 end
 
--- Tells the workload from the operations. Raises a failure if they do not show it.
+-- Infers the workload from a history's operations. Raises a failure if they do not identify it.
 ---@param history table[]
 ---@return string
 local function infer(history)
@@ -94,8 +94,8 @@ end
 
 --- Reads a history in either format. Raises a failure that says what is wrong with it.
 ---@param text string
----@param name string? its workload
----@param folder string? of its file, with a final slash
+---@param name string? the workload; inferred if nil
+---@param folder string? the folder of the history file, with a trailing slash
 ---@return sim.Operation[] history
 ---@return string workload
 ---@return boolean has_times
@@ -120,7 +120,8 @@ function lone_history.read(text, name, folder)
   return history, name, has_times
 end
 
--- The options that decide a verdict, from the command line in jepsen.log. Only Maelstrom has --bin.
+-- Reads the options that affect the verdict from the command line in jepsen.log. The option --bin
+-- shows that Maelstrom wrote the log, since Jepsen has no such option.
 ---@param folder string
 ---@return table<string, string>? # nil without such a log
 local function logged_options(folder)
@@ -130,7 +131,8 @@ local function logged_options(folder)
     ["consistency-models"] = line:match("%-%-consistency%-models[ =]+([%w,.+-]+)") }
 end
 
--- The nodes whose final operations a verdict should name if they failed.
+-- Returns the nodes that got final operations, so that a verdict can name those whose operations
+-- failed. Without final operations, it returns all nodes.
 ---@param history sim.Operation[]
 ---@return string[]
 local function nodes_of(history)
@@ -143,9 +145,9 @@ end
 
 --- Reads the history in a file as a run that can be judged. Raises a failure if it cannot.
 ---@param path string
----@param given table<string, string|true> the texts of the options of `check`
+---@param given table<string, string|true> the options of `check`, as the user typed them
 ---@return sim.Run run
----@return string note what was read, and how it is judged
+---@return string note tells the user what was read, and how it is judged
 function lone_history.open(path, given)
   local text, why = system.read(path)
   local folder = path:match("^.*/") or ""

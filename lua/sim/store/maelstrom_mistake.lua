@@ -18,7 +18,8 @@ local TOO_FEW_CLIENTS = "Assert failed: ([^\n]-concurrent%-generator[^\n]-%.)%f[
 
 local maelstrom_mistake = {}
 
---- Says that there is no run. Without -w, Maelstrom 0.2.3 crashes before it stores anything.
+--- Returns the error message for a folder without a run. For store/latest it adds a hint, because
+--- Maelstrom 0.2.3 crashes before it stores anything if -w is missing.
 ---@param folder string
 ---@return string
 function maelstrom_mistake.no_run(folder)
@@ -28,8 +29,8 @@ function maelstrom_mistake.no_run(folder)
     .. program.sim .. " test, which prints a command that works."
 end
 
----@param arguments string those of `maelstrom test`
----@return string? workload nil if they name none
+---@param arguments string the arguments of `maelstrom test`
+---@return string? workload nil if the arguments name no workload
 ---@return string rest the other arguments
 local function split_workload(arguments)
   local options, tail = (" " .. arguments):match("^(.-)( %-%- .*)$")
@@ -43,7 +44,8 @@ local function split_workload(arguments)
   return nil, " " .. arguments
 end
 
--- The first line in which a script has refused a request, and the types that this script handles.
+-- Returns the first log line in which a script reported a request without a handler, and the
+-- message types that the script does handle.
 ---@param folder string
 ---@return string? quote
 ---@return string[]? types
@@ -58,7 +60,8 @@ local function logged_refusal(folder)
   return nil, nil
 end
 
--- If Maelstrom sent no request, only the script itself can tell which types it handles.
+-- Loads the node's script to find the message types that it handles. The logs cannot show them if
+-- Maelstrom sent no request.
 ---@param command string? --bin and the arguments of the node
 ---@return string[]?
 local function types_of_script(command)
@@ -83,7 +86,8 @@ local function unhandled(workload, types)
   end)
 end
 
--- Returns nil unless the node's handlers belong to another workload.
+-- Returns the workloads that fit a node's handlers, if the workload that ran does not fit them.
+-- Otherwise returns nil.
 ---@param ran string
 ---@param types string[]
 ---@return string[]? workloads
@@ -93,8 +97,8 @@ local function fitting_instead(ran, types)
   return fit[1] and not lists.contains(fit, ran) and unhandled(ran, types)[1] and fit or nil
 end
 
---- Returns nil if the logs show no such mistake.
----@param folder string of a run of Maelstrom
+--- Looks in a run's logs for a wrong workload or too few clients. Returns nil if it finds neither.
+---@param folder string the folder of a run that Maelstrom stored
 ---@return sim.LoggedProblem?
 function maelstrom_mistake.find(folder)
   local stored = maelstrom_run.read(folder)
@@ -125,7 +129,7 @@ function maelstrom_mistake.find(folder)
     excerpt = lists.map(lines, format.clean) }
 end
 
---- The message of a command that finds nothing to judge in such a run.
+--- Formats a problem as the error message of a command that finds nothing to judge in the run.
 ---@param problem sim.LoggedProblem
 ---@return string
 function maelstrom_mistake.message(problem)

@@ -10,19 +10,19 @@ local marks = require "sim.verdict.marks"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
 
----@class sim.MaelstromRun what the files say; a run that broke off lacks some of them
----@field arguments string? those of `maelstrom test`
+---@class sim.MaelstromRun the facts in Maelstrom's files; an aborted run lacks some of them
+---@field arguments string? the arguments of `maelstrom test`
 ---@field script string? --bin and the arguments of the node
 ---@field time_limit number? seconds
 ---@field verdict string? see marks.word
----@field lost number? values, of a broadcast or a set
----@field counts table? of messages, as in a run
----@field figures table some of those in sim.run.results
+---@field lost number? the number of lost values, for a broadcast or set workload
+---@field counts table? the numbers of messages, in the form of a run's `counts`
+---@field figures table a subset of the figures of sim.run.results
 
 ---@class sim.LoggedProblem
 ---@field label string
----@field text string names the node
----@field excerpt string[] the quoted lines of a script
+---@field text string describes the problem, and names the node if there is one
+---@field excerpt string[] the lines to quote below the text, such as a script's source lines
 
 local maelstrom_run = {}
 
@@ -89,7 +89,8 @@ function maelstrom_run.read(folder)
     arguments = line:match("%f[%w]test (.*)"),
     script = bin and bin .. (line:match(" %-%-( .*)") or ""),
     time_limit = tonumber(line:match("%-%-time%-limit[ =]+(%d+)") or ""),
-    -- Clojure prints some values that are not EDN, but the verdict comes last.
+    -- Clojure prints some values that are not valid EDN. The verdict comes last, so we can still
+    -- read it.
     verdict = marks.word(results["valid?"]) or marks.word(ending["valid?"]),
     counts = counts_of(results), lost = number_at(results, "workload", "lost-count"),
     figures = { servers = number_at(results, "net", "servers", "msgs-per-op"),
@@ -99,15 +100,15 @@ function maelstrom_run.read(folder)
   }
 end
 
--- A line of a script's log without its time and node.
+-- Removes the timestamp and node id from a line of a script's log.
 ---@param line string
 ---@return string
 local function unstamped(line)
   return (line:gsub("^%s*%d+%.%d%d%d %S+ ", ""))
 end
 
---- The program or the nodes that jepsen.log reports as failed, and then the errors in the other
---- nodes' logs.
+--- Returns the problems in a run's logs: a program that could not start, the nodes that jepsen.log
+--- reports as crashed, and then the errors in the other nodes' logs.
 ---@param folder string
 ---@return sim.LoggedProblem[]
 function maelstrom_run.logged_problems(folder)
@@ -143,9 +144,9 @@ function maelstrom_run.logged_problems(folder)
   return problems
 end
 
---- The partitions in the history, with the fields of a fault that the page draws.
+--- Reads the partitions from history.edn, as fault windows with the fields that the report draws.
 ---@param folder string
----@param end_us integer of the run
+---@param end_us integer the time at which the run ended
 ---@return table[]
 function maelstrom_run.partitions(folder, end_us)
   local windows, open = {}, nil

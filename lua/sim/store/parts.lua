@@ -1,12 +1,13 @@
---- Merge files: what `explore --json` and `compare --json` write, and `--merge` adds up.
---
--- A part is the object that explore writes, or one row of compare's list. Beside its figures it has
--- a label, which says what ran:
---
---     "format": 2, "script-hash": "8c1f..", "options": ["--rate 20"], "seed-ranges": [[1, 1000]]
---
--- Parts of format 1 have no label. They are read with a warning, since nothing can show that they
--- belong together.
+--- Reads and labels merge files, which `explore --json` and `compare --json` write and `--merge`
+--- combines.
+---
+--- A part is the object that explore writes, or one row of compare's list. Besides its figures it
+--- has a label, which says what ran:
+---
+--- `"format": 2, "script-hash": "8c1f..", "options": ["--rate 20"], "seed-ranges": [[1, 1000]]`
+---
+--- Parts in format 1 have no label. They are read with a warning, since we cannot check that they
+--- belong together.
 
 local build = require "sim.program.build"
 local description = require "sim.options.description"
@@ -25,7 +26,7 @@ local system = require "sim.base.system"
 
 local FORMAT = 2
 
--- The label has these options as fields of their own: the hash, and the ranges of seeds.
+-- These options are left out of a label's `options`, since the hash and the seed ranges cover them.
 local LABELLED = { "bin", "seed" }
 
 local LABEL = schema.object({
@@ -34,7 +35,7 @@ local LABEL = schema.object({
 }, nil, schema.any)
 
 ---@class sim.Part
----@field path string the file that it came from
+---@field path string the file that the part came from
 ---@field data table its label and figures
 
 local parts = {}
@@ -46,7 +47,8 @@ end
 local FNV_PRIME = 0x100000001b3
 local BLOCK = 4096 -- bytes; a call for each byte of an executable would take seconds
 
--- Hashes the contents of files with FNV-1a. Their names may differ between machines.
+-- Hashes the contents of files with FNV-1a. Their names are left out, since those may differ
+-- between machines.
 local function hash_files(paths)
   local hash = 0xcbf29ce484222325
   for _, path in ipairs(paths) do
@@ -61,8 +63,8 @@ local function hash_files(paths)
   return ("%016x"):format(hash)
 end
 
--- The files that decide what a run does: the script or the program's sources, and the Lua files
--- that options name.
+-- Lists the files that determine a run: the script or the program's sources, and the Lua, topology
+-- and network files that options name.
 local function files_of(opts, given)
   local files = {}
   for _, one in ipairs(groups.programs(opts)) do
@@ -87,9 +89,9 @@ end
 --- Adds the label to a part.
 ---@param data table the figures
 ---@param line sim.CommandLine
----@param opts sim.Description of its first run
+---@param opts sim.Description the description of the part's first run
 ---@param count integer how many seeds ran, from opts.seed up
----@param apart? string[] options that the part has as fields of its own; "--" for the arguments
+---@param apart? string[] options that the part stores in separate fields; "--" means the arguments
 function parts.label(data, line, opts, count, apart)
   local words, given = json.array(), description.copy(line.run).given
   for name, text in pairs(line.given) do
@@ -111,7 +113,7 @@ function parts.label(data, line, opts, count, apart)
   data["seed-ranges"] = json.array({ count > 0 and { opts.seed, opts.seed + count - 1 } or nil })
 end
 
--- The name of the option in a word of a label; nil for an argument of the program.
+-- Returns the option's name in one entry of a label's `options`, or nil for a program argument.
 ---@param word string
 ---@return string?
 local function option_of(word)
@@ -127,7 +129,7 @@ function parts.has_faults(data)
   end) ~= nil
 end
 
---- The --challenge of a part.
+--- Returns the value of --challenge in a part's label, if there is one.
 ---@param data table
 ---@return string?
 function parts.challenge(data)
@@ -173,7 +175,7 @@ function parts.read(line, command, figures)
     end
     for _, data in ipairs(is_list and content or { content }) do
       check_part(data, path, command, figures)
-      if data.format then -- earlier releases listed some neutral options
+      if data.format then -- earlier releases also listed options that do not affect a run
         data.options = lists.filter(data.options, function(word)
           return not line.is_neutral[option_of(word)]
         end)
@@ -206,7 +208,8 @@ function parts.check_options(list)
   end
 end
 
--- The seeds of a part, as a list of {first, last}; nil if it does not say.
+-- Returns a part's seeds as a list of {first, last} ranges, or nil if the part does not record
+-- them.
 local function ranges_of(data)
   if data.format then
     return data["seed-ranges"]
@@ -215,7 +218,7 @@ local function ranges_of(data)
   end
 end
 
--- Joins the seeds of all parts. Raises a failure if one is there twice.
+-- Merges the seed ranges of all parts. Raises a failure if a seed occurs twice.
 local function join_ranges(list)
   local all = {}
   for _, part in ipairs(list) do
@@ -241,8 +244,8 @@ local function join_ranges(list)
   return joined
 end
 
--- Without a label, the fingerprint or the file's name shows that a part is there twice, and the
--- command of a failure names the script.
+-- Checks parts that have no label, as far as possible. A repeated fingerprint or file name reveals
+-- a duplicate part, and the command of a failure reveals a different script.
 local function check_unlabelled(list)
   local seen, named = {}, nil
   for _, part in ipairs(list) do
@@ -261,8 +264,8 @@ local function check_unlabelled(list)
   end
 end
 
---- Labels the sum of some parts. Raises a failure unless they ran the same script with the same
--- options and different seeds. The sum has no label if a part has none.
+--- Sets the label of a merged result. Raises a failure unless the parts ran the same script with
+--- the same options and different seeds. The result gets no label if any part lacks one.
 ---@param sum table
 ---@param list sim.Part[]
 function parts.join(sum, list)

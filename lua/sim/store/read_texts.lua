@@ -1,22 +1,26 @@
---- The JSON texts of the reads of a set, which make up most of a history. A read usually continues
---- the last one of its node, so only its new values are encoded, and only once for all files.
+--- Encodes the results of set reads as JSON. These results make up most of a history. A read
+--- usually extends the previous read of the same node, so only its new values are encoded, and all
+--- files of a run share that work.
 
 local json = require "hearsay.json"
 local reads = require "sim.base.reads"
 
---- Reads of one node, of which each begins with the one before.
+--- A series of reads from one node, in which each result begins with the previous result.
 ---@class sim.ReadChain
----@field values integer[] of the last one
----@field text string the same as JSON, without the closing bracket
+---@field values integer[] the result of the latest read
+---@field text string `values` as JSON, without the closing bracket
 
 local read_texts = {}
 
---- Returns a function that returns the result of an operation as JSON, if that is a list of
---- integers that a read has returned.
+--- Returns an encoder for one history. The encoder returns an operation's result as JSON if the
+--- operation is a read that returned a list of integers, and otherwise nil.
 ---@return fun(op: sim.Operation): string?
 function read_texts.new()
-  local latest, lengths = {}, {} -- chains by node; by operation, how much of the text is its own
-  local chains = setmetatable({}, { __mode = "v" }) -- by operation, until its node has a new one
+  -- `latest` has each node's current chain. `lengths` says how much of a chain's text belongs to
+  -- each operation.
+  local latest, lengths = {}, {}
+  -- Maps each operation to its chain. An entry can be collected once the node has a new chain.
+  local chains = setmetatable({}, { __mode = "v" })
   return function(op)
     local chain = chains[op]
     if chain then

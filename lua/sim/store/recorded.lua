@@ -12,7 +12,7 @@ local system = require "sim.base.system"
 ---@field arguments string[]
 ---@field fingerprint string? nil if the run cannot repeat
 ---@field provenance sim.Provenance?
----@field changes string[]? the options and arguments by which the user has changed the run
+---@field changes string[]? the options and arguments that the user added to change the run
 
 local recorded = {}
 
@@ -34,7 +34,7 @@ local function read_run(folder)
     fingerprint = not run.interrupted and run.fingerprint or nil }
 end
 
--- Follows keys into a value of any shape.
+-- Returns v[key1][key2].., or nil if a value on that path is not a table.
 ---@param v any
 ---@param ... string|integer
 ---@return any
@@ -65,7 +65,8 @@ local function read_finding(path)
   return { arguments = found.arguments, fingerprint = found.fingerprint, provenance = found }
 end
 
---- Returns nil if the path is neither. Raises a failure if its files are damaged.
+--- Reads a stored run's folder or a finding's JSON file. Returns nil if the path is neither, and
+--- raises a failure if the files are damaged.
 ---@param path string
 ---@return sim.Recorded?
 function recorded.read(path)
