@@ -9,7 +9,8 @@ local written_files = {}
 local INCIDENTAL = { "%.log$", "%.pid$", "%.sock$", "^/tmp/", "^/dev/", "^/proc/", "^/run/",
   "^/var/log/", "%.cache%f[/\0]" }
 
--- @type sim.Cache[]? loaded on first use, so that runs of Lua scripts skip the languages
+-- The list is loaded on first use, so that runs of Lua scripts do not load the languages.
+---@type sim.Cache[]?
 local caches
 
 ---@param path string

@@ -16,7 +16,8 @@ local TYPES = { "invoke", "ok", "fail", "info" }
 local NAMED = 1000000000 -- named processes get numbers above this offset
 local LATEST_NS = 1 << 62
 
----@class sim.JepsenOperation: sim.Operation `value` and `result` are still in Jepsen's form
+--- An operation whose `value` and `result` are still in Jepsen's form.
+---@class sim.JepsenOperation: sim.Operation
 ---@field line integer the line number of the invocation
 ---@field lacks_result boolean? true for a successful poll whose messages were not recorded
 
