@@ -2,7 +2,8 @@
 
 #define FAR_US (INT64_MAX / (16 * (int64_t)SIM_CLOCK_RATE_UNIT)) /* 18 years: no run gets there */
 
-/* What it has gained since it got its rate, rounded down. */
+/* Returns how far the clock has run ahead of the world since its rate was last set, rounded down.
+ * The result is negative for a slow clock. */
 static int64_t gained_us(const struct sim_clock *c, int64_t world_us)
 {
   if (c->gain == 0)

@@ -1,7 +1,8 @@
 /* clock.h - the two clocks of a simulated machine. Times are in microseconds.
  *
- * Its own time starts with the world's, never goes back, and may run at another rate. Its wall
- * clock has that rate too, and is corrected when the rate changes, as NTP would do it. */
+ * The machine's own time is its monotonic clock. It starts equal to the world's time and never goes
+ * back, but may run faster or slower. The wall clock runs at the same rate, but its drift is reset
+ * whenever the rate changes, as NTP would correct it. */
 #ifndef HEARSAY_SIM_CLOCK_H
 #define HEARSAY_SIM_CLOCK_H
 
@@ -11,26 +12,28 @@
 
 enum { SIM_CLOCK_RATE_UNIT = 1000 };
 
-/* All zeroes are a correct clock that nobody has read. */
+/* A zeroed struct is an accurate clock that has not been read yet. */
 struct sim_clock {
-  int64_t since_us;       /* the world's time when it got its rate */
-  int64_t lead_us;        /* its own time minus the world's, at that moment */
-  int64_t gain;           /* how much more it counts in SIM_CLOCK_RATE_UNIT of the world's time */
+  int64_t since_us;       /* the world's time when the rate was last set */
+  int64_t lead_us;        /* the own time minus the world's time, at `since_us` */
+  int64_t gain;           /* the rate minus SIM_CLOCK_RATE_UNIT; negative for a slow clock */
   int64_t skew_us;        /* added to the wall clock */
-  uint64_t wall_readings; /* by the program */
-  uint64_t uses;          /* the program's readings of either clock, and its timers that were due */
+  uint64_t wall_readings; /* how often the program has read the wall clock */
+  uint64_t uses;          /* its readings of either clock, plus its timers that came due */
 };
 
-/* Its own time, at a time of the world that is not before `since_us`. */
+/* Converts a time of the world to the machine's own time. `world_us` must not be before
+ * `since_us`. */
 int64_t sim_clock_own_us(const struct sim_clock *c, int64_t world_us);
 
-/* The first time of the world at which its own time has come. */
+/* Returns the earliest time of the world at which the machine's own time reaches `own_us`. */
 int64_t sim_clock_world_us(const struct sim_clock *c, int64_t own_us);
 
-/* The wall clock's time since 1970. */
+/* Returns what the wall clock shows at a time of the world, in microseconds since 1970. */
 int64_t sim_clock_wall_us(const struct sim_clock *c, int64_t world_us);
 
-/* From now on it counts `rate` in SIM_CLOCK_RATE_UNIT of the world's time. The rate is positive. */
+/* From `world_us` on, the clock advances by `rate` while the world advances by SIM_CLOCK_RATE_UNIT.
+ * The rate must be positive. */
 void sim_clock_set_rate(struct sim_clock *c, int64_t world_us, int64_t rate);
 
 #endif

@@ -5,13 +5,14 @@
 
 #include "base/bytes.h"
 
-/* The descriptor of the file that has a key, or -1. */
+/* Returns the descriptor of the file that is kept under `key`, or -1. */
 int images_find(struct slice key);
 
-/* Keeps a copy of a descriptor, unless the key has a file already. Returns 0, or -1 with errno. */
+/* Keeps a duplicate of `fd` under `key`, unless that key already has a file. Returns 0, or -1 with
+ * errno. */
 int images_keep(struct slice key, int fd);
 
-/* Closes all files. No run may be under way. */
+/* Closes all kept files. Call it only while no run is in progress. */
 void images_forget(void);
 
 #endif

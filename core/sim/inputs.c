@@ -1,4 +1,5 @@
-/* The record is a hash table that only grows, so the threads of a sweep need no lock. */
+/* The record is a hash table that only grows, so the threads that run seeds in parallel can add to
+ * it without a lock. */
 #include "sim/inputs.h"
 
 #include "base/stamp.h"
@@ -12,7 +13,7 @@ enum { SLOTS = 1 << 15, MAX_PROBES = 200 };
 struct input {
   int64_t stamp;
   _Atomic int is_ignored;
-  _Atomic int has_changed; /* stays set, also if a new file is removed again */
+  _Atomic int has_changed; /* stays set, even if a newly created file is removed again */
   char path[];
 };
 
@@ -24,7 +25,8 @@ static int64_t stamp_of(const char *path)
   return stat(path, &s) == 0 && S_ISREG(s.st_mode) ? stamp_of_content(&s) : 0;
 }
 
-/* Leaves the slot alone if another thread has filled it first, or if memory lacks. */
+/* Stores a new entry for `path` in an empty slot. Does nothing if another thread fills the slot
+ * first, or on out of memory. */
 static void fill(size_t slot, const char *path)
 {
   struct input *none = NULL, *input = calloc(1, sizeof *input + strlen(path) + 1);
@@ -36,7 +38,8 @@ static void fill(size_t slot, const char *path)
     free(input);
 }
 
-/* Returns NULL if there is no room. */
+/* Returns the entry of `path`, adding it if needed. Returns NULL if the table or the memory is
+ * full. */
 static struct input *find_or_add(const char *path)
 {
   const uint64_t hash = hash_bytes(path, strlen(path), 0);

@@ -1,25 +1,28 @@
-/* inputs.h - the record of the files that this process has read or looked for, each with its state
- * at the first look. All threads share it. */
+/* inputs.h - records the files that this process has read or looked for, so that `watch` can tell
+ * when one of them changes. Each file is compared with its state when it was first recorded. All
+ * threads share the record. */
 #ifndef HEARSAY_SIM_INPUTS_H
 #define HEARSAY_SIM_INPUTS_H
 
 #include "base/bytes.h"
 
-/* Empties the record, and has sandboxed scripts add to it. No other thread may run. */
+/* Empties the record, and arranges that the files which sandboxed scripts look for are added to it.
+ * No other thread may be running. */
 void inputs_begin(void);
 
-/* Adds a path, whether or not there is such a file. Call it before reading the file. A path may
- * be left out if memory lacks, or if the record has over 20,000. */
+/* Adds a path, whether or not the file exists. Call it before reading the file. The path may be
+ * left out on out of memory, or if the record has over 20,000 paths. */
 void inputs_note(const char *path);
 
 /* Keeps a path out of the record until inputs_begin, since this process writes that file. */
 void inputs_ignore(const char *path);
 
-/* Whether a file was written, made or removed since it was noted. O(files). */
+/* Returns whether any recorded file was written, created or removed since it was recorded.
+ * O(files). */
 int inputs_have_changed(void);
 
-/* Appends all paths, or only those of changed files, each with a zero byte. Returns 0, or -1 on out
- * of memory. */
+/* Appends all recorded paths to `paths`, or only those of changed files. Each path ends with a zero
+ * byte. Returns 0, or -1 on out of memory. */
 int inputs_list(struct bytes *paths, int only_changed);
 
 #endif

@@ -12,7 +12,7 @@
 #include <termios.h>
 #include <unistd.h>
 
-enum { LOOK_MS = 200 }; /* for a ^C that came just before the wait */
+enum { LOOK_MS = 200 }; /* the poll interval, which catches a ^C from just before the wait */
 
 static struct {
   void (*install)(const char *prompt, void (*take)(char *line));
@@ -21,8 +21,8 @@ static struct {
   void (*add_history)(const char *line);
 } library;
 
-/* With these, Readline 8 handles signals while we wait for a key: it follows a resize, restores the
- * terminal around ^Z, and ends a search at ^C. */
+/* Optional functions of Readline 8. With them, Readline handles signals while we wait for a key: it
+ * adapts to a resized window, restores the terminal around ^Z, and ends a history search at ^C. */
 static struct {
   int is_loaded;
   void (*check)(void);
@@ -32,11 +32,13 @@ static struct {
   int (*redraw)(void);
 } signals;
 
-static char *typed; /* NULL at the end of the input */
+static char *typed; /* the line that was read; NULL at the end of the input */
 static int is_done;
 static volatile sig_atomic_t must_stop;
 
-/* `function` points to a pointer to a function, into which C allows no cast. */
+/* Looks up a symbol, and stores it in the function pointer to which `function` points. It copies
+ * the bytes, because C cannot cast a data pointer to a function pointer. Returns whether the symbol
+ * exists. */
 static int find(void *handle, const char *name, void *function)
 {
   void *address = dlsym(handle, name);
@@ -56,8 +58,8 @@ static void load_signals(void *handle)
     *persists = 1;
 }
 
-/* The library saves the terminal's settings, and in the background those would be the shell's.
- * There this call stops the process until `fg`. */
+/* Blocks while the process is in the background: tcdrain() then stops it until `fg`. Otherwise the
+ * library would save the shell's terminal settings as ours. */
 static void wait_for_foreground(void)
 {
   (void)tcdrain(STDIN_FILENO);
@@ -69,8 +71,8 @@ static void note_stop(int signal_number)
   must_stop = 1;
 }
 
-/* Readline's own handler of ^Z would take the terminal back after `bg`. This one lasts until
- * Readline removes its handlers. */
+/* Installs our own handler for ^Z, because Readline's handler would take the terminal back after
+ * `bg`. Ours stays installed until Readline removes its handlers. */
 static void catch_stop(void)
 {
   struct sigaction action = {.sa_handler = note_stop};
@@ -102,7 +104,8 @@ static int load(const char *name)
       !find(handle, "rl_callback_handler_remove", &library.remove) ||
       !find(handle, "add_history", &library.add_history))
     return 0;
-  int *inhibits_completion = dlsym(handle, "rl_inhibit_completion"); /* of names of files */
+  /* Turns off the completion of file names. */
+  int *inhibits_completion = dlsym(handle, "rl_inhibit_completion");
   if (inhibits_completion != NULL)
     *inhibits_completion = 1;
   load_signals(handle);
@@ -117,7 +120,7 @@ static void take(char *line)
   library.remove();
 }
 
-/* read(prompt): a line; nil at the end of the input, or after an interrupt. */
+/* read(prompt): returns the next line, or nil at the end of the input or after an interrupt. */
 static int read_line(lua_State *L)
 {
   struct pollfd input = {.fd = STDIN_FILENO, .events = POLLIN};
@@ -126,7 +129,7 @@ static int read_line(lua_State *L)
   wait_for_foreground();
   library.install(luaL_checkstring(L, 1), take);
   if (signals.is_loaded) {
-    signals.reset_screen_size(); /* for a resize during a step */
+    signals.reset_screen_size(); /* the window may have been resized since the last prompt */
     catch_stop();
   }
   while (!is_done && !interrupt_came()) {
@@ -144,7 +147,8 @@ static int read_line(lua_State *L)
   return 1;
 }
 
-/* open(names): the function `read`, with the first of these libraries that loads; or nothing. */
+/* open(names): loads the first of the named libraries that is available, and returns the function
+ * `read`. Returns nothing if no library loads. */
 static int open_editor(lua_State *L)
 {
   luaL_checktype(L, 1, LUA_TTABLE);

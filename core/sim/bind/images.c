@@ -1,4 +1,5 @@
-/* hearsay.images: see sim/images.h. Other processes open these files through Linux's /proc. */
+/* hearsay.images: the Lua binding of sim/images.h. Other processes open these files through Linux's
+ * /proc. */
 #include "sim/images.h"
 
 #include "base/stamp.h"
@@ -7,7 +8,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-/* The descriptor of an open file of Lua's io library. Raises. */
+/* Returns the descriptor of the open Lua file at index `argument`. Raises. */
 static int check_file(lua_State *L, int argument)
 {
   const luaL_Stream *stream = luaL_checkudata(L, argument, LUA_FILEHANDLE);
@@ -21,7 +22,7 @@ static int push_path(lua_State *L, int fd)
   return 1;
 }
 
-/*** The path of an open file.
+/*** Returns a path in /proc through which other processes can open a file that is open here.
  * @tparam file file
  * @treturn string */
 static int path(lua_State *L)
@@ -29,7 +30,7 @@ static int path(lua_State *L)
   return push_path(L, check_file(L, 1));
 }
 
-/*** The path of the file that was kept with a key.
+/*** Returns the path of the file that `keep` stored under a key, or nothing.
  * @tparam string key
  * @treturn ?string */
 static int find(lua_State *L)
@@ -38,7 +39,7 @@ static int find(lua_State *L)
   return fd >= 0 ? push_path(L, fd) : 0;
 }
 
-/*** Keeps a file. The caller may close it afterwards.
+/*** Keeps a file open under a key, for all threads. The caller may close its own handle afterwards.
  * @tparam string key
  * @tparam file file
  * @return true, or nil and a message */
@@ -55,9 +56,10 @@ static int forget(lua_State *L)
   return 0;
 }
 
-/*** The stamps of a path, see base/stamp.h. A link is not followed.
+/*** Returns two numbers that change when a file is replaced or written; see base/stamp.h. A
+ * symbolic link is not followed.
  * @tparam string path
- * @treturn table `identity` and `content`; both are 0 if nothing is there */
+ * @treturn table `identity` and `content`; both are 0 if the path does not exist */
 static int stamps(lua_State *L)
 {
   struct stat file;
@@ -70,9 +72,9 @@ static int stamps(lua_State *L)
   return 1;
 }
 
-/*** A hash of 64 bits.
+/*** Returns a 64-bit hash of a string.
  * @tparam string bytes
- * @tparam integer seed such as the hash of the bytes before them
+ * @tparam integer seed the initial value, such as the hash of the preceding bytes
  * @treturn integer */
 static int hash(lua_State *L)
 {

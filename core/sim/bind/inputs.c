@@ -3,7 +3,7 @@
 #include "sim/bind/modules.h"
 #include "sim/interrupt.h"
 
-/*** Empties the record. */
+/*** Forgets all recorded files, and starts a new record. */
 static int begin(lua_State *L)
 {
   (void)L;
@@ -19,7 +19,7 @@ static int note(lua_State *L)
   return 0;
 }
 
-/*** Leaves out a file that the run itself writes.
+/*** Excludes a file from the record, because the run itself writes that file.
  * @tparam string path */
 static int ignore(lua_State *L)
 {
@@ -49,22 +49,23 @@ static int list(lua_State *L, int only_changed)
   return is_pushed ? 1 : luaL_error(L, "out of memory");
 }
 
-/*** All paths of the record.
+/*** Returns the paths of all recorded files.
  * @treturn {string,...} */
 static int all(lua_State *L)
 {
   return list(L, 0);
 }
 
-/*** The paths of the files that were written, made or removed since they were noted.
+/*** Returns the paths of the files that were written, created or removed since they were recorded.
  * @treturn {string,...} */
 static int changed(lua_State *L)
 {
   return list(L, 1);
 }
 
-/*** Lets such a change interrupt the runs of this thread, as ^C does.
- * @tparam boolean is_on false also takes that interrupt back */
+/*** Makes a change to a recorded file interrupt the runs of this thread, as ^C does.
+ * @tparam boolean is_on false turns this off, and also clears an interrupt that a change has
+ *   caused */
 static int cancel_on_change(lua_State *L)
 {
   interrupt_when(lua_toboolean(L, 1) ? inputs_have_changed : NULL);

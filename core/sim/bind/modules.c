@@ -10,7 +10,8 @@ static const luaL_Reg modules[] = {{"hearsay.editor", bind_editor},
                                    {"hearsay.world", bind_world},
                                    {NULL, NULL}};
 
-/* The last searcher of require: modules of the simulator by their names in earlier releases. */
+/* The last searcher that `require` tries. It finds the simulator's modules under the names that
+ * they had in earlier releases. */
 static int search_old_names(lua_State *L)
 {
   const char *name = luaL_checkstring(L, 1);

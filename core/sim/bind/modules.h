@@ -12,7 +12,8 @@ int bind_journal(lua_State *L); /* hearsay.journal: the messages of a run, for i
 int bind_machine(lua_State *L); /* hearsay.machine: files, time and threads */
 int bind_world(lua_State *L);   /* hearsay.world: the simulated cluster */
 
-/* As bind_modules. Plain Lua gets the simulator's modules too. Raises. */
+/* Registers the host's modules with `require`, as bind_modules does. A Lua state that is not a
+ * node's also gets the simulator's modules. Raises. */
 void bind_all_modules(lua_State *L);
 
 #endif

@@ -22,7 +22,8 @@ static int is_possible(int call, int outcome)
   return (call == DISK_OVERWRITE || call == DISK_APPEND) && outcome != DISK_HANGS;
 }
 
-/* The empty pattern matches every file. */
+/* Returns the optional file pattern at `index`. The default is the empty pattern, which matches
+ * every file. Raises. */
 static const char *opt_pattern(lua_State *L, int index)
 {
   size_t length;
@@ -34,10 +35,10 @@ static const char *opt_pattern(lua_State *L, int index)
 /*** Sets the outcome of one kind of call to a node's disk.
  * @tparam string id
  * @tparam string call "overwrite", "append", "truncate", "sync" or "rename"
- * @tparam string outcome "works" or "watched"; for the first two also "fails" or "full", and for a
- *   sync "fails" or "hangs". With "full" the whole disk is full
- * @tparam[opt] string file only for paths that end so. A star stands for any part of a name. Each
- *   pattern has its own rule, and the worst outcome wins */
+ * @tparam string outcome "works" or "watched". An overwrite or append also allows "fails" or
+ *   "full", and a sync "fails" or "hangs". With "full", the whole disk is full
+ * @tparam[opt] string file limits the rule to paths that end with this pattern. A star matches any
+ *   part of a name. Each pattern has its own rule; if several match, the worst outcome wins */
 static int disk_rule(lua_State *L)
 {
   struct member *m = check_virtual_node(L);
@@ -54,7 +55,8 @@ static int disk_rule(lua_State *L)
   return 0;
 }
 
-/* The first tally from `t` on that the arguments select, or NULL. */
+/* Returns the first tally, from `t` on, that matches the Lua arguments `call`, `outcome` and
+ * `file`; or NULL. */
 static const struct disk_tally *select_tally(lua_State *L, const struct disk_tally *t)
 {
   const int call = luaL_checkoption(L, 3, NULL, calls);
@@ -66,10 +68,10 @@ static const struct disk_tally *select_tally(lua_State *L, const struct disk_tal
   return t;
 }
 
-/*** Counts the calls to a node's disk that have had an outcome so far.
+/*** Counts the calls of one kind to a node's disk that have had the given outcome so far.
  * @tparam string id
  * @tparam string call as for `disk_rule`
- * @tparam string outcome "works" is counted only for syncs
+ * @tparam string outcome as for `disk_rule`; "works" is counted only for syncs
  * @tparam[opt] string file as for `disk_rule`
  * @treturn integer */
 static int disk_count(lua_State *L)
@@ -82,7 +84,8 @@ static int disk_count(lua_State *L)
   return 1;
 }
 
-/*** The same for each file, in the order of their first such calls.
+/*** Counts calls as `disk_count` does, but for each file separately. Files are listed in the order
+ * of their first matching call.
  * @tparam string id
  * @tparam string call
  * @tparam string outcome
@@ -107,11 +110,11 @@ static int disk_files(lua_State *L)
   return 1;
 }
 
-/*** What the faults of its disk have done to a node.
+/*** Returns how disk faults have affected a node.
  * @tparam string id
- * @treturn table `has_failed`: a call has failed since the node started. `has_given_up`: after that,
- *   or after damage, the program has exited or the script has raised an error. `zero_tails`: how many
- *   files power failures have left with zeros at the end */
+ * @treturn table `has_failed`: a disk call has failed since the node started. `has_given_up`: after
+ *   a failed call or a damaged file, the program has exited or the script has raised an error.
+ *   `zero_tails`: how many files power failures have left with zeros at the end */
 static int disk_status(lua_State *L)
 {
   const struct member *m = world_check_node(L);
@@ -125,7 +128,8 @@ static int disk_status(lua_State *L)
   return 1;
 }
 
-/*** Calls a function once, right after a watched call to a node's disk, or when the node gives up.
+/*** Calls a function once, right after the node makes a disk call whose rule is "watched", or when
+ * the node gives up (see `disk_status`).
  * @tparam string id
  * @tparam function fn */
 static int watch_disk(lua_State *L)
@@ -136,14 +140,14 @@ static int watch_disk(lua_State *L)
   return 0;
 }
 
-/*** Damages a file on the disk of a node, or repairs the latest damage. If that changes a file, the node
- * is killed.
+/*** Damages a file on the disk of a node, or repairs the latest damage. If that changes a file, the
+ * node is killed.
  * @tparam string id
  * @tparam string kind "flip", "cut" or "repair"
- * @tparam[opt=0] integer file chooses the file
- * @tparam[opt=0] integer bit chooses the place in it
- * @tparam[opt] string pattern of the files to choose from, as for `disk_rule`
- * @treturn ?string the name of the file; nil if none has changed */
+ * @tparam[opt=0] integer file a number that selects one of the files
+ * @tparam[opt=0] integer bit a number that selects the position in that file
+ * @tparam[opt] string pattern limits the choice to matching files, as for `disk_rule`
+ * @treturn ?string the name of the changed file; nil if no file has changed */
 static int damage_disk(lua_State *L)
 {
   static const char *const kinds[] = {"flip", "cut", "repair", NULL};
@@ -162,7 +166,7 @@ static int damage_disk(lua_State *L)
   return 1;
 }
 
-/*** The diagnostics of a node, without those that followed an error or damage of its disk.
+/*** Returns the log of a node, without the parts that followed a disk error or a damaged file.
  * @tparam string id
  * @treturn string */
 static int unexcused_log(lua_State *L)

@@ -12,8 +12,8 @@ static void push_bytes(lua_State *L, const struct bytes *b)
   lua_pushlstring(L, b->length > 0 ? b->data : "", b->length);
 }
 
-/*** Makes the world keep more from now on: the calls to disks, the latest crash of each node, and
- * whole segments in the journal. */
+/*** Makes the world record more details from now on: the calls to disks, the latest crash of each
+ * node, and whole network segments in the journal. */
 static int inspect(lua_State *L)
 {
   struct world *w = world_check(L)->world;
@@ -21,20 +21,22 @@ static int inspect(lua_State *L)
   return 0;
 }
 
-/*** The calls to a node's disk since `inspect`.
+/*** Returns the calls to a node's disk since `inspect` was called.
  * @tparam string id
- * @treturn string for each its time, a space, the text of core/disk/disk_trace.h and a zero byte */
+ * @treturn string an entry for each call: its time, a space, the text that core/disk/disk_trace.h
+ *   describes, and a zero byte */
 static int disk_trace(lua_State *L)
 {
   push_bytes(L, &world_check_node(L)->disk.trace);
   return 1;
 }
 
-/*** The stacks and variables of a script's tasks.
+/*** Returns the stack traces of a script's tasks, with their variables.
  * @tparam string id
- * @treturn[1] string of the tasks that wait; empty if the node does not run
- * @treturn[1] string of the latest task that has raised an error since `inspect`, or empty
- * @treturn[2] nil if the node is no script */
+ * @treturn[1] string the traces of the waiting tasks; empty if the node is not running
+ * @treturn[1] string the trace of the latest task that has raised an error since `inspect`, or
+ *   empty
+ * @treturn[2] nil if the node is not a script */
 static int stacks(lua_State *L)
 {
   const struct member *m = world_check_node(L);
@@ -49,9 +51,10 @@ static int stacks(lua_State *L)
   return 2;
 }
 
-/*** What a script's node says about itself, as `./node` does at SIGUSR1, and its variables.
+/*** Returns the status that a script's node prints at SIGUSR1 under `./node`, followed by the
+ * script's variables.
  * @tparam string id
- * @treturn ?string lines; nil if the node is no script, or does not run */
+ * @treturn ?string lines of text; nil if the node is not a script, or is not running */
 static int description(lua_State *L)
 {
   struct node *n = member_node(world_check_node(L));
@@ -66,14 +69,14 @@ static int description(lua_State *L)
   return 1;
 }
 
-/*** Writes the files of a program in virtual time into a folder, and the core files of a native
- * one: see core/supervisor/main/dump.h. Call it before any other event of an instant, or after
- * the run. It adds the notes "core" and "dump failed".
+/*** Copies the files of a program in virtual time into a folder. For a native program it also
+ * writes core files; see core/supervisor/main/dump.h. Call it before any other event of an instant,
+ * or after the run. It reports through the notes "core" and "dump failed".
  * @tparam string id
- * @tparam string folder it must exist
+ * @tparam string folder an existing folder
  * @treturn[1] boolean true
  * @treturn[2] nil
- * @treturn[2] string why its engine does not answer */
+ * @treturn[2] string why the program's engine did not answer */
 static int dump(lua_State *L)
 {
   struct member *m = world_check_node(L);
@@ -92,7 +95,7 @@ static void push_names(lua_State *L, const struct tally *t)
   }
 }
 
-/*** The modules that scripts have required, without those of Hearsay.
+/*** Returns the modules that scripts have required, except Hearsay's own.
  * @treturn {string,...} the files that were loaded
  * @treturn {string,...} the names that were not found */
 static int modules(lua_State *L)
@@ -103,9 +106,10 @@ static int modules(lua_State *L)
   return 2;
 }
 
-/*** The Lua instructions that scripts have run since the first call, which turns the profile on.
- * @treturn table by stack, a count. A stack is the name of a task and the lines of its calls, with
- *   zero bytes between them */
+/*** Returns how many Lua instructions scripts have run, by call stack. The first call turns the
+ * profiler on.
+ * @treturn table maps each stack to its count. A stack is the name of a task and the source lines
+ *   of its calls, separated by zero bytes */
 static int profile(lua_State *L)
 {
   struct world *w = world_check(L)->world;
@@ -124,9 +128,10 @@ static int profile(lua_State *L)
   return 1;
 }
 
-/*** Records the steps of all scripts from now on: see core/sim/recorder/steps.h.
- * @tparam boolean has_lines whether it finds the line of each change
- * @tparam integer effort multiplies the limits of the record; from 1 to 100 */
+/*** Records the steps of all scripts from now on; see core/sim/recorder/steps.h.
+ * @tparam boolean has_lines whether to also record the lines that run, and so the line of each
+ *   change
+ * @tparam integer effort a factor from 1 to 100 for the recorder's limits on size and work */
 static int record_steps(lua_State *L)
 {
   struct world *w = world_check(L)->world;
@@ -157,10 +162,10 @@ static void set_string(lua_State *L, const char *name, const char *value)
   lua_setfield(L, -2, name);
 }
 
-/*** The steps since `record_steps`.
- * @treturn string a line of JSON for each
- * @treturn table the limits that the record has met
- * @treturn string the lines that have code: see core/sim/recorder/code_lines.h */
+/*** Returns the steps that were recorded since `record_steps`.
+ * @treturn string a line of JSON for each step
+ * @treturn table which limits the recorder has reached, and when
+ * @treturn string the source lines that have code; see core/sim/recorder/code_lines.h */
 static int steps(lua_State *L)
 {
   const struct steps_record *r = &world_check(L)->world->steps;
@@ -177,8 +182,10 @@ static int steps(lua_State *L)
   return 3;
 }
 
-/*** The first lines at which tasks of scripts have died of an error such as a time-out.
- * @treturn {table,...} each has `place` and `count`, and the first `node`, `time_us` and `text` */
+/*** Returns the first few source lines at which a script's task has died of an error, such as a
+ * time-out.
+ * @treturn {table,...} for each line, its `place`, the `count` of tasks that died there, and the
+ *   `node`, `time_us` and error `text` of the first such task */
 static int dead_tasks(lua_State *L)
 {
   const struct dead_tasks *d = &world_check(L)->world->dead_tasks;

@@ -11,7 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Sets a field of the table at the top. */
+/* Sets a field of the table at the top of the stack. */
 static void set_integer(lua_State *L, const char *field, uint64_t value)
 {
   lua_pushinteger(L, (lua_Integer)value);
@@ -32,9 +32,9 @@ static void set_name(lua_State *L, const char *field, const struct endpoint *e)
   lua_setfield(L, -2, field);
 }
 
-/*** Messages so far. `longest` is there when servers have sent any between them.
- * `journal_full_us` is the time when the journal reached its limit of 40 MiB; nil before that.
- * If scripts have sent a chain of 32 messages or more, each while handling the one before,
+/*** Counts the messages so far. `longest` describes the longest message between servers, if there
+ * was any. `journal_full_us` is the time when the journal reached its limit of 40 MiB; nil before
+ * that. If scripts have sent a chain of 32 messages or more, each while handling the one before,
  * `chain_hops` is the length of the latest such chain, and `chain_us` the time of its last message.
  * @treturn table {clients = {sent, received}, servers = {sent, received}, longest = {bytes, src,
  *   dest}, journal_full_us, chain_hops, chain_us} */
@@ -92,23 +92,24 @@ static int drops(lua_State *L)
   return 1;
 }
 
-/*** The diagnostics of a node so far.
+/*** Returns what a node has logged so far.
  * @tparam string id
- * @tparam[opt=0] integer skipped bytes at the beginning to leave out
+ * @tparam[opt=0] integer skipped how many bytes to leave out at the beginning
  * @treturn string */
 static int log_of(lua_State *L)
 {
   const struct bytes *log = &world_check_node(L)->log;
   const size_t head = world_check_node(L)->log_head;
   lua_Integer skipped = luaL_optinteger(L, 3, 0);
-  if (log->length > head && skipped > (lua_Integer)log->length) /* its middle was dropped since */
+  /* A long log may have lost its middle since the caller measured it. */
+  if (log->length > head && skipped > (lua_Integer)log->length)
     skipped = (lua_Integer)log->length;
   luaL_argcheck(L, skipped >= 0 && (size_t)skipped <= log->length, 3, "beyond the log");
   lua_pushlstring(L, log->data == NULL ? "" : log->data + skipped, log->length - (size_t)skipped);
   return 1;
 }
 
-/*** The lines that a node has logged while there was a journal.
+/*** Returns the lines that a node has logged while the journal was on, each with its time.
  * @tparam string id
  * @treturn table array of `{time_us, text}` */
 static int timed_log(lua_State *L)
@@ -128,14 +129,15 @@ static int timed_log(lua_State *L)
   return 1;
 }
 
-/*** The first fault of a node, if it did not end the run.
+/*** Returns the warning about a node: its first mistake that did not end the run. A mistake that
+ * makes the world ignore the node replaces an earlier warning.
  * @tparam string id
- * @treturn[1] string
- * @treturn[1] integer when, as `now_us` has it
- * @treturn[1] boolean whether the world stopped reading the node for it
- * @treturn[1] boolean whether it is about a message to a node that had not had its init
- * @treturn[1] boolean whether it is about a client that had left
- * @treturn[2] nil when there is none */
+ * @treturn[1] string the text of the warning
+ * @treturn[1] integer its time, on the clock of `now_us`
+ * @treturn[1] boolean whether the world stopped reading the node's output because of the mistake
+ * @treturn[1] boolean whether the node sent a message to a node that had not yet received its init
+ * @treturn[1] boolean whether the mistake concerns a client that had disconnected
+ * @treturn[2] nil if there is no warning */
 static int warning(lua_State *L)
 {
   const struct member *m = world_check_node(L);
@@ -207,16 +209,17 @@ static const char *name_of_note(enum turn_note kind)
   }
 }
 
-/*** What the engine of a program has noted about it, newest first.
+/*** Returns the notes of one kind that an engine has made about its program, newest first.
  * @tparam string id
- * @tparam string kind "refusal", of a call; "unreachable", an address; "exit", how a
- *   program ended; "crash", of a child; "disk failed"; "daemon"; "shut down"; "reset"; "core"; "dump failed";
- *   "survived", a refusal at its start;
- *   "busy", for the last second; "timer", the seconds of a long wait;
- *   "listens" or "listens locally", a port; "input", of `prepare`; or
- *   for the paths of files "program", "wrote", "sought", "locked", "bytecode"
- *   or "read back", and after a power failure "lost writes", "lost name" or "lost removal"
- * @treturn table array of `{text, time_us, log_bytes}`; the last is the size of its log then */
+ * @tparam string kind "refusal" (a refused call), "survived" (a refusal while the program started),
+ *   "unreachable" (an address), "exit" (how the program ended), "crash" (of a child process),
+ *   "busy" (in the last second), "timer" (the seconds of a long wait), "listens" or "listens
+ *   locally" (a port), "input" (of `prepare`), "disk failed", "daemon", "shut down", "reset",
+ *   "core" or "dump failed". These kinds have the path of a file: "program", "wrote", "sought",
+ *   "locked", "bytecode", "read back", and after a power failure "lost writes", "lost name" and
+ *   "lost removal"
+ * @treturn table array of `{text, time_us, log_bytes}`; `log_bytes` is the size of the node's log
+ *   at that time */
 static int notes(lua_State *L)
 {
   const struct member_note *note = world_check_node(L)->notes;
@@ -250,7 +253,8 @@ static int activity(lua_State *L)
   return 1;
 }
 
-/*** The work so far, in events and bytes. It is the same on every machine.
+/*** Returns the simulator's work so far, as a cost computed from its events and message bytes.
+ * Unlike CPU time, it is the same on every machine.
  * @treturn integer */
 static int work(lua_State *L)
 {
@@ -258,8 +262,8 @@ static int work(lua_State *L)
   return 1;
 }
 
-/*** Interrupts the run once it has done more work than that.
- * @tparam integer max */
+/*** Interrupts the run once `work` exceeds a limit.
+ * @tparam integer max the limit; 0 for none */
 static int limit_work(lua_State *L)
 {
   world_check(L)->world->max_work = (uint64_t)luaL_checkinteger(L, 2);
@@ -279,7 +283,8 @@ static void append_timer(void *ctx, struct timer_view timer)
   lua_rawseti(list->L, -2, (lua_Integer)lua_rawlen(list->L, -2) + 1);
 }
 
-/* Leaves the new record at the top of the stack. */
+/* Appends the record of a timer or a waiting task to the list at the top of the stack. It leaves
+ * the record on the stack too, so that the caller can add fields. */
 static void append_wait(const struct timer_list *list, const char *kind, const char *file, int line,
                         int64_t due_us)
 {
@@ -318,12 +323,14 @@ static void append_task_wait(void *ctx, const struct task *t)
   lua_pop(list->L, 1);
 }
 
-/*** The pending timers of a script.
+/*** Returns the pending timers and waiting tasks of a script.
  * @tparam string id
- * @treturn {number,...} the seconds of each one's period, or else until it fires
- * @treturn {number,...} the seconds of its long timers, sleeps and time-outs since its start
+ * @treturn {number,...} for each timer, its period in seconds; or the seconds until it fires, if it
+ *   does not repeat
+ * @treturn {number,...} the durations in seconds of the long timers, sleeps and time-outs that the
+ *   script has used since it started
  * @treturn {table,...} for each timer and waiting task, its `kind` ("timer", "handler" or "task"),
- *   `file` and `line`, and if it has them `left_us`, `period_us` and a handler's `age_us` */
+ *   `file` and `line`, and where they apply `left_us`, `period_us` and a handler's `age_us` */
 static int timers(lua_State *L)
 {
   struct node *n = member_node(world_check_node(L));
@@ -346,10 +353,11 @@ static int timers(lua_State *L)
   return 3;
 }
 
-/*** The memory that a script needs: its Lua state with its sets and logs, and its messages that have
- * not arrived yet. This collects its garbage, which a script that looks at addresses can notice.
+/*** Returns the memory that a script uses: its Lua state with its sets and logs, and its messages
+ * that have not arrived yet. This runs the garbage collector, which a script that looks at
+ * addresses can notice.
  * @tparam string id
- * @treturn ?integer bytes; nil if the node is no script, or does not run */
+ * @treturn ?integer bytes; nil if the node is not a script, or is not running */
 static int memory(lua_State *L)
 {
   const struct member *m = world_check_node(L);
@@ -369,12 +377,12 @@ static void set_unless_empty(lua_State *L, const char *field, const struct bytes
   lua_setfield(L, -2, field);
 }
 
-/*** Evidence for why a node does not reply. Each field may be missing.
+/*** Returns evidence for why a node does not reply. Each field may be missing.
  * @tparam string id
- * @treturn table `wrote_us`, when it last sent a message; `unfinished`, the first bytes of output
- *   that no newline has ended; `to_itself`, the first message that it addressed to itself;
- *   `unread_bytes` of the input of a process, and its `pid`; `early_to`, the first node that it
- *   wrote to before that one had its init */
+ * @treturn table `wrote_us`: when the node last sent a message. `unfinished`: the beginning of
+ *   output that still lacks its newline. `to_itself`: the first message that the node addressed to
+ *   itself. `unread_bytes` and `pid`: the unread input and the id of a process. `early_to`: the
+ *   first node to which it wrote before that node had received its init */
 static int output(lua_State *L)
 {
   struct member *m = world_check_node(L);
@@ -439,13 +447,14 @@ static const char *name_of_ending(enum ending code)
   return NULL;
 }
 
-/*** Who ended the run and why, after world:run has failed.
- * @treturn ?string the id of the node at fault, if there is one
+/*** Returns who ended the run and why. Call it after world:run has failed.
+ * @treturn ?string the id of the node that caused the end, if a node did
  * @treturn boolean whether it was an interrupt (^C)
- * @treturn table empty while the run goes on. `code` is "interrupted"; for a fault of the program
- *   "exited", "endless loop", "long line", "broken fact", "storm" or "standstill"; and for a limit of
- *   the simulator or the machine "not started", "blocked call", "busy thread", "engine" or "no
- *   memory". `reason` is the sentence that follows the id. `example` is a message of a storm */
+ * @treturn table empty while the run goes on. `code` is "interrupted"; for a bug in the program
+ *   "exited", "endless loop", "long line", "broken fact", "storm" or "standstill"; and for a limit
+ *   of the simulator or the machine "not started", "blocked call", "busy thread", "engine" or "no
+ *   memory". `reason` is the explanation, worded to follow the node's id. `example` is one message
+ *   of a storm */
 static int ending(lua_State *L)
 {
   const struct world *w = world_check(L)->world;
@@ -461,7 +470,7 @@ static int ending(lua_State *L)
   return 3;
 }
 
-/*** Lets a run go on that an interrupt has ended. */
+/*** Clears an interrupt that has ended the run, so that world:run can continue. */
 static int forget_interrupt(lua_State *L)
 {
   struct world *w = world_check(L)->world;
@@ -471,8 +480,8 @@ static int forget_interrupt(lua_State *L)
 }
 
 /*** Ends the run with a message storm that the simulator's Lua code has noticed.
- * @tparam string sign what shows the storm, such as "n0 resends a message without a pause"
- * @tparam string line one of its messages */
+ * @tparam string sign the evidence for the storm, such as "n0 resends a message without a pause"
+ * @tparam string line one message of the storm, as an example */
 static int end_in_storm(lua_State *L)
 {
   world_storm(world_check(L)->world, luaL_checkstring(L, 2), slice_of(luaL_checkstring(L, 3)));

@@ -3,7 +3,7 @@
 #include "bind/bind.h"
 #include "sim/bind/world_box.h"
 
-/* Sets a field of the table at the top. */
+/* Sets a field of the table at the top of the stack. */
 static void set_number(lua_State *L, const char *field, double value)
 {
   lua_pushnumber(L, value);
@@ -46,11 +46,12 @@ static void push_series(lua_State *L, const struct series *s)
   lua_setfield(L, -2, "nodes"); // series
 }
 
-/*** The numbers that nodes have recorded with node.measure.
- * @treturn table array of `{name, count, sum, min, max, values, times, nodes}`. The lists have a
- *   sample of 100,000 if there are more; times are as `now_us` has them. In a mixed world each name
- *   comes again for each `group`
- * @treturn ?table `{count, node, text}` if some were not recorded: how many, and the first */
+/*** Returns the numbers that nodes have recorded with node.measure.
+ * @treturn table array of `{name, count, sum, min, max, values, times, nodes}`. Beyond 100,000
+ *   numbers, the three lists hold a random sample of that size. Times are on the clock of `now_us`.
+ *   If the cluster mixes programs, each name appears once more for each `group`
+ * @treturn ?table `{count, node, text}` if some numbers were refused: how many, and the node and
+ *   the reason of the first */
 static int measures(lua_State *L)
 {
   const struct measures *m = &world_check(L)->world->measures;

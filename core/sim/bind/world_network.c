@@ -20,7 +20,7 @@ static int64_t check_latency_us(lua_State *L, int argument)
 /*** Sets the latencies between regions, and the jitter and loss of all messages between servers.
  * @tparam table latencies for each region a list of the seconds that a message takes to each region
  * @tparam number jitter each message takes from 0 to this many seconds longer
- * @tparam number loss a probability */
+ * @tparam number loss the probability that a message is lost */
 static int regions(lua_State *L)
 {
   struct links *links = &world_check(L)->world->network.links;
@@ -44,10 +44,10 @@ static int regions(lua_State *L)
 
 /*** Puts a node into a region, and limits how fast it sends and receives.
  * @tparam string id
- * @tparam integer region its place in the latencies of `regions`; 0 for none
- * @tparam number bandwidth bytes a second; 0 for no limit. A new limit also holds for the messages
- *   that wait under an earlier one
- * @tparam[opt=0] number download the same for what it receives */
+ * @tparam integer region the region's index in the latencies of `regions`; 0 for none
+ * @tparam number bandwidth the bytes per second that the node can send; 0 for no limit. A new limit
+ *   also applies to messages that are already queued
+ * @tparam[opt=0] number download the bytes per second that it can receive; 0 for no limit */
 static int uplink(lua_State *L)
 {
   struct endpoint *e = world_check_node(L)->endpoint;
@@ -78,11 +78,14 @@ static int link_latency(lua_State *L)
 
 /* --- large worlds ------------------------------------------------------------ */
 
-/*** Gives the scripts of a large world the ids or the topology, before any of them has got it.
- * Messages then need only a few bytes for it, however many nodes there are.
+/*** Stores one copy of the node ids or the topology for all scripts of a large world. A message
+ * then needs only a short reference to the value, however many nodes there are. Call it before any
+ * script has received the value.
  * @tparam string field "node_ids" or "topology"
- * @tparam[opt] string text the value as JSON. Without it, the topology links all shared ids
- * @treturn ?string JSON that stands for the value in that field; nil if it cannot be shared */
+ * @tparam[opt] string text the value as JSON. Without it, the topology links every pair of the
+ *   shared ids
+ * @treturn ?string the JSON to send in that field in place of the value; nil if the value cannot be
+ *   shared */
 static int share(lua_State *L)
 {
   static const char *const fields[] = {"node_ids", "topology", NULL};
@@ -102,7 +105,8 @@ static int share(lua_State *L)
   return 1;
 }
 
-/* Checks the ids in the list at `argument`. If there is a wall, gives them a role in it. Raises. */
+/* Checks the node ids in the list at `argument`. Unless `w` is NULL, it also gives those nodes
+ * `role` in that wall. Raises. */
 static void mark_roles(lua_State *L, int argument, struct wall *w, unsigned char role)
 {
   struct box *b = world_check(L);
@@ -116,10 +120,11 @@ static void mark_roles(lua_State *L, int argument, struct wall *w, unsigned char
   lua_pop(L, 1);
 }
 
-/*** Cuts all links from some nodes to others at once, in memory that grows only with the nodes.
+/*** Adds a wall, which cuts every link from a set of senders to a set of receivers. Its memory
+ * grows with the number of nodes, not of links.
  * @tparam {string,...} receivers
  * @tparam {string,...} senders
- * @treturn integer the number of this wall */
+ * @treturn integer the wall's number, for `remove_wall` */
 static int wall(lua_State *L)
 {
   struct network *n = &world_check(L)->world->network;
@@ -140,9 +145,10 @@ static enum network_fault check_weak_fault(lua_State *L, int index)
   return luaL_checkoption(L, index, NULL, names) == 0 ? NETWORK_LOSS : NETWORK_SPIKE;
 }
 
-/*** Sets a fault only for the messages from some servers to some others.
+/*** Injects a fault only into the messages from a set of senders to a set of receivers.
  * @tparam string name loss or spike
- * @tparam number amount as for `fault`; it also holds for the other links that have this fault
+ * @tparam number amount as for `fault`. It also replaces the amount of earlier `weaken` calls with
+ *   this name
  * @tparam {string,...} receivers
  * @tparam {string,...} senders
  * @treturn integer a number for `restore` */
@@ -165,10 +171,10 @@ static int weaken(lua_State *L)
   return 1;
 }
 
-/*** Ends what `weaken` has begun.
- * @tparam string name of the fault
- * @tparam integer number
- * @treturn integer the messages that it has struck */
+/*** Ends a fault that `weaken` has injected.
+ * @tparam string name loss or spike
+ * @tparam integer number the result of `weaken`
+ * @treturn integer how many messages the fault has affected */
 static int restore(lua_State *L)
 {
   struct network *n = &world_check(L)->world->network;
@@ -178,8 +184,8 @@ static int restore(lua_State *L)
 }
 
 /*** Removes a wall.
- * @tparam integer number
- * @treturn integer the messages that it has lost */
+ * @tparam integer number the result of `wall`
+ * @treturn integer how many messages the wall has dropped */
 static int remove_wall(lua_State *L)
 {
   struct walls *walls = &world_check(L)->world->network.walls;

@@ -6,7 +6,7 @@
 #include "sim/bind/world_box.h"
 #include "sim/members/disk.h"
 
-/* Sets a field of the table at the top. */
+/* Sets a field of the table at the top of the stack. */
 static void set_text(lua_State *L, const char *field, struct slice text)
 {
   lua_pushlstring(L, text.data, text.length);
@@ -21,12 +21,14 @@ static void set_number(lua_State *L, const char *field, lua_Integer value)
 
 /* --- messages ---------------------------------------------------------- */
 
-/*** Begins to hold messages back, including those that are under way.
+/*** Starts to hold back the messages from one node to another, including those already in flight.
  * @tparam string src
  * @tparam string dest
- * @tparam string which "all"; "first", which later ones overtake; "copy", a copy of the first; or
- *   "drop", the first, which is lost
- * @tparam[opt] string kind only messages with this field `kind`, or else `type`
+ * @tparam string which "all" holds every message. "first" holds the first message, so later ones
+ *   overtake it. "copy" delivers the first message, and holds a copy. "drop" drops the first
+ *   message
+ * @tparam[opt] string kind limits the hold to messages whose field `kind` has this value; without
+ *   that field, `type` is used
  * @treturn integer the number of the hold, for world:release */
 static int hold(lua_State *L)
 {
@@ -50,7 +52,9 @@ static int run_labeller(lua_State *L)
   return 1;
 }
 
-/* The function is at the bottom of a thread of its own, since a message may come in any call. */
+/* Calls the Lua function that world:label has set, and returns the kind that it gives a message.
+ * The function is at the bottom of its own Lua thread, `ctx`, because a message can be sent during
+ * any call into the world. */
 static struct slice call_labeller(void *ctx, struct slice body)
 {
   lua_State *L = ctx;
@@ -64,9 +68,10 @@ static struct slice call_labeller(void *ctx, struct slice body)
   return kind;
 }
 
-/*** Names the kind of each message that a program sends to a node, as if it had the field `kind`.
- * @tparam fun(body:string):string? fn gets the body as JSON. It returns nil, or a word that needs no
- *   escapes */
+/*** Sets a function that labels each message from a program to a node. The label is added to the
+ * body as the field `kind`.
+ * @tparam fun(body:string):string? fn gets the body as JSON. It returns nil, or a word that needs
+ *   no JSON escapes */
 static int label(lua_State *L)
 {
   struct world *w = world_check(L)->world;
@@ -81,10 +86,10 @@ static int label(lua_State *L)
   return 0;
 }
 
-/*** Ends a hold. Its messages arrive at once.
- * @tparam integer number
- * @treturn ?integer the id in the journal of the first message that it has caught
- * @treturn integer how many it has caught */
+/*** Ends a hold. The held messages arrive at once.
+ * @tparam integer number the result of world:hold
+ * @treturn ?integer the journal id of the first message that the hold has caught
+ * @treturn integer how many messages it has caught */
 static int release(lua_State *L)
 {
   struct holds *h = &world_check(L)->world->holds;
@@ -99,10 +104,10 @@ static int release(lua_State *L)
   return holds_end(h, number) == 0 ? 2 : luaL_error(L, "out of memory");
 }
 
-/*** Calls a function once, right after a node has sent a message that is unusual for it. The
- * function finds the message in world:sightings, and may watch again.
- * @tparam number gap seconds. A shape of message that a node has not sent for so long is sighted
- *   for sure, and steady traffic once in that time on average
+/*** Calls a function once, right after a node has sent a message that is unusual for that node. The
+ * function finds the message in world:sightings, and may call world:watch again.
+ * @tparam number gap seconds. A message is always unusual if its sender has sent none of the same
+ *   shape for this long. Of steady traffic, one message in this time is picked on average
  * @tparam function fn */
 static int watch(lua_State *L)
 {
@@ -114,7 +119,7 @@ static int watch(lua_State *L)
   return 0;
 }
 
-/*** The messages that were sighted since the last call, at most eight.
+/*** Returns the unusual messages that world:watch has noticed since the last call, at most eight.
  * @treturn table array of `{src, dest, shape}`; messages with the same type and fields have the
  *   same shape, an integer */
 static int sightings(lua_State *L)
@@ -132,9 +137,9 @@ static int sightings(lua_State *L)
   return 1;
 }
 
-/*** Calls a function once, right after a node has sent any message. The function finds the
- * messages in world:tapped, and must tap again or end the tap.
- * @tparam[opt] function fn nil ends the tap */
+/*** Calls a function once, right after a node has sent any message. The function finds the messages
+ * in world:tapped. It must call world:tap again, either to continue or to stop recording messages.
+ * @tparam[opt] function fn nil stops the recording */
 static int tap(lua_State *L)
 {
   struct box *b = world_check(L);
@@ -148,7 +153,7 @@ static int tap(lua_State *L)
   return 0;
 }
 
-/*** The messages that nodes have sent since the last call, while there was a tap.
+/*** Returns the messages that world:tap has recorded since the last call.
  * @treturn table array of `{src, dest, shape, kind}`, see world:sightings and world:hold */
 static int tapped(lua_State *L)
 {
@@ -172,7 +177,7 @@ static int tapped(lua_State *L)
 
 /*** Sets how long the disk of a node takes for a sync.
  * @tparam string id
- * @tparam[opt] number seconds default: as long as the world's options say */
+ * @tparam[opt] number seconds by default, the sync time in the world's options */
 static int sync_time(lua_State *L)
 {
   const struct world *w = world_check(L)->world;
@@ -184,7 +189,8 @@ static int sync_time(lua_State *L)
   return 0;
 }
 
-/*** Ends the mean latency of the network, the batches of busy nodes, and the slowness of disks. */
+/*** Removes the configured delays: the network's mean latency becomes 0, busy nodes no longer batch
+ * their messages, and a disk sync takes at most 1 ms. */
 static int calm(lua_State *L)
 {
   enum { SYNC_US = 1000 };
@@ -201,10 +207,12 @@ static int calm(lua_State *L)
   return 0;
 }
 
-/*** Lets some allocations of a script fail, until the next call or its next start.
+/*** Makes some allocations of a script fail, until the next call of this method or until the node
+ * restarts.
  * @tparam string id
- * @tparam integer one_in so many fails; 0 for none
- * @treturn integer those that have failed since the node started; 0 if it is no running script */
+ * @tparam integer one_in one in this many allocations fails; 0 for none
+ * @treturn integer how many allocations have failed since the node started; 0 if the node is not a
+ *   running script */
 static int low_memory(lua_State *L)
 {
   struct member *m = world_check_node(L);
@@ -216,13 +224,14 @@ static int low_memory(lua_State *L)
     arena_fail_some(memory, (uint32_t)one_in, hash_u64((uint64_t)n->now_us));
     m->is_short_of_memory = one_in != 0;
   }
-  lua_pushinteger(L, memory == NULL ? 0 : (lua_Integer)(memory->failures / 2)); /* with retries */
+  /* Each failure is counted twice, because Lua retries the allocation. */
+  lua_pushinteger(L, memory == NULL ? 0 : (lua_Integer)(memory->failures / 2));
   return 1;
 }
 
 /* --- facts ------------------------------------------------------------- */
 
-/* Pushes a table, or nil for NULL. */
+/* Pushes a fact as a table, or nil if `f` is NULL. */
 static void push_fact(lua_State *L, const struct fact *f)
 {
   if (f == NULL) {
@@ -242,7 +251,8 @@ static void push_fact(lua_State *L, const struct fact *f)
   lua_setfield(L, -2, "has_held");
 }
 
-/*** The first statement of the nodes about each subject, oldest first.
+/*** Returns, for each subject, the first statement of one kind that a node has made about it,
+ * oldest first.
  * @tparam string kind "claim", "sometimes", "try" or "has"
  * @treturn table array of `{kind, subject, value, file, line, node, time_us, count, has_held}` */
 static int facts(lua_State *L)
@@ -261,9 +271,10 @@ static int facts(lua_State *L)
   return 1;
 }
 
-/*** Whether the nodes have broken their own rules.
- * @treturn table `count`, how often; `first`, the first such statement, as in world:facts;
- *   `earlier`, the claim that it contradicts; `full_us`, since when new subjects are not checked */
+/*** Reports the statements in which nodes have broken their own invariants.
+ * @treturn table `count`: the number of such statements. `first`: the first of them, as in
+ *   world:facts. `earlier`: the claim that `first` contradicts. `full_us`: the time from which new
+ *   subjects were not checked, for lack of room */
 static int broken(lua_State *L)
 {
   const struct facts *f = &world_check(L)->world->facts;
@@ -278,7 +289,7 @@ static int broken(lua_State *L)
   return 1;
 }
 
-/*** From now on a statement that breaks a rule ends the run. */
+/*** From now on, a statement that breaks an invariant ends the run. */
 static int be_strict(lua_State *L)
 {
   world_check(L)->world->is_strict = 1;

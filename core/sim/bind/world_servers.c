@@ -3,7 +3,7 @@
 #include "bind/bind.h"
 #include "sim/bind/world_box.h"
 
-/* The server whose id is argument 2. Raises. */
+/* Returns the server whose id is argument 2. Raises. */
 static struct member *check_server(lua_State *L)
 {
   struct member *m = world_check_node(L);
@@ -11,10 +11,10 @@ static struct member *check_server(lua_State *L)
   return m;
 }
 
-/*** Gives the supervisor of a server an order. That is no message, so it is neither in the journal
- * nor in the fingerprint.
+/*** Sends a control command to the supervisor of a server. The command is not a network message, so
+ * it is in neither the journal nor the fingerprint.
  * @tparam string id
- * @tparam string order one line of JSON, see core/supervisor/main/orders.h */
+ * @tparam string order the command as one line of JSON, see core/supervisor/main/orders.h */
 static int instruct(lua_State *L)
 {
   struct member *m = check_server(L);
@@ -25,7 +25,8 @@ static int instruct(lua_State *L)
   return 0;
 }
 
-/*** Makes a server a client of the others: its messages have no latency, and no fault strikes them.
+/*** Treats a server as a client of the other servers: its messages have no latency, and no fault
+ * affects them.
  * @tparam string id */
 static int make_client(lua_State *L)
 {
@@ -33,9 +34,10 @@ static int make_client(lua_State *L)
   return 0;
 }
 
-/*** Delays what a client sends to nodes, by times with an exponential distribution. The order stays.
- * @tparam string id of the client
- * @tparam number mean seconds */
+/*** Delays a client's messages to nodes by exponentially distributed times. The messages keep their
+ * order.
+ * @tparam string id the client's id
+ * @tparam number mean the mean delay in seconds */
 static int client_latency(lua_State *L)
 {
   struct endpoint *client = world_check_endpoint(L, world_check(L), 2);
@@ -45,7 +47,7 @@ static int client_latency(lua_State *L)
   return 0;
 }
 
-/*** Keeps all faults away from the messages between a server and other spared ones.
+/*** Marks a server as spared. No fault affects a message between two spared servers.
  * @tparam string id */
 static int spare(lua_State *L)
 {
@@ -53,8 +55,8 @@ static int spare(lua_State *L)
   return 0;
 }
 
-/*** Suspends the latency, the bandwidth and the loss of all links, or brings them back.
- * @tparam boolean is_fast */
+/*** Turns off the latency, the bandwidth limits and the loss of all links, or turns them back on.
+ * @tparam boolean is_fast true turns them off */
 static int fast_network(lua_State *L)
 {
   world_check(L)->world->network.is_fast = lua_toboolean(L, 2);

@@ -6,9 +6,12 @@
 
 #include <stdlib.h>
 
-/*** Begins to measure the traffic, and to follow the values of clients. Call it once.
- * @tparam {string,...} ids of all nodes. The results name nodes by their places in this list
- * @tparam string giving_type the type of the requests that give a node a value, an integer
+/*** Starts to measure the traffic, and to trace the values that clients give to nodes. Call it
+ * once.
+ * @tparam {string,...} ids the ids of all nodes. The results identify a node by its index in this
+ *   list
+ * @tparam string giving_type the type of the client requests that give a node a value. Values are
+ *   integers
  * @tparam integer payload bytes that each value adds to a message between servers */
 static int measure(lua_State *L)
 {
@@ -37,7 +40,7 @@ static const struct traffic *check_traffic(lua_State *L)
   return t;
 }
 
-/* Appends a list of integers to the list at the top. */
+/* Appends a list of integers to the list at the top of the stack. */
 static void append_row(lua_State *L, const uint64_t *row, int count)
 {
   lua_createtable(L, count, 0);
@@ -140,7 +143,7 @@ static int compare_times(const void *left, const void *right)
   return (a > b) - (a < b);
 }
 
-/* Sorts some times, and pushes them as a list. */
+/* Sorts `times` in place, and pushes them as a list. */
 static void push_sorted(lua_State *L, int64_t *times, size_t count)
 {
   qsort(times, count, sizeof *times, compare_times);
@@ -160,7 +163,8 @@ static void set_item(lua_State *L, int list, size_t index, int is_reached, int64
   lua_rawseti(L, list, (lua_Integer)index + 1);
 }
 
-/* Sets `times`, `senders` and `network_us` in the table at the top. */
+/* Sets `times`, `senders` and `network_us` in the table at the top of the stack. Each is a list by
+ * node, with false for a node that the value did not reach. */
 static void set_way(lua_State *L, const struct reached *way, size_t nodes)
 {
   const int result = lua_gettop(L);
@@ -177,16 +181,17 @@ static void set_way(lua_State *L, const struct reached *way, size_t nodes)
   lua_setfield(L, result, "times"); // result
 }
 
-/*** How some fields of messages brought a value to the nodes.
+/*** Traces how a value reached the nodes, assuming that the message fields in `mask` carry the
+ * values.
  * @tparam integer value one of `values`, see `traffic`
  * @tparam integer mask the sum of the fields' bits
- * @tparam[opt=false] boolean by_node also return `times`, `senders` and `network_us`: for each
- *   node when the value first came, from which node, and how long that message was in the network;
- *   or false
- * @treturn[1] table `took`, the microseconds until each node that it reached, in order; `hops`, the
- *   most that it took to a node; `copies`, how often it arrived; `teachers`, the mask of the fields
- *   that were first at some node
- * @treturn[2] nil if a node sent the value before these fields brought it there */
+ * @tparam[opt=false] boolean by_node also return the lists `times`, `senders` and `network_us`: for
+ *   each node, when the value first arrived, from which node, and how long that message was in the
+ *   network. A node that the value did not reach has false
+ * @treturn[1] table `took`: the microseconds until the value reached each node, in ascending order.
+ *   `hops`: the largest number of hops to a node. `copies`: how often the value arrived.
+ *   `teachers`: the mask of the fields that were the first to bring it to some node
+ * @treturn[2] nil if a node sent the value before these fields had brought it to that node */
 static int trace(lua_State *L)
 {
   const struct carriers *c = &check_traffic(L)->carriers;
@@ -220,8 +225,9 @@ static int trace(lua_State *L)
   return 1;
 }
 
-/*** When some fields of messages first brought each value to a node, in order.
- * @tparam integer place of the node
+/*** Returns the times at which the message fields in `mask` first brought each value to a node, in
+ * ascending order.
+ * @tparam integer place the node's index, see `measure`
  * @tparam integer mask the sum of the fields' bits
  * @treturn {integer,...} */
 static int arrivals(lua_State *L)
@@ -239,9 +245,9 @@ static int arrivals(lua_State *L)
   return 1;
 }
 
-/*** How long a value stayed in a node after messages were dropped that can have held it up.
- * @tparam integer from the place of the node
- * @tparam integer to the place of the next node that got the value from it
+/*** Returns how long a value waited in a node after a dropped message that may have delayed it.
+ * @tparam integer from the node's index, see `measure`
+ * @tparam integer to the index of the next node, which got the value from `from`
  * @tparam integer got_us when the value reached `from`
  * @tparam integer sent_us when `from` sent the copy that reached `to`
  * @treturn integer microseconds, at most `sent_us - got_us` */
@@ -255,7 +261,7 @@ static int stalled_us(lua_State *L)
   return 1;
 }
 
-/* Sets the counts of a type's classes in the table at the top. */
+/* Sets a field for each class of message, with its count, in the table at the top of the stack. */
 static void set_classes(lua_State *L, struct message_classes classes)
 {
   static const char *const names[MESSAGE_CLASSES] = {[MESSAGE_NEW] = "new",

@@ -1,11 +1,12 @@
-/* A program that runs in turns, in virtual time. An engine runs it: Node.js for WebAssembly
- * (lua/sim/engines/wasm), or the supervisor for a native program (core/supervisor).
+/* A member of the cluster whose program runs in virtual time, one turn at a time. An engine runs
+ * the program: Node.js for WebAssembly (lua/sim/engines/wasm), or the supervisor for a native
+ * program (core/supervisor).
  *
  * Each of our threads has an engine for each group of nodes, with a worker for each node. A worker
  * sleeps until its next turn. turn/turn.h describes the protocol.
  *
- * A message or a timer begins a turn. We collect its output at the same virtual instant, after all
- * other due events. So programs may run in parallel, and runs still repeat. */
+ * A message or a timer begins a turn. We collect the turn's output at the same virtual instant,
+ * after all other due events. So programs may run in parallel, and runs are still deterministic. */
 #include "base/hash.h"
 #include "base/system.h"
 #include "sim/interrupt.h"
@@ -32,18 +33,18 @@ enum {
 };
 
 struct worker {
-  struct process pipes; /* no process: only its streams */
-  struct worker *next;  /* another idle one */
+  struct process pipes; /* only the streams are used; there is no process */
+  struct worker *next;  /* the next idle worker */
   struct engine *engine;
-  pid_t engine_pid; /* the engine may have been started again since */
+  pid_t engine_pid; /* differs from the engine's pid if the engine has since ended */
 };
 
 struct engine {
   struct process process;
-  struct bytes program; /* its command line, and the time of its file */
+  struct bytes program; /* its command line, and the ctime of the program's file */
   struct worker *idle;
   int is_native;
-  enum ending ending; /* why it has last ended */
+  enum ending ending; /* why the engine last ended */
   uint64_t turns;
 };
 
@@ -58,7 +59,7 @@ static void discard(struct worker *w)
 static void stop_engine(struct engine *engine)
 {
   if (engine->process.pid != 0 && engine->is_native)
-    process_finish(&engine->process); /* it reaps its supervisors */
+    process_finish(&engine->process); /* lets the engine reap its supervisors */
   else if (engine->process.pid != 0)
     process_kill(&engine->process);
   bytes_free(&engine->program);
@@ -100,8 +101,8 @@ static int start_engine(struct engine *engine, char *const *words, struct error 
   return result;
 }
 
-/* Makes a named pipe. The engine opens the other end. Leaves some descriptors for the files that
- * the simulator needs to report the run. */
+/* Creates and opens a named pipe, whose other end the engine opens. Fails with EMFILE when few
+ * descriptors are left, because the simulator needs some to write the results of the run. */
 static int open_pipe(const char *name)
 {
   enum { SPARE_DESCRIPTORS = 16 };
@@ -114,7 +115,8 @@ static int open_pipe(const char *name)
   return -1;
 }
 
-/* Takes the code off the last words of an engine. */
+/* Removes the ending code from the start of an engine's error message, and returns that code.
+ * Returns ENDING_ENGINE if the message has no code. */
 static enum ending take_code(struct slice *why)
 {
   if (why->length < 2 || why->data[0] != TURN_CODE_FOLLOWS)
@@ -130,7 +132,7 @@ static int read_answer(struct worker *w, size_t count, struct slice *bytes, stru
 {
   struct engine *engine = w->engine;
   const int quick_looks =
-    engine->is_native ? 0 : QUICK_LOOKS; /* a supervisor needs our processor */
+    engine->is_native ? 0 : QUICK_LOOKS; /* spinning would take the processor from a supervisor */
   for (int looks = 0; !lines_take(&w->pipes.lines[PROCESS_OUT], count, bytes); looks++) {
     struct pollfd fds[PROCESS_FDS + 1];
     struct pollfd *last_words = &fds[PROCESS_FDS];
@@ -159,8 +161,10 @@ static int read_answer(struct worker *w, size_t count, struct slice *bytes, stru
   return 0;
 }
 
-/* We and a supervisor run by turns, so a second processor would only add slow wake-ups. We stay on
- * one, and the supervisors follow. Now and then the kernel may move us to a better one. */
+/* Pins this thread to its processor for a turn of a native program, and returns the processor's
+ * number, so that the supervisor can move there too. The two never run at once, so a second
+ * processor would only add slow wake-ups. Now and then we unpin the thread, so that the kernel can
+ * move it to a better processor. Returns -1 if the thread is not pinned. */
 static int choose_processor(struct engine *engine, enum turn_todo todo)
 {
   if (engine->is_native && (todo == TURN_START || todo == TURN_RUN || todo == TURN_KERNEL) &&
@@ -175,7 +179,8 @@ void member_end_turns(void)
   system_roam();
 }
 
-/* Asks the engine for a worker on two pipes. Returns 0, or -1 on out of memory. */
+/* Asks the engine to start a worker that uses the named pipes `to` and `from`. Returns 0, or -1 on
+ * out of memory. */
 static int request_worker(struct engine *engine, const char *to, const char *from)
 {
   struct bytes line = {0};
@@ -205,8 +210,8 @@ static int connect_worker(struct worker *w, const char *to, const char *from, st
   return read_answer(w, 1, &ready, e);
 }
 
-/* Returns an idle worker, or starts one. The words are two of the engine, the program and its
- * arguments. Returns NULL with `e` filled on failure. */
+/* Returns an idle worker for a member, or starts a new worker. `m->words` holds two words that
+ * start the engine, then the program and its arguments. Returns NULL with `e` filled on failure. */
 static struct worker *take_worker(const struct member *m, struct error *e)
 {
   struct engine *engine = &engines[m->group];
@@ -249,28 +254,29 @@ static void give_back(struct worker *w)
     discard(w);
 }
 
-/* --- its nodes -------------------------------------------------------------------- */
+/* --- the nodes ------------------------------------------------------------------------ */
 
 struct program {
   struct member member;      /* must be first */
   struct event wake;         /* when the program wants to run */
-  struct event answer;       /* scheduled while a turn is open */
-  struct worker *worker;     /* NULL if there was no pipe for it; the run has ended then */
-  uint64_t starts;           /* so far */
-  uint64_t seed;             /* of the latest start */
-  int64_t wake_us;           /* in its own time */
-  int waits_for_timer;       /* the event of that is not for something that is ready */
-  struct disk_damage damage; /* for TURN_DAMAGE */
-  const char *damaged;       /* its pattern of files */
+  struct event answer;       /* collects the output; scheduled while a turn is open */
+  struct worker *worker;     /* NULL if no pipe could be made, which ends the run */
+  uint64_t starts;           /* how often the program has been started */
+  uint64_t seed;             /* the random seed of the latest start */
+  int64_t wake_us;           /* when the program wants to run, on its own clock */
+  int waits_for_timer;       /* `wake` is in the future, so it counts as a timer */
+  struct disk_damage damage; /* the damage to apply in a TURN_DAMAGE */
+  const char *damaged;       /* the pattern of the files that it may affect */
   struct bytes turn;
 };
 
-/* Schedules the program's next wake-up. */
+/* Returns the current time on the member's own clock. */
 static int64_t own_us(const struct member *m)
 {
   return sim_clock_own_us(&m->clock, m->world->schedule.now_us);
 }
 
+/* Schedules the program's next wake-up, or cancels it while the node's endpoint is paused. */
 static void follow(struct member *m)
 {
   struct program *v = (struct program *)m;
@@ -282,7 +288,8 @@ static void follow(struct member *m)
     schedule_at(s, &v->wake, sim_clock_world_us(&m->clock, v->wake_us));
 }
 
-/* The end of an open turn schedules the next wake-up itself. */
+/* Reschedules the wake-up after the clock's rate has changed. An open turn needs nothing here,
+ * since its end schedules the next wake-up. */
 static void follow_clock(struct member *m)
 {
   const struct program *v = (struct program *)m;
@@ -290,7 +297,8 @@ static void follow_clock(struct member *m)
     follow(m);
 }
 
-/* A server's wake-ups go on for its kernel. When it resumes, that may have news for it. */
+/* Handles a pause or a resume. A paused server is still woken, so that its sockets keep working. A
+ * server is also woken at once, because its sockets may have events for it when it resumes. */
 static void pause_program(struct member *m)
 {
   if (m->is_server)
@@ -311,7 +319,7 @@ static struct slice take_lines(struct member *m, struct slice rest,
   return rest;
 }
 
-/* Out of memory only costs the note. */
+/* Adds a note to the member's list. On out of memory, the note is silently dropped. */
 static void keep_note(struct member *m, enum turn_note kind, const char *text)
 {
   const size_t size = strlen(text) + 1;
@@ -323,7 +331,7 @@ static void keep_note(struct member *m, enum turn_note kind, const char *text)
   m->notes = note;
 }
 
-/* Returns the notes that follow the lines of stderr. */
+/* Returns the engine's notes, which follow the last newline of a turn's stderr. */
 static struct slice notes_of(struct slice err)
 {
   size_t start = err.length;
@@ -332,7 +340,8 @@ static struct slice notes_of(struct slice err)
   return (struct slice){err.data + start, err.length - start};
 }
 
-/* These come before the lines of stderr, since an error of the disk excuses a stack trace there. */
+/* Processes the notes about the disk. Call it before the lines of stderr are logged, because a disk
+ * error excuses a stack trace in those lines. */
 static void take_disk_notes(struct member *m, struct slice rest)
 {
   const char *end;
@@ -347,7 +356,7 @@ static void take_disk_notes(struct member *m, struct slice rest)
         keep_note(m, TURN_NOTE_DISK, rest.data + 3);
     } else if (rest.data[0] == TURN_NOTE_EXIT && rest.data[1] != '0' + TURN_STAYS_DOWN &&
                m->disk.was_damaged) {
-      (void)world_excuse(m); /* a restart does not help: it needs a repair */
+      (void)world_excuse(m); /* a restart will not help until the file is repaired */
     }
     rest = (struct slice){end + 1, rest.length - (size_t)(end + 1 - rest.data)};
   }
@@ -379,7 +388,8 @@ static void take_notes(struct program *v, struct slice rest)
   }
 }
 
-/* Ends the open turn. Returns 0, or -1 with `e` filled. */
+/* Ends the open turn: waits for the worker's answer, processes its output, and schedules the next
+ * wake-up. Returns 0, or -1 with `e` filled. */
 static int end(struct program *v, struct error *e)
 {
   struct member *m = &v->member;
@@ -403,7 +413,8 @@ static int end(struct program *v, struct error *e)
   m->clock.uses += (uint64_t)answer.clock_readings;
   if (answer.status >= 0 && !world_excuse(m))
     world_blame(m, ENDING_EXITED, "exited with status %d", (int)answer.status);
-  v->wake_us = answer.wake_ns / 1000 + (answer.wake_ns % 1000 != 0); /* never too early */
+  /* Rounded up, so that it is never early. */
+  v->wake_us = answer.wake_ns / 1000 + (answer.wake_ns % 1000 != 0);
   follow(m);
   return 0;
 }
@@ -422,14 +433,17 @@ static void end_open_turn(struct program *v)
     take_answer(&v->answer);
 }
 
-/* Nodes first start at different times, but a fault restarts several at one instant. Programs that
- * seed their random numbers with the clock would then draw the same time-outs for ever. */
+/* Returns an offset of under 1 us, which depends on the node, to add to its wall clock after a
+ * restart. Nodes first start at different times, but a fault restarts several at one instant.
+ * Without this offset, programs that seed their random numbers from the clock would choose the same
+ * time-outs for ever. */
 static int64_t own_ns(const struct program *v)
 {
   return v->starts > 1 ? (int64_t)(v->member.endpoint->index % 1000) : 0;
 }
 
-/* Begins a turn. The line may be empty. */
+/* Begins a turn, after ending any turn that is still open. `line` is the program's input, and may
+ * be empty. */
 static void begin(struct program *v, enum turn_todo todo, struct slice line)
 {
   struct schedule *s = &v->member.world->schedule;
@@ -513,7 +527,8 @@ static void kill_program(struct member *m)
   m->loses_power = 0;
   (void)end(v, &e);
   if (m->is_server && !m->endpoint->is_closed && !m->endpoint->is_waiting)
-    schedule_at(&m->world->schedule, &v->wake, m->world->schedule.now_us); /* closes its sockets */
+    /* This turn closes the server's sockets. */
+    schedule_at(&m->world->schedule, &v->wake, m->world->schedule.now_us);
 }
 
 static void cut_power(struct member *m)
@@ -522,7 +537,8 @@ static void cut_power(struct member *m)
   kill_program(m);
 }
 
-/* The engine finds the new rules in its next turn. */
+/* Wakes the program after its disk's syncs have stopped hanging. The engine gets the new disk rules
+ * with that turn. */
 static void release_syncs(struct member *m)
 {
   struct program *v = (struct program *)m;
@@ -543,12 +559,12 @@ static const char *apply_damage(struct member *m, struct disk_damage damage, con
   v->damaged = pattern;
   begin(v, TURN_DAMAGE, SLICE(""));
   end_open_turn(v);
-  v->wake_us = m->is_server ? own_us(m) : wake_us; /* its sockets may have to close */
+  v->wake_us = m->is_server ? own_us(m) : wake_us; /* a server may have sockets to close */
   follow(m);
   return m->notes != before && m->notes->kind == TURN_NOTE_DAMAGE ? m->notes->text : NULL;
 }
 
-/* Unlike other turns, this leaves the schedule and the processor alone. */
+/* A dump is a turn too, but unlike other turns it schedules no event and pins no processor. */
 int member_dump(struct member *m, const char *folder, struct error *e)
 {
   struct program *v = (struct program *)m;

@@ -25,7 +25,7 @@ enum drop_reason {
   DROP_CLIENT_GONE    /* the client no longer waits for this reply */
 };
 
-/* Appends the line of one drop. Without memory it appends nothing. */
+/* Appends the line for one dropped message. On out of memory it appends nothing. */
 void drops_write(struct bytes *record, int64_t time_us, uint64_t id, enum drop_reason reason);
 
 #endif

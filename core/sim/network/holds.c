@@ -9,8 +9,8 @@ struct hold {
   uint64_t number;
   enum hold_kind kind;
   struct endpoint *src, *dest;
-  struct bytes kept; /* for each message a struct header and its line */
-  uint64_t caught;   /* their number */
+  struct bytes kept; /* the caught messages, each as a struct header and its line */
+  uint64_t caught;   /* how many messages are in `kept` */
   size_t only_length;
   char only[];
 };
@@ -20,7 +20,8 @@ struct header {
   size_t length;
 };
 
-/* Without memory the message passes. */
+/* Adds a message to a hold, and returns 1. Returns 0 on out of memory; the message is then
+ * delivered as usual. */
 static int keep(struct hold *hold, uint64_t id, struct slice line)
 {
   const struct header header = {id, line.length};

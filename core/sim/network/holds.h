@@ -1,7 +1,7 @@
-/* holds.h - keeps messages back on their way, and delivers them later.
+/* holds.h - lets a fault hold back the messages on a link, and deliver them later.
  *
- * A hold catches messages when they arrive, so it also catches those that were under way when it
- * began. */
+ * A hold catches messages when they arrive, so it also catches messages that were in flight when
+ * the hold began. */
 #ifndef HEARSAY_SIM_NETWORK_HOLDS_H
 #define HEARSAY_SIM_NETWORK_HOLDS_H
 
@@ -16,18 +16,20 @@ enum hold_kind {
 
 struct hold;
 
-/* All zeroes is valid and empty. */
+/* A zeroed struct is valid and has no holds. */
 struct holds {
   struct hold *newest;
-  uint64_t count; /* that have begun */
+  uint64_t count; /* how many holds have begun so far */
 };
 
-/* Begins to hold the messages from one endpoint to another. Unless `only` is empty, it holds only
- * those of that kind, see shape.h. Returns the number of the hold, from 1; or 0 on out of memory. */
+/* Starts to hold the messages from `src` to `dest`. Unless `only` is empty, it holds only messages
+ * of that kind; see shape.h. Returns the number of the hold, starting at 1; or 0 on out of
+ * memory. */
 uint64_t holds_begin(struct holds *h, struct endpoint *src, struct endpoint *dest,
                      enum hold_kind kind, struct slice only);
 
-/* Returns how many messages the hold with this number has caught, and the id of the first. */
+/* Returns how many messages the hold with this number has caught. If it has caught any, sets *id to
+ * the id of the first. */
 uint64_t holds_caught(const struct holds *h, uint64_t number, uint64_t *id);
 
 /* Ends a hold, if there is one with this number. Its messages are due at once, in their order.

@@ -20,7 +20,7 @@ int links_set_regions(struct links *l, size_t count)
   return 0;
 }
 
-/* The map has the latency plus one, since its values cannot be NULL. */
+/* The map stores the latency plus one, because its values cannot be NULL. */
 int links_set_latency(struct links *l, uint64_t key, int64_t latency_us)
 {
   return map_set(&l->own_us, key, (void *)(uintptr_t)(latency_us + 1));
@@ -50,7 +50,7 @@ int links_lose(struct links *l)
 
 int64_t links_pass_us(struct lane *lane, int64_t now_us, uint64_t bytes)
 {
-  const double never_us = 1e18; /* keeps the time within an integer */
+  const double never_us = 1e18; /* a cap, so that the result fits an int64_t */
   if (lane->bytes_per_us <= 0)
     return now_us;
   const double start_us = fmax(lane->free_us, (double)now_us);

@@ -1,8 +1,8 @@
 /* links.h - a network in which links differ: regions, latencies, jitter, loss and bandwidth.
  *
- * A message first waits for its sender's earlier messages, then takes its size over the sender's
- * bandwidth to leave, and then travels for the latency of its link. If the receiver has a bandwidth
- * too, it takes the bytes as they come, after those of messages that began to arrive earlier. So
+ * A message queues behind its sender's earlier messages, takes size / bandwidth to send, and then
+ * travels for the latency of its link. If the receiver's bandwidth is limited too, the message also
+ * queues there, behind the messages that began to arrive earlier. Sending and receiving overlap, so
  * the slower side decides how long a message takes. */
 #ifndef HEARSAY_SIM_NETWORK_LINKS_H
 #define HEARSAY_SIM_NETWORK_LINKS_H
@@ -14,23 +14,23 @@
 
 /* One direction of a connection, which passes one message at a time. */
 struct lane {
-  double bytes_per_us; /* 0: any number */
-  double free_us;      /* when its last message has passed */
+  double bytes_per_us; /* the bandwidth; 0 for no limit */
+  double free_us;      /* when the last queued message will have passed */
 };
 
-/* How one endpoint is connected. All zeroes: in no region, and with any bandwidth. */
+/* How one endpoint is connected. A zeroed struct is in no region, and has unlimited bandwidth. */
 struct uplink {
-  size_t region; /* from 1 */
+  size_t region; /* starts at 1; 0 for none */
   struct lane out, in;
 };
 
-/* All zeroes is a network that adds nothing. */
+/* A zeroed struct adds no latency, jitter or loss. */
 struct links {
   size_t regions;
   int64_t *between_us; /* the latency from region a to b is at (a - 1) * regions + b - 1 */
-  struct map own_us;   /* latencies of single links, which come before those of regions */
+  struct map own_us;   /* latencies of single links, which override those of regions */
   int64_t jitter_us;   /* each message takes from 0 to this much longer */
-  double loss;         /* a probability */
+  double loss;         /* the probability that a message is lost */
   struct rng random;
 };
 
@@ -39,26 +39,28 @@ void links_free(struct links *l);
 /* Makes room for the latencies between regions. Returns 0, or -1 on out of memory. */
 int links_set_regions(struct links *l, size_t count);
 
-/* Names the link from one endpoint to another by their indexes. */
+/* Returns the key of the link from one endpoint to another, given their indexes. */
 static inline uint64_t links_key(size_t src, size_t dest)
 {
   return (uint64_t)src << 32 | dest;
 }
 
-/* Sets the latency of one link, up to 2^31 - 2. Returns 0, or -1 on out of memory. */
+/* Sets the latency of one link, which is at most 2^31 - 2 microseconds. Returns 0, or -1 on out of
+ * memory. */
 int links_set_latency(struct links *l, uint64_t key, int64_t latency_us);
 
-/* The latency of a link without jitter, or -1 if neither it nor its regions have one. */
+/* Returns the latency of a link without jitter: its own latency, or else the latency between its
+ * regions. Returns -1 if neither is set. */
 int64_t links_latency_us(const struct links *l, uint64_t key, const struct uplink *src,
                          const struct uplink *dest);
 
-/* Draws the jitter of a message. */
+/* Returns a random jitter for one message. */
 int64_t links_jitter_us(struct links *l);
 
-/* Draws whether a message is lost. */
+/* Decides at random whether one message is lost. */
 int links_lose(struct links *l);
 
-/* Queues a message in a lane. Returns when its last byte has passed. */
+/* Queues a message in a lane. Returns the time at which its last byte will have passed. */
 int64_t links_pass_us(struct lane *lane, int64_t now_us, uint64_t bytes);
 
 #endif

@@ -11,7 +11,7 @@ static void observe(void *ctx, const struct endpoint *src, const struct endpoint
     return;
   struct schedule *schedule = src->network->schedule;
   const uint64_t shape = shape_of(line).hash, key = shape ^ hash_u64(src->index);
-  /* The map keeps milliseconds from 1, which fit a pointer of 32 bits. */
+  /* The map stores milliseconds plus 1, which fit a 32-bit pointer and are never NULL. */
   const uintptr_t now_ms = (uintptr_t)(schedule->now_us / 1000) + 1;
   const uintptr_t last_ms = (uintptr_t)map_get(&l->last_ms, key);
   if (last_ms == now_ms || map_set(&l->last_ms, key, (void *)now_ms) != 0)

@@ -4,14 +4,15 @@
 
 enum { BODY_DEPTH = 2, OPAQUE_BYTES = 16, PATTERN_BYTES = 3 };
 
-/* What the fields of a body have shown so far. Hashes are sums, since their order varies. */
+/* Accumulates the shape of a body, field by field. The hashes of the fields are added up, so that
+ * their order does not matter. */
 struct fields {
   uint64_t hash;
   uint64_t payloads;
   struct slice type, kind;
 };
 
-/* Returns where the string that begins at `at` ends: the place of its closing quote. */
+/* Returns the offset of the closing quote of the string that begins at `at`. */
 static size_t string_end(struct slice line, size_t at)
 {
   for (at++; at < line.length && line.data[at] != '"'; at++)
@@ -26,7 +27,8 @@ static size_t skip_spaces(struct slice line, size_t at)
   return at;
 }
 
-/* The same for all sizes from one power of 1.25 to the next. */
+/* Returns a size class that grows by one whenever the length grows by 25%, so that payloads of
+ * similar sizes have the same shape. */
 static uint64_t size_class(size_t length)
 {
   uint64_t steps = 0;

@@ -1,9 +1,9 @@
-/* shape.h - tells messages apart without knowing their protocol.
+/* shape.h - distinguishes messages without knowing their protocol.
  *
- * The shape of a message is its kind, the names of its fields, and which of them are true or a list
- * with items. A long string without spaces is taken for an opaque payload, such as a library's
- * bytes in Base64. Its size and its first characters count too, unless the field "kind" says what
- * it holds. */
+ * The shape of a message is a hash of its kind, the names of its fields, and which fields are true
+ * or a non-empty list. A long string without spaces is treated as an opaque payload, such as a
+ * library's bytes in Base64. The approximate size and the first characters of a payload are part of
+ * the shape too, unless the message has a field "kind". */
 #ifndef HEARSAY_SIM_NETWORK_SHAPE_H
 #define HEARSAY_SIM_NETWORK_SHAPE_H
 
@@ -16,7 +16,7 @@ struct shape {
   struct slice kind; /* the field "kind" of the body, or else "type"; empty if it has neither */
 };
 
-/* The shape of the message in a line. Its kind points into the line. */
+/* Returns the shape of the message in a line. The shape's `kind` points into the line. */
 struct shape shape_of(struct slice line);
 
 #endif

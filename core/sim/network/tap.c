@@ -12,7 +12,8 @@ static void note(void *ctx, const struct endpoint *src, const struct endpoint *d
   struct tapped message = {.src = src, .dest = dest, .shape = shape.hash};
   if (shape.kind.length > 0 && shape.kind.length < sizeof message.kind)
     memcpy(message.kind, shape.kind.data, shape.kind.length);
-  (void)bytes_append(&t->messages, &message, sizeof message); /* without memory it passes */
+  /* On out of memory, the message is not recorded. */
+  (void)bytes_append(&t->messages, &message, sizeof message);
   struct schedule *schedule = src->network->schedule;
   if (t->alarm != NULL)
     schedule_at(schedule, t->alarm, schedule->now_us);

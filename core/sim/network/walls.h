@@ -1,7 +1,7 @@
-/* walls.h - cuts between whole groups of endpoints.
+/* walls.h - network partitions between whole groups of endpoints.
  *
- * A wall keeps each of its receivers from hearing each of its senders. It takes a byte for each
- * endpoint, where a list of its links would grow with the square. */
+ * A wall blocks every message from one of its senders to one of its receivers. It needs one byte
+ * per endpoint, whereas a list of the cut links would grow quadratically. */
 #ifndef HEARSAY_SIM_NETWORK_WALLS_H
 #define HEARSAY_SIM_NETWORK_WALLS_H
 
@@ -13,12 +13,12 @@ enum { WALL_RECEIVER = 1, WALL_SENDER = 2 };
 struct wall {
   struct wall *older;
   int64_t number;
-  uint64_t blocked;      /* messages */
-  size_t count;          /* of `roles` */
+  uint64_t blocked;      /* how many messages the wall has blocked */
+  size_t count;          /* the length of `roles` */
   unsigned char roles[]; /* by the index of an endpoint: WALL_RECEIVER, WALL_SENDER, both or 0 */
 };
 
-/* All zeroes has no wall. */
+/* A zeroed struct has no walls. */
 struct walls {
   struct wall *newest;
   int64_t last_number;
@@ -27,14 +27,15 @@ struct walls {
 /* Removes all walls. Their numbers are not used again. */
 void walls_free(struct walls *w);
 
-/* Adds a wall for so many endpoints, whose roles are all 0. Returns NULL on out of memory. */
+/* Adds a wall for `count` endpoints. All roles are 0, so it blocks nothing until the caller sets
+ * them. Returns NULL on out of memory. */
 struct wall *walls_add(struct walls *w, size_t count);
 
 /* Removes a wall, if it is still there. Returns how many messages it has blocked. */
 uint64_t walls_remove(struct walls *w, int64_t number);
 
-/* Whether some wall blocks a message between two endpoints, which are given by their indexes. Each
- * such wall counts it. */
+/* Returns whether any wall blocks a message between the endpoints with these indexes. Each wall
+ * that blocks the message counts it. */
 int walls_block(struct walls *w, size_t receiver, size_t sender);
 
 #endif

@@ -4,7 +4,8 @@
 
 #include <stdlib.h>
 
-static char ruled_out; /* its address stands for such a field in by_path */
+/* In by_path, the address of this variable marks a field that is ruled out. */
+static char ruled_out;
 
 void carriers_init(struct carriers *c, size_t nodes, struct slice giving_type)
 {
@@ -41,7 +42,7 @@ static int scan(struct carriers *c, struct slice line)
 
 void carriers_give(struct carriers *c, struct slice line, size_t to, int64_t now_us)
 {
-  enum { LONGEST_REQUEST = 1000 }; /* init and topology can be very long */
+  enum { LONGEST_REQUEST = 1000 }; /* skips init and topology, which can be very long */
   if (line.length > LONGEST_REQUEST || scan(c, line) != 0 || c->numbers.type != c->giving_type ||
       numbers_count(&c->numbers) != 1)
     return;
@@ -106,7 +107,8 @@ static void rule_out(struct carriers *c, uint64_t key, struct carrier_field *fie
   }
 }
 
-/* Makes a candidate of a number's field. Returns NULL if there is no room. */
+/* Adds the field in which a number was found to the candidates. On failure it sets `c->problem` and
+ * returns NULL. */
 static struct carrier_field *add_field(struct carriers *c, struct number_found n)
 {
   if (c->used == UINT32_MAX) {
@@ -125,7 +127,7 @@ static struct carrier_field *add_field(struct carriers *c, struct number_found n
 
 /* --- copies --------------------------------------------------------------- */
 
-enum { BLOCK_VALUES = 32 }; /* a pointer has at least this many bits */
+enum { BLOCK_VALUES = 32 }; /* the bits in one entry of `repeats`, which must fit a pointer */
 
 static uint64_t block_of(const struct carriers *c, const struct carried_value *v, int field,
                          const struct passage *p)
@@ -134,8 +136,9 @@ static uint64_t block_of(const struct carriers *c, const struct carried_value *v
   return hash_u64(link) ^ ((uint64_t)c->fields[field].serial << 32 | v->index / BLOCK_VALUES);
 }
 
-/* The first arrival of a value in a field names its sender. For later arrivals, `repeats` has a bit
- * for each field, link and value. */
+/* Records that a field has delivered a value over a link, when the receiver had already got the
+ * value in that field. `repeats` has a bit for each field, link and value. A first arrival needs no
+ * bit, because struct arrival names its sender. */
 static void mark_delivered(struct carriers *c, const struct carried_value *v, int field,
                            const struct passage *p)
 {
@@ -145,7 +148,7 @@ static void mark_delivered(struct carriers *c, const struct carried_value *v, in
     c->problem = CARRIERS_NO_MEMORY;
 }
 
-/* Whether a field has already brought a value over the link of a passage. */
+/* Returns whether a field has already delivered a value from the sender to the receiver of `p`. */
 static inline int was_delivered(const struct carriers *c, const struct carried_value *v, int field,
                                 const struct passage *p)
 {
@@ -157,7 +160,8 @@ static inline int was_delivered(const struct carriers *c, const struct carried_v
   return (int)(block >> v->index % BLOCK_VALUES & 1);
 }
 
-/* The history of a copy that its own field has not yet brought over this link. */
+/* Returns the history of a copy of `v` that arrives in `field`. The caller has checked that this
+ * field has not yet delivered the value over this link. */
 static struct copy_history history_of(const struct carriers *c, const struct carried_value *v,
                                       int field, const struct passage *p)
 {
@@ -196,7 +200,7 @@ static void note_arrival(struct carriers *c, struct carried_value *v, int field,
 {
   const uint32_t bit = (uint32_t)1 << field;
   v->copies[field]++;
-  if (was_delivered(c, v, field, p)) { /* it is resent, whatever the other fields have brought */
+  if (was_delivered(c, v, field, p)) { /* a resent copy, so the other fields do not matter */
     add_history(c, (struct copy_history){bit, bit, bit, 0});
     return;
   }
@@ -224,7 +228,7 @@ uint32_t carriers_take(struct carriers *c, struct slice line, const struct passa
   c->histories.length = 0;
   if (scan(c, line) != 0)
     return 0;
-  void *known = NULL; /* the field of the previous number; the items of a list share theirs */
+  void *known = NULL; /* the previous number's field, which the items of a list share */
   for (size_t i = 0; i < numbers_count(&c->numbers) && c->problem == CARRIERS_OK; i++) {
     const struct number_found n = numbers_at(&c->numbers, i);
     if (i == 0 || n.path != numbers_at(&c->numbers, i - 1).path)
@@ -259,10 +263,10 @@ size_t carriers_count(struct carriers *c, struct slice line)
   return count;
 }
 
-/* --- the way of one value ------------------------------------------------- */
+/* --- the path of one value ------------------------------------------------ */
 
-/* Sets the hops of a node and of those between it and the origin. Returns 0, or -1 if the senders
- * do not lead there. */
+/* Sets `hops` for a node, and for the nodes on its path from the origin. Returns 0, or -1 if the
+ * chain of senders does not lead back to the origin. */
 static int count_hops(struct reached *way, size_t nodes, size_t origin, size_t node)
 {
   uint32_t steps = 0;
@@ -277,7 +281,8 @@ static int count_hops(struct reached *way, size_t nodes, size_t origin, size_t n
   return 0;
 }
 
-/* The field of a mask that first brought a value to a node, or -1. */
+/* Returns the index of the field in `mask` that first brought a value to a node, or -1 if none
+ * did. */
 static int first_field(const struct carried_value *v, uint32_t mask, size_t node)
 {
   int first = -1;

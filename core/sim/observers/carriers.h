@@ -1,31 +1,33 @@
-/* carriers.h - follows the values of clients through the messages between nodes.
+/* carriers.h - finds the message fields that carry the clients' values, and traces each value
+ * through the messages between nodes.
  *
- * Values are integers, and so are counters and versions. So every field with integers (numbers.h)
- * is a candidate. It is ruled out for good when it has a number that no client has given, or a
- * value that its sender cannot have had. For each remaining field we keep when it first brought
- * each value to each node. lua/sim/spread/ chooses among them, and checks them against the reads.
+ * Values are integers, but so are counters and versions. So every field with integers (numbers.h)
+ * starts as a candidate. A field is ruled out permanently when it holds a number that no client has
+ * given, or a value that its sender cannot have had yet. For each remaining field we record when it
+ * first brought each value to each node. After the run, lua/sim/spread/ chooses among these fields,
+ * and checks them against the reads.
  *
- * Nodes have places, from 0. Memory: 16 bytes for each value, node and remaining field, and 8 more
- * for each value and node. Copies that were not the first to reach a node take a bit each, in
- * blocks of 32 values on a link. */
+ * A node is identified by its index, starting at 0. Memory: 16 bytes for each value, node and
+ * remaining field, and 8 more for each value and node. Copies that were not the first to reach a
+ * node take a bit each, in blocks of 32 values on a link. */
 #ifndef HEARSAY_SIM_OBSERVERS_CARRIERS_H
 #define HEARSAY_SIM_OBSERVERS_CARRIERS_H
 
 #include "base/map.h"
 #include "sim/observers/numbers.h"
 
-enum { CARRIERS_FIELDS = 32 }; /* that may remain at a time; a bit of a mask for each */
+enum { CARRIERS_FIELDS = 32 }; /* the maximum number of candidates; each has a bit in a mask */
 
 /* A message that has reached a node from another node. */
 struct passage {
   size_t from, to;
   int64_t sent_us, arrived_us;
-  int64_t network_us; /* how long it was in the network; a paused receiver's time is left out */
+  int64_t network_us; /* its time in the network, excluding any wait for a paused receiver */
 };
 
 struct arrival {
-  int64_t at_us;       /* 0: never */
-  uint32_t from;       /* the sender's place */
+  int64_t at_us;       /* 0 if the value never arrived */
+  uint32_t from;       /* the sender's index */
   uint32_t network_us; /* see struct passage; at most UINT32_MAX */
 };
 
@@ -37,48 +39,48 @@ struct reached {
 
 /* What had happened to a value before a copy of it arrived. Each member is a mask of fields. */
 struct copy_history {
-  uint32_t field;     /* the field that has this copy */
-  uint32_t held;      /* those that had brought the value to the receiver; all, for its origin */
-  uint32_t delivered; /* those that had brought it there from this sender */
-  uint32_t received;  /* those that had first brought it to the sender from this receiver */
+  uint32_t field;     /* the field that holds this copy */
+  uint32_t held;      /* fields that had brought the value to the receiver; all, at the origin */
+  uint32_t delivered; /* fields that had brought it to the receiver from this sender */
+  uint32_t received;  /* fields that had first brought it to the sender from this receiver */
 };
 
 struct carried_value {
   int64_t integer;
-  size_t index;                              /* how many values were born before it */
+  size_t index;                              /* how many values clients gave before this one */
   size_t origin;                             /* the node that got it from a client */
-  int64_t born_us;                           /* when it did */
-  int64_t *held_us;                          /* by place: when any field first brought it */
-  struct arrival *arrivals[CARRIERS_FIELDS]; /* by field and place; NULL: none */
+  int64_t born_us;                           /* when the origin got it */
+  int64_t *held_us;                          /* by node: when it first had the value, or 0 */
+  struct arrival *arrivals[CARRIERS_FIELDS]; /* by field, then by node; NULL if there are none */
   uint32_t copies[CARRIERS_FIELDS];          /* by field: how often it arrived anywhere */
-  struct carried_value *next;                /* the one that was born after it */
+  struct carried_value *next;                /* the next value that a client gave */
 };
 
 struct carrier_field {
-  int is_used; /* it is a candidate; 0: this slot is free */
-  int is_list; /* it can hold several numbers */
+  int is_used; /* 1 if this slot holds a candidate, 0 if it is free */
+  int is_list; /* the field can hold several numbers */
   uint64_t type;
-  size_t values;   /* how many different ones it has carried */
+  size_t values;   /* how many distinct values the field has carried */
   uint32_t serial; /* `fields_added` when it became a candidate */
-  uint32_t beside; /* the mask of the fields that were in one message with it */
+  uint32_t beside; /* the mask of the fields that have shared a message with this field */
 };
 
 enum carriers_problem {
   CARRIERS_OK,
   CARRIERS_NO_MEMORY,
   CARRIERS_UNREADABLE,     /* a line could not be scanned */
-  CARRIERS_UNCLEAR_VALUES, /* the clients' values are not distinct integers from 0 */
+  CARRIERS_UNCLEAR_VALUES, /* the clients' values are not distinct integers >= 0 */
   CARRIERS_TOO_MANY_FIELDS
 };
 
 struct carriers {
   size_t nodes;
-  uint64_t giving_type; /* of the requests that give a value, see numbers_type */
+  uint64_t giving_type; /* the hash (numbers_type) of the type of the requests that give a value */
   struct carrier_field fields[CARRIERS_FIELDS];
   struct carried_value *first, *last;
-  enum carriers_problem problem; /* unless it is CARRIERS_OK, nothing is known */
+  enum carriers_problem problem; /* any problem makes all results unusable */
   uint32_t fields_added;         /* how many fields have ever been candidates */
-  struct bytes histories; /* the distinct struct copy_history of the line that was taken last */
+  struct bytes histories; /* the distinct struct copy_history entries of the last carriers_take */
 
   struct map by_integer;
   struct numbers numbers; /* of the line that was scanned last */
@@ -92,23 +94,26 @@ struct carriers {
 void carriers_init(struct carriers *c, size_t nodes, struct slice giving_type);
 void carriers_free(struct carriers *c);
 
-/* Takes a line from a client that has reached a node. */
+/* Processes a client's request that has reached node `to`. If the request gives the node a value,
+ * tracing of that value begins. */
 void carriers_give(struct carriers *c, struct slice line, size_t to, int64_t now_us);
 
-/* Takes a line from a node that has reached another. Returns the mask of its remaining fields. */
+/* Processes a message that has arrived from another node. Returns the mask of the candidate fields
+ * that carry values in this message. */
 uint32_t carriers_take(struct carriers *c, struct slice line, const struct passage *p);
 
-/* The number of values in a line. */
+/* Counts the clients' values in a message, ignoring the fields that are ruled out. */
 size_t carriers_count(struct carriers *c, struct slice line);
 
-/* The value, or NULL if no client has given it. */
+/* Returns the record of a value, or NULL if no client has given that integer. */
 struct carried_value *carriers_find(const struct carriers *c, int64_t integer);
 
-/* When one of the fields of a mask first brought a value to a node, or 0. */
+/* Returns when a field in `mask` first brought a value to a node, or 0 if none did. */
 int64_t carriers_first_us(const struct carried_value *v, uint32_t mask, size_t node);
 
-/* Writes for each node how the fields of a mask first brought it a value, and adds the fields that
- * did to *teachers. Returns 0, or -1 if a node sent the value before these fields brought it. */
+/* Fills `out` with how the fields in `mask` first brought a value to each node, and adds the fields
+ * of those first arrivals to the mask in the last argument. Returns 0, or -1 if a node sent the
+ * value before these fields had brought it to that node. */
 int carriers_trace(const struct carriers *c, const struct carried_value *v, uint32_t mask,
                    struct reached *out, uint32_t *teachers);
 

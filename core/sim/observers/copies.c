@@ -7,7 +7,8 @@ void copies_free(struct copies *c)
   map_free(&c->highest);
 }
 
-/* Reads the number with which a value begins, and moves behind it and its space. */
+/* Parses the number at the start of `value`, and removes the number and the following space from
+ * the slice. */
 static uintptr_t take_number(struct slice *value)
 {
   uintptr_t number = 0;

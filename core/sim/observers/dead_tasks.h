@@ -9,7 +9,7 @@
 
 enum { DEAD_TASKS_PLACES = 8 };
 
-/* The first task that has died at a place, and how many have. */
+/* Describes the first task that died at a source line, and counts all tasks that died there. */
 struct dead_task {
   const char *node;
   int64_t time_us;
@@ -17,13 +17,14 @@ struct dead_task {
   uint64_t count;
 };
 
-/* All zeroes is empty. */
+/* A zeroed struct is empty. */
 struct dead_tasks {
   struct dead_task at[DEAD_TASKS_PLACES];
   size_t count;
 };
 
-/* Ignores a new place if it is full. `node` must stay valid. */
+/* Records that a task died at the source line `place`. Once DEAD_TASKS_PLACES lines are known, new
+ * lines are ignored. `node` must stay valid. */
 void dead_tasks_add(struct dead_tasks *d, const char *node, int64_t time_us, const char *place,
                     const char *text);
 

@@ -6,7 +6,7 @@
 #include "disk/disk_rules.h"
 
 struct disk_tally {
-  struct disk_tally *next; /* in the order of their first calls */
+  struct disk_tally *next; /* tallies are listed in the order of their first call */
   enum disk_call call;
   enum disk_outcome outcome;
   uint64_t count;
@@ -14,7 +14,7 @@ struct disk_tally {
   char path[];
 };
 
-/* All zeroes is valid. Callers may read `first`. */
+/* A zeroed struct is valid and empty. Callers may walk the list from `first`. */
 struct disk_calls {
   struct disk_tally *first, *last;
   struct map by_hash;
@@ -22,7 +22,7 @@ struct disk_calls {
 
 void disk_calls_free(struct disk_calls *d);
 
-/* Returns 0, or -1 on out of memory. */
+/* Counts one call in the tally of its kind, outcome and path. Returns 0, or -1 on out of memory. */
 int disk_calls_add(struct disk_calls *d, enum disk_call call, enum disk_outcome outcome,
                    const char *path, int64_t now_us);
 

@@ -5,7 +5,8 @@
 #include <stdlib.h>
 
 enum { MAX_TEXT = 300, MAX_BYTES = 128 << 20 };
-/* Two long values may differ only near their ends. So they are kept whole, within these limits. */
+/* Two long values may differ only near their ends, so values are kept whole, up to MAX_VALUE bytes
+ * each and about MAX_LONG_BYTES in total. */
 enum { MAX_VALUE = 1 << 20, MAX_LONG_BYTES = 64 << 20 };
 
 void facts_free(struct facts *f)
@@ -26,7 +27,8 @@ static size_t kept_length(struct slice s)
   return s.length < MAX_TEXT ? s.length : MAX_TEXT;
 }
 
-/* Copies the beginning of a text to `*to`, and moves `*to` behind it. */
+/* Copies the first `length` bytes of `s` to `*to`, advances `*to` past them, and returns the
+ * copy. */
 static struct slice keep(char **to, struct slice s, size_t length)
 {
   const struct slice kept = {*to, length};
@@ -41,7 +43,7 @@ static uint64_t hash_of(struct slice s, uint64_t seed)
   return hash_bytes(s.data, s.length, seed);
 }
 
-/* The hash of what must be the same in all claims about a subject. */
+/* Hashes the part of a statement's value that all claims about its subject must agree on. */
 static uint64_t hash_of_value(const struct statement *s)
 {
   struct slice value = s->value;
@@ -75,7 +77,8 @@ static struct fact *new_fact(struct facts *f, const struct statement *s, const c
   return fact;
 }
 
-/* Adds a new fact, or frees it. NULL is out of memory. */
+/* Adds a new fact, and returns 0. If `fact` is NULL or memory runs out, frees the fact and returns
+ * -1. */
 static int add(struct facts *f, uint64_t key, struct fact *fact)
 {
   if (fact == NULL || map_set(&f->by_subject, key, fact) != 0) {
@@ -93,7 +96,7 @@ int facts_take(struct facts *f, const struct statement *s, const char *node, int
   const uint64_t key = hash_of(s->subject, s->kind);
   struct fact *known = NULL;
   const int is_claim = s->kind == STATEMENT_CLAIM || s->kind == STATEMENT_REPLICA;
-  if (s->kind == STATEMENT_SERVING) /* only a live host uses it */
+  if (s->kind == STATEMENT_SERVING) /* only `live` uses this kind */
     return 0;
   if (s->kind == STATEMENT_STORED)
     return copies_store(&f->copies, s, node);

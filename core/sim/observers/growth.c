@@ -9,7 +9,7 @@ int growth_see(struct growth *g, size_t length, int64_t now_us, uint64_t clients
     g->times_us[++g->level] = now_us;
   if (g->level == before || g->level < LONG_LEVEL || length / CLIENTS_FACTOR < clients_bytes)
     return 0;
-  /* A message that has jumped over several levels is measured by the growth before it. */
+  /* If this message has skipped several levels, judge the growth only up to the first of them. */
   const int last = before + 1;
   if (last < LONG_LEVEL - SPAN)
     return 0;

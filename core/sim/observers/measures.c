@@ -19,7 +19,8 @@ void measures_free(struct measures *m)
   map_free(&m->by_name);
 }
 
-/* Whether the whole text is a number that a measure can have. If so, *value is that. */
+/* Parses the whole text as a number into *value. Returns whether it is a number that a measure
+ * accepts. */
 static int read_number(struct slice text, double *value)
 {
   char copy[128], *end;
@@ -60,7 +61,8 @@ static struct series *series_of(struct measures *m, struct slice name, int group
   return s;
 }
 
-/* Returns 0, or -1 on out of memory; a series of NULL is that too. */
+/* Adds a reading to a series. Returns 0, or -1 on out of memory. `s` is NULL if its allocation has
+ * failed. */
 static int record(struct series *s, struct reading r)
 {
   if (s == NULL || (s->count < MEASURES_KEPT && bytes_append(&s->readings, &r, sizeof r) != 0))
@@ -75,7 +77,8 @@ static int record(struct series *s, struct reading r)
   return 0;
 }
 
-/* Says what is wrong with a statement. Returns NULL if nothing is, and sets *value. */
+/* Returns why a statement cannot be recorded. If it can, returns NULL and sets *value to its
+ * number. */
 static const char *why_refused(const struct measures *m, const struct statement *s, double *value)
 {
   if (s->subject.length == 0 || s->subject.length > MEASURES_NAME_BYTES)

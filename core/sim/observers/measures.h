@@ -13,7 +13,7 @@
 
 enum { MEASURES_KEPT = 100000, MEASURES_NAMES = 100, MEASURES_NAME_BYTES = 100 };
 
-enum { MEASURES_ALL = -1 }; /* in place of a group: all nodes */
+enum { MEASURES_ALL = -1 }; /* the group number that means all nodes */
 
 struct reading {
   int64_t time_us;
@@ -23,22 +23,22 @@ struct reading {
 
 /* One measure, of all nodes or of one group. */
 struct series {
-  struct series *next; /* the next newer one */
+  struct series *next; /* the next newer series */
   int group;
   uint64_t count;
   double sum, min, max;
-  struct bytes readings; /* of struct reading */
+  struct bytes readings; /* an array of struct reading */
   struct rng random;
   size_t name_length;
   char name[];
 };
 
-/* All zeroes is valid and empty. */
+/* A zeroed struct is valid and empty. */
 struct measures {
   struct series *oldest;
-  uint64_t refused_count;   /* statements that were not recorded */
-  const char *refused_node; /* who made the first of them */
-  struct error refusal;     /* and what is wrong with it */
+  uint64_t refused_count;   /* how many statements were refused */
+  const char *refused_node; /* the node that made the first refused statement */
+  struct error refusal;     /* why that statement was refused */
 
   /* private */
   struct series *newest;

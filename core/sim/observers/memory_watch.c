@@ -42,7 +42,8 @@ static void *look(void *argument)
   return argument;
 }
 
-/* Starts the thread with all signals blocked, so that they still reach the threads that work. */
+/* Starts the polling thread with all signals blocked, so that signals still go to the other
+ * threads. Returns whether the thread has started. */
 static int start(void)
 {
   pthread_attr_t attributes;

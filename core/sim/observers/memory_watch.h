@@ -1,5 +1,6 @@
-/* memory_watch.h - ends the program with an explanation before the system kills it for its size.
- * On Linux allocations rarely fail, so a run that is too large would otherwise end in silence. */
+/* memory_watch.h - ends the program with an explanation before the system kills it for using too
+ * much memory. On Linux allocations rarely fail, so a run that is too large would otherwise die
+ * without a message. */
 #ifndef HEARSAY_SIM_OBSERVERS_MEMORY_WATCH_H
 #define HEARSAY_SIM_OBSERVERS_MEMORY_WATCH_H
 

@@ -7,7 +7,9 @@
 struct message_pattern {
   struct message_pattern *next;
   uint64_t messages;
-  uint32_t fields_added; /* see struct carriers: later fields reuse the bits of earlier ones */
+  /* `fields_added` of struct carriers when the pattern was first seen. It is needed because a later
+   * field can reuse the bit of a field that was ruled out. */
+  uint32_t fields_added;
   size_t count;
   struct copy_history histories[];
 };
@@ -95,15 +97,15 @@ void message_types_deliver(struct message_types *t, enum message_route route, ui
     type->delivered++;
 }
 
-/* Finds the pattern of the message that `c` has just taken, or adds it. Returns NULL on out of
- * memory. */
+/* Finds or adds the pattern of the message that carriers_take has just processed. Returns NULL on
+ * out of memory. */
 static struct message_pattern *pattern_of(struct message_types *t, struct message_type *type,
                                           const struct carriers *c)
 {
   const struct copy_history *histories = (const void *)c->histories.data;
   const size_t count = c->histories.length / sizeof *histories;
   uint64_t key = (uint64_t)(uintptr_t)type ^ (uint64_t)c->fields_added << 48;
-  for (size_t i = 0; i < count; i++) { /* in any order */
+  for (size_t i = 0; i < count; i++) { /* a sum, so that the order does not matter */
     const struct copy_history *h = &histories[i];
     key += hash_u64(hash_u64((uint64_t)h->field << 32 | h->held) ^
                     ((uint64_t)h->delivered << 32 | h->received));
@@ -129,7 +131,7 @@ void message_types_deliver_taken(struct message_types *t, uint64_t id, struct sl
   if (!is_first_delivery(t, id))
     return;
   struct message_type *type = NULL;
-  if (c->problem == CARRIERS_OK) /* the line has just been scanned */
+  if (c->problem == CARRIERS_OK) /* reuse the type that carriers_take has just scanned */
     type = map_get(&t->by_name, c->numbers.type + ROUTE_NODES);
   if (type == NULL)
     type = type_of(t, ROUTE_NODES, line);
@@ -154,7 +156,8 @@ static enum message_class class_of_copy(struct copy_history h, uint32_t mask)
   return (h.received & mask) != 0 ? MESSAGE_SENT_BACK : MESSAGE_DUPLICATE;
 }
 
-/* The mask of the remaining fields that were already candidates when a pattern was seen. */
+/* Returns the mask of the current candidate fields that were already candidates when a pattern was
+ * first seen. */
 static uint32_t fields_of(const struct message_pattern *p, const struct carriers *c)
 {
   uint32_t mask = 0;

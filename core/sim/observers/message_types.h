@@ -1,15 +1,16 @@
-/* message_types.h - counts the messages between servers by type, and by what they brought.
+/* message_types.h - counts the messages between servers by type, and by class: whether a message
+ * brought a new value, a duplicate, or no value.
  *
- * Which fields hold values is known only after the run (carriers.h), and so is the class of a
- * message. Until then we count patterns. A message's pattern is the set of distinct histories of
- * the numbers in it, which decides its class for any choice of fields. A program has few patterns,
- * however many messages it sends. */
+ * We know which fields hold values only after the run (carriers.h), so we cannot classify a message
+ * when it arrives. Instead we count patterns. A message's pattern is the set of the distinct copy
+ * histories (struct copy_history) of its numbers, and determines its class for any choice of
+ * fields. A program has few patterns, however many messages it sends. */
 #ifndef HEARSAY_SIM_OBSERVERS_MESSAGE_TYPES_H
 #define HEARSAY_SIM_OBSERVERS_MESSAGE_TYPES_H
 
 #include "sim/observers/carriers.h"
 
-enum { MESSAGE_TYPES_NAMED = 100 }; /* on each route; further types are counted together */
+enum { MESSAGE_TYPES_NAMED = 100 }; /* per route; further types are counted together */
 
 enum message_route { ROUTE_NODES, ROUTE_SERVICE, ROUTE_SELF, MESSAGE_ROUTES };
 
@@ -28,8 +29,8 @@ struct message_pattern;
 struct message_type {
   struct message_type *next;
   enum message_route route;
-  int is_rest;        /* it stands for all types after the first MESSAGE_TYPES_NAMED */
-  uint64_t sent;      /* messages */
+  int is_rest;        /* this entry sums up all types after the first MESSAGE_TYPES_NAMED */
+  uint64_t sent;      /* how many messages were sent */
   uint64_t delivered; /* a message that the network duplicates counts once */
   uint64_t replies;   /* delivered messages between two nodes that had an in_reply_to */
   struct message_pattern *patterns;
@@ -37,7 +38,7 @@ struct message_type {
   char name[];
 };
 
-/* All zeroes is valid and empty. */
+/* A zeroed struct is valid and empty. */
 struct message_types {
   struct message_type *first;
   int is_broken; /* memory ran out, so the counts are incomplete */
@@ -52,7 +53,7 @@ struct message_types {
 
 void message_types_free(struct message_types *t);
 
-/* Counts a line that is sent. */
+/* Counts a message when it is sent. */
 void message_types_send(struct message_types *t, enum message_route route, struct slice line);
 
 /* Counts the delivery of a message to or from a service, or from a node to itself. */

@@ -1,4 +1,4 @@
-/* Recursive descent, at most JSON_WIDE_DEPTH deep. */
+/* The scanner is a recursive descent parser. JSON_WIDE_DEPTH limits its depth. */
 #include "sim/observers/numbers.h"
 
 #include "base/hash.h"
@@ -7,7 +7,8 @@
 
 enum { SEVERAL = 1, TUPLE_ITEMS = 8 };
 
-/* Steps of a path, beside the hashes of keys and the places in a tuple. */
+/* A path is hashed step by step. A step is the hash of a key, a position in a tuple, or one of
+ * these constants. */
 enum { ANY_ITEM = TUPLE_ITEMS + 1, ANY_KEY, KEY_ITSELF };
 
 static int scan_value(struct numbers *n, struct json_reader *r, uint64_t path, int is_item);
@@ -79,7 +80,7 @@ static int scan_value(struct numbers *n, struct json_reader *r, uint64_t path, i
       return add(n, number.integer, path);
     if (number.real >= 0 && number.real < exact && (double)(int64_t)number.real == number.real)
       return add(n, (int64_t)number.real, path);
-    return add(n, -1, path); /* not a value */
+    return add(n, -1, path); /* -1 can never be a client's value */
   default:
     return json_skip(r);
   }
@@ -113,8 +114,8 @@ static int scan_body(struct numbers *n, struct json_reader *r)
   return more;
 }
 
-/* Enters the object at which a reader stands, and stops at the first field with this name and a
- * value of this kind. Returns whether there is such a field. */
+/* Enters the object that the reader is about to read, and stops at the first field that has this
+ * name and a value of this kind. Returns whether there is such a field. */
 static inline int find_field(struct json_reader *r, struct slice name, enum json_kind kind)
 {
   struct slice key = {0};
@@ -129,8 +130,9 @@ static inline int find_field(struct json_reader *r, struct slice name, enum json
   return 0;
 }
 
-/* Returns the line from its body on, if the body is the first object in it and has no space before
- * it, as is usual. Otherwise the result is empty. This saves reading the addresses. */
+/* A fast path that finds the body without parsing `src` and `dest`. Returns the line from its body
+ * on, if the body is the first nested object and has no space before it, as is usual. Otherwise the
+ * result is empty. */
 static struct slice usual_body(struct slice line)
 {
   const struct slice key = SLICE("\"body\":");

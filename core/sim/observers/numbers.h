@@ -1,8 +1,9 @@
-/* numbers.h - finds the integers in a message, and the field in which each stands.
+/* numbers.h - finds the integers in a message, and the field that holds each of them.
  *
- * A field is a path in the body, such as values[] or entries[].value. All items of a list are one
- * field, except in a list within a list, which is usually a tuple. Keys with a digit in them count
- * as one key, since they are data, such as node ids. A key that is an integer is a number too. */
+ * A field is a path in the body, such as values[] or entries[].value. All items of a list belong to
+ * one field, except in a list within a list, which is usually a tuple. All keys that contain a
+ * digit count as the same key, since they are usually data, such as node ids. A key that is an
+ * integer is reported as a number too. */
 #ifndef HEARSAY_SIM_OBSERVERS_NUMBERS_H
 #define HEARSAY_SIM_OBSERVERS_NUMBERS_H
 
@@ -15,7 +16,7 @@ struct number_found {
   uint64_t path; /* a hash; its lowest bit says whether the field can hold several numbers */
 };
 
-/* All zeroes is ready for use. */
+/* The result of the last scan. A zeroed struct is ready for use. */
 struct numbers {
   uint64_t type;        /* a hash of the message's type */
   int is_reply;         /* the message has an in_reply_to */
@@ -23,11 +24,11 @@ struct numbers {
   struct bytes scratch; /* private */
 };
 
-/* Scans a line, without msg_id and in_reply_to. Returns 0, or -1 if the line is not a message or
- * memory is out. O(length). */
+/* Finds the integers in a message's body, except msg_id and in_reply_to, and stores them in `n`.
+ * Returns 0, or -1 if the line is not a message or on out of memory. O(length). */
 int numbers_scan(struct numbers *n, struct slice line);
 
-/* The hash that `type` has for messages of this type. */
+/* Returns the hash that numbers_scan stores in `type` for messages of this type. */
 uint64_t numbers_type(struct slice type);
 
 /* The type of the message in a line, or an empty text if it has none. It reads the line only as far

@@ -1,4 +1,4 @@
-/* samples.h - keeps a few of the latest messages, so that a storm can be explained. */
+/* samples.h - keeps a sample of the latest messages, so that a message storm can be explained. */
 #ifndef HEARSAY_SIM_OBSERVERS_SAMPLES_H
 #define HEARSAY_SIM_OBSERVERS_SAMPLES_H
 
@@ -8,17 +8,17 @@
 
 enum {
   SAMPLES_KEPT = 64,
-  SAMPLES_STRIDE = 61, /* a prime, so that messages which take turns all show */
+  SAMPLES_STRIDE = 61, /* a prime, so that a repeating sequence is sampled at every position */
   SAMPLES_BYTES = 400
 };
 
-/* It starts as zeroes. */
+/* Initialize it with zeroes. */
 struct samples {
   uint64_t seen;
-  char lines[SAMPLES_KEPT][SAMPLES_BYTES]; /* cut to fit, in no order; unused ones are empty */
+  char lines[SAMPLES_KEPT][SAMPLES_BYTES]; /* truncated and unordered; unused entries are empty */
 };
 
-/* Counts a message, and keeps one in SAMPLES_STRIDE in place of the oldest. */
+/* Counts a message. Every SAMPLES_STRIDE-th message replaces the oldest sample. */
 void samples_see(struct samples *s, struct slice line);
 
 #endif

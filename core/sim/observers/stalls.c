@@ -3,7 +3,9 @@
 struct drop {
   uint32_t from, to;
   int64_t sent_us;
-  int64_t recovered_us; /* on the first of a link's consecutive drops: the next delivery; else 0 */
+  /* When the link's next delivered message was sent. It is set only on the first of consecutive
+   * drops, and is otherwise 0. */
+  int64_t recovered_us;
   int is_outage;
 };
 

@@ -1,15 +1,16 @@
-/* stalls.h - remembers when messages between nodes were dropped. This separates the time that a
- * value spent in a node after a drop from ordinary waiting, such as for a timer.
+/* stalls.h - records when messages between nodes were dropped. With this record we can split the
+ * time that a value waited in a node into waiting after a drop, and ordinary waiting, such as for a
+ * timer.
  *
- * Nodes have places, from 0. All times are those at which messages were sent. Memory: 32 bytes for
- * each dropped message. */
+ * A node is identified by its index, starting at 0. All times are those at which messages were
+ * sent. Memory: 32 bytes for each dropped message. */
 #ifndef HEARSAY_SIM_OBSERVERS_STALLS_H
 #define HEARSAY_SIM_OBSERVERS_STALLS_H
 
 #include "base/bytes.h"
 #include "base/map.h"
 
-/* All zeroes is valid and empty. */
+/* A zeroed struct is valid and empty. */
 struct stalls {
   struct bytes drops; /* private */
   struct map failing; /* private: the links that have delivered nothing since a drop */
@@ -17,11 +18,11 @@ struct stalls {
 
 void stalls_free(struct stalls *s);
 
-/* Notes a dropped message. `is_outage` says that a partition or a dead node dropped it, and not the
- * loss of single messages. Returns 0, or -1 on out of memory. */
+/* Records a dropped message. `is_outage` is true if the cause was a partition or a dead node, and
+ * false for the loss of single messages. Returns 0, or -1 on out of memory. */
 int stalls_drop(struct stalls *s, size_t from, size_t to, int64_t sent_us, int is_outage);
 
-/* Notes a delivered message. */
+/* Records a delivered message, which ends a series of drops on its link. */
 void stalls_deliver(struct stalls *s, size_t from, size_t to, int64_t sent_us);
 
 /* Node `from` got a value at `got_us`, and sent the copy that reached `to` at `sent_us`. Returns

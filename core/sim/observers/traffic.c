@@ -72,7 +72,7 @@ static struct used_link *find_link(struct traffic *t, size_t from, size_t to)
   return link;
 }
 
-/* When a message left its sender, even if a fault has held it back since. */
+/* Returns when a message was originally sent, even if a fault has held it back since. */
 static int64_t first_sent_us(const struct traffic *t, const struct transit *m)
 {
   const uintptr_t number = (uintptr_t)map_get(&t->held, m->id);

@@ -1,8 +1,9 @@
-/* traffic.h - measures the messages between servers: the load of each node, the links that they
- * use, their types, and the values that they carry. It changes nothing but the size of a message
- * with values.
+/* traffic.h - measures the messages between servers: the load of each node, the links in use, the
+ * types of the messages, and the values that they carry. Its only effect on a run is that it adds
+ * `payload_bytes` to a message's size for each value in the message.
  *
- * Nodes have places, from 1. Clients and services have place 0. */
+ * A node is identified by its "place", an index that starts at 1. Clients and services have place
+ * 0. */
 #ifndef HEARSAY_SIM_OBSERVERS_TRAFFIC_H
 #define HEARSAY_SIM_OBSERVERS_TRAFFIC_H
 
@@ -17,9 +18,9 @@ struct load {
 
 /* Two nodes between which messages arrived, in either direction. */
 struct used_link {
-  uint32_t a, b;     /* places; a < b */
-  uint64_t messages; /* that arrived */
-  uint64_t carrying; /* those of them that seemed to have values */
+  uint32_t a, b;     /* the places of the two nodes; a < b */
+  uint64_t messages; /* how many messages arrived */
+  uint64_t carrying; /* how many of those seemed to carry values */
   struct used_link *next;
 };
 
@@ -31,7 +32,7 @@ struct change {
 
 struct traffic {
   uint64_t payload_bytes; /* added to a message for each value in it */
-  struct load *loads;     /* by place; the first one is that of all services */
+  struct load *loads;     /* indexed by place; entry 0 sums up all services */
   struct used_link *links;
   struct bytes changes; /* an array of struct change, in order of time */
   struct carriers carriers;
@@ -41,21 +42,23 @@ struct traffic {
   /* private */
   struct map by_pair;
   struct bytes held_sent_us; /* an array of int64_t: when each held message was first sent */
-  struct map held;           /* by id: its index in that array, plus 1 */
+  struct map held;           /* maps a message id to its index in that array, plus 1 */
 };
 
-/* Returns NULL on out of memory. Clients give values in requests of `giving_type`. */
+/* Creates the measurements for a cluster of `nodes` nodes. Clients give values in requests of
+ * `giving_type`. Returns NULL on out of memory. */
 struct traffic *traffic_new(size_t nodes, struct slice giving_type, uint64_t payload_bytes);
 void traffic_free(struct traffic *t); /* NULL is allowed */
 
-/* Counts a line that a server sends to a server. Returns its size with the payload. */
+/* Counts a message that a server sends to a server. Returns its size in bytes, including the
+ * payload. */
 uint64_t traffic_send(struct traffic *t, size_t from, size_t to, struct slice line);
 
 /* A message between servers. */
 struct transit {
   uint64_t id;
   size_t from, to;
-  uint64_t bytes; /* as traffic_send returned them */
+  uint64_t bytes; /* the size that traffic_send returned */
   int64_t sent_us;
 };
 
@@ -66,7 +69,8 @@ void traffic_receive(struct traffic *t, const struct transit *m, struct slice li
 /* Notes that the network has dropped a message, see stalls_drop. */
 void traffic_drop(struct traffic *t, const struct transit *m, int is_outage);
 
-/* Notes that a fault holds a message back. It returns with the same id, but a later `sent_us`. */
+/* Records that a fault holds a message back. When the fault releases it, the message has the same
+ * id, but a later `sent_us`. */
 void traffic_hold(struct traffic *t, const struct transit *m);
 
 /* Notes that a node was killed, or started again. */

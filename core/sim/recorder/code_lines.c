@@ -10,7 +10,8 @@ static int append(lua_State *L, const void *data, size_t length, void *to)
   return bytes_append(to, data, length);
 }
 
-/* Its arguments are a function and the text to which it appends the function's lines. */
+/* A Lua C function. Argument 1 is a Lua function, and argument 2 is the struct bytes to which that
+ * function's executable lines are appended. */
 static int write_lines(lua_State *L)
 {
   struct bytes *to = lua_touserdata(L, 2);
@@ -22,7 +23,8 @@ static int write_lines(lua_State *L)
   return 0;
 }
 
-/* Lua returns the lines in a new table, so a copy of the function is examined in another state. */
+/* lua_getinfo returns the lines in a new table, and we must not allocate in the node's state. So we
+ * load a copy of the function into a temporary state, and ask there. */
 void code_lines_add(struct code_lines *c, lua_State *L, const lua_Debug *function)
 {
   const uint64_t extent =

@@ -10,14 +10,15 @@
 
 #include <lua.h>
 
-/* All zeroes is empty. */
+/* A zeroed struct is empty. */
 struct code_lines {
   struct bytes text;    /* for each line, its number, a space, its file and a newline */
-  struct map functions; /* that were added, by a hash of their place */
+  struct map functions; /* the functions already added, by a hash of their file and lines */
 };
 
-/* Adds the lines of the Lua function at the top, unless they are there. `function` is from
- * lua_getinfo with "S". This allocates nothing in the state. Without memory, lines are missing. */
+/* Adds the lines of the Lua function at the top of the stack, unless it was added before.
+ * `function` comes from lua_getinfo with "S". This allocates nothing in the Lua state. On out of
+ * memory, some lines are missing. */
 void code_lines_add(struct code_lines *c, lua_State *L, const lua_Debug *function);
 
 void code_lines_free(struct code_lines *c);

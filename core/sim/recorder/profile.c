@@ -2,7 +2,7 @@
 
 #include "node/task.h"
 
-enum { MAX_FRAMES = 100 }; /* the innermost ones */
+enum { MAX_FRAMES = 100 }; /* a deeper stack keeps only its innermost frames */
 
 static int append_line(struct bytes *out, const lua_Debug *frame, int line)
 {
@@ -24,7 +24,8 @@ static int is_lua(lua_State *L, int level, lua_Debug *frame)
   return lua_getstack(L, level, frame) && lua_getinfo(L, "Sl", frame) && frame->currentline > 0;
 }
 
-/* A timer or a spawned task is named after the first line of its function. */
+/* Appends the name of a task. A handler is named after its message type, and a timer or a spawned
+ * task after the first line of its function. */
 static int append_name(struct bytes *out, const struct task *t)
 {
   lua_Debug frame;

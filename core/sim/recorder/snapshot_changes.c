@@ -35,7 +35,7 @@ static void report(struct comparison *c, struct snapshot_change change)
   c->value.length = 0;
 }
 
-/* `e` is NULL for nil. */
+/* Reports that the current path has the new value `e`, or is now nil if `e` is NULL. */
 static void report_value(struct comparison *c, const struct snapshot_entry *e, uint64_t field)
 {
   c->result |= e == NULL ? bytes_append_slice(&c->value, SLICE("nil"))
@@ -60,10 +60,10 @@ static uint64_t key_of(const struct snapshot_entry *e)
   return hash_u64(e->key.bits) + e->key.type;
 }
 
-/* The fields in which two tables differ. A side that lacks the field has NULL. */
+/* The fields in which two tables differ. An entry is NULL on the side that lacks the field. */
 struct pairs {
   const struct snapshot_entry *old[MAX_CHANGED_FIELDS], *new[MAX_CHANGED_FIELDS];
-  size_t count; /* may be more than it holds */
+  size_t count; /* all differences, which may be more than the arrays hold */
 };
 
 static void add_pair(struct pairs *p, const struct snapshot_entry *old,
@@ -76,7 +76,8 @@ static void add_pair(struct pairs *p, const struct snapshot_entry *old,
   p->count++;
 }
 
-/* A field that a cut table lacks may be in its other part, so that is no change. */
+/* Returns the fields that differ between two snapshots of a table. If a snapshot was truncated, a
+ * field that it lacks may be in the omitted part, and so does not count as changed. */
 static struct pairs changed_fields(struct comparison *c, const struct snapshot_entry *old,
                                    const struct snapshot_entry *new)
 {

@@ -5,13 +5,16 @@
 #include "node/inspect/snapshot.h"
 
 struct snapshot_change {
-  struct slice path;  /* indexes from the root; empty for the root */
-  struct slice value; /* "nil" if it is gone */
-  int is_added;       /* the path has a set, and `value` lists its new values */
-  uint64_t field;     /* the same under each name of the table or set; 0 if the root is replaced */
+  struct slice path;  /* the indexes that lead to the change; empty for the variable itself */
+  struct slice value; /* the new value as text; "nil" if it was removed */
+  int is_added;       /* the path leads to a set, and `value` lists its new members */
+  /* Identifies what has changed, whichever variable leads to its table or set. It is 0 if the
+   * variable itself got a new value. */
+  uint64_t field;
 };
 
-/* Calls fn for each difference. A table with many is one change. Returns 0, or -1. */
+/* Calls `fn` for each difference. A table with many changed fields is reported as one change.
+ * Returns 0, or -1 on out of memory. */
 int snapshot_changes(const struct snapshot *before, const struct snapshot *after,
                      void (*fn)(void *ctx, struct snapshot_change change), void *ctx);
 

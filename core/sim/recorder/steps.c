@@ -9,7 +9,9 @@
 
 #include <stdlib.h>
 
-/* A unit of work is about that of copying one field. Lines end at the first limits. */
+/* Limits of the whole record. One unit of work costs about as much as copying one field. Lines are
+ * no longer recorded beyond a LINES_ limit, variables beyond MAX_WORK, and nothing at all beyond
+ * MAX_BYTES. */
 enum { LINES_BYTES = 4 << 20, LINES_WORK = 8000000, MAX_BYTES = 7 << 20, MAX_WORK = 12000000 };
 enum { STEP_EVENTS = 3000, STEP_WORK = 1000000, LATER_PARTS = 10 };
 enum { HOOK_WORK = 2, ERROR_BYTES = 300 };
@@ -21,21 +23,21 @@ struct steps {
   struct steps_record *record;
   struct step_text text;
   struct watch watch;
-  struct map serials; /* of coroutines, by address */
-  struct map lines;   /* by their hashes: the number of the latest step that has run them */
+  struct map serials; /* maps a coroutine's address to its serial number */
+  struct map lines;   /* maps a line's hash to the number of the last step that ran it */
   uintptr_t number;
   int is_loading;
-  enum node_event waker; /* the latest event; before a step it names the cause */
+  enum node_event waker; /* the latest event, which is the cause of the next step */
 
-  /* The step that is under way. */
+  /* The current step. */
   int is_open;
   int is_traced;                 /* its lines are being recorded */
-  uint64_t max_work, max_events; /* at which that pauses, until a new line runs */
-  struct step_place at;          /* the script's line that runs, or has called the library */
-  struct step_place exit;        /* at which its outermost function has returned a value */
+  uint64_t max_work, max_events; /* limits at which tracing pauses, until a new line runs */
+  struct step_place at;          /* the script's line that is running or has called the library */
+  struct step_place exit;        /* where the outermost function has returned a value */
 
   /* The call whose locals are watched. */
-  lua_State *thread; /* NULL: none */
+  lua_State *thread; /* NULL if no call is watched */
   int depth;
   const void *function;
 };
@@ -101,7 +103,8 @@ static const void *function_of(lua_State *L, lua_Debug *call)
 
 /* --- the hook ------------------------------------------------------------------ */
 
-/* Records what the line `at` has changed so far. An error or a tail call may have ended its call. */
+/* Records what the line `s->at` has changed so far. It checks the locals only if the watched call
+ * still exists, since an error or a tail call may have ended it. */
 static void settle(struct steps *s, lua_State *L)
 {
   lua_Debug call;
@@ -120,7 +123,8 @@ static void move_to(struct steps *s, lua_State *L, lua_Debug *call, int level)
   s->at.call = s->depth + (L == s->node->current->co ? 0 : serial_of(s, L) * LUAI_MAXSTACK);
 }
 
-/* Goes on in the script's innermost call from `level` on, if there is one. */
+/* Switches to watching the script's innermost call at stack level `level` or further out, if there
+ * is such a call. */
 static void go_back(struct steps *s, lua_State *L, int level)
 {
   lua_Debug call;
@@ -165,12 +169,14 @@ static void follow_return(struct steps *s, lua_State *L, lua_Debug *event)
   (void)lua_getinfo(L, "r", event);
   watch_results(&s->watch, L, event);
   s->exit = s->at;
-  if (event->ntransfer == 0) /* a later reply is the library's own */
+  if (event->ntransfer == 0) /* without a result, a later reply comes from the library */
     s->exit.line = 0;
   go_back(s, L, 1);
 }
 
-/* After an error, a tail call or a switch of coroutines, other code returns to an unwatched call. */
+/* Handles a return from code that is not the script's. After an error, a tail call or a switch of
+ * coroutines, such code may return to a call of the script that we are not watching, so we switch
+ * to that call. */
 static void follow_other_return(struct steps *s, lua_State *L)
 {
   lua_Debug caller;
@@ -181,7 +187,7 @@ static void follow_other_return(struct steps *s, lua_State *L)
   }
 }
 
-/* Whether this step runs a line for the first time. */
+/* Returns whether the event is a line that this step runs for the first time. */
 static int is_new_line(struct steps *s, const lua_Debug *event)
 {
   const uint64_t key = hash_bytes(event->source, event->srclen, 0) + (uint64_t)event->currentline;
@@ -192,7 +198,8 @@ static int is_new_line(struct steps *s, const lua_Debug *event)
   return 1;
 }
 
-/* Records lines from now on, for one of so many `parts` of a step's limits. */
+/* Starts or resumes tracing lines, with a budget of 1/`parts` of a step's limits on work and
+ * events. */
 static void trace(struct steps *s, uint64_t parts)
 {
   s->is_traced = state_data(s->node->L)->follow != NULL;
@@ -257,7 +264,8 @@ static void close_step(struct steps *s)
   s->text.out.length = 0;
 }
 
-/* The place of what the task does now. A handler's reply belongs to the line of its `return`. */
+/* Returns the source location of the task's current action, or NULL. A handler's reply is
+ * attributed to the line of its `return`. */
 static const struct step_place *place_of_action(struct steps *s)
 {
   lua_State *co = s->node->current->co;
@@ -270,7 +278,8 @@ static const struct step_place *place_of_action(struct steps *s)
   return s->at.line == 0 && frames_line(co).currentline < 0 ? &s->exit : &s->at;
 }
 
-/* Where the function of a new task begins. */
+/* Adds to the step the line at which a new task's function is defined, if the function is the
+ * script's. */
 static void write_function(struct steps *s, lua_State *co)
 {
   lua_Debug function;
@@ -358,7 +367,8 @@ static void note(struct node_observer *self, enum node_event event, const void *
     end_step(s, subject);
   else if (event == NODE_TASK_RAISES && s->is_open)
     note_error(s, subject);
-  else if (event == NODE_REPLY_COMES) /* this task only hands the reply over */
+  /* The current task only passes the reply on, so discard its step. */
+  else if (event == NODE_REPLY_COMES)
     s->is_open = s->is_traced = 0;
   if (event != NODE_TASK_STOPS)
     s->waker = event;

@@ -1,40 +1,48 @@
-/* steps.h - records what a script does. A step is the work of one task from waking to its next wait
- * or its end. Each becomes a line of JSON; lua/sim/diagnosis/steps.lua has the fields.
+/* steps.h - records what a script does, so that a story can show it. A step is the work of one task
+ * from when it wakes until it waits again or ends. Each step becomes a line of JSON;
+ * lua/sim/diagnosis/steps.lua describes the fields.
  *
- * The recorder runs no Lua code, and its memory is its own. But to see each line that runs, it
- * needs a hook, for which Lua may grow a stack sooner. A script that depends on addresses or on
- * failing allocations can notice that. Without `has_lines` there is no such hook. */
+ * The recorder runs no Lua code, and allocates its memory outside the Lua state. But to see each
+ * line that runs, it needs a hook, which may make Lua grow a stack sooner. A script that depends on
+ * addresses or on failing allocations can notice that. Without `has_lines` there is no such
+ * hook. */
 #ifndef HEARSAY_SIM_RECORDER_STEPS_H
 #define HEARSAY_SIM_RECORDER_STEPS_H
 
 #include "node/node_data.h"
 #include "sim/recorder/code_lines.h"
 
-/* The record of a cluster. Its owner fills the first five fields. */
+/* The recorded steps of all nodes of a cluster. The owner sets the first five fields. */
 struct steps_record {
   const int64_t *now_us;
-  const uint64_t *next_id, *delivered_id; /* of messages */
+  /* The ids of the next sent and the last delivered message. */
+  const uint64_t *next_id, *delivered_id;
   int has_lines;
   uint64_t effort; /* multiplies the limits of size and work */
 
   struct bytes text;
   struct code_lines code;
   uint64_t work, serial;
-  /* Since when the hook is off, variables are not watched, and nothing is recorded; or 0. */
+  /* When a limit was reached, as the time plus 1; or 0 if it was not. From `coarse_us` on, lines
+   * are not recorded; from `blind_us` on, variables are not watched; and from `full_us` on, nothing
+   * is recorded. */
   int64_t coarse_us, blind_us, full_us;
-  int has_large_tables; /* of which only a part is watched */
+  int has_large_tables; /* some table was too large to be watched completely */
 };
 
-/* Begins to record a node, best before its script is loaded. `name` and `record` must outlive it. */
+/* Starts to record a node. Call it before the script is loaded, if possible. `name` and `record`
+ * must outlive the node. */
 void steps_start(struct node *n, const char *name, struct steps_record *record);
 
 /* Finds the variables of the loaded script, if the node is recorded. Call it before any task runs. */
 void steps_note_loaded(struct node *n);
 
-/* Call it before the node is freed. The node may be NULL, or not recorded. */
+/* Stops recording a node. Call it before the node is freed. It does nothing if `n` is NULL or is
+ * not being recorded. */
 void steps_stop(struct node *n);
 
-/* A recorded node has sent the message with this id. */
+/* Records that a node has sent the message with this id. The node must be one that is being
+ * recorded. */
 void steps_note_send(struct node *n, uint64_t id);
 
 #endif

@@ -11,7 +11,7 @@ struct printer {
   struct bytes *to;
   int result;
   struct snapshot_context context;
-  struct snapshot upvalue; /* only its first level, to see whether it is code */
+  struct snapshot upvalue; /* a shallow copy of an upvalue, to check whether it is only code */
 };
 
 static void put_variable(struct printer *p, const char *kind, const char *name)
@@ -29,7 +29,7 @@ static void put_frame(struct printer *p, lua_Debug *frame)
   if (is_lua)
     p->result |= stacks_call("  ", frame, p->to);
   for (int i = 1; is_lua && (name = lua_getlocal(p->L, frame, i)) != NULL; i++) {
-    if (name[0] != '(') /* Lua's own, such as the state of a loop */
+    if (name[0] != '(') /* skip Lua's internal variables, such as the state of a loop */
       put_variable(p, "local", name);
     lua_pop(p->L, 1);
   }

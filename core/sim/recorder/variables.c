@@ -35,22 +35,24 @@ int variables_prepare(struct node *n)
 
 struct extent {
   const char *source;
-  int first, last; /* lines */
+  int first, last; /* the lines on which a function begins and ends */
 };
 
 struct search {
   struct variables *found;
   struct code_lines *code;
-  void (*take)(struct search *s, struct extent function); /* which is at the top */
-  struct map depths;   /* by address: the least depth at which it was visited */
-  struct map upvalues; /* the ids of those that are known */
-  struct map owners;   /* by a function's lines and a name: the id of its first such upvalue */
+  /* Called for each function of the script, while that function is at the top of the stack. */
+  void (*take)(struct search *s, struct extent function);
+  struct map depths;   /* maps an object's address to the least depth of its visits */
+  struct map upvalues; /* the ids of the upvalues that were already found */
+  struct map owners;   /* maps a function's location and a name to the first such upvalue's id */
   struct extent functions[MAX_FUNCTIONS];
   size_t function_count, visits;
   int holders, result;
 };
 
-/* Moves a copy of the value at `index` below the slots of the search. Returns its slot, or 0. */
+/* Keeps a copy of the value at `index` in a permanent slot, below the slots that the search is
+ * using. Returns the slot, or 0 if no slot is left. */
 static int hold(struct search *s, int index)
 {
   struct variables *v = s->found;
@@ -85,8 +87,9 @@ static void note_extent(struct search *s, struct extent function)
     s->functions[s->function_count++] = function;
 }
 
-/* If closures of one function each have their own upvalue of a name, that is a local of a loop or
- * of a call. Then this also takes the first one back. */
+/* Returns whether another closure of the same function has its own upvalue with this name. Then the
+ * upvalue is a local of a loop or of a call, and not a top-level variable, so this also removes the
+ * variable that was added for the first closure. */
 static int is_one_of_many(struct search *s, struct extent function, const char *name, void *id)
 {
   struct variables *v = s->found;
@@ -104,7 +107,8 @@ static int is_one_of_many(struct search *s, struct extent function, const char *
   return 1;
 }
 
-/* Whether a variable of this name has the table at the top, as a module and its user both do. */
+/* Returns whether a known variable of this name already holds the table at the top of the stack.
+ * This happens when a module and its user both name the same table. */
 static int has_twin(const struct variables *v, const char *name)
 {
   int is_found = 0;
@@ -117,7 +121,9 @@ static int has_twin(const struct variables *v, const char *name)
   return is_found;
 }
 
-/* A function within another has only that one's upvalues, and locals of one of its calls. */
+/* Adds the upvalues of the function at the top of the stack as variables. It skips a nested
+ * function, whose upvalues are either those of the enclosing function or locals of one of its
+ * calls. */
 static void take_upvalues(struct search *s, struct extent function)
 {
   lua_State *L = s->found->stack;
@@ -166,7 +172,7 @@ static void visit_table(struct search *s, uintptr_t depth)
     if (lua_next(L, -2) == 0)
       return;
     visit_and_pop(s, depth);
-    if (lua_isthread(L, -1)) { /* as in the table of tasks */
+    if (lua_isthread(L, -1)) { /* the key is a coroutine, as in the table of tasks */
       lua_pushvalue(L, -1);
       visit_and_pop(s, depth);
     }
@@ -174,7 +180,8 @@ static void visit_table(struct search *s, uintptr_t depth)
   lua_pop(L, 1);
 }
 
-/* A task that has not begun has the script's function in its second slot. */
+/* Visits the functions on a coroutine's stack. A task that has not started yet has the script's
+ * function in its second slot. */
 static void visit_thread(struct search *s, uintptr_t depth)
 {
   lua_State *L = s->found->stack, *co = lua_tothread(L, -1);
@@ -217,7 +224,7 @@ static void visit_and_pop(struct search *s, uintptr_t depth)
     visit_table(s, depth + 1);
   } else if (type == LUA_TTHREAD) {
     visit_thread(s, depth + 1);
-  } else if (type == LUA_TUSERDATA) { /* a timer has its function there */
+  } else if (type == LUA_TUSERDATA) { /* a timer keeps its function in its user value */
     (void)lua_getiuservalue(L, -1, 1);
     visit_and_pop(s, depth + 1);
   }
@@ -236,7 +243,8 @@ static void each_function(struct search *s, void (*take)(struct search *, struct
   s->found->context.work += s->visits;
 }
 
-/* Takes the fields of the table at the top, except for `ours`, which ends with NULL. */
+/* Adds the fields of the table at the top of the stack as variables, except the names in `ours`, a
+ * list that ends with NULL. */
 static void take_fields(struct search *s, const char *prefix, const char *const *ours)
 {
   lua_State *L = s->found->stack;
@@ -275,7 +283,7 @@ static int by_name(const void *left, const void *right)
   return order != 0 ? order : a->holder - b->holder;
 }
 
-/* Puts the file before each name that two variables have, as in "helper.lua:state". */
+/* Prefixes the file to each name that several variables share, as in "helper.lua:state". */
 static void tell_namesakes_apart(struct variables *v)
 {
   char previous[sizeof v->all->name] = "";
@@ -301,7 +309,7 @@ int variables_find(struct variables *v, struct node *n, struct code_lines *code)
   v->stack = n->spare_stack;
   v->base = lua_gettop(v->stack);
   s.result = snapshot_context_init(&v->context, n, v->stack);
-  if (n->lines > 0) /* before that, the main part has made all functions */
+  if (n->lines > 0) /* before the first message, all closures come from the main chunk */
     each_function(&s, note_extent);
   each_function(&s, take_upvalues);
   take_globals(&s);

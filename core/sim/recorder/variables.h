@@ -1,7 +1,9 @@
-/* variables.h - finds a script's variables: its globals, its own fields of `node`, and the top-level
- * locals that its functions use. Those are upvalues, so this searches the state for the functions.
+/* variables.h - finds a script's variables: its globals, its own fields of `node`, and the
+ * top-level locals that its functions use. Such locals are upvalues, so we search the Lua state for
+ * the script's functions.
  *
- * It works on a stack of its own. Once that exists, nothing here allocates in the state. */
+ * The search uses a separate Lua stack. Once that stack exists, nothing here allocates in the Lua
+ * state. */
 #ifndef HEARSAY_SIM_RECORDER_VARIABLES_H
 #define HEARSAY_SIM_RECORDER_VARIABLES_H
 
@@ -12,35 +14,39 @@ enum { VARIABLES_MAX = 200 };
 
 struct variable {
   char name[64];
-  int holder;         /* the slot of a function or table that has it */
-  int upvalue;        /* its number in that function */
-  const void *id;     /* see lua_upvalueid; NULL in a table */
-  const char *source; /* the chunk name of that function; NULL in a table */
-  int key;            /* the slot of its key in that table */
+  int holder;         /* the stack slot of the function or table that holds the variable */
+  int upvalue;        /* its upvalue index in that function; 0 for a table's field */
+  const void *id;     /* see lua_upvalueid; NULL for a table's field */
+  const char *source; /* the chunk name of that function; NULL for a table's field */
+  int key;            /* for a table's field, the stack slot of its key */
 };
 
 struct variables {
   lua_State *stack;
-  int base; /* its top before the search */
+  int base; /* the top of `stack` before the search */
   struct snapshot_context context;
   struct variable all[VARIABLES_MAX]; /* sorted by name */
   size_t count;
-  int is_partial; /* the script may have more */
+  int is_partial; /* a limit was reached, so the script may have more variables */
 };
 
-/* Makes that stack, unless the node has it. Returns 0, or -1 on out of memory. */
+/* Creates the separate stack for searches, unless the node already has it. Returns 0, or -1 on out
+ * of memory. */
 int variables_prepare(struct node *n);
 
-/* Call it between turns. Returns 0, or -1 on out of memory; call variables_free in both cases, and
- * free the latest search of a node first. Unless `code` is NULL, it gets the functions that it meets. */
+/* Finds the variables of a node's script. Call it between turns of the node's loop. Returns 0, or
+ * -1 on out of memory; call variables_free in both cases. If a node has several searches, free the
+ * latest first. Unless `code` is NULL, the lines of each script function that the search finds are
+ * added to it. */
 int variables_find(struct variables *v, struct node *n, struct code_lines *code);
 
-/* Copies the value of all[index]. Returns 0, or -1 on out of memory. */
+/* Takes a snapshot of the current value of all[index]. Returns 0, or -1 on out of memory. */
 int variables_copy(struct variables *v, size_t index, struct snapshot *to);
 
 void variables_free(struct variables *v);
 
-/* Appends a heading and a line for each variable that has data. Returns 0, or -1. */
+/* Appends a heading, and a line for each variable that holds data rather than code. Returns 0, or
+ * -1 on out of memory. */
 int variables_describe(struct node *n, struct bytes *to);
 
 #endif

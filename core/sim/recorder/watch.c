@@ -3,11 +3,11 @@
 #include "sim/recorder/snapshot_changes.h"
 
 enum { VALUE_BYTES = 60, MAX_RESULTS = 4 };
-enum { PRINT_WORK = 4 }; /* for each entry, to match or to sort it */
+enum { PRINT_WORK = 4 }; /* the work that is charged for matching or sorting one entry */
 
 enum scope { SCOPE_VARIABLE, SCOPE_UPVALUE, SCOPE_ARGUMENT, SCOPE_LOCAL };
 
-/* A name whose new value is in `scratch`. */
+/* The variable that is being compared. Its new value is in the watch's `scratch`. */
 struct look {
   struct watch *watch;
   const char *name;
@@ -28,7 +28,8 @@ static void write_whole(struct watch *w)
   step_text_string(w->text, "whole", bytes_slice(&w->printed));
 }
 
-/* Notes a changed field. Returns whether another name has reported it already. */
+/* Records that a field has changed. Returns whether that change was already reported under another
+ * variable's name. */
 static int is_told(struct watch *w, uint64_t field)
 {
   for (size_t i = 0; i < w->told_count; i++)
@@ -39,7 +40,9 @@ static int is_told(struct watch *w, uint64_t field)
   return 0;
 }
 
-/* A table that was passed in outlives the call, as does the state that Raft passes to `apply`. */
+/* Returns whether a change outlives the call, and so changes the node's state. That includes
+ * changes to a table argument, such as the state that Raft passes to `apply`, but not to the
+ * handler's message. */
 static int is_state(const struct look *l, struct snapshot_change change)
 {
   if (l->scope == SCOPE_ARGUMENT)
@@ -71,7 +74,8 @@ static void keep_scratch(struct watch *w, struct snapshot *kept)
   w->scratch = before;
 }
 
-/* A new name for code or for the handler's message is no news. */
+/* Writes the differences between `kept` and the new value in `scratch`, and then keeps the new
+ * value. A new variable is not reported if it only holds code or the handler's message. */
 static void compare(struct look l, struct snapshot *kept)
 {
   struct watch *w = l.watch;
@@ -82,7 +86,7 @@ static void compare(struct look l, struct snapshot *kept)
       !(snapshot_is_code(&w->scratch) || snapshot_is_message(&w->scratch)))
     w->text->result |= snapshot_changes(kept, &w->scratch, write_change, &l);
   if (l.scope == SCOPE_VARIABLE && kept->entries.length > 0 && w->text->events == events &&
-      kept->texts.length != w->scratch.texts.length) { /* one of its timers has ended */
+      kept->texts.length != w->scratch.texts.length) { /* a timer in the variable has ended */
     step_text_event(w->text, "update", NULL);
     step_text_string(w->text, "name", slice_of(l.name));
     write_whole(w);
@@ -108,7 +112,8 @@ static void pop_into_scratch(struct watch *w, lua_State *L)
   lua_pop(w->variables.stack, 1);
 }
 
-/* Pops the value of a slot. Without a place it only keeps a copy. */
+/* Pops a variable's value from the stack, and compares it with the copy in `slot`. If `l.at` is
+ * NULL, it only updates the copy and reports nothing. */
 static void look_at(struct look l, lua_State *L, struct watch_slot *slot)
 {
   pop_into_scratch(l.watch, L);
@@ -140,7 +145,7 @@ static void look_at_upvalues(struct watch *w, lua_State *L, lua_Debug *call,
   lua_pop(L, 1);
 }
 
-/* Whether the value at the top is the table that a slot had. */
+/* Returns whether the value at the top of the stack is the table that `slot` held before. */
 static int has_same_table(const struct watch_slot *slot, lua_State *L)
 {
   return slot->name != NULL && slot->value.entries.length > 0 && lua_istable(L, -1) &&
@@ -162,7 +167,8 @@ static void look_at_locals(struct watch *w, lua_State *L, lua_Debug *call,
       look_at((struct look){w, name, scope, at}, L, slot);
       continue;
     }
-    if (has_same_table(slot, L)) /* the last line of its block may have changed it */
+    /* The local has left its scope, but the block's last line may have changed its table. */
+    if (has_same_table(slot, L))
       look_at((struct look){w, slot->name, scope, at}, L, slot);
     else
       lua_pop(L, 1);
