@@ -12,7 +12,7 @@
 #include <termios.h>
 #include <unistd.h>
 
-enum { LOOK_MS = 200 }; /* the poll interval, which catches a ^C from just before the wait */
+enum { POLL_MS = 200 }; /* the poll interval, which catches a ^C from just before the wait */
 
 static struct {
   void (*install)(const char *prompt, void (*take)(char *line));
@@ -133,7 +133,7 @@ static int read_line(lua_State *L)
     catch_stop();
   }
   while (!is_done && !interrupt_came()) {
-    if (poll(&input, 1, LOOK_MS) > 0)
+    if (poll(&input, 1, POLL_MS) > 0)
       library.read_char();
     else
       handle_signals();

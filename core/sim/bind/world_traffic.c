@@ -79,7 +79,7 @@ static void push_values(lua_State *L, const struct carriers *c)
 {
   lua_newtable(L);
   for (const struct carried_value *v = c->first; v != NULL; v = v->next)
-    append_row(L, (uint64_t[]){(uint64_t)v->integer, v->origin + 1, (uint64_t)v->born_us}, 3);
+    append_row(L, (uint64_t[]){(uint64_t)v->integer, v->origin + 1, (uint64_t)v->given_us}, 3);
 }
 
 static void push_fields(lua_State *L, const struct carriers *c)
@@ -165,13 +165,13 @@ static void set_item(lua_State *L, int list, size_t index, int is_reached, int64
 
 /* Sets `times`, `senders` and `network_us` in the table at the top of the stack. Each is a list by
  * node, with false for a node that the value did not reach. */
-static void set_way(lua_State *L, const struct reached *way, size_t nodes)
+static void set_paths(lua_State *L, const struct reached *paths, size_t nodes)
 {
   const int result = lua_gettop(L);
   for (int i = 0; i < 3; i++)
     lua_createtable(L, (int)nodes, 0); // result times senders network_us
   for (size_t i = 0; i < nodes; i++) {
-    const struct arrival a = way[i].arrival;
+    const struct arrival a = paths[i].arrival;
     set_item(L, result + 1, i, a.at_us != 0, a.at_us);
     set_item(L, result + 2, i, a.at_us != 0, (int64_t)a.from + 1);
     set_item(L, result + 3, i, a.at_us != 0, a.network_us);
@@ -200,17 +200,17 @@ static int trace(lua_State *L)
   const int by_node = lua_toboolean(L, 4);
   if (v == NULL)
     return luaL_argerror(L, 2, "expected a value that a client has given");
-  struct reached *way = lua_newuserdatauv(L, c->nodes * sizeof *way, 0);
+  struct reached *paths = lua_newuserdatauv(L, c->nodes * sizeof *paths, 0);
   int64_t *took = lua_newuserdatauv(L, c->nodes * sizeof *took, 0);
-  uint32_t teachers = 0, hops = 0;
+  uint32_t first_fields = 0, hops = 0;
   uint64_t copies = 0;
   size_t reached = 0;
-  if (carriers_trace(c, v, mask, way, &teachers) != 0)
+  if (carriers_trace(c, v, mask, paths, &first_fields) != 0)
     return 0;
   for (size_t i = 0; i < c->nodes; i++) {
-    if (way[i].arrival.at_us != 0)
-      took[reached++] = way[i].arrival.at_us - v->born_us;
-    hops = way[i].hops > hops ? way[i].hops : hops;
+    if (paths[i].arrival.at_us != 0)
+      took[reached++] = paths[i].arrival.at_us - v->given_us;
+    hops = paths[i].hops > hops ? paths[i].hops : hops;
   }
   for (int i = 0; i < CARRIERS_FIELDS; i++)
     copies += mask >> i & 1 ? v->copies[i] : 0;
@@ -219,9 +219,9 @@ static int trace(lua_State *L)
   lua_setfield(L, -2, "took");
   set_integer(L, "hops", hops);
   set_integer(L, "copies", copies);
-  set_integer(L, "teachers", teachers);
+  set_integer(L, "teachers", first_fields);
   if (by_node)
-    set_way(L, way, c->nodes);
+    set_paths(L, paths, c->nodes);
   return 1;
 }
 

@@ -27,9 +27,9 @@
 /* --- the engine ----------------------------------------------------------------- */
 
 enum {
-  QUICK_LOOKS = 1000, /* polls before sleeping: most answers come faster than a wake-up */
-  LOOK_US = 100 * 1000,
-  TURNS_AT_HOME = 2048
+  QUICK_POLLS = 1000, /* polls before sleeping: most answers come faster than a wake-up */
+  POLL_US = 100 * 1000,
+  PINNED_TURNS = 2048
 };
 
 struct worker {
@@ -131,22 +131,22 @@ static enum ending take_code(struct slice *why)
 static int read_answer(struct worker *w, size_t count, struct slice *bytes, struct error *e)
 {
   struct engine *engine = w->engine;
-  const int quick_looks =
-    engine->is_native ? 0 : QUICK_LOOKS; /* spinning would take the processor from a supervisor */
-  for (int looks = 0; !lines_take(&w->pipes.lines[PROCESS_OUT], count, bytes); looks++) {
+  const int quick_polls =
+    engine->is_native ? 0 : QUICK_POLLS; /* spinning would take the processor from a supervisor */
+  for (int polls = 0; !lines_take(&w->pipes.lines[PROCESS_OUT], count, bytes); polls++) {
     struct pollfd fds[PROCESS_FDS + 1];
-    struct pollfd *last_words = &fds[PROCESS_FDS];
+    struct pollfd *engine_stderr = &fds[PROCESS_FDS];
     process_list(&w->pipes, fds);
-    *last_words = (struct pollfd){.fd = engine->process.from[PROCESS_ERR], .events = POLLIN};
+    *engine_stderr = (struct pollfd){.fd = engine->process.from[PROCESS_ERR], .events = POLLIN};
     if (w->engine_pid != engine->process.pid)
       return error_set(e, "its engine has ended");
-    if (system_poll(fds, PROCESS_FDS + 1, looks < quick_looks ? 0 : LOOK_US) == 0)
+    if (system_poll(fds, PROCESS_FDS + 1, polls < quick_polls ? 0 : POLL_US) == 0)
       (void)sched_yield();
     (void)process_flush(&w->pipes);
     if (fds[PROCESS_OUT].revents != 0) {
       (void)process_read(&w->pipes, PROCESS_OUT);
     } else if (interrupt_came() ||
-               (last_words->revents != 0 && process_read(&engine->process, PROCESS_ERR) == -1)) {
+               (engine_stderr->revents != 0 && process_read(&engine->process, PROCESS_ERR) == -1)) {
       /* The engine's own error replaces this default. */
       struct slice why = slice_of(interrupt_came()    ? "interrupted"
                                   : engine->is_native ? "its supervisor was killed"
@@ -168,7 +168,7 @@ static int read_answer(struct worker *w, size_t count, struct slice *bytes, stru
 static int choose_processor(struct engine *engine, enum turn_todo todo)
 {
   if (engine->is_native && (todo == TURN_START || todo == TURN_RUN || todo == TURN_KERNEL) &&
-      ++engine->turns % TURNS_AT_HOME != 0)
+      ++engine->turns % PINNED_TURNS != 0)
     return system_stay();
   system_roam();
   return -1;
@@ -244,7 +244,7 @@ static struct worker *take_worker(const struct member *m, struct error *e)
 }
 
 /* Releases a worker for reuse. Its program or its engine must have ended. */
-static void give_back(struct worker *w)
+static void release_worker(struct worker *w)
 {
   struct engine *engine = w->engine;
   w->next = engine->idle;
@@ -277,7 +277,7 @@ static int64_t own_us(const struct member *m)
 }
 
 /* Schedules the program's next wake-up, or cancels it while the node's endpoint is paused. */
-static void follow(struct member *m)
+static void schedule_wake(struct member *m)
 {
   struct program *v = (struct program *)m;
   struct schedule *s = &m->world->schedule;
@@ -294,7 +294,7 @@ static void follow_clock(struct member *m)
 {
   const struct program *v = (struct program *)m;
   if (v->wake.item.sequence != 0 && v->wake_us > own_us(m) && m->is_running)
-    follow(m);
+    schedule_wake(m);
 }
 
 /* Handles a pause or a resume. A paused server is still woken, so that its sockets keep working. A
@@ -303,7 +303,7 @@ static void pause_program(struct member *m)
 {
   if (m->is_server)
     ((struct program *)m)->wake_us = own_us(m);
-  follow(m);
+  schedule_wake(m);
 }
 
 /* Passes each whole line to a function. Returns what follows the last newline. */
@@ -415,7 +415,7 @@ static int end(struct program *v, struct error *e)
     world_blame(m, ENDING_EXITED, "exited with status %d", (int)answer.status);
   /* Rounded up, so that it is never early. */
   v->wake_us = answer.wake_ns / 1000 + (answer.wake_ns % 1000 != 0);
-  follow(m);
+  schedule_wake(m);
   return 0;
 }
 
@@ -437,7 +437,7 @@ static void end_open_turn(struct program *v)
  * restart. Nodes first start at different times, but a fault restarts several at one instant.
  * Without this offset, programs that seed their random numbers from the clock would choose the same
  * time-outs for ever. */
-static int64_t own_ns(const struct program *v)
+static int64_t restart_offset_ns(const struct program *v)
 {
   return v->starts > 1 ? (int64_t)(v->member.endpoint->index % 1000) : 0;
 }
@@ -462,7 +462,7 @@ static void begin(struct program *v, enum turn_todo todo, struct slice line)
                                : bytes_slice(&v->member.disk.rules);
   struct turn_head head = {.todo = todo,
                            .now_ns = own_us(&v->member) * 1000,
-                           .wall_ns = wall_us * 1000 + own_ns(v),
+                           .wall_ns = wall_us * 1000 + restart_offset_ns(v),
                            .seed = todo == TURN_RUN ? v->member.stalls : v->seed,
                            .processor = choose_processor(v->worker->engine, todo),
                            .sync_ns = v->member.sync_us * 1000,
@@ -546,7 +546,7 @@ static void release_syncs(struct member *m)
     return;
   end_open_turn(v);
   v->wake_us = own_us(m);
-  follow(m);
+  schedule_wake(m);
 }
 
 static const char *apply_damage(struct member *m, struct disk_damage damage, const char *pattern)
@@ -560,7 +560,7 @@ static const char *apply_damage(struct member *m, struct disk_damage damage, con
   begin(v, TURN_DAMAGE, SLICE(""));
   end_open_turn(v);
   v->wake_us = m->is_server ? own_us(m) : wake_us; /* a server may have sockets to close */
-  follow(m);
+  schedule_wake(m);
   return m->notes != before && m->notes->kind == TURN_NOTE_DAMAGE ? m->notes->text : NULL;
 }
 
@@ -596,7 +596,7 @@ static void free_program(struct member *m)
     kill_program(m);
   schedule_cancel(&m->world->schedule, &v->wake);
   if (v->worker != NULL)
-    give_back(v->worker);
+    release_worker(v->worker);
   bytes_free(&v->turn);
   while (m->notes != NULL) {
     struct member_note *note = m->notes;

@@ -267,17 +267,17 @@ size_t carriers_count(struct carriers *c, struct slice line)
 
 /* Sets `hops` for a node, and for the nodes on its path from the origin. Returns 0, or -1 if the
  * chain of senders does not lead back to the origin. */
-static int count_hops(struct reached *way, size_t nodes, size_t origin, size_t node)
+static int count_hops(struct reached *paths, size_t nodes, size_t origin, size_t node)
 {
   uint32_t steps = 0;
   size_t known = node;
-  for (; known != origin && way[known].hops == 0; known = way[known].arrival.from) {
-    const int64_t sender_us = way[way[known].arrival.from].arrival.at_us;
-    if (sender_us == 0 || sender_us > way[known].arrival.at_us || ++steps > nodes)
+  for (; known != origin && paths[known].hops == 0; known = paths[known].arrival.from) {
+    const int64_t sender_us = paths[paths[known].arrival.from].arrival.at_us;
+    if (sender_us == 0 || sender_us > paths[known].arrival.at_us || ++steps > nodes)
       return -1;
   }
-  for (size_t at = node; at != known; at = way[at].arrival.from)
-    way[at].hops = way[known].hops + steps--;
+  for (size_t at = node; at != known; at = paths[at].arrival.from)
+    paths[at].hops = paths[known].hops + steps--;
   return 0;
 }
 
@@ -301,14 +301,14 @@ int64_t carriers_first_us(const struct carried_value *v, uint32_t mask, size_t n
 }
 
 int carriers_trace(const struct carriers *c, const struct carried_value *v, uint32_t mask,
-                   struct reached *out, uint32_t *teachers)
+                   struct reached *out, uint32_t *first_fields)
 {
   for (size_t node = 0; node < c->nodes; node++) {
     const int field = first_field(v, mask, node);
     out[node] = (struct reached){field < 0 ? (struct arrival){0} : v->arrivals[field][node], 0};
-    *teachers |= field < 0 ? 0 : (uint32_t)1 << field;
+    *first_fields |= field < 0 ? 0 : (uint32_t)1 << field;
   }
-  out[v->origin] = (struct reached){{v->born_us, (uint32_t)v->origin, 0}, 0};
+  out[v->origin] = (struct reached){{v->given_us, (uint32_t)v->origin, 0}, 0};
   for (size_t node = 0; node < c->nodes; node++)
     if (out[node].arrival.at_us != 0 && count_hops(out, c->nodes, v->origin, node) != 0)
       return -1;

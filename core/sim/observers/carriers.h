@@ -49,7 +49,7 @@ struct carried_value {
   int64_t integer;
   size_t index;                              /* how many values clients gave before this one */
   size_t origin;                             /* the node that got it from a client */
-  int64_t born_us;                           /* when the origin got it */
+  int64_t given_us;                          /* when the origin got it */
   int64_t *held_us;                          /* by node: when it first had the value, or 0 */
   struct arrival *arrivals[CARRIERS_FIELDS]; /* by field, then by node; NULL if there are none */
   uint32_t copies[CARRIERS_FIELDS];          /* by field: how often it arrived anywhere */
@@ -115,6 +115,6 @@ int64_t carriers_first_us(const struct carried_value *v, uint32_t mask, size_t n
  * of those first arrivals to the mask in the last argument. Returns 0, or -1 if a node sent the
  * value before these fields had brought it to that node. */
 int carriers_trace(const struct carriers *c, const struct carried_value *v, uint32_t mask,
-                   struct reached *out, uint32_t *teachers);
+                   struct reached *out, uint32_t *first_fields);
 
 #endif

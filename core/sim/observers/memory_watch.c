@@ -8,7 +8,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-enum { LOOK_NS = 50 * 1000 * 1000, STACK_BYTES = 256 << 10, EXIT_COULD_NOT_RUN = 255 };
+enum { POLL_NS = 50 * 1000 * 1000, STACK_BYTES = 256 << 10, EXIT_COULD_NOT_RUN = 255 };
 
 #ifdef __APPLE__
 enum { MAXRSS_BYTES = 1 }; /* the unit of ru_maxrss */
@@ -19,21 +19,21 @@ enum { MAXRSS_BYTES = 1024 };
 static struct {
   pthread_mutex_t lock;
   int is_started;
-  uint64_t most_bytes;
+  uint64_t max_bytes;
   char text[1024];
   size_t length;
 } watch = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
-static void *look(void *argument)
+static void *poll_memory(void *argument)
 {
   for (;;) {
-    const struct timespec pause = {0, LOOK_NS};
+    const struct timespec pause = {0, POLL_NS};
     struct rusage usage = {0};
     size_t written;
     (void)nanosleep(&pause, NULL);
     (void)getrusage(RUSAGE_SELF, &usage);
     (void)pthread_mutex_lock(&watch.lock);
-    if ((uint64_t)usage.ru_maxrss * MAXRSS_BYTES > watch.most_bytes) {
+    if ((uint64_t)usage.ru_maxrss * MAXRSS_BYTES > watch.max_bytes) {
       (void)system_write(STDERR_FILENO, (struct slice){watch.text, watch.length}, &written);
       _exit(EXIT_COULD_NOT_RUN);
     }
@@ -55,18 +55,18 @@ static int start(void)
   (void)pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED);
   (void)sigfillset(&all);
   (void)pthread_sigmask(SIG_SETMASK, &all, &before);
-  const int is_started = pthread_create(&thread, &attributes, look, NULL) == 0;
+  const int is_started = pthread_create(&thread, &attributes, poll_memory, NULL) == 0;
   (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
   (void)pthread_attr_destroy(&attributes);
   return is_started;
 }
 
-void memory_watch(uint64_t most_bytes, struct slice last_words)
+void memory_watch(uint64_t max_bytes, struct slice message)
 {
   (void)pthread_mutex_lock(&watch.lock);
-  watch.most_bytes = most_bytes;
-  watch.length = last_words.length < sizeof watch.text ? last_words.length : sizeof watch.text;
-  memcpy(watch.text, last_words.data, watch.length);
+  watch.max_bytes = max_bytes;
+  watch.length = message.length < sizeof watch.text ? message.length : sizeof watch.text;
+  memcpy(watch.text, message.data, watch.length);
   watch.is_started = watch.is_started || start();
   (void)pthread_mutex_unlock(&watch.lock);
 }

@@ -8,9 +8,9 @@
 
 #include <stdint.h>
 
-/* From now on, if the resident memory of this process exceeds `most_bytes`, writes `last_words` to
+/* From now on, if the resident memory of this process exceeds `max_bytes`, writes `message` to
  * standard error and exits with status 255. A later call replaces both. The text is cut at 1,024
  * bytes. Does nothing if no thread can be started. */
-void memory_watch(uint64_t most_bytes, struct slice last_words);
+void memory_watch(uint64_t max_bytes, struct slice message);
 
 #endif

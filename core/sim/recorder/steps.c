@@ -44,7 +44,7 @@ struct steps {
 
 /* --- bounds -------------------------------------------------------------------- */
 
-static void mark_if(const struct steps_record *r, int is_reached, int64_t *since_us)
+static void note_limit_if(const struct steps_record *r, int is_reached, int64_t *since_us)
 {
   if (is_reached && *since_us == 0)
     *since_us = *r->now_us + 1;
@@ -56,9 +56,10 @@ static void spend(struct steps *s, uint64_t work)
   const size_t bytes = r->text.length + s->text.out.length;
   r->work += work + s->watch.variables.context.work;
   s->watch.variables.context.work = 0;
-  mark_if(r, r->work > LINES_WORK * r->effort || bytes > LINES_BYTES * r->effort, &r->coarse_us);
-  mark_if(r, r->work > MAX_WORK * r->effort, &r->blind_us);
-  mark_if(r, bytes > MAX_BYTES * r->effort || s->text.result != 0, &r->full_us);
+  note_limit_if(r, r->work > LINES_WORK * r->effort || bytes > LINES_BYTES * r->effort,
+                &r->coarse_us);
+  note_limit_if(r, r->work > MAX_WORK * r->effort, &r->blind_us);
+  note_limit_if(r, bytes > MAX_BYTES * r->effort || s->text.result != 0, &r->full_us);
   if (r->coarse_us != 0 || r->full_us != 0)
     state_data(s->node->L)->follow = NULL;
   if (s->is_traced && (state_data(s->node->L)->follow == NULL || s->text.events > s->max_events ||
@@ -105,7 +106,7 @@ static const void *function_of(lua_State *L, lua_Debug *call)
 
 /* Records what the line `s->at` has changed so far. It checks the locals only if the watched call
  * still exists, since an error or a tail call may have ended it. */
-static void settle(struct steps *s, lua_State *L)
+static void record_changes(struct steps *s, lua_State *L)
 {
   lua_Debug call;
   watch_variables(&s->watch, &s->at);
@@ -125,7 +126,7 @@ static void move_to(struct steps *s, lua_State *L, lua_Debug *call, int level)
 
 /* Switches to watching the script's innermost call at stack level `level` or further out, if there
  * is such a call. */
-static void go_back(struct steps *s, lua_State *L, int level)
+static void watch_caller(struct steps *s, lua_State *L, int level)
 {
   lua_Debug call;
   s->thread = NULL;
@@ -146,7 +147,7 @@ static void follow_call(struct steps *s, lua_State *L, lua_Debug *event)
 {
   if (event->event == LUA_HOOKTAILCALL && is_watched(s, L, 0))
     s->thread = NULL;
-  settle(s, L);
+  record_changes(s, L);
   event->currentline = event->linedefined;
   move_to(s, L, event, 0);
   step_text_event(&s->text, "call", &s->at);
@@ -155,23 +156,23 @@ static void follow_call(struct steps *s, lua_State *L, lua_Debug *event)
 
 static void follow_line(struct steps *s, lua_State *L, const lua_Debug *event)
 {
-  settle(s, L);
+  record_changes(s, L);
   if (!is_watched(s, L, 0))
-    go_back(s, L, 0);
+    watch_caller(s, L, 0);
   s->at.line = event->currentline;
   step_text_event(&s->text, "line", &s->at);
 }
 
 static void follow_return(struct steps *s, lua_State *L, lua_Debug *event)
 {
-  settle(s, L);
+  record_changes(s, L);
   step_text_event(&s->text, "return", &s->at);
   (void)lua_getinfo(L, "r", event);
   watch_results(&s->watch, L, event);
   s->exit = s->at;
   if (event->ntransfer == 0) /* without a result, a later reply comes from the library */
     s->exit.line = 0;
-  go_back(s, L, 1);
+  watch_caller(s, L, 1);
 }
 
 /* Handles a return from code that is not the script's. After an error, a tail call or a switch of
@@ -182,8 +183,8 @@ static void follow_other_return(struct steps *s, lua_State *L)
   lua_Debug caller;
   if (lua_getstack(L, 1, &caller) && lua_getinfo(L, "S", &caller) && frames_is_scripts(&caller) &&
       !is_watched(s, L, 1)) {
-    settle(s, L);
-    go_back(s, L, 1);
+    record_changes(s, L);
+    watch_caller(s, L, 1);
   }
 }
 
@@ -260,7 +261,7 @@ static void close_step(struct steps *s)
   r->has_large_tables |= s->watch.has_large_tables;
   spend(s, 0);
   if (r->full_us == 0)
-    mark_if(r, bytes_append_slice(&r->text, bytes_slice(&s->text.out)) != 0, &r->full_us);
+    note_limit_if(r, bytes_append_slice(&r->text, bytes_slice(&s->text.out)) != 0, &r->full_us);
   s->text.out.length = 0;
 }
 
@@ -322,7 +323,7 @@ static void begin_step(struct steps *s, const struct task *t)
     return;
   }
   if (s->is_traced)
-    go_back(s, t->co, 0);
+    watch_caller(s, t->co, 0);
   step_text_place(&s->text, place_of_action(s));
 }
 
@@ -332,7 +333,7 @@ static void end_step(struct steps *s, const struct task *t)
   if (lua_status(t->co) != LUA_YIELD)
     s->thread = NULL;
   if (s->is_traced)
-    settle(s, t->co);
+    record_changes(s, t->co);
   else if (s->record->blind_us == 0)
     watch_variables(&s->watch, NULL);
   if (lua_status(t->co) != LUA_YIELD) {
@@ -351,7 +352,7 @@ static void end_step(struct steps *s, const struct task *t)
 static void note_error(struct steps *s, const char *text)
 {
   if (s->is_traced)
-    settle(s, s->node->current->co);
+    record_changes(s, s->node->current->co);
   step_text_event(&s->text, "raise", place_of_action(s));
   step_text_string(&s->text, "value", (struct slice){text, strnlen(text, ERROR_BYTES)});
 }
@@ -403,7 +404,7 @@ void steps_start(struct node *n, const char *name, struct steps_record *record)
   if (record->full_us != 0 || n->observer != NULL)
     return;
   struct steps *s = calloc(1, sizeof *s);
-  mark_if(record, s == NULL, &record->full_us);
+  note_limit_if(record, s == NULL, &record->full_us);
   if (s == NULL)
     return;
   n->observer = &s->observer;

@@ -90,7 +90,7 @@ static void note_extent(struct search *s, struct extent function)
 /* Returns whether another closure of the same function has its own upvalue with this name. Then the
  * upvalue is a local of a loop or of a call, and not a top-level variable, so this also removes the
  * variable that was added for the first closure. */
-static int is_one_of_many(struct search *s, struct extent function, const char *name, void *id)
+static int is_per_closure(struct search *s, struct extent function, const char *name, void *id)
 {
   struct variables *v = s->found;
   const uint64_t place =
@@ -109,7 +109,7 @@ static int is_one_of_many(struct search *s, struct extent function, const char *
 
 /* Returns whether a known variable of this name already holds the table at the top of the stack.
  * This happens when a module and its user both name the same table. */
-static int has_twin(const struct variables *v, const char *name)
+static int has_alias(const struct variables *v, const char *name)
 {
   int is_found = 0;
   for (size_t i = 0; i < v->count && !is_found && lua_istable(v->stack, -1); i++)
@@ -134,8 +134,8 @@ static void take_upvalues(struct search *s, struct extent function)
   for (int i = 1, holder = 0; (name = lua_getupvalue(L, -1, i)) != NULL; i++) { // function value
     void *id = lua_upvalueid(L, -2, i);
     if (!snapshot_has_no_data(&s->found->context, L) &&
-        map_get(&s->upvalues, (uintptr_t)id) == NULL && !has_twin(s->found, name) &&
-        !is_one_of_many(s, function, name, id)) {
+        map_get(&s->upvalues, (uintptr_t)id) == NULL && !has_alias(s->found, name) &&
+        !is_per_closure(s, function, name, id)) {
       s->result |= map_set(&s->upvalues, (uintptr_t)id, s);
       holder = holder != 0 ? holder : hold(s, -2);
       add(s->found, "", name,
@@ -284,7 +284,7 @@ static int by_name(const void *left, const void *right)
 }
 
 /* Prefixes the file to each name that several variables share, as in "helper.lua:state". */
-static void tell_namesakes_apart(struct variables *v)
+static void qualify_duplicate_names(struct variables *v)
 {
   char previous[sizeof v->all->name] = "";
   for (size_t i = 0; i < v->count; i++) {
@@ -316,7 +316,7 @@ int variables_find(struct variables *v, struct node *n, struct code_lines *code)
   map_free(&s.upvalues);
   map_free(&s.owners);
   qsort(v->all, v->count, sizeof *v->all, by_name);
-  tell_namesakes_apart(v);
+  qualify_duplicate_names(v);
   return s.result;
 }
 

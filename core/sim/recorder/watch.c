@@ -30,13 +30,13 @@ static void write_whole(struct watch *w)
 
 /* Records that a field has changed. Returns whether that change was already reported under another
  * variable's name. */
-static int is_told(struct watch *w, uint64_t field)
+static int is_reported(struct watch *w, uint64_t field)
 {
-  for (size_t i = 0; i < w->told_count; i++)
-    if (w->told[i] == field)
+  for (size_t i = 0; i < w->reported_count; i++)
+    if (w->reported[i] == field)
       return 1;
-  if (field != 0 && w->told_count < WATCH_TOLD)
-    w->told[w->told_count++] = field;
+  if (field != 0 && w->reported_count < WATCH_REPORTED)
+    w->reported[w->reported_count++] = field;
   return 0;
 }
 
@@ -55,7 +55,7 @@ static void write_change(void *ctx, struct snapshot_change change)
   const struct look *l = ctx;
   struct watch *w = l->watch;
   w->variables.context.work += PRINT_WORK * (uint64_t)snapshot_root(&w->scratch)->span;
-  if (is_told(w, change.field) && l->scope != SCOPE_VARIABLE)
+  if (is_reported(w, change.field) && l->scope != SCOPE_VARIABLE)
     return;
   step_text_event(w->text, change.is_added ? "add" : "set", l->at);
   step_text_string(w->text, "name", slice_of(l->name));
@@ -96,7 +96,7 @@ static void compare(struct look l, struct snapshot *kept)
 
 void watch_variables(struct watch *w, const struct step_place *at)
 {
-  w->told_count = 0;
+  w->reported_count = 0;
   for (size_t i = 0; i < w->variables.count; i++) {
     w->text->result |= variables_copy(&w->variables, i, &w->scratch);
     compare((struct look){w, w->variables.all[i].name, SCOPE_VARIABLE, at}, &w->values[i]);

@@ -7,7 +7,7 @@
 #include "sim/recorder/variables.h"
 
 /* A Lua function has at most WATCH_SLOTS locals, and at most as many upvalues. */
-enum { WATCH_SLOTS = 255, WATCH_TOLD = 16 };
+enum { WATCH_SLOTS = 255, WATCH_REPORTED = 16 };
 
 struct watch_slot {
   const char *name; /* NULL if the slot is unused */
@@ -21,8 +21,8 @@ struct watch {
   struct snapshot values[VARIABLES_MAX], scratch;
   struct watch_slot locals[WATCH_SLOTS], upvalues[WATCH_SLOTS];
   int local_count;
-  uint64_t told[WATCH_TOLD]; /* the fields reported since watch_variables last began */
-  size_t told_count;
+  uint64_t reported[WATCH_REPORTED]; /* the fields reported since watch_variables last began */
+  size_t reported_count;
   struct bytes printed;
   int has_large_tables; /* some table was too large to be watched completely */
 };
