@@ -7,7 +7,7 @@
 
 enum { NOBODY = 65534 };
 
-struct node node;
+struct traced_node node;
 
 void node_fail(enum ending code, const char *format, ...)
 {

@@ -154,7 +154,7 @@ struct thread {
   int child_id;   /* the result of its fork, not yet given */
 };
 
-struct node {
+struct traced_node {
   volatile struct clock *clock;
   struct thread **threads; /* in the order of their births */
   int thread_count;
@@ -184,7 +184,7 @@ struct node {
   uint64_t stops, calls[NODE_CALLS]; /* for a profile */
 };
 
-extern struct node node;
+extern struct traced_node node;
 
 /* Ends the run for a reason, such as "ran out of memory". The supervisor kills the program, and
  * waits for the next turn. */
