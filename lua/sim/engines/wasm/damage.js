@@ -1,5 +1,5 @@
-// damage.js - flips a bit of a file or cuts one short, and repairs that. The rules are those of
-// core/disk/damage.h.
+// damage.js - flips a bit in a file or truncates a file, and can undo that damage. It follows the
+// rules of core/disk/damage.h.
 "use strict";
 const { File } = require("./disk.js");
 const { matches } = require("./rules.js");
@@ -30,9 +30,9 @@ class Damage {
   /**
    * @param {number} number chooses the file
    * @param {number} place chooses the byte
-   * @param {number} mask the bit to flip; 0 cuts the file
-   * @param {string} pattern of the files to choose from
-   * @returns {string | undefined} the path of the file, if there is one to damage
+   * @param {number} mask the bit to flip; 0 truncates the file instead
+   * @param {string} pattern selects the files to choose from
+   * @returns {string | undefined} the path of the damaged file, if any file qualified
    */
   spoil(number, place, mask, pattern) {
     const files = this.disk.list()

@@ -1,4 +1,4 @@
-// descriptors.js - what a program has open: its standard streams, files and folders.
+// descriptors.js - a program's file descriptors: its standard streams, open files and folders.
 "use strict";
 const { File, Folder, refuse } = require("./disk.js");
 
@@ -11,9 +11,9 @@ const APPEND = 1, NONBLOCK = 4; // flags
  */
 
 class Descriptor {
-  /** @type {import("./disk.js").Inode | undefined} nothing for a stream */
+  /** @type {import("./disk.js").Inode | undefined} undefined for a standard stream */
   inode;
-  /** @type {[string, import("./disk.js").Inode][]} of a folder that is being read */
+  /** @type {[string, import("./disk.js").Inode][]} the entries of a folder being read */
   listing = [];
   stream = -1; // 0 to 2; for a file, the stream that gets a copy of its text
   at = 0;
@@ -30,7 +30,7 @@ class Descriptor {
     this.canWrite = canWrite;
   }
 
-  /** @returns {File} for a call that needs a position */
+  /** @returns {File} the open file. Throws a Refusal for a folder or a stream */
   file() {
     if (this.inode instanceof File) return this.inode;
     return refuse(this.inode instanceof Folder ? "ISDIR" : "SPIPE");
@@ -39,7 +39,7 @@ class Descriptor {
   /**
    * @param {Uint8Array} bytes
    * @param {number} [place] default: the current position, which then moves
-   * @returns {number} how many were read
+   * @returns {number} the number of bytes read
    */
   read(bytes, place) {
     if (!this.inode && place === undefined && this.canRead)
@@ -52,7 +52,7 @@ class Descriptor {
 
   /**
    * @param {Uint8Array} bytes
-   * @param {number} [place] as for read
+   * @param {number} [place] default: the current position, which then moves
    */
   write(bytes, place) {
     if (!this.canWrite) refuse("BADF");

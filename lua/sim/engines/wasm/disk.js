@@ -1,5 +1,5 @@
-// disk.js - the folders and files of one node, in memory. They outlive its program. Operations fail
-// as they do on Linux.
+// disk.js - the folders and files of one node, in memory. They survive a restart of the program.
+// Operations fail as they do on Linux.
 "use strict";
 const { Unsynced } = require("./unsynced.js");
 
@@ -15,7 +15,7 @@ const PAGE = 4096, LONGEST_WHOLE_APPEND = 16 * PAGE; // a power failure may tear
 // A program may log to its author's home folder, so any folder below these is made on demand.
 const HOMES = ["home", "Users", "root"];
 
-/** A call that fails with an error number. It is no Error, whose stack trace would cost time. */
+/** Thrown when a call fails with an error number. An Error would waste time on a stack trace. */
 class Refusal {
   /** @param {number} code */
   constructor(code) {
@@ -32,7 +32,7 @@ function refuse(name) {
 }
 
 class Inode {
-  /** @type {{folder: Folder, name: string} | undefined} its latest name */
+  /** @type {{folder: Folder, name: string} | undefined} the folder and name of its latest link */
   home;
 
   /**
@@ -51,7 +51,7 @@ class Inode {
 class File extends Inode {
   data = Buffer.alloc(0);
   unsynced = new Unsynced();
-  /** @type {object | undefined} stands for the start of the program that wrote its first bytes */
+  /** @type {object | undefined} identifies the incarnation that wrote the first bytes */
   writer;
   wasSynced = false;
 
@@ -64,7 +64,7 @@ class File extends Inode {
   }
 
   /**
-   * Keeps the size, and the bytes that are about to change.
+   * Saves the size and the bytes that are about to change, so that the change can be undone.
    * @param {number} from
    * @param {number} to
    */
@@ -83,7 +83,7 @@ class File extends Inode {
     this.#setSize(size);
   }
 
-  /** A sync has failed: its writes are gone, and appended bytes read as zeros. */
+  /** Drops the unsynced writes after a failed sync. Appended bytes then read as zeros. */
   discardUnsynced() {
     const { size } = this;
     let shortest = size; // bytes that were cut off do not come back
@@ -115,7 +115,7 @@ class File extends Inode {
   /**
    * @param {number} at
    * @param {Uint8Array} bytes
-   * @returns {number} how many were read
+   * @returns {number} the number of bytes read
    */
   read(at, bytes) {
     const part = this.data.subarray(at, Math.min(this.size, at + bytes.length));
@@ -141,7 +141,7 @@ class Folder extends Inode {
 
   /**
    * @param {Inode} inode
-   * @returns {boolean} whether it is this folder or one around it
+   * @returns {boolean} whether the inode is this folder or one of its ancestors
    */
   isWithin(inode) {
     return inode === this || this.parent !== this && this.parent.isWithin(inode);
@@ -149,11 +149,11 @@ class Folder extends Inode {
 }
 
 /**
- * Where a path leads.
+ * The result of resolving a path.
  * @typedef {object} Place
  * @property {Folder} folder
  * @property {string} name
- * @property {Inode | undefined} inode what is there now
+ * @property {Inode | undefined} inode the file or folder with that name, if it exists
  * @property {boolean} hasSlash the path ends with a slash
  */
 
@@ -171,10 +171,10 @@ class Disk {
   }
 
   /**
-   * Follows a path up to its last name.
+   * Resolves a path. Its last component need not exist.
    * @param {Folder} start
    * @param {string} path
-   * @param {boolean} [isCreating] the caller is about to make the last name
+   * @param {boolean} [isCreating] the caller is about to create the last component
    * @returns {Place}
    */
   find(start, path, isCreating) {
@@ -233,9 +233,9 @@ class Disk {
   }
 
   /**
-   * Refuses unless what is at a place may go.
+   * Throws a Refusal unless the file or folder at a place can be removed.
    * @param {Place} place
-   * @param {boolean} isFolder what the caller expects there
+   * @param {boolean} isFolder whether the caller expects a folder
    */
   checkRemoval({ name, inode }, isFolder) {
     if (!inode) refuse("NOENT");
@@ -297,7 +297,7 @@ class Disk {
 
   /**
    * @param {Inode} inode
-   * @returns {string} empty if it has no name
+   * @returns {string} the path, or "" if the inode has no link
    */
   pathOf({ home, links }) {
     return home && links > 0 ? `${this.pathOf(home.folder)}/${home.name}` : "";
@@ -305,7 +305,7 @@ class Disk {
 
   /**
    * @param {Inode} inode
-   * @returns {boolean} whether its sync has something to write. Otherwise it cannot fail
+   * @returns {boolean} whether a sync has anything to write. If not, the sync cannot fail
    */
   mustWrite(inode) {
     return (inode instanceof File ? inode.unsynced : this.names).undos.length > 0;
@@ -322,8 +322,8 @@ class Disk {
 
   /**
    * @param {Folder} [folder]
-   * @param {string} [path] of that folder
-   * @returns {[string, Inode][]} all below it
+   * @param {string} [path] the folder's path
+   * @returns {[string, Inode][]} the path and inode of everything below the folder
    */
   list(folder = this.root, path = "") {
     return [...folder.entries].flatMap(([name, inode]) => [[`${path}/${name}`, inode],
@@ -333,10 +333,10 @@ class Disk {
   /**
    * Decides what survives a power failure.
    * @param {() => number} random
-   * @param {boolean} leavesZeros files keep their sizes
+   * @param {boolean} leavesZeros files keep their sizes, and lost appends read as zeros
    * @returns {{names: string[], removals: string[], writes: string[], count: number,
-   *   zeroTails: number}} the paths that have lost these, the number of all lost changes, and of
-   *   the files that end in zeros
+   *   zeroTails: number}} the paths whose creation, removal or writes were lost, the total number
+   *   of lost changes, and the number of files that now end in zeros
    */
   losePower(random, leavesZeros) {
     const before = this.list();

@@ -1,10 +1,10 @@
-// rules.js - the faults of the node's disk in this turn: see core/disk/disk_rules.h.
+// rules.js - parses the disk faults that apply in the current turn: see core/disk/disk_rules.h.
 "use strict";
 
 /**
  * @param {string} pattern
  * @param {string} path
- * @returns {boolean} as disk_matches
+ * @returns {boolean} whether the path matches the pattern, as in the C function disk_matches
  */
 function matches(pattern, path) {
   const parts = pattern.split("*").map((part) => part.replace(/[^\w]/g, "\\$&"));

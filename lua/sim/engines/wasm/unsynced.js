@@ -1,8 +1,9 @@
-// unsynced.js - the changes to a disk that a power failure may take. The rules are simpler than
+// unsynced.js - tracks the disk changes that a power failure may lose. The rules are simpler than
 // those of core/disk/volume.h, and core/disk/README.md lists the differences.
 "use strict";
 
-const MOST = 4096; // changes; then the older half reaches the disk, as it would in time
+// With this many unsynced changes, the older half becomes durable, as by background writeback.
+const MOST = 4096;
 
 /** The changes of a file's bytes, or of a disk's names, since the last sync. */
 class Unsynced {
@@ -20,7 +21,8 @@ class Unsynced {
   }
 
   /**
-   * Undoes the changes from some point on; most often all, which finds a missing sync soonest.
+   * Undoes the changes after a random point. At least half of the time it undoes all changes,
+   * which exposes a missing sync soonest.
    * @param {() => number} random
    * @param {boolean} [losesLast] the last change never survives
    * @returns {number} how many were undone
