@@ -68,8 +68,9 @@ local CASES = {
   { "a node that speaks to the first one too early",
     ECHO:format("") .. 'node.on_init(function() node.send(node.ids[1], { type = "hi" }) end) '
       .. 'node.on("hi", function() end)', "--time-limit 2", 0,
-    { "Warnings %d, starting with n[2-5] at %-0.%d+ s: it sent a message to n1 before that node got "
-      .. "its init. Maelstrom starts that node last, and may then stop reading the sender's " } },
+    { "Warnings %d, starting with n[2-5] at %-0.%d+ s: it sent a message to n1 before that node "
+      .. "got its init. Maelstrom starts that node last, and may then stop reading the "
+      .. "sender's " } },
   { "a handler that never answers", 'node.on("echo", function() end)', "--time-limit 2", 1,
     { "No echo n%d: no reply from n%d within 5 s to {\"echo\":\"Please echo %d+\"," } },
   { "a setup that it does not answer", "", "-w broadcast --time-limit 1", 1,
