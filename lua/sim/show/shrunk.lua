@@ -69,7 +69,7 @@ function shrunk.closing(found, style, step)
     return table.concat(format.wrap(format.clean(text), (style.width or math.huge) - 2), "\n  ")
   end
   local record = type(found[verdicts.KEY]) == "table" and found[verdicts.KEY] or {}
-  -- after an interrupt, a defect may not have been rerun with --strict
+  -- after an interrupt, the command for a defect may lack --strict
   local mark = record.mark or "INVALID"
   local sign = terminal.paint(style, mark, terminal.signs(style)[mark])
   return lists.append(lists.map(verdicts.pending(record), wrapped), closing.lines({
