@@ -57,7 +57,7 @@ local padding = {}
 
 -- Gives `os` this node's clocks, and moves its tables to other addresses than those of the others.
 ---@param place integer
-local function set_apart(place)
+local function imitate_real_node(place)
   local time, date = os.time, os.date
   local now = math.floor(node.wall_time())
   rawset(os, "time", function(fields) return fields and time(fields) or now end)
@@ -71,7 +71,7 @@ end
 -- The reply leaves out a graph whose hash the simulator knows.
 node.on("build", function(msg)
   relative_path, draws_random = nil, false -- init has read the script
-  set_apart(assert(dispatch.place_of(node.id)))
+  imitate_real_node(assert(dispatch.place_of(node.id)))
   local reply, why = failure.catch(function()
     local built, warning = graphs.for_script(path, node.ids,
       { read = files.read, run = dofile, regions = msg.body.regions })

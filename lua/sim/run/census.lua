@@ -115,11 +115,11 @@ end
 -- Lets a run go on, with a fast network, until the replies have settled or their time is over.
 ---@param run sim.Driver
 ---@param state fun(): sim.Settling
-local function settle(run, state)
+local function await_agreement(run, state)
   if state() == "settled" then
     return
   end
-  topology_setup.calm(run)
+  topology_setup.make_fast(run)
   local limit_us = run:time_us() + (run.opts.recovery or GRACE) * 1e6
   while state() == "unproven" or state() == "wrong" and run:time_us() < limit_us do
     run:wait(run.rules.census.every)
@@ -165,7 +165,7 @@ function census.start(run)
   end
   return function()
     if given and given.settling then
-      settle(run, function() return is_over and "settled" or given.settling(memory) end)
+      await_agreement(run, function() return is_over and "settled" or given.settling(memory) end)
     end
     if given and given.finish then
       record(run, by_name, given.finish(memory), world:now_us())

@@ -89,8 +89,9 @@ end
 function Driver:count_messages()
   local counts = self.world:counts()
   for _, kind in ipairs(self.uncounted and { "clients", "servers" } or {}) do
-    for way, count in pairs(counts[kind]) do
-      counts[kind][way] = count - (self.uncounted.to[kind][way] - self.uncounted.from[kind][way])
+    for direction, count in pairs(counts[kind]) do
+      counts[kind][direction] = count
+        - (self.uncounted.to[kind][direction] - self.uncounted.from[kind][direction])
     end
   end
   return counts

@@ -80,11 +80,11 @@ end
 
 --- The outlines of the findings that a run has, and the patient one lacks.
 ---@param run sim.Run
----@param patient sim.Run
+---@param extended sim.Run
 ---@return sim.Finding[]
-function reruns.cured(run, patient)
+function reruns.cured(run, extended)
   return lists.map(run.findings, function(found)
-    return found.class ~= "crash" and not reruns.shows(patient, found) and finding.outline(found)
+    return found.class ~= "crash" and not reruns.shows(extended, found) and finding.outline(found)
       or nil
   end)
 end

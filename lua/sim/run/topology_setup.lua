@@ -61,7 +61,7 @@ end
 
 --- Makes the network and the disks fast, whatever the options of a run say.
 ---@param run sim.Driver
-function topology_setup.calm(run)
+function topology_setup.make_fast(run)
   local world, layout = run.world, run.layout
   world:calm()
   world:regions({}, 0, 0)

@@ -15,7 +15,7 @@ local schema = require "sim.base.schema"
 ---@field views sim.Views
 ---@field open table<string, sim.Belief[]> by observer, its beliefs at the last census
 ---@field noticed table<string, integer> by observer and subject, the stop that it has noticed
----@field is_buried table<string, true> the nodes that somebody held dead at the last census
+---@field is_marked_dead table<string, true> the nodes that somebody held dead at the last census
 ---@field is_right boolean all views were right at the last census
 ---@field agreed_us integer? since when all have held exactly the nodes dead that are down
 ---@field relapsed_us integer? when a node last buried a running one, or revived one that is down
@@ -32,7 +32,7 @@ local census = { every = 0.1, request = { type = "members" } }
 ---@return sim.Views
 function census.begin(memory)
   memory.views = { beliefs = json.array(), answered = json.array(), end_us = 0 }
-  memory.open, memory.noticed, memory.is_buried, memory.is_right = {}, {}, {}, false
+  memory.open, memory.noticed, memory.is_marked_dead, memory.is_right = {}, {}, {}, false
   return memory.views
 end
 
@@ -102,14 +102,14 @@ end
 ---@return integer?
 local function healed_us_of(moment)
   local healed_us, began_us = nil, 0
-  for _, strike in ipairs(moment.faults) do
-    if strike.cut or strike.is_down then
-      if strike.to_us <= moment.time_us then
-        healed_us = math.max(healed_us or 0, strike.to_us)
-      elseif not faults.traits(strike.fault).is_permanent then
+  for _, fault in ipairs(moment.faults) do
+    if fault.cut or fault.is_down then
+      if fault.to_us <= moment.time_us then
+        healed_us = math.max(healed_us or 0, fault.to_us)
+      elseif not faults.traits(fault.fault).is_permanent then
         return nil
       end
-      began_us = strike.from_us
+      began_us = fault.from_us
     end
   end
   return healed_us and healed_us >= began_us and healed_us or nil
@@ -128,7 +128,7 @@ end
 ---@param moment sim.Moment
 ---@param found table<string, any>
 local function measure_detection(memory, moment, found)
-  local suspicions, detections, alarms, is_buried = {}, {}, {}, {}
+  local suspicions, detections, alarms, is_marked_dead = {}, {}, {}, {}
   local function note_once(list, who, subject) -- for each time that the subject goes down
     local since, key = moment.down[subject], who .. " " .. subject
     if since and memory.noticed[key] ~= since then
@@ -142,14 +142,15 @@ local function measure_detection(memory, moment, found)
       note_once(suspicions, "", subject)
       if belief.state == "dead" then
         note_once(detections, observer, subject)
-        if not (moment.down[subject] or is_buried[subject] or memory.is_buried[subject]) then
+        if not (moment.down[subject] or is_marked_dead[subject]
+          or memory.is_marked_dead[subject]) then
           table.insert(alarms, 1)
         end
-        is_buried[subject] = true
+        is_marked_dead[subject] = true
       end
     end
   end
-  memory.is_buried = is_buried
+  memory.is_marked_dead = is_marked_dead
   found["first suspicion ms"], found["detection ms"] = suspicions, detections
   found["false alarms"] = alarms
 end

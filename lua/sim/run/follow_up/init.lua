@@ -47,7 +47,7 @@ end
 ---@param run sim.Run
 ---@return sim.Terms?
 ---@return sim.Wait? reason for a run that lacks values
-local function own_terms(run)
+local function terms_outside_search(run)
   local opts = run.opts
   local measures_delay = opts.load or (opts.strict and (opts.recovery or opts.operations))
   if opts.engine.server or not (opts.engine.is_script or opts.strict or opts.load) then
@@ -70,14 +70,14 @@ end
 ---@param run sim.Run
 ---@param terms sim.Terms? of a search
 ---@return sim.Run run
----@return sim.Run? patient the run with more time, if the delay is one that a search allows
+---@return sim.Run? extended the run with more time, if the delay is one that a search allows
 function follow_up.of(run, terms)
   if not run.timers or run.interrupted then
     return run
   end
   local decision, reason = decide(run.findings, policy.of(run, "search")), nil
   if not terms then
-    terms, reason = own_terms(run)
+    terms, reason = terms_outside_search(run)
   end
   if not terms then
     if reason and lacks.values(run, decision.cause) then
@@ -94,8 +94,8 @@ function follow_up.of(run, terms)
       return results.amend(run, { slow_reply = slow_reply })
     end
   end
-  local wait, patient = lateness.find(run, decision, terms)
-  return wait and results.amend(run, { wait = wait }) or run, patient
+  local wait, extended = lateness.find(run, decision, terms)
+  return wait and results.amend(run, { wait = wait }) or run, extended
 end
 
 return follow_up

@@ -45,13 +45,13 @@ end
 -- Whether probes wait without a time-out, and more time has woken none of them. A later probe may
 -- still succeed, for example because it needs no key whose lock is held.
 ---@param run sim.Run
----@param patient sim.Run
+---@param extended sim.Run
 ---@return boolean
-local function still_wait(run, patient)
+local function still_wait(run, extended)
   return lists.find(run.pending or {}, function(before)
     local has_probe = before.age_us and not before.left_us
       and before.time // 1000 - before.age_us > run.duration_us
-    return has_probe and lists.find(patient.pending or {}, function(after)
+    return has_probe and lists.find(extended.pending or {}, function(after)
       return after.kind == before.kind and after.place == before.place
         and after.count >= before.count
     end)
@@ -61,17 +61,17 @@ end
 -- Whether more time has removed the cause of a verdict, and has brought no other failure.
 ---@param run sim.Run
 ---@param cause sim.Finding
----@param patient sim.Run
+---@param extended sim.Run
 ---@return boolean
-local function is_cured(run, cause, patient)
-  if reruns.shows(patient, cause) then
+local function is_fixed_by_time(run, cause, extended)
+  if reruns.shows(extended, cause) then
     return false
   elseif cause.code == "stuck"
-    and (finding.first(patient.findings, "degraded") or still_wait(run, patient)) then
+    and (finding.first(extended.findings, "degraded") or still_wait(run, extended)) then
     return false
   end
   local marks = policy.of(run, "search")
-  return not lists.find(patient.decision.findings, function(found)
+  return not lists.find(extended.decision.findings, function(found)
     return (marks[found.code] == "INVALID" or marks[found.code] == "UNKNOWN")
       and not reruns.shows(run, found)
   end)
@@ -91,7 +91,7 @@ local function bisect_quiet(run, cause, options, allowed)
       { changes = { recovery = options.recovery, ["quiet-time"] = middle } })
     if not other then
       break
-    elseif is_cured(run, cause, other) then
+    elseif is_fixed_by_time(run, cause, other) then
       high = middle
     else
       low = middle
@@ -119,18 +119,18 @@ end
 ---@param allowed number seconds, below which the delay is of no interest
 ---@param terms sim.Terms
 ---@return sim.Wait
----@return sim.Run? patient if it passes
+---@return sim.Run? extended if it passes
 local function wait_longer(run, cause, options, allowed, terms)
   local budget = terms.budget
-  local patient, gap = reruns.run(run,
+  local extended, gap = reruns.run(run,
     { changes = options, budget = budget, max_work = terms.max_work })
-  if not patient then
+  if not extended then
     return { gap = gap }
   elseif budget and budget.quiet_time and options["quiet-time"] then
     options["quiet-time"], gap = budget.quiet_time, "bound"
   end
-  if not is_cured(run, cause, patient) then
-    local ended = budget and lists.find(patient.findings, function(found)
+  if not is_fixed_by_time(run, cause, extended) then
+    local ended = budget and lists.find(extended.findings, function(found)
       return (found.class == "limit" or found.class == "crash") and not reruns.shows(run, found)
     end)
     if ended and ended.class == "limit" then
@@ -139,9 +139,10 @@ local function wait_longer(run, cause, options, allowed, terms)
     return { options = options, gap = not ended and gap or nil,
       crash = ended and (ended.evidence.summary or ended.code) }
   end
-  local delay = { seconds = waited_in(patient), cured = reruns.cured(run, patient),
+  local delay = { seconds = waited_in(extended), cured = reruns.cured(run, extended),
     timer = only_timer(run),
-    is_of_values = options["quiet-time"] ~= nil or patient.history[#patient.history].round ~= nil }
+    is_of_values = options["quiet-time"] ~= nil
+      or extended.history[#extended.history].round ~= nil }
   if options["quiet-time"] and delay.seconds == 0 then
     if budget then
       delay.seconds, delay.is_at_most = options["quiet-time"], true
@@ -149,14 +150,14 @@ local function wait_longer(run, cause, options, allowed, terms)
       delay.seconds = bisect_quiet(run, cause, options, allowed)
     end
   end
-  return { options = options, delay = delay }, patient
+  return { options = options, delay = delay }, extended
 end
 
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@param terms sim.Terms
 ---@return sim.Wait?
----@return sim.Run? patient
+---@return sim.Run? extended
 local function of_failure(run, decision, terms)
   local cause = assert(decision.cause)
   local is_long = terms.is_long or (run.opts.engine.is_script and timing.had_long_outage(run))
@@ -174,10 +175,10 @@ local function of_failure(run, decision, terms)
     return { unreached = unreached }
   end
   local allowed = terms.patience and allowance(run, terms, options) or 0
-  local wait, patient = wait_longer(run, cause, options, allowed, terms)
+  local wait, extended = wait_longer(run, cause, options, allowed, terms)
   wait.unreached = unreached
   if wait.delay and allowed > 0 and wait.delay.seconds <= allowed then
-    return wait, patient
+    return wait, extended
   end
   return wait
 end
@@ -186,12 +187,13 @@ end
 ---@param run sim.Run
 ---@return boolean
 local function is_late_anyway(run)
-  local calm = reruns.run(run, { without_faults = true })
-  local last = calm and calm.history[#calm.history]
-  if not (calm and last) then
+  local fault_free = reruns.run(run, { without_faults = true })
+  local last = fault_free and fault_free.history[#fault_free.history]
+  if not (fault_free and last) then
     return false
   end
-  return last.round ~= nil or lacks.values(calm, lists.find(calm.findings, lacks.may_be))
+  return last.round ~= nil
+    or lacks.values(fault_free, lists.find(fault_free.findings, lacks.may_be))
 end
 
 -- With --strict it counts that values have come only in repeated final reads. Servers may take the
@@ -214,7 +216,7 @@ end
 ---@param decision sim.Decision
 ---@param terms sim.Terms
 ---@return sim.Wait?
----@return sim.Run? patient the run with more time, if a search allows the delay
+---@return sim.Run? extended the run with more time, if a search allows the delay
 function lateness.find(run, decision, terms)
   if decision.cause then
     return of_failure(run, decision, terms)

@@ -17,7 +17,7 @@ local MINUTE = 60
 -- Measuring lets a world go on, so it takes a copy of the run.
 ---@param run sim.Run
 ---@return number seconds
-local function measure_patience(run)
+local function longest_affordable_timer(run)
   local copy = failure.catch(reruns.open, run, { without_spread = true })
   local _ <close> = copy and copy.world
   return copy and timers.patience(copy) or MINUTE
@@ -26,7 +26,7 @@ end
 -- In a large cluster even a quick timer takes long to serve all peers, if it serves one at a time.
 ---@param run sim.Run
 ---@return integer seconds
-local function round_of_peers(run)
+local function time_for_all_peers(run)
   return math.min(timers.MAX, math.ceil(#run.opts.nodes * timers.longest(run.timers, timers.SLOW)))
 end
 
@@ -52,7 +52,7 @@ local function extra_seconds(run, lack, terms)
   end
   local patience = terms.patience
   if not patience then
-    patience = terms.budget and timers.MAX or measure_patience(run)
+    patience = terms.budget and timers.MAX or longest_affordable_timer(run)
   end
   local timer = timers.slowest(seen, patience)
   local firings = math.max(timers.FIRINGS, #run.opts.nodes) -- each may serve one peer
@@ -82,7 +82,7 @@ return function(run, lack, terms)
   end
   if has_read_once and not (opts.engine.server and terms.has_quiet_time) then
     local quiet = math.max(recovery, 2 * (opts.quiet_time or 0)) + extra
-    options["quiet-time"] = terms.budget and math.max(quiet, round_of_peers(run)) or quiet
+    options["quiet-time"] = terms.budget and math.max(quiet, time_for_all_peers(run)) or quiet
   end
   return options, unreached
 end

@@ -8,7 +8,7 @@ local timeline = require "sim.record.timeline"
 
 local slow_replies = {}
 
-local PATIENCE = 120 -- seconds for a reply
+local LONG_TIMEOUT = 120 -- seconds for a reply
 
 -- The operations whose time-outs may have failed a run. Patience during the load would change the
 -- history, and could hide a race, so those count only for availability.
@@ -43,18 +43,19 @@ end
 function slow_replies.find(run, cause, terms)
   local first_us = run.start_us + candidates(run, cause)[1].invoke_us
   local function raise_timeout(world, _, get_run)
-    world:after((first_us - 1 - world:now_us()) / 1e6, function() get_run().timeout = PATIENCE end)
+    world:after((first_us - 1 - world:now_us()) / 1e6,
+      function() get_run().timeout = LONG_TIMEOUT end)
   end
-  local patient = reruns.run(run,
+  local extended = reruns.run(run,
     { budget = terms.budget, max_work = terms.max_work, on_start = raise_timeout })
-  if not patient or reruns.shows(patient, cause) then
+  if not extended or reruns.shows(extended, cause) then
     return nil
   end
-  local slow = lists.find(candidates(patient, cause), function(op)
+  local slow = lists.find(candidates(extended, cause), function(op)
     return op.outcome == "ok" and op.complete_us - op.invoke_us > run.timeout * 1e6
   end)
   return slow and { f = slow.f, node = slow.node, invoke_us = slow.invoke_us, timeout = run.timeout,
-    seconds = (slow.complete_us - slow.invoke_us) / 1e6, cured = reruns.cured(run, patient) }
+    seconds = (slow.complete_us - slow.invoke_us) / 1e6, cured = reruns.cured(run, extended) }
 end
 
 return slow_replies

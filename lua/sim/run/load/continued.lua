@@ -44,7 +44,7 @@ end
 ---@param run sim.Driver whose load has ended
 ---@return fun(sample: {f: string, value: any}, place: integer): sim.Step[]? `place` is that of the
 --- node
-function continued.drawer(run)
+function continued.generator(run)
   local repeats, count = repeats_load(run), 0
   return function(sample, place)
     local operation = run.rules.operations[sample.f]

@@ -81,26 +81,26 @@ end
 -- so each round has one turn more than there are workers. For some workloads the order is random.
 ---@param run sim.Driver
 ---@return fun(spared: string?): table?
-local function dealer(run)
-  local choice, next_turn = randoms.stream(run.opts.seed, "workers"), 0
-  return function(spared)
-    local workers, turn = run.workers, next_turn
+local function round_robin(run)
+  local choice, next_position = randoms.stream(run.opts.seed, "workers"), 0
+  return function(excluded)
+    local workers, position = run.workers, next_position
     if run.rules.at_random then
       local free = {}
-      for i = turn, turn + #workers - 1 do
+      for i = position, position + #workers - 1 do
         local worker = workers[i % #workers + 1]
         if not worker.busy then
           free[#free + 1] = worker
         end
       end
-      workers, turn = choice:shuffle(free), 0
+      workers, position = choice:shuffle(free), 0
     end
-    for i = turn, turn + #workers - 1 do
+    for i = position, position + #workers - 1 do
       local worker = workers[i % #workers + 1]
-      if not worker.busy and worker.node ~= spared then
+      if not worker.busy and worker.node ~= excluded then
         local f, value = run.generate(worker, run:time_us())
         if f then
-          next_turn = (next_turn + 1) % (#run.workers + 1)
+          next_position = (next_position + 1) % (#run.workers + 1)
           run:invoke(worker, f, value)
           return worker
         end
@@ -114,7 +114,7 @@ end
 ---@param is_resumed boolean
 ---@return fun() issue
 local function start(run, is_over, is_resumed)
-  local world, opts, deal, is_due = run.world, run.opts, dealer(run), true
+  local world, opts, begin_next, is_due = run.world, run.opts, round_robin(run), true
   local pace = randoms.stream(opts.seed, "pace")
   local contention = randoms.stream(opts.seed, "contention")
   local mean_gap = 1 / opts.rate + WAKING * math.min(1, FASTEST / opts.rate) ^ 2
@@ -128,8 +128,8 @@ local function start(run, is_over, is_resumed)
   end
   local avoided = is_resumed and function() end or leader_load.start(run, may_begin)
 
-  local function begin(spared)
-    return may_begin() and deal(spared or avoided())
+  local function begin(excluded)
+    return may_begin() and begin_next(excluded or avoided())
   end
 
   local function add_competing(node)

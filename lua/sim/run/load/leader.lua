@@ -56,9 +56,9 @@ end
 ---@return fun(): string? avoided the node to which the rest of the load should send nothing now
 function leader_load.start(run, may_begin)
   local world, random, avoided = run.world, randoms.stream(run.opts.seed, "leader"), nil
-  local function surround(fault)
+  local function schedule_around(fault)
     local lead = random:unit() * HOPS * math.max(run.layout.max_latency, 0.2) / 1000
-    local struck
+    local old_leader
     world:after(math.max(0, fault.from - lead), function()
       local id = run.cluster.leader:now()
       local others = targets.others(run.opts.client_nodes, { id })
@@ -68,20 +68,20 @@ function leader_load.start(run, may_begin)
       end
     end)
     world:after(fault.from, function()
-      struck = run.cluster.leader:now()
-      avoided = run.opts.client_nodes[2] and random:unit() < QUIET_SHARE and struck or nil
+      old_leader = run.cluster.leader:now()
+      avoided = run.opts.client_nodes[2] and random:unit() < QUIET_SHARE and old_leader or nil
     end)
     world:after(math.max(fault.from, fault.to - random:unit() * LAST_MOMENT), function()
       avoided = nil
       if may_begin() then
-        invoke_at(run, struck, true)
+        invoke_at(run, old_leader, true)
       end
     end)
   end
   for _, fault in ipairs(run.layout.faults) do
     local strikes = faults.get(fault.name).strikes
     if leader.is_in(run.opts, fault.nodes) and (strikes == "nodes" or strikes == "disks") then
-      surround(fault)
+      schedule_around(fault)
     end
   end
   return function() return avoided end

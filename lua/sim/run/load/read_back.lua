@@ -43,9 +43,9 @@ end
 
 ---@param run sim.Driver
 ---@param read sim.Read
----@param spared string? a node
-local function ask_every_node(run, read, spared)
-  local is_asked = { [spared or false] = true }
+---@param excluded string? a node
+local function ask_every_node(run, read, excluded)
+  local is_asked = { [excluded or false] = true }
   for _, worker in ipairs(run.workers) do
     if not worker.busy and not is_asked[worker.node] and read_back.has_room(run) then
       is_asked[worker.node] = true
@@ -61,10 +61,10 @@ end
 ---@return fun(window: sim.Window) on_heal gets each fault when it has ended
 function read_back.start(run, observe)
   local random, latest = randoms.stream(run.opts.seed, "read-back"), nil
-  local function maybe_read(spared)
+  local function maybe_read(excluded)
     local is_in_time = run:time_us() < run.opts.time_limit * 1e6
     if latest and is_in_time and random:unit() < run.opts.read_back then
-      ask_every_node(run, latest, spared)
+      ask_every_node(run, latest, excluded)
     end
   end
   return function(op)

@@ -230,9 +230,9 @@ end
 
 ---@param run sim.Driver
 ---@param progress sim.Progress
----@param has_settled boolean
-local function finish(run, progress, has_settled)
-  local worse = lists.filter(not has_settled and progress.groups or {}, function(one)
+---@param has_passed boolean
+local function finish(run, progress, has_passed)
+  local worse = lists.filter(not has_passed and progress.groups or {}, function(one)
     return shares.chance(shares.sum(one.own), shares.sum(one.control)) < CHANCE
       and not has_swapped(one, progress)
   end)

@@ -27,7 +27,7 @@ local OUTAGES, LONG_US = { "kill", "partition" }, 10000000
 
 ---@param run sim.Driver
 ---@return boolean
-local function was_struck(run)
+local function had_faults(run)
   return timeline.struck(run)[1] ~= nil
 end
 
@@ -75,7 +75,7 @@ return {
   { name = "last changes", phase = "history",
     demand = "with `--read-back`, every change can be read",
     applies = function(run) return run.opts.read_back and not run.opts.load end,
-    seconds = function(run) return not (was_struck(run) and may_read_again(run)) and 0 or nil end,
+    seconds = function(run) return not (had_faults(run) and may_read_again(run)) and 0 or nil end,
     pause = 1, steps = require "sim.run.recovery.last_changes" },
 
   { name = "final operations", phase = "history",
@@ -105,14 +105,14 @@ return {
   { name = "steady", phase = "probes",
     demand = "no server keeps exiting",
     applies = function(run) -- without a fault, an exit with an error is a finding already
-      return run.cluster.servers and (was_struck(run) or (culprits.recent_exit(run) or {}).is_clean)
+      return run.cluster.servers and (had_faults(run) or (culprits.recent_exit(run) or {}).is_clean)
     end,
     pause = culprits.STEADY, steps = require "sim.run.recovery.steady" },
 
   { name = "as control", phase = "probes",
     demand = "requests succeed as often and as fast as in the same run without faults",
     applies = function(run)
-      return run.serving and run.control and was_struck(run)
+      return run.serving and run.control and had_faults(run)
         and not lists.find(run.opts.nodes, function(id) return not run.world:is_running(id) end)
     end,
     seconds = recovery, pause = 2, steps = require "sim.run.recovery.as_control" },

@@ -58,11 +58,11 @@ end
 ---@param late sim.Share of its latest requests
 ---@return sim.Attempted[] probes none if the service is cleared, or cannot be probed
 local function probe_slowly(run, late)
-  local plan, draw, probes = rounds.plan(run), continued.drawer(run), {}
-  for turn = 0, plan.samples[1] and PROBES - 1 or -1 do
+  local plan, draw, probes = rounds.plan(run), continued.generator(run), {}
+  for number = 0, plan.samples[1] and PROBES - 1 or -1 do
     run:wait(GAP)
-    local node = plan.nodes[turn // #plan.samples % #plan.nodes + 1]
-    local sample = plan.samples[turn % #plan.samples + 1]
+    local node = plan.nodes[number // #plan.samples % #plan.nodes + 1]
+    local sample = plan.samples[number % #plan.samples + 1]
     local steps = draw(sample, run:worker_at(node).index + 1)
     if not steps then
       return {}
@@ -96,26 +96,27 @@ local function early_share(run, ops)
   return share_of(run, ops, 1, math.max(SAMPLE, count))
 end
 
----@param calm sim.Driver a run without faults
+---@param fault_free sim.Driver a run without faults
 ---@param last_round sim.Share? of the probes that it has had since its load
 ---@return {node: string, text: string}?
-local function find_decay(calm, last_round)
-  if calm.problems[1] or not (calm.serving or {})[1] then
+local function find_decay(fault_free, last_round)
+  if fault_free.problems[1] or not (fault_free.serving or {})[1] then
     return nil
   end
-  local ops = lists.filter(calm.history, function(op) return op.outcome and not op.planned end)
-  local early = early_share(calm, ops)
-  local late = last_round or share_of(calm, ops, #ops - SAMPLE + 1, #ops)
+  local ops = lists.filter(fault_free.history,
+    function(op) return op.outcome and not op.planned end)
+  local early = early_share(fault_free, ops)
+  local late = last_round or share_of(fault_free, ops, #ops - SAMPLE + 1, #ops)
   if shares.chance(late, early) >= CHANCE_OF_FALL then
     return nil
   end
-  local probes = probe_slowly(calm, late)
-  local slow = share_of(calm, probes, 1, #probes)
+  local probes = probe_slowly(fault_free, late)
+  local slow = share_of(fault_free, probes, 1, #probes)
   if not probes[1] or shares.chance(slow, early) >= CHANCE then
     return nil
   end
   local first = assert(lists.find(lists.append(ops, probes), function(op)
-    return has_failed(calm, op)
+    return has_failed(fault_free, op)
   end))
   return { node = first.node, text = ("%d of its first %d requests succeed, but in the end only "
     .. "%d of %d, even %d s apart. The first failure is %s at %s: %s"):format(early.good,
@@ -128,7 +129,9 @@ end
 local function attempt(run)
   local found
   if run.control_share then
-    found = run.control:try(function(calm) return find_decay(calm, run.control_share) end)
+    found = run.control:try(function(fault_free)
+      return find_decay(fault_free, run.control_share)
+    end)
   else
     found = find_decay(run, nil)
   end

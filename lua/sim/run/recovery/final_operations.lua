@@ -125,9 +125,9 @@ end
 
 ---@param run sim.Driver
 ---@param progress sim.Progress
----@param has_settled boolean
-local function finish(run, progress, has_settled)
-  if has_settled and run.round then
+---@param has_passed boolean
+local function finish(run, progress, has_passed)
+  if has_passed and run.round then
     warnings.add(run.warnings, "late values", "the final reads", nil,
       ("they showed all values only %s after the load"):format(
         format.seconds((run:time_us() - progress.began_us) * 1000)))

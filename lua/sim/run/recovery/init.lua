@@ -19,22 +19,23 @@ local checks = require "sim.run.recovery.checks"
 
 local recovery = {}
 
-local PATIENCE = 60 -- seconds, unless --recovery grants more
+local DEFAULT_SECONDS = 60 -- seconds, unless --recovery grants more
 
 ---@param run sim.Driver
 ---@param check sim.Check
-local function make(run, check)
-  local seconds = check.seconds and check.seconds(run) or math.max(run.opts.recovery or 0, PATIENCE)
+local function run_check(run, check)
+  local seconds = check.seconds and check.seconds(run)
+    or math.max(run.opts.recovery or 0, DEFAULT_SECONDS)
   local progress = { seconds = seconds, began_us = run:time_us(), first = #run.history + 1 }
   local deadline_us = progress.began_us + seconds * 1e6
-  local has_settled = check.steps.attempt(run, progress)
-  while not has_settled and check.pause and run:time_us() < deadline_us do
+  local has_passed = check.steps.attempt(run, progress)
+  while not has_passed and check.pause and run:time_us() < deadline_us do
     run:wait(check.pause)
-    has_settled = check.steps.attempt(run, progress)
+    has_passed = check.steps.attempt(run, progress)
     run:note_wait(progress.began_us)
   end
   if check.steps.finish then
-    check.steps.finish(run, progress, has_settled)
+    check.steps.finish(run, progress, has_passed)
   end
 end
 
@@ -50,7 +51,7 @@ function recovery.run(run, phase)
       is_due = problem ~= nil and problem.code == check.reviews
     end
     if check.phase == phase and is_due and not run.has_finished and check.applies(run) then
-      make(run, check)
+      run_check(run, check)
     end
   end
 end

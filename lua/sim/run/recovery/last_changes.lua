@@ -55,12 +55,12 @@ end
 ---@param reads sim.Read[]
 ---@param nodes string[]
 ---@return table<string, sim.Read[]>
-local function deal(reads, nodes)
-  local by_node, turn = {}, 0
+local function distribute(reads, nodes)
+  local by_node, place = {}, 0
   for _, read in ipairs(reads) do
     for _ = 1, math.max(1, math.min(#nodes, LAST_READS // #reads)) do
-      turn = turn % #nodes + 1
-      lists.add(by_node, nodes[turn], read)
+      place = place % #nodes + 1
+      lists.add(by_node, nodes[place], read)
     end
   end
   return by_node
@@ -71,7 +71,7 @@ end
 ---@param reads sim.Read[]
 ---@return boolean
 local function read_everywhere(run, reads)
-  local by_node, on_end, last = deal(reads, run.opts.client_nodes), {}, nil
+  local by_node, on_end, last = distribute(reads, run.opts.client_nodes), {}, nil
   local has_asked, has_answer = false, false
   run.observe = function(op) last = op end
   run.when_free = function(worker) on_end[worker](assert(last)) end

@@ -115,7 +115,7 @@ end
 ---@param is_enough fun(probes: sim.Probe[]): boolean
 ---@return sim.Probe[]
 function probing.run(run, samples, seconds, is_enough)
-  local probes, draw = {}, continued.drawer(run)
+  local probes, draw = {}, continued.generator(run)
   local nodes, places = probing.nodes(run), {}
   for place, id in ipairs(run.opts.nodes) do
     places[id] = place
@@ -127,7 +127,7 @@ function probing.run(run, samples, seconds, is_enough)
         draw = function() return draw(sample, places[id]) end }
     end
   end
-  topology_setup.calm(run)
+  topology_setup.make_fast(run)
   if run.opts.latency_dist == "exact" then -- it has no pipes, and now no latency either
     run.world:pipe_time(MIN_PIPE_TIME)
   end

@@ -49,41 +49,41 @@ end
 ---@param plan sim.RoundPlan with a node and a sample, perhaps of another run
 ---@return fun(): sim.Reply[]
 function rounds.sender(run, plan)
-  local draw, lanes = continued.drawer(run), {}
-  local deal = workloads.deck(plan.samples, randoms.stream(run.opts.seed, "probes"))
+  local draw, senders = continued.generator(run), {}
+  local next_sample = workloads.deck(plan.samples, randoms.stream(run.opts.seed, "probes"))
   local count = CLIENTS * #plan.nodes
   for at = 0, count - 1 do
     local node = plan.nodes[at % #plan.nodes + 1]
-    lanes[at + 1] = { node = node, offset_us = plan.is_together and 0 or GAP_US * at // count,
+    senders[at + 1] = { node = node, offset_us = plan.is_together and 0 or GAP_US * at // count,
       target = lists.contains(run.serving, node) and node or run.serving[1] } -- another may lead
   end
   return function()
     local replies, began_us = {}, run:time_us()
-    local function send_lane(lane, finish)
+    local function send_all(sender, finish)
       local client, samples = run.cluster:client(), {}
-      for turn = 1, math.max(MIN_EACH, PROBES // count) do
-        samples[turn] = deal()
+      for number = 1, math.max(MIN_EACH, PROBES // count) do
+        samples[number] = next_sample()
       end
-      local function send(turn)
-        local sample = samples[turn]
-        local steps = sample and draw(sample, run:worker_at(lane.target).index + 1)
+      local function send(number)
+        local sample = samples[number]
+        local steps = sample and draw(sample, run:worker_at(sender.target).index + 1)
         if not steps then
           client:close()
           return finish()
         end
-        local due_us = math.max(began_us + lane.offset_us + (turn - 1) * GAP_US, run:time_us())
+        local due_us = math.max(began_us + sender.offset_us + (number - 1) * GAP_US, run:time_us())
         run.world:after((due_us - run:time_us()) / 1e6, function()
-          probing.perform(run, client, lane.target, steps, function(err)
-            table.insert(replies, { node = lane.node, f = sample.f, error = err,
+          probing.perform(run, client, sender.target, steps, function(err)
+            table.insert(replies, { node = sender.node, f = sample.f, error = err,
               is_success = answers.of(run, sample.f, err) == "done",
               duration_us = run:time_us() - due_us })
-            send(turn + 1)
+            send(number + 1)
           end)
         end)
       end
       send(1)
     end
-    run:await(LIMIT, function(done) requests.all(lanes, send_lane, done) end)
+    run:await(LIMIT, function(done) requests.all(senders, send_all, done) end)
     return replies
   end
 end

@@ -68,7 +68,7 @@ end
 ---@return boolean
 local function attempt(run, progress)
   local work, ids = run.rules.new_work, assert(run.serving)
-  local draw_steps, is_missing = continued.drawer(run), {}
+  local draw_steps, is_missing = continued.generator(run), {}
   local function draw()
     local steps = work.value == nil
       and draw_steps({ f = work.f, value = true }, 1)
@@ -80,13 +80,13 @@ local function attempt(run, progress)
     end, done)
   end)
   run:note_wait(progress.began_us)
-  local deaf = lists.find(ids, function(id) return is_missing[id] end)
-  if deaf then
+  local stuck_node = lists.find(ids, function(id) return is_missing[id] end)
+  if stuck_node then
     local text = ("it accepts a new %s after the last fault, and does not show it in %g s"):format(
       work.f, progress.seconds)
-    probing.add_stuck(run, deaf, text, text, culprits.silent_worker(run, progress.began_us))
+    probing.add_stuck(run, stuck_node, text, text, culprits.silent_worker(run, progress.began_us))
   end
-  return not deaf
+  return not stuck_node
 end
 
 return { attempt = attempt }

@@ -6,7 +6,7 @@ local serves = require "sim.run.recovery.serves"
 local timeline = require "sim.record.timeline"
 local timers = require "sim.run.recovery.timers"
 
-local GAUGING = 10 -- seconds that show how busy the nodes are
+local SAMPLE_SECONDS = 10 -- seconds that show how busy the nodes are
 
 ---@param run sim.Driver
 ---@return boolean
@@ -19,13 +19,13 @@ end
 ---@param run sim.Driver
 ---@return boolean?
 local function is_control_stuck(run)
-  return run.control:try(function(calm)
-    local behind_us = run.unserved and run.unserved.began_us - calm:time_us() or 0
-    if behind_us > 0 and not calm.problems[1] then
-      calm:wait(behind_us / 1e6)
-      serves_now(calm)
+  return run.control:try(function(fault_free)
+    local behind_us = run.unserved and run.unserved.began_us - fault_free:time_us() or 0
+    if behind_us > 0 and not fault_free.problems[1] then
+      fault_free:wait(behind_us / 1e6)
+      serves_now(fault_free)
     end
-    return calm.problems[1] ~= nil
+    return fault_free.problems[1] ~= nil
   end)
 end
 
@@ -37,7 +37,7 @@ local function wait_for_timer(run, unserved)
   if not (err and err.definite) or timers.longest(unserved.timers, timers.MAX) <= seconds then
     return
   end
-  local affordable = timers.wait(run, GAUGING)
+  local affordable = timers.wait(run, SAMPLE_SECONDS)
   local timer = timers.longest(unserved.timers, math.min(timers.MAX, affordable))
   if timer <= seconds then
     return

@@ -11,7 +11,7 @@ local timers = {
 }
 
 local MAX_TURNS = { scripts = 100000, programs = 10000 } -- of all nodes, in one long wait
-local GAUGING = 2 -- seconds that show how busy idle nodes are
+local SAMPLE_SECONDS = 2 -- seconds that show how busy idle nodes are
 local MIN_PATIENCE = 60 -- seconds
 
 --- The pending timers of scripts, and the long waits that any program has begun.
@@ -77,7 +77,7 @@ end
 ---@return number seconds
 ---@return number affordable the same without its bounds
 function timers.patience(run)
-  local affordable = timers.gauge(run, GAUGING, function() run.world:run(GAUGING) end)
+  local affordable = timers.gauge(run, SAMPLE_SECONDS, function() run.world:run(SAMPLE_SECONDS) end)
   return math.max(MIN_PATIENCE, math.min(timers.MAX, affordable)), affordable
 end
 
