@@ -1,5 +1,5 @@
---- The census of a workload: at intervals it asks all nodes at once, and turns their replies into
---- measures. These requests are no operations, so the history does not have them.
+--- Takes the census of a workload: it sends a request to all nodes at regular intervals, and turns
+--- their replies into measures. These requests are not operations, so they are not in the history.
 
 local format = require "sim.base.format"
 local topology_setup = require "sim.run.topology_setup"
@@ -13,23 +13,25 @@ local warnings = require "sim.base.warnings"
 
 --- The field `census` of a workload.
 ---@class sim.Census
----@field every number seconds
+---@field every number the interval between two rounds of requests, in seconds
 ---@field request table the body that each node gets
 ---@field measure fun(replies: table<string, table>, moment: sim.Moment): table<string, any>?
----@field begin? fun(memory: table): sim.Views the run keeps these, and its checker gets them
----@field settling? fun(memory: table): sim.Settling whether the run may end
----@field finish? fun(memory: table): table<string, any> the last measures
+---@field begin? fun(memory: table): sim.Views returns a table that the run keeps as `views`, and
+---   passes to its checker
+---@field settling? fun(memory: table): sim.Settling decides whether the run may end
+---@field finish? fun(memory: table): table<string, any> returns the last measures of the run
 
---- Whether the replies are as they must be in the end, and have been so for long enough.
+--- The state of the latest replies: "wrong"; "unproven", if they are right but have not been for
+--- long enough; or "settled".
 ---@alias sim.Settling "wrong"|"unproven"|"settled"
 
 ---@class sim.Moment
 ---@field time_us integer when the requests were sent, since the load began
 ---@field nodes string[] the ids of all nodes
----@field answered string[] those with a reply, in the same order
+---@field answered string[] the nodes that replied, in the same order
 ---@field down table<string, integer> see Strikes:down_at
----@field faults sim.Strikes so far
----@field memory table stays from one census to the next, and is new in each run
+---@field faults sim.Strikes the faults that have taken effect so far
+---@field memory table the workload's own state, which is kept between rounds and is new in each run
 
 local census = {}
 
@@ -37,7 +39,7 @@ local TIMEOUT = 1 -- seconds
 local SHORTEST = 0.001
 local GRACE = 5 -- seconds for wrong replies to become right, without --recovery
 
---- Says what is wrong with the census of a workload, if anything is.
+--- Returns an error message if the field `census` of a workload is malformed.
 ---@param given any
 ---@return string?
 function census.why_not(given)
@@ -86,7 +88,8 @@ local function record(run, by_name, found, time_us)
   end
 end
 
--- Asks the nodes that run, and calls `done` with the replies by id. The next census is the retry.
+-- Sends the request to every running node, and calls `done` with the replies by node id. A failed
+-- request is not retried, since the next round follows soon.
 ---@param run sim.Driver
 ---@param clients table<string, table> by the id of the node that each one asks
 ---@param done fun(replies: table<string, table>)
@@ -112,7 +115,8 @@ local function ask_all(run, clients, done)
   requests.all(running, ask, function() done(replies) end)
 end
 
--- Lets a run go on, with a fast network, until the replies have settled or their time is over.
+-- Makes the network fast, and continues the run until the replies are right and stable, or are
+-- still wrong at the deadline.
 ---@param run sim.Driver
 ---@param state fun(): sim.Settling
 local function await_agreement(run, state)
@@ -126,9 +130,10 @@ local function await_agreement(run, state)
   end
 end
 
---- Begins the census of a run whose load begins, if its workload has one.
+--- Starts the census, if the workload has one. The runner calls this when the load begins.
 ---@param run sim.Driver
----@return fun() stop may let time pass first; raises a failure if the run ends meanwhile
+---@return fun() stop ends the census, perhaps after waiting for the replies to become right. It
+---   raises a failure if the run ends meanwhile
 function census.start(run)
   local given, world, ids = run.rules.census, run.world, run.opts.client_nodes
   local clients, by_name, memory, is_over = {}, {}, {}, false

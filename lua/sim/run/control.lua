@@ -1,5 +1,6 @@
---- The control of a run in virtual time: the same options and seed, without faults. It runs only
---- when a check asks for it, in a world of its own, while the run stands still.
+--- A control run has the same options and seed as a run in virtual time, but no faults. Recovery
+--- checks compare the two. The control starts only when a check needs it, and has its own world.
+--- The main run is paused meanwhile.
 
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
@@ -10,18 +11,18 @@ local sources = require "sim.nemesis.sources"
 ---@field private opts sim.Description
 ---@field private steps sim.ControlSteps
 ---@field private run sim.Driver?
----@field private ending string? why it has ended early
+---@field private ending string? the reason why the control ended early
 local Control = {}
 Control.__index = Control
 
---- Both may raise a failure.
+--- The runner's functions for executing a control run. Both may raise a failure.
 ---@class sim.ControlSteps
----@field start fun(opts: sim.Description): sim.Driver makes its world
----@field drive fun(run: sim.Driver) makes its history, and the checks after that
+---@field start fun(opts: sim.Description): sim.Driver creates the world and the nodes
+---@field drive fun(run: sim.Driver) runs the load and the recovery checks
 
 local control = {}
 
---- The same run without its faults.
+--- Returns the description of the same run without faults.
 ---@param opts sim.Description
 ---@return sim.Description
 function control.describe(opts)
@@ -35,7 +36,7 @@ function control.new(opts, steps)
   return setmetatable({ opts = opts, steps = steps }, Control)
 end
 
---- Calls a function with the control, which has made the checks after its load.
+--- Calls `fn` with the control run. The first call executes the control's load and recovery checks.
 ---@generic T
 ---@param fn fun(run: sim.Driver): T
 ---@return T? result nil if the control has ended early, for example because a node died

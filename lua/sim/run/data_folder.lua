@@ -1,5 +1,5 @@
---- The disks of Lua scripts in real time. A simulated node always has a disk, so a process of
---- ./node gets a temporary folder as --data.
+--- Provides storage for Lua scripts that run in real time. A simulated node always has a disk, so a
+--- real ./node process gets a temporary folder as --data.
 
 local description = require "sim.options.description"
 local escape = require "sim.base.escape"

@@ -1,5 +1,6 @@
---- A run while it goes on: it lets time pass, and appends operations to the history. Only the
---- runner, the loads and the checks after the faults see it. All others get sim.record.
+--- The driver is the mutable state of a run in progress. It advances time and appends operations to
+--- the history. Only the runner, the loads and the recovery checks use it; all other code gets the
+--- frozen record of sim.record.
 
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
@@ -9,35 +10,39 @@ local lists = require "sim.base.lists"
 local workloads = require "sim.workloads"
 
 ---@class sim.Driver: sim.Run
----@field generate function? draws the next operation, see sim.workloads
----@field observe fun(op: sim.Operation)? gets each operation when it has ended
----@field when_free fun(worker: table) gets the worker of that operation afterwards
----@field busy integer the operations that are open
----@field last_index integer how often an operation has begun or ended
----@field round integer? from 2, while the final reads are repeated for late values
+---@field generate function? returns the next operation, see sim.workloads
+---@field observe fun(op: sim.Operation)? is called with each operation when it has ended
+---@field when_free fun(worker: table) is called after `observe`, with the worker that is now idle
+---@field busy integer the number of operations in progress
+---@field last_index integer counts the beginnings and ends of operations, to order them
+---@field round integer? the number of the round, from 2, while the final reads are being repeated
 ---@field serving string[]? the nodes that have answered every probe of --recovery
----@field unserved sim.Unserved? if a node has not
----@field probes sim.Operation[]? the operations after the history, if the workload can judge them
----@field has_finished boolean? a program has ended as it may, so no further check can run
----@field has_whole_probes boolean? they have ended, with final reads if the workload needs those
----@field kinds_without_success string[]? of operations, if that is the worst about the run
+---@field unserved sim.Unserved? the probe of --recovery that a node has failed, if any
+---@field probes sim.Operation[]? the operations of the recovery checks; they are recorded only if
+---   the workload's checker can judge them
+---@field has_finished boolean? a program has exited normally, so no further check can run
+---@field has_whole_probes boolean? `probes` is ready for the checker, including any final reads
+---@field kinds_without_success string[]? the names of the operations that never succeeded, if that
+---   is the run's most serious finding
 ---@field control sim.Control? the same run without faults
----@field control_share sim.Share? the successes in the last round of probes that it got
----@field is_maelstroms boolean? Maelstrom has its workload and its faults
----@field is_control boolean? it is such a run
+---@field control_share sim.Share? the successful requests in the control's last round of probes
+---@field is_maelstroms boolean? Maelstrom supports this run's workload and faults
+---@field is_control boolean? this run is the fault-free control of another run
 ---@field has_begun boolean? the load has begun
----@field without_spread boolean? nobody needs `spread`, `picture` and `measures`
----@field budget sim.Budget? of a repeat
----@field uncounted {from: table, to: table}? the counts around requests that Maelstrom lacks
+---@field without_spread boolean? skip computing `spread`, `picture` and `measures`
+---@field budget sim.Budget? limits the quiet time, if this run repeats another with more time
+---@field uncounted {from: table, to: table}? the message counts before and after extra requests
+---   that Maelstrom would not send
 local Driver = {}
 Driver.__index = Driver
 
 local driver = {}
 
 local LONG_WAIT_US = 60000000
-local LAST_REPLIES = 4 -- time-outs; an operation may take several requests
+-- an operation may take this many time-outs, since it may send several requests
+local LAST_REPLIES = 4
 
----@param fields table those of the record that are known at the start
+---@param fields table the fields of the run's record that are known at the start
 ---@return sim.Driver
 function driver.new(fields)
   fields.history, fields.faults, fields.problems, fields.workers = {}, {}, json.array(), {}
@@ -51,7 +56,8 @@ function Driver:wait(seconds)
   failure.need(self.world:run(seconds))
 end
 
---- Lets the quiet time before the final reads pass. A repeat ends it when its budget is spent.
+--- Waits for the quiet time before the final reads. If the run has a budget, the wait ends early
+--- when the budget is spent.
 ---@param seconds number
 function Driver:be_quiet(seconds)
   local budget, passed = self.budget, 0
@@ -67,8 +73,8 @@ function Driver:be_quiet(seconds)
 end
 
 --- Lets time pass until some work has finished. Raises a failure if the run ends meanwhile.
----@param seconds number at most
----@param start fun(done: fun()) begins the work
+---@param seconds number the longest time to wait
+---@param start fun(done: fun()) starts the work, and calls `done` when it has finished
 function Driver:await(seconds, start)
   local is_waiting, is_done = false, false
   start(function()
@@ -84,7 +90,7 @@ function Driver:await(seconds, start)
   end
 end
 
---- The counts of the world, without the messages of requests that Maelstrom lacks.
+--- Returns the world's message counts, without the extra requests that Maelstrom would not send.
 ---@return table
 function Driver:count_messages()
   local counts = self.world:counts()
@@ -103,8 +109,9 @@ function Driver:time_us()
   return self.world:now_us() - self.start_us
 end
 
---- Records that a check has waited for the nodes until now. The run keeps the first long wait,
---- since later checks may only wait for their own changes; or else the longest.
+--- Records that a recovery check has waited for the nodes until now. The run keeps the first wait
+--- of a minute or more, since later checks may only be waiting for their own writes. If there is no
+--- such wait, it keeps the longest.
 ---@param from_us integer since the load began
 function Driver:note_wait(from_us)
   local kept_us = self.waited and self.waited.to_us - self.waited.from_us or -1
@@ -127,7 +134,8 @@ function Driver:next_index()
   return self.last_index
 end
 
--- Returns ok, fail (it surely did not happen) or info (nobody knows).
+-- Returns "ok", "fail" (the operation definitely did not happen) or "info" (its outcome is
+-- unknown).
 ---@param rules table
 ---@param op sim.Operation
 ---@param err table?
@@ -203,7 +211,7 @@ function Driver:invoke(worker, f, value, final)
   end, worker.process)
 end
 
---- The first worker that talks to a node, or else any.
+--- Returns the first worker that sends to a node, or the first of all workers if the node has none.
 ---@param node string
 ---@return table
 function Driver:worker_at(node)
@@ -213,7 +221,7 @@ end
 
 --- Records that a probe begins, as an operation of a new process.
 ---@param probe {f: string, value: any, node: string, final: true?}
----@param client string its id
+---@param client string the id of the client that sends the probe
 ---@return fun(result: any, err: table?) complete
 function Driver:begin_probe(probe, client)
   local probes, worker = assert(self.probes), self:worker_at(probe.node).index
@@ -227,8 +235,8 @@ end
 
 --- Records that a node has not recovered.
 ---@param node string
----@param summary string for the verdict
----@param text string follows the name of the node
+---@param summary string the sentence for the verdict
+---@param text string the details, worded to follow the name of the node
 ---@return sim.Problem
 function Driver:add_stuck(node, summary, text)
   local problem = { node = node, time = self:time_us() * 1000, rule = "stuck", code = "stuck",

@@ -1,4 +1,5 @@
---- Turns what an engine has noted about a node into events: exits, crashes, and errors of its disk.
+--- Converts the notes in which an engine reports a node's exits, crashes and disk errors into
+--- events.
 
 local crashes = require "sim.program.crashes"
 local format = require "sim.base.format"
@@ -7,7 +8,7 @@ local format = require "sim.base.format"
 ---@class sim.NoteReader
 ---@field private world table
 ---@field private id string
----@field private counts table<string, integer> by kind, the notes that it has read
+---@field private counts table<string, integer> how many notes of each kind have been read
 ---@field private log_bytes integer the size of the log at the latest exit
 local Reader = {}
 Reader.__index = Reader
@@ -48,7 +49,7 @@ function Reader:unread(kind)
   return unread
 end
 
--- Puts an event in front of those that are not earlier.
+-- Inserts an event by its time, before any events with the same time.
 ---@param events sim.NodeEvent[]
 ---@param event sim.NodeEvent
 local function insert_in_order(events, event)

@@ -1,4 +1,4 @@
---- Puts the exits of programs into words.
+--- Describes the exits of a run's programs, for warnings and for the verdict.
 
 local exits = require "sim.verdict.exits"
 local roles = require "sim.server.roles"
@@ -8,7 +8,7 @@ local exit_warnings = {}
 ---@type table<sim.ExitCause, string>
 local WHEN = { fault = " after a fault", none = " without any fault" }
 
---- The line of the log that explains an exit, after a colon; or "".
+--- Returns a colon and the log line that explains an exit, or "" if there is no such line.
 ---@param event sim.NodeEvent
 ---@return string
 function exit_warnings.quote(event)
@@ -46,7 +46,7 @@ local function warning_of(run, group)
     summary = exit_warnings.summary(run, exit) }
 end
 
---- Adds the warnings that count the exits, and describe the worst.
+--- Adds one warning for each group of exits. The warning counts the exits and describes the worst.
 ---@param run sim.Run that has ended
 function exit_warnings.collect(run)
   for _, group in ipairs(exits.groups(run)) do

@@ -29,7 +29,8 @@ local function add_operations(run, figures)
   end
 end
 
--- Where the messages do not show how values spread, the final reads say how many arrived.
+-- Computes how many values reached each group from the final reads. This is the fallback when the
+-- values cannot be traced through the messages.
 ---@param run sim.Run
 ---@param figures table<sim.Group, table>
 local function add_final_reads(run, figures)

@@ -1,5 +1,6 @@
---- Names the help that a run has given its Lua nodes, and that Maelstrom or a real host would not.
---- None of it is a mistake, so it changes no mark. lua/docs/switching.md lists all differences.
+--- Lists the ways in which the simulator was more lenient with a run's Lua nodes than Maelstrom or
+--- a real host would be. These are not mistakes, so they do not change the mark.
+--- lua/docs/switching.md lists all differences.
 
 local declared = require "sim.graph.declared"
 local format = require "sim.base.format"

@@ -1,5 +1,5 @@
---- The measures of a run: numbers that its nodes, its workload's census or its checker give a name.
---- The page store/README.md describes them.
+--- Collects the measures of a run: named numbers that come from its nodes, from its workload's
+--- census or from its checker. The page store/README.md describes them.
 
 local format = require "sim.base.format"
 local gauges = require "sim.base.gauges"
@@ -13,11 +13,11 @@ local warnings = require "sim.base.warnings"
 --- The numbers of one measure, see world:measures.
 ---@class sim.Series
 ---@field name string
----@field values number[] all of them, or a sample
+---@field values number[] all recorded values, or a sample of them
 ---@field times integer[]? of each value, by the clock of the world
 ---@field nodes string[]? who recorded each value
 ---@field group integer?
----@field count integer? this and the rest are there if `values` may be a sample
+---@field count integer? this field and those below are set if `values` may be a sample
 ---@field sum number?
 ---@field min number?
 ---@field max number?
@@ -30,7 +30,8 @@ local measures = {
   KEYS = { "mean", "count", "sum", "min", "median", "p95", "p99", "max" },
 }
 
-local BARS, STEPS, DOTS = 40, 60, 500 -- of a picture, at most
+-- the maximum numbers of histogram bars, time spans and dots in a chart
+local BARS, STEPS, DOTS = 40, 60, 500
 local LARGEST = 1e100 -- as in core/sim/observers/measures.c
 
 -- Our checkers list values under these keys, and a user's checker may build on them.
@@ -52,7 +53,7 @@ function measures.numbers_of(v)
   return list[1] and #lists.filter(list, measures.is_number) == #list and list or nil
 end
 
---- Sums a series up.
+--- Returns the count, sum, mean and quantiles of a series.
 ---@param series sim.Series
 ---@return sim.Measure
 function measures.summary(series)
@@ -95,8 +96,9 @@ local function histogram(values)
   return { from = from, width = width, counts = counts }
 end
 
---- What the page draws of a series: its `histogram`; and over time some of its values as `dots`,
---- and the `means` of all in short spans. Both are lists of {microseconds, value}.
+--- Returns the data for a series' charts in the report. `histogram` is always there. A series with
+--- times also gets `dots`, a sample of its values, and `means`, the mean of each short time span.
+--- Both are lists of {microseconds, value}.
 ---@param series sim.Series
 ---@param start_us integer when the load began
 ---@return table
@@ -117,7 +119,7 @@ function measures.picture(series, start_us)
     local span = spans[at] or { count = 0, time_us = 0.0, sum = 0.0 }
     spans[at], span.count = span, span.count + 1
     span.time_us, span.sum = span.time_us + times[i] - start_us, span.sum + x
-    if i * 0.618034 % 1 < DOTS / #values then -- a fixed stride could meet one node each time
+    if i * 0.618034 % 1 < DOTS / #values then -- a fixed stride could pick the same node every time
       table.insert(picture.dots, { times[i] - start_us, x })
     end
   end
@@ -129,7 +131,8 @@ end
 
 --- Sets `measures` and `measure_pictures` of a run that has ended, if it has any.
 ---@param run sim.Run
----@return table<integer, table<string, sim.Measure>> by_group those of each group, from 0
+---@return table<integer, table<string, sim.Measure>> by_group the measures of each --mix group, by
+---   its number
 function measures.collect(run)
   local all, refused = run.world:measures()
   if refused then

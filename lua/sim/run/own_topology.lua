@@ -1,5 +1,5 @@
---- The graph that a script chooses for itself (see hearsay.gossip), and whether the values of a run
---- followed the one of --topology.
+--- Finds the graph that a script chooses for itself (see hearsay.gossip), and warns if a run's
+--- values did not follow that graph or the graph of --topology.
 
 local challenges = require "sim.options.challenges"
 local declared = require "sim.graph.declared"
@@ -15,11 +15,11 @@ local warnings = require "sim.base.warnings"
 local own_topology = {
   --- The kind of the warning when the values did not follow an explicit --topology.
   UNUSED = "unused topology",
-  --- The same for the topology of the script.
+  --- The kind of the warning when the values did not follow the script's own topology.
   IGNORED = "ignored topology",
-  --- The same when a challenge does not take the latencies of the script's file.
+  --- The kind of the warning when a challenge ignores the latencies in the script's graph file.
   LATENCIES = "unused latencies",
-  --- The same for a doubtful line in the file of --topology.
+  --- The kind of the warning about a suspicious line in the file of --topology.
   FILE = "graph file",
 }
 
@@ -56,7 +56,8 @@ function own_topology.record(run, chosen)
   end
 end
 
--- Whether a run has the cluster of a challenge. Its options decide, so a printed command agrees.
+-- Whether a run has the workload, node count and latency of a challenge. This compares options, so
+-- that a printed command without --challenge gets the same answer.
 ---@param opts sim.Description
 ---@return boolean
 local function is_challenge(opts)
@@ -70,8 +71,8 @@ local function is_challenge(opts)
   return false
 end
 
---- The script's graph file, if the run must begin again with it as --topology, for its latencies.
---- A challenge keeps its own network, and gets a warning.
+--- Returns the script's graph file if it has link latencies. The runner then restarts the run with
+--- that file as --topology. A challenge keeps its own latency, and gets a warning instead.
 ---@param opts sim.Description
 ---@param cluster table
 ---@return string? path
@@ -146,7 +147,7 @@ function own_topology.check(run, chosen)
   end
 end
 
---- That warning of a run, as a sentence.
+--- Returns the run's warning about an unused --topology as a sentence, if it has that warning.
 ---@param run sim.Run
 ---@return string?
 function own_topology.warning(run)

@@ -13,7 +13,7 @@ local system = require "sim.base.system"
 
 local VARIABLES = { "PATH", "LD_LIBRARY_PATH" }
 local LUA_VARIABLES = { "LUA_PATH", "LUA_PATH_5_4" }
-local PATHS_AT_ONCE = 100 -- in one command
+local PATHS_AT_ONCE = 100 -- the number of paths in one cksum command
 
 ---@class sim.Provenance
 ---@field arguments string[] those of `test` that repeat the run
@@ -51,7 +51,7 @@ function provenance.programs(run)
   return sorted.keys(is_program)
 end
 
--- A file that cannot be read has no hash.
+-- Returns the checksum of each file by its path. Unreadable files are left out.
 ---@param paths string[]
 ---@return table<string, string>
 local function hashes_of(paths)
@@ -66,7 +66,7 @@ local function hashes_of(paths)
   return hashes
 end
 
---- Reads the programs of a run. Returns nil if none are known.
+--- Returns the provenance of a run, with checksums of its programs; nil if no program is known.
 ---@param run sim.Run
 ---@return sim.Provenance?
 function provenance.of(run)

@@ -14,8 +14,9 @@ function recording.has_scripts(opts)
   end) ~= nil
 end
 
---- The hook that sees each line moves allocations of Lua (core/sim/recorder/steps.h). If a
---- script notices that, as under `low-memory`, the run is recorded without the hook.
+--- Repeats a run while recording its messages and the lines that its scripts execute. The line hook
+--- changes when Lua allocates memory (core/sim/recorder/steps.h). If that changes the run, as it
+--- can under `low-memory`, the run is recorded again without the hook.
 ---@param first sim.Run
 ---@param effort integer? multiplies the limits of the record
 ---@return sim.Run? run whose world is open
@@ -24,7 +25,7 @@ function recording.repeat_run(first, effort)
   local function record(has_lines)
     return reruns.open(first, {
       on_world = function(world) world:record_steps(has_lines, effort or 1) end,
-      on_start = function(world) world:journal() end }) -- turns it on
+      on_start = function(world) world:journal() end }) -- the first call enables the journal
   end
   local run, why = record(true)
   if run and not run.interrupted and run.fingerprint ~= first.fingerprint

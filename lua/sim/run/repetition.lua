@@ -1,5 +1,5 @@
--- Checks that a run of a native program repeats. The supervisor cannot promise that: a program may
--- read a real file that changes, or the processor's own random bits.
+-- Checks that a native program behaves the same in two runs of one seed. The supervisor cannot
+-- guarantee that: a program may read a real file that changes, or use the CPU's random numbers.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -8,7 +8,7 @@ local value = require "sim.base.value"
 
 local BEFORE, WIDTH = 30, 90 -- bytes shown before the first difference, and in all
 
---- Where two runs of one seed part.
+--- The first point at which two runs of one seed diverge.
 ---@class sim.Parting
 ---@field time integer in microseconds since the load began; negative before that
 ---@field first string what happens there in the first run
@@ -16,7 +16,7 @@ local BEFORE, WIDTH = 30, 90 -- bytes shown before the first difference, and in 
 
 local repetition = {}
 
---- Whether a run is meant to repeat, and yet may not.
+--- Whether a run uses virtual time on an engine that cannot guarantee determinism.
 ---@param opts sim.Description
 ---@return boolean
 function repetition.needs_check(opts)
@@ -28,7 +28,7 @@ end
 ---@param opts sim.Description
 function repetition.record(world, opts)
   if repetition.needs_check(opts) then
-    world:journal() -- turns it on
+    world:journal() -- the first call enables the journal
   end
 end
 
@@ -83,9 +83,9 @@ function repetition.compare(first, second)
     second = describe(b, a) }
 end
 
---- Runs a run again, if it is that of a native program in virtual time.
+--- Repeats a run of a native program in virtual time, and compares the two runs.
 ---@param run table the first run, made with repetition.record. Its world must be closed
----@return sim.Parting? parting nil if it repeats
+---@return sim.Parting? parting nil if no difference was found
 ---@return boolean is_known false if the second run did not finish
 function repetition.check(run)
   if not repetition.needs_check(run.opts) then

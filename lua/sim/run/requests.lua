@@ -1,17 +1,20 @@
---- Requests outside the load: to several nodes at once, and again until a node answers.
+--- Helpers for requests outside the load: they ask several nodes at once, and retry until a node
+--- answers.
 
 local answers = require "sim.record.answers"
 local workloads = require "sim.workloads"
 
---- How a question is repeated. It keeps count, so one such table may limit several questions.
+--- A retry policy. Retries update this table, so requests that share it also share its limits.
 ---@class sim.Retries
 ---@field pause number seconds before the next attempt
----@field max_pause number? the pause doubles up to this; default: it stays
----@field left integer? retries; default: no limit
+---@field max_pause number? the pause doubles up to this many seconds; by default it is constant
+---@field left integer? the number of retries that remain; default: no limit
 ---@field until_us number? by the clock of the world; no attempt begins later
----@field hurry_us number? by that clock; for a few seconds from then, the pauses are short
+---@field hurry_us number? by the clock of the world; for a few seconds from then on, pauses are
+---   short
 
---- Makes one attempt. `finish` gets the name of the operation that ended it, and its error.
+--- A function that makes one attempt at a request. It calls `finish` with the name of the attempt's
+--- last operation, and that operation's error.
 ---@alias sim.Question fun(finish: fun(f: string, err: table?))
 
 local requests = {}
@@ -29,8 +32,9 @@ function requests.backoff(run, seconds)
     until_us = seconds and run.world:now_us() + seconds * 1e6 }
 end
 
---- Returns the retries of a probe whose failure makes a node stuck. A node may shed most of its
---- requests, and so refuse a dozen by chance. So it gets many more in the last seconds.
+--- Returns the retry policy for a probe that decides whether a node is stuck. A node that sheds
+--- most of its load may refuse a dozen requests by chance, so the retries become frequent in the
+--- last seconds before the deadline.
 ---@param run sim.Driver
 ---@param seconds number from now to the deadline
 ---@return sim.Retries
@@ -64,7 +68,8 @@ function requests.until_answered(run, retries, question, done)
   end)
 end
 
---- Performs an operation after the history: a probe.
+--- Performs a probe, which is an operation outside the history, and records it if the run keeps
+--- probes.
 ---@param run sim.Driver
 ---@param client table see sim.run.client
 ---@param op {f: string, value: any, node: string, final: true?}
@@ -82,7 +87,8 @@ function requests.perform(run, client, op, process, done)
   end, process)
 end
 
---- Begins to ask several nodes or workers at once.
+--- Calls `ask` for all items at once, such as nodes or workers, and calls `done` when all have
+--- finished.
 ---@generic T
 ---@param list T[]
 ---@param ask fun(item: T, finish: fun()) calls `finish` once

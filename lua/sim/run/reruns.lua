@@ -9,11 +9,12 @@ local lists = require "sim.base.lists"
 local runner = require "sim.run.runner"
 local system = require "sim.base.system"
 
---- Bounds a repeat. Events and bytes count, so it ends alike on every machine.
+--- Limits the work of a repeat. Work is counted in events and bytes, not in real time, so the
+--- repeat ends at the same point on every machine.
 ---@class sim.Budget
----@field work number after which the quiet time ends
----@field max_work integer within which the final reads must end too
----@field quiet_time integer? seconds that it has lasted, if it has ended so
+---@field work number the quiet time ends early after this much work
+---@field max_work integer the limit for the whole repeat, including its final reads
+---@field quiet_time integer? set to the seconds that the quiet time lasted, if it ended early
 
 ---@class sim.RepeatHow: sim.RunHow
 ---@field changes sim.Changes? of the options
@@ -22,7 +23,7 @@ local system = require "sim.base.system"
 
 local reruns = {}
 
-local TIMES, FLOOR = 2, 50000 -- a budget: this multiple of the first run's work, and at least this
+local TIMES, FLOOR = 2, 50000 -- a budget is TIMES the first run's work, and at least FLOOR
 
 ---@param run sim.Run
 ---@return sim.Budget
@@ -42,7 +43,7 @@ function reruns.open(run, how)
   return other, why --[[@as string?]]
 end
 
---- The same for a caller that needs only the findings of a whole run.
+--- Like `reruns.open`, but closes the new world, and returns only a run that reached its end.
 ---@param run sim.Run
 ---@param how sim.RepeatHow
 ---@return sim.Run? other its world is closed; nil if it could not run to its end
@@ -70,7 +71,7 @@ function reruns.run(run, how)
   return other
 end
 
---- Whether a run has a finding like that of another.
+--- Whether a run has a finding like `found`, which comes from another run.
 ---@param run sim.Run
 ---@param found sim.Finding
 ---@return boolean
@@ -78,7 +79,7 @@ function reruns.shows(run, found)
   return lists.find(run.findings, function(own) return finding.are_alike(own, found) end) ~= nil
 end
 
---- The outlines of the findings that a run has, and the patient one lacks.
+--- Returns the outlines of a run's findings that the extended run no longer has, except crashes.
 ---@param run sim.Run
 ---@param extended sim.Run
 ---@return sim.Finding[]

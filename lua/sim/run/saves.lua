@@ -10,15 +10,16 @@ local program_files = require "sim.program.files"
 local sorted = require "hearsay.sorted"
 local tree = require "sim.program.tree"
 
-local LOOK = 0.05 -- seconds between two looks at the files
-local SEARCH = 2 -- seconds between two searches for a program's new files, which take a process
+local LOOK = 0.05 -- seconds between two polls of the files
+-- seconds between two searches for a program's new files; each search starts a process
+local SEARCH = 2
 
 local saves = {}
 
----@type string? a saved module of which the simulator has loaded an older text
+---@type string? the path of a module that was saved after the simulator itself had loaded it
 local outdated
 
--- A file may have several paths. This keeps the shortest of each.
+-- Removes paths that name the same file, and keeps the shortest path of each file.
 ---@param paths string[]
 ---@return string[]
 local function distinct(paths)
@@ -35,7 +36,7 @@ local function distinct(paths)
   return kept
 end
 
---- Follows the files of a run's programs.
+--- Adds the files of a run's programs to the watched files.
 ---@param opts sim.Description
 function saves.follow(opts)
   for _, one in ipairs(groups.programs(opts)) do
@@ -43,7 +44,7 @@ function saves.follow(opts)
   end
 end
 
---- The followed files that exist.
+--- Returns the watched files that exist.
 ---@return string[]
 function saves.files()
   return distinct(lists.filter(inputs.all(), function(path) return machine.stamp(path) ~= 0 end))
@@ -88,7 +89,8 @@ function saves.await(failed)
   return nil
 end
 
---- Says so if there is nothing to save, or if a save has reached the nodes but not the simulator.
+--- Returns a note for the user if there is no file to edit, or if the simulator still uses the old
+--- version of a saved module.
 ---@param run sim.Run? the last one, if it could run
 ---@return string?
 function saves.note(run)

@@ -5,7 +5,7 @@ local lists = require "sim.base.lists"
 
 local stage = {}
 
-local SHOWN = 3 -- nodes
+local SHOWN = 3 -- the maximum number of nodes that the line names
 
 ---@param run sim.Driver? nil before it has its cluster
 ---@return string
@@ -23,7 +23,7 @@ end
 
 ---@param run sim.Driver?
 ---@return integer seconds of the load that have passed
----@return string? what it does, outside the load
+---@return string? what the run is doing, if the load has not begun or is over
 function stage.of(run)
   if not (run and run.has_begun) then
     return 0, before_load(run)

@@ -28,7 +28,7 @@ local function can_measure(run)
   return run.rules.spreads ~= nil and run.opts.engine.is_simulated
 end
 
---- Shapes the network of a new cluster, and begins to measure.
+--- Applies the run's regions, loss and link latencies to a new cluster, and starts measuring.
 ---@param run sim.Driver its cluster gets the fields that faults need
 function topology_setup.start(run)
   local cluster, world, opts, layout = run.cluster, run.world, run.opts, run.layout
@@ -75,8 +75,8 @@ function topology_setup.make_fast(run)
 end
 
 --- Sets the measures, `spread` and `picture` of a run that has ended, see sim.spread. The picture
---- also gets the `regions`, each node's place among them in `region_of`, and for a graph that the
---- options do not say, its `neighbours`.
+--- also gets the `regions`, and in `region_of` the index of each node's region. If the graph comes
+--- from a file, the picture gets its `neighbours` too.
 ---@param run sim.Driver
 function topology_setup.finish(run)
   local opts, layout = run.opts, run.layout

@@ -1,12 +1,12 @@
 ---@meta
---- The result of a run, which everything that judges, shows or stores it takes.
+--- The types that describe a run, for all code that judges, shows or stores runs.
 
---- What a caller wants of sim.run.runner, beside the description of the run.
+--- The hooks and settings that a caller passes to sim.run.runner, beside the run's description.
 ---@class sim.RunHow
 ---@field on_world? fun(world: table) before any node is loaded
 ---@field on_start? fun(world: table, opts: sim.Description, get_run: fun(): sim.Driver) before the
 --- first message. From that message on, `get_run` returns the run
----@field without_spread boolean? saves the work for the true figures and the measures
+---@field without_spread boolean? skip tracing how values spread, and collecting the measures
 ---@field without_second_chance boolean? the caller ignores kinds of operations that never
 --- succeeded, see sim.run.recovery.second_chance
 ---@field budget sim.Budget?
@@ -19,8 +19,8 @@
 ---@field f string
 ---@field value any
 ---@field final boolean?
----@field round integer? from 2, if this final read repeats one that lacked values
----@field probe true? a probe of --recovery. A history has them only if they show a wrong value
+---@field round integer? the number of the round, from 2, if this is a repeated final read
+---@field probe true? a probe of --recovery. Probes join the history only if they show a wrong value
 ---@field planned boolean?
 ---@field invoke_us integer
 ---@field invoke_index integer
@@ -38,7 +38,7 @@
 ---@field text string
 ---@field code string? see world:ending; or another sim.Code. Without it a node has not
 --- answered its init or its setup
----@field rule string? of --strict or --recovery, if it breaks one
+---@field rule string? the rule of --strict or --recovery that was broken, if any
 ---@field summary string? for the verdict; it comes with `rule`
 ---@field headline string? for the verdict, if it has no `summary`; other reasons may follow
 ---@field crash string? the error with which the node ended, as "file:line: message"
@@ -48,7 +48,8 @@
 ---@field needs_no_fault true? the same run without faults gets stuck too
 ---@field our-limit boolean? it is a limit of ours, see sim.diagnosis.our_limits
 
---- A remark for people: the first one of its kind. No finding rests on it.
+--- A warning for the user. A run keeps the first of each kind, and counts the rest. No finding
+--- depends on a warning.
 ---@class sim.Warning
 ---@field kind string
 ---@field count integer
@@ -71,8 +72,8 @@
 ---@field workload string its name
 ---@field rules table the workload, see sim.workloads
 ---@field workload_opts table the copy of `opts` that the workload gets, with `layout`
----@field script string what ran, for a person
----@field command string repeats the run
+---@field script string the name of the program, as it is shown to the user
+---@field command string the command that repeats the run
 ---@field world table see hearsay.world
 ---@field cluster table see sim.run.cluster
 ---@field workers table[] the clients of the load
@@ -83,12 +84,12 @@
 ---@field incidents sim.Incident[]
 ---@field faults sim.Window[]
 ---@field fault_origins table<integer, table> see sim.nemesis
----@field has_unknown_faults true? it is a history alone, which does not tell them
+---@field has_unknown_faults true? the run was read from a history that does not record its faults
 ---@field policy sim.PolicyName
 ---@field findings sim.Finding[] in order of precedence
 ---@field decision sim.Decision under that policy and the run's options
 ---@field results table see sim.run.results
----@field details table the same
+---@field details table see sim.run.results
 ---@field counts table of messages, see hearsay.world
 ---@field problems sim.Problem[]
 ---@field warnings sim.Warning[]
@@ -97,16 +98,18 @@
 ---@field reloads sim.Reload[]
 ---@field interrupted boolean? the verdict is then unknown, since the nodes might have recovered
 ---@field judged_probes sim.Operation[]? not in the history, though the checker has accepted them
----@field waited {from_us: integer, to_us: integer}? for nodes after the faults, see sim.run.driver
----@field timers number[]? seconds; those of the nodes, if the run may need a follow-up
----@field turns integer? of all nodes, in that case
----@field work integer? of its world, in that case: see `world_work` in core/sim/world.h
+---@field waited {from_us: integer, to_us: integer}? when a recovery check waited for the nodes, see
+---   sim.run.driver
+---@field timers number[]? the nodes' timers in seconds; set only if the run may need a follow-up
+---@field turns integer? how often the nodes woke up; set together with `timers`
+---@field work integer? see `world_work` in core/sim/world.h; set together with `timers`
 ---@field logs table<string, string> by node. They outlast the world; a stored run has none
 ---@field pending sim.Pending[]? at the final read, or after a long wait for --recovery
 ---@field wait sim.Wait? see sim.run.follow_up
----@field slow_reply sim.SlowReply? the same
----@field challenge string? whose limits it is held to
----@field has_recovered true? no kind of operation has to succeed in the load, see sim.run.recovery
+---@field slow_reply sim.SlowReply? see sim.run.follow_up
+---@field challenge string? the name of the challenge whose limits apply
+---@field has_recovered true? operations that always failed in the load are excused, see
+---   sim.run.recovery
 ---@field has_no_read_back true? no node answered the last reads of --read-back
 ---@field contents sim.Contents[]? with --converge
 ---@field stale_reads table[]? old answers of seq-kv that made a counter wrong
@@ -114,13 +117,13 @@
 ---@field drops string? the text of drops.jsonl, see sim.record.drops; nil up to release 0.14.0
 ---@field start_us integer when the load began, by the clock of the journal
 ---@field duration_us integer
----@field spread table? the true figures of broadcast and sets, see sim.spread
+---@field spread table? how the values of broadcast and sets really spread, see sim.spread
 ---@field picture table? see sim.run.topology_setup
 ---@field measures table<string, sim.Measure>? of the nodes and the census, see sim.run.measures
----@field measure_pictures table<string, table>? the same
+---@field measure_pictures table<string, table>? the data for the charts of those measures
 ---@field groups table[]? of a mixed cluster, see sim.run.groups
 ---@field census sim.Series[]? see sim.run.census
----@field views sim.Views? who held whom dead, from the census of membership
+---@field views sim.Views? which nodes considered which others dead, in the membership workload
 ---@field profile sim.Profile? with --profile
 ---@field programs string[]? see sim.run.provenance
 ---@field provenance sim.Provenance? once it is stored
@@ -128,4 +131,4 @@
 ---@field dead_tasks sim.DeadTask[]?
 ---@field story sim.Event[]? see sim.show.story
 ---@field store string? its folder
----@field has_report boolean? whether its page is there
+---@field has_report boolean? whether its HTML report was written

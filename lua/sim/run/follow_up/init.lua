@@ -1,8 +1,9 @@
---- Follows a run up with further runs, if time may be all that its nodes lacked. The answer becomes
---- a fact of the run's record, from which sim.verdict.detect.timing makes a finding.
+--- Repeats a run with more time, if its nodes may only have been slow. The result is added to the
+--- run's record, and sim.verdict.detect.timing makes a finding from it.
 ---
---- A search, and a command that it prints, may take several runs. Any other command takes one at
---- most, which is bounded by the work of the first.
+--- A search (`explore`) may repeat a run several times, to measure the delay. So may a command with
+--- --load, or with --strict and either --recovery or --operations. Any other command repeats it at
+--- most once. Outside a search, the work of the longer run is always limited.
 
 local decide = require "sim.verdict.decide"
 local extension = require "sim.base.extension"
@@ -16,19 +17,20 @@ local results = require "sim.run.results"
 local slow_replies = require "sim.run.follow_up.slow_replies"
 local sources = require "sim.nemesis.sources"
 
---- What a search adds to the options of a run.
+--- The settings of a follow-up. A search passes its own; other commands get defaults.
 ---@class sim.Terms
----@field timers integer[]? seconds, of the slow timers that other runs have shown
----@field patience number? seconds of the longest timer for which a run can afford to wait
----@field is_long boolean? the outage is one of those after which nodes may back off
+---@field timers integer[]? the slow timers that other runs of the program have set, in seconds
+---@field patience number? the longest timer, in seconds, that a run can afford to wait for
+---@field is_long boolean? the run has a long outage, after which nodes may back off
 ---@field has_recovery boolean? the user has given --recovery
----@field has_quiet_time boolean? and --quiet-time
----@field budget sim.Budget? outside a search: the bound of the only repeat
+---@field has_quiet_time boolean? the user has given --quiet-time
+---@field budget sim.Budget? set if there is only one repeat, whose quiet time this limits
 ---@field max_work integer? outside a search: the work at which any repeat is given up
 
 local follow_up = {}
 
-local MAX_WORK = 1e6 -- of a run that is repeated outside a search, in turns of a script
+-- outside a search, a run that cost more than this many script wake-ups is not repeated
+local MAX_WORK = 1e6
 
 -- The extra work that a repeat gets if its delay is measured, in the units of `world:work`. A
 -- search waits for several timers of up to 100,000 turns each, and its commands need that room.
@@ -41,12 +43,13 @@ local function has_own_code(run)
     ~= nil
 end
 
--- The terms outside a search; nil if the run is not repeated. Other programs than scripts take
--- seconds for each run, so only the commands that a search prints repeat them.
--- Servers take minutes.
+-- Returns the settings for a command other than a search, or nil if the run is not repeated. A run
+-- of a program that is not a script takes seconds, so it is repeated only with --strict or --load.
+-- Servers take minutes, and are not repeated. The commands that a search prints rely on the options
+-- in `measures_delay` to reproduce its verdict.
 ---@param run sim.Run
 ---@return sim.Terms?
----@return sim.Wait? reason for a run that lacks values
+---@return sim.Wait? reason why there is no repeat, to record if the run lacks values
 local function terms_outside_search(run)
   local opts = run.opts
   local measures_delay = opts.load or (opts.strict and (opts.recovery or opts.operations))
@@ -66,9 +69,9 @@ local function terms_outside_search(run)
   return { budget = budget, max_work = budget.max_work }
 end
 
---- Returns the record of a run with what further runs show. This may close the run's world.
+--- Returns the record of a run, with the results of any repeats. This may close the run's world.
 ---@param run sim.Run
----@param terms sim.Terms? of a search
+---@param terms sim.Terms? nil outside a search
 ---@return sim.Run run
 ---@return sim.Run? extended the run with more time, if the delay is one that a search allows
 function follow_up.of(run, terms)
@@ -86,7 +89,7 @@ function follow_up.of(run, terms)
     return run
   end
   do
-    local _ <close> = run.world -- one world at a time
+    local _ <close> = run.world -- close this world before a repeat opens another
   end
   if slow_replies.may_explain(run, decision.cause) then
     local slow_reply = slow_replies.find(run, decision.cause, terms)

@@ -1,4 +1,4 @@
---- Tells a missing result from a wrong one.
+--- Distinguishes a missing result, which more time might bring, from a wrong result.
 
 local finding = require "sim.verdict.finding"
 local histories = require "sim.record.history"
@@ -6,7 +6,8 @@ local lists = require "sim.base.lists"
 
 local lacks = {}
 
--- The defects, and the errors of kafka's checker, that only say what a node lacks in the end.
+-- These defects, and these errors of the kafka checker, only mean that a node lacks data in the
+-- end.
 local LACKS = { "hidden messages", "lost commits", "unseen", "lost-write" }
 
 ---@param found sim.Finding
@@ -16,9 +17,10 @@ function lacks.may_be(found)
     or found.code == "defect" and lists.contains(LACKS, found.location)
 end
 
---- Whether a finding may only mean that values are missing in the end. A stale read of seq-kv is a
---- matter of chance, which time does not change. A workload without `is_behind` cannot tell, so
---- Maelstrom's get the benefit of the doubt, and others in the runs around slow timers.
+--- Whether a finding may only mean that values had not arrived by the end of the run. A stale read
+--- from seq-kv does not count, since it is random and more time would not change it. If the
+--- workload has no `is_behind` we cannot be sure. We then assume so for Maelstrom's workloads,
+--- unless they show a wrong result, and for any workload in a run with --idle.
 ---@param run sim.Run
 ---@param found sim.Finding?
 ---@return boolean

@@ -1,5 +1,6 @@
---- Tells late from lost or stuck. Such a run is repeated with time for the program's slow timers.
---- If it passes then, the program was only late, and those options are proven to allow it.
+--- Distinguishes late values and replies from lost values and stuck nodes. It repeats the run with
+--- enough time for the program's slow timers. If that extended run passes, the program was only
+--- late, and the user can allow the delay with the extended run's options.
 
 local ending = require "sim.diagnosis.ending"
 local finding = require "sim.verdict.finding"
@@ -15,12 +16,13 @@ local timing = require "sim.record.timing"
 local lateness = {}
 
 local MINUTE = 60
-local PRECISION = 1.05 -- of a delay that takes several runs to measure
+local PRECISION = 1.05 -- bisection measures a delay to within this factor
 
--- The delay that a search allows: what the user has granted, or a back-off after a long outage.
+-- Returns the delay that a search tolerates: the user's --recovery, or time to back off after a
+-- long outage.
 ---@param run sim.Run
 ---@param terms sim.Terms
----@param options table<string, number> that the delay needs
+---@param options table<string, number> the options with which the run is extended
 ---@return number seconds
 local function allowance(run, terms, options)
   local exceeds_quiet_time = terms.has_quiet_time and options["quiet-time"]
@@ -33,7 +35,8 @@ local function allowance(run, terms, options)
   return timing.had_long_outage(run) and math.ceil(math.max(MINUTE, 2 * timing.outage(run))) or 0
 end
 
--- How long after its load a run still had to wait for its nodes.
+-- Returns how long after the load the run was still waiting for its nodes, or 0 if that wait was no
+-- longer than the default quiet time.
 ---@param run sim.Run
 ---@return number seconds
 local function waited_in(run)
@@ -42,8 +45,8 @@ local function waited_in(run)
   return waited and is_long and waited.to_us / 1e6 - run.opts.time_limit or 0
 end
 
--- Whether probes wait without a time-out, and more time has woken none of them. A later probe may
--- still succeed, for example because it needs no key whose lock is held.
+-- Whether handlers of probes are blocked without a time-out, and are still blocked in the extended
+-- run. A later probe may succeed all the same, for example because it needs no locked key.
 ---@param run sim.Run
 ---@param extended sim.Run
 ---@return boolean
@@ -58,7 +61,7 @@ local function still_wait(run, extended)
   end) ~= nil
 end
 
--- Whether more time has removed the cause of a verdict, and has brought no other failure.
+-- Whether the extended run is free of the original failure, and has no new failure.
 ---@param run sim.Run
 ---@param cause sim.Finding
 ---@param extended sim.Run
@@ -77,12 +80,14 @@ local function is_fixed_by_time(run, cause, extended)
   end)
 end
 
--- Bisects the quiet time. Reading again and again would not do: a read may set off the repair.
+-- Finds the shortest quiet time with which the run passes, by bisection. Polling the nodes in one
+-- run would not work, because a read may itself trigger the repair.
 ---@param run sim.Run
 ---@param cause sim.Finding
----@param options table<string, number> with which it passes
+---@param options table<string, number> options with which the run is known to pass
 ---@param allowed number seconds
----@return number enough seconds; exact only if that exceeds what is allowed
+---@return number enough a quiet time in seconds; it is near the shortest only if it exceeds
+---   `allowed`
 local function bisect_quiet(run, cause, options, allowed)
   local low, high = run.opts.quiet_time or timing.QUIET, options["quiet-time"]
   while high > math.max(allowed, low + 2, low * PRECISION) do
@@ -100,7 +105,7 @@ local function bisect_quiet(run, cause, options, allowed)
   return high
 end
 
--- The pending timer of the user's script, if it has exactly one.
+-- Returns the pending timer of the user's script, if the script has exactly one.
 ---@param run sim.Run
 ---@return {seconds: number, place: string}?
 local function only_timer(run)
@@ -112,11 +117,12 @@ local function only_timer(run)
     or nil
 end
 
--- Repeats a run with more time. If it passes then, only a search measures the delay.
+-- Repeats a run with more time. If it then passes, this measures the delay; with a budget it may
+-- only give an upper bound.
 ---@param run sim.Run
 ---@param cause sim.Finding
 ---@param options table<string, number>
----@param allowed number seconds, below which the delay is of no interest
+---@param allowed number a delay up to this many seconds need not be measured precisely
 ---@param terms sim.Terms
 ---@return sim.Wait
 ---@return sim.Run? extended if it passes
@@ -196,8 +202,9 @@ local function is_late_anyway(run)
     or lacks.values(fault_free, lists.find(fault_free.findings, lacks.may_be))
 end
 
--- With --strict it counts that values have come only in repeated final reads. Servers may take the
--- whole --recovery, as a queue does.
+-- Reports a delay for a run that passed, but whose values arrived only in repeated final reads.
+-- This applies only with --strict. It does not apply to servers, such as queues, which may use the
+-- whole --recovery time.
 ---@param run sim.Run
 ---@param terms sim.Terms
 ---@return sim.Wait?
@@ -211,8 +218,8 @@ local function of_pass(run, terms)
   return { options = { recovery = run.opts.recovery }, delay = delay }
 end
 
---- What a longer wait shows; nil if the nodes lacked nothing.
----@param run sim.Run that has a finding, or has repeated its final reads
+--- Returns the result of waiting longer, or nil if no value or reply was missing.
+---@param run sim.Run a run that has a finding, or has repeated its final reads
 ---@param decision sim.Decision
 ---@param terms sim.Terms
 ---@return sim.Wait?

@@ -11,10 +11,10 @@ local timers = require "sim.run.recovery.timers"
 ---@field answers boolean
 ---@field is_after_long_outage boolean
 
-local MARGIN = 20 -- seconds for the work of a timer
+local MARGIN = 20 -- extra seconds for the work that a timer starts
 local MINUTE = 60
 
--- Measuring lets a world go on, so it takes a copy of the run.
+-- Measuring how busy the nodes are advances the world, so this runs the test again to measure it.
 ---@param run sim.Run
 ---@return number seconds
 local function longest_affordable_timer(run)
@@ -23,24 +23,25 @@ local function longest_affordable_timer(run)
   return copy and timers.patience(copy) or MINUTE
 end
 
--- In a large cluster even a quick timer takes long to serve all peers, if it serves one at a time.
+-- Returns the time for a short timer to fire once for each node. A timer that serves one peer at a
+-- time needs that long to reach all peers.
 ---@param run sim.Run
 ---@return integer seconds
 local function time_for_all_peers(run)
   return math.min(timers.MAX, math.ceil(#run.opts.nodes * timers.longest(run.timers, timers.SLOW)))
 end
 
--- How much longer the nodes may need.
+-- Returns how much more time the nodes may need.
 ---@param run sim.Run
 ---@param lack sim.Lack
 ---@param terms sim.Terms
 ---@return number seconds
----@return integer? unreached a timer for which the nodes are too busy to wait
+---@return integer? unreached the seconds of a timer that is too expensive to wait for
 local function extra_seconds(run, lack, terms)
   local engine = run.opts.engine
   local seen = lists.append(lists.append({}, run.timers), terms.timers or {})
   local longest = timers.slowest(seen, timers.MAX)
-  -- A back-off may only compare the clock, and set no timer.
+  -- A node may implement its back-off by reading the clock, without setting a timer.
   local may_back_off = lack.is_after_long_outage or (engine.is_script and not lack.values)
   if engine.server and terms.has_recovery then
     return 0
@@ -55,10 +56,11 @@ local function extra_seconds(run, lack, terms)
     patience = terms.budget and timers.MAX or longest_affordable_timer(run)
   end
   local timer = timers.slowest(seen, patience)
-  local firings = math.max(timers.FIRINGS, #run.opts.nodes) -- each may serve one peer
+  local firings = math.max(timers.FIRINGS, #run.opts.nodes) -- each firing may serve only one peer
   local seconds = math.min(timers.MAX, firings * (timer or 0))
   if may_back_off then
-    local choose = engine.server and math.min or math.max -- probes of servers cost more
+    -- probing a server is expensive, so it gets the shorter wait
+    local choose = engine.server and math.min or math.max
     seconds = math.max(seconds,
       choose(math.floor(patience), timers.FIRINGS * (run.opts.recovery or MINUTE)))
   end
@@ -68,8 +70,8 @@ end
 ---@param run sim.Run
 ---@param lack sim.Lack
 ---@param terms sim.Terms
----@return table<string, number> options none if the run has had that time
----@return integer? unreached seconds of a timer that even these do not reach
+---@return table<string, number> options empty if the run has had enough time already
+---@return integer? unreached the seconds of a timer that does not fire even with these options
 return function(run, lack, terms)
   local opts, options = run.opts, {}
   local recovery = opts.recovery or MINUTE

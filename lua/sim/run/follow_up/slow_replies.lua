@@ -1,5 +1,5 @@
---- Tells a slow reply from a wrong one. With much latency or many nodes, a correct program may need
---- longer than a client waits. The run is then repeated with clients that wait longer.
+--- Distinguishes a slow reply from a wrong one. With high latency or many nodes, a correct program
+--- may need longer than the client's time-out. The run is then repeated with a longer time-out.
 
 local finding = require "sim.verdict.finding"
 local lists = require "sim.base.lists"
@@ -8,10 +8,11 @@ local timeline = require "sim.record.timeline"
 
 local slow_replies = {}
 
-local LONG_TIMEOUT = 120 -- seconds for a reply
+local LONG_TIMEOUT = 120 -- the clients' time-out in the repeat, in seconds
 
--- The operations whose time-outs may have failed a run. Patience during the load would change the
--- history, and could hide a race, so those count only for availability.
+-- Returns the operations whose time-outs could have failed the run. A longer time-out during the
+-- load changes the history and could hide a race, so operations of the load count only if a
+-- fault-free run failed for low availability.
 ---@param run sim.Run
 ---@param cause sim.Finding
 ---@return sim.Operation[]
@@ -35,7 +36,7 @@ function slow_replies.may_explain(run, cause)
     end) ~= nil
 end
 
---- The reply whose time-out has caused such a finding, if there is one.
+--- Repeats the run with a longer time-out. If the finding then disappears, returns the slow reply.
 ---@param run sim.Run
 ---@param cause sim.Finding
 ---@param terms sim.Terms

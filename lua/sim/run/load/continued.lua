@@ -1,13 +1,15 @@
---- Draws operations for after the load. A workload may promise never to send a value twice, and a
---- node may rely on that. So these operations continue those of the run's generator.
+--- Generates the operations of probes, which follow the load. A workload may promise never to send
+--- a value twice, and a node may rely on that. So the probes continue with the run's own generator.
 
 local value = require "sim.base.value"
 
-local DRAWS = 2000 -- in search of an operation of one kind, beside one for each in the history
+-- attempts to generate an operation of a given kind, plus one for each operation in the history
+local DRAWS = 2000
 
 local continued = {}
 
--- The texts that a workload uses only once; by default the whole value of an operation.
+-- Returns the parts of a value that the workload never repeats, as strings. By default the whole
+-- value is one such part.
 ---@param rules table
 ---@param f string
 ---@param v any
@@ -39,8 +41,9 @@ end
 
 ---@alias sim.Step {f: string, value: any, process: table?}
 
---- Returns a function that draws the operations which show whether a node does a kind again. It
---- returns nil if the generator makes no more of that kind.
+--- Returns a function that generates the steps of one probe, which tests whether a node can still
+--- perform the sample's kind of operation. That function returns nil if the workload generates no
+--- more operations of that kind.
 ---@param run sim.Driver whose load has ended
 ---@return fun(sample: {f: string, value: any}, place: integer): sim.Step[]? `place` is that of the
 --- node
@@ -58,7 +61,8 @@ function continued.generator(run)
     for i = place - 1, place + DRAWS + #run.history do
       local f, v = run.generate(run.workers[i % #run.workers + 1], run:time_us())
       if f == sample.f then
-        found = { { f = f, value = v } } -- if all repeat the load, the workload promises nothing
+        -- if every value repeats one of --load, the workload does not promise unique values
+        found = { { f = f, value = v } }
         if not repeats(f, v) then
           break
         end

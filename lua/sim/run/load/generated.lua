@@ -1,8 +1,9 @@
---- Runs the operations that the workload draws.
+--- Runs the operations that the workload generates.
 ---
 --- The gaps between the operations of all workers are uniformly random, from 0 to about 2/rate. If
---- no worker is free, the operation waits. With --contention, some operations get a rival, which a
---- client asks of another node, if there is one, at the same moment or a few messages later.
+--- no worker is free, the operation waits. With --contention, some operations are followed by a
+--- competing operation, at the same moment or a few message delays later. It goes to another node,
+--- if there is one.
 
 local idle = require "sim.options.idle"
 local kinds = require "sim.base.kinds"
@@ -18,10 +19,10 @@ local generated_load = {}
 
 local WAKING = 0.00015 -- seconds that Maelstrom needs to wake up for an operation
 local FASTEST = 1000 -- operations/s; Maelstrom reaches no more, so above it WAKING fades out
-local DRAWS = 100 -- in search of an operation that is not left out
-local CONTENTION_LATENCIES = 4 -- by which a competing operation comes later, at most
+local DRAWS = 100 -- attempts to generate an operation that --leave-out does not exclude
+local CONTENTION_LATENCIES = 4 -- a competing operation starts at most this many latencies later
 
---- Says why a workload cannot draw the load that the options ask for; nil if it can.
+--- Returns an error message if the workload does not support the load that the options ask for.
 ---@param opts sim.Description
 ---@param name string of the workload
 ---@return string?
@@ -76,9 +77,9 @@ function generated_load.generator(run)
   end, observe
 end
 
--- Returns a function that begins the next operation, except at a node that it spares, and returns
--- the worker that does it. As in Jepsen, free workers take turns, and the nemesis takes a turn too,
--- so each round has one turn more than there are workers. For some workloads the order is random.
+-- Returns a function that begins the next operation, at any node except `excluded`, and returns its
+-- worker. As in Jepsen, free workers are chosen round-robin, and the nemesis has a slot in the
+-- rotation too, so there is one more slot than there are workers. Some workloads choose at random.
 ---@param run sim.Driver
 ---@return fun(spared: string?): table?
 local function round_robin(run)
@@ -170,7 +171,7 @@ function generated_load.start(run, is_over)
   return start(run, is_over, false)
 end
 
---- As `start`, for further operations after the faults, also beyond --operations.
+--- Like `start`, for the extra load after the faults. It ignores --operations and --idle.
 ---@param run sim.Driver
 ---@param is_over fun(): boolean
 ---@return fun() issue

@@ -1,6 +1,6 @@
---- Adds two operations to a drawn load for each fault that stops the `leader` or its disk. One is
---- under way when the fault begins. The other waits at the old leader when it ends, and reads what
---- the others have changed meanwhile.
+--- Adds two operations to a generated load for each fault that stops the `leader` or its disk. The
+--- first is in progress when the fault begins. The second is sent to the old leader just before the
+--- fault ends, and reads what the other nodes have changed meanwhile.
 
 local faults = require "sim.nemesis.faults"
 local leader = require "sim.nemesis.leader"
@@ -11,11 +11,14 @@ local targets = require "sim.nemesis.targets"
 local leader_load = {}
 
 local HOPS = 3 -- from a client's node to the leader, to the others, and back
-local LAST_MOMENT = 0.3 -- seconds before the end
-local READ_SHARE, AT_LEADER_SHARE = 0.8, 0.2 -- of the operations that are under way
-local QUIET_SHARE = 0.7 -- of the faults during which the load avoids the old leader
+-- the second operation starts at most this many seconds before the fault ends
+local LAST_MOMENT = 0.3
+-- the chances that the first operation is a read, and that it goes to the leader
+local READ_SHARE, AT_LEADER_SHARE = 0.8, 0.2
+local QUIET_SHARE = 0.7 -- the share of faults during which the load avoids the old leader
 
--- A read of the latest change that has succeeded, or else the latest read.
+-- Returns a read of the latest successful write. If the workload has no `read_back`, it returns the
+-- latest read that takes no value.
 ---@param run sim.Driver
 ---@return string? f
 ---@return any value

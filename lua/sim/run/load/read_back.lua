@@ -1,5 +1,5 @@
---- Implements --read-back during the load: reads that look for a change at every node. They follow
---- some changes, and the end of each fault of a node.
+--- Implements --read-back during the load. After some writes, and after some faults of nodes have
+--- ended, it reads the latest write at every node.
 ---
 --- The workload says what to read, see `read_back` in sim.workloads. The reads are ordinary
 --- operations of the load, so --load can repeat them.
@@ -15,22 +15,23 @@ local read_back = {}
 
 local SOON_US = 97
 
---- Whether --operations allows another one.
+--- Whether --operations allows another operation.
 ---@param run sim.Driver
 ---@return boolean
 function read_back.has_room(run)
   return #run.history < (run.opts.operations or math.huge)
 end
 
---- Calls a function in some microseconds. At the very instant of a reply, it would come after the
---- other events of that instant, while the same read in --load comes before them.
+--- Calls `fn` a few microseconds from now. A read that began at the very instant of a reply would
+--- run after that instant's other events, but before them when --load replays it.
 ---@param run sim.Driver
 ---@param fn function
 function read_back.soon(run, fn)
   run.world:after((1 + #run.history % SOON_US) / 1e6, fn)
 end
 
---- The read that shows what an operation may have changed.
+--- Returns the read that would show an operation's write, or nil if it cannot have written
+--- anything.
 ---@param run sim.Driver
 ---@param op table
 ---@return sim.Read?
@@ -43,7 +44,7 @@ end
 
 ---@param run sim.Driver
 ---@param read sim.Read
----@param excluded string? a node
+---@param excluded string? a node that is not asked
 local function ask_every_node(run, read, excluded)
   local is_asked = { [excluded or false] = true }
   for _, worker in ipairs(run.workers) do
@@ -54,9 +55,9 @@ local function ask_every_node(run, read, excluded)
   end
 end
 
---- Reads during the load.
+--- Returns the two callbacks that schedule the reads during the load.
 ---@param run sim.Driver at the start of its load
----@param observe fun(op: table)? the generator's
+---@param observe fun(op: table)? the generator's own callback, which is still called
 ---@return fun(op: table) observe gets each operation when it has ended
 ---@return fun(window: sim.Window) on_heal gets each fault when it has ended
 function read_back.start(run, observe)

@@ -1,8 +1,9 @@
---- Nodes must answer as well as in the same run without faults (sim.run.control). A pool that keeps
---- some dead connections still answers now and then.
+--- Checks that the nodes answer as well after the faults as in the same run without faults
+--- (sim.run.control). This finds a partial recovery, such as a connection pool that keeps some dead
+--- connections and so answers only some requests.
 ---
---- Both runs get the same rounds of probes. A group of requests is cleared by one round in which it
---- does as well as in the control. So it does no harm that a server sheds load, or is always slow.
+--- Both runs get the same rounds of probes. A group of requests passes as soon as it does as well
+--- as the control in one round. So a server that sheds load, or is always slow, does not fail.
 
 local answers = require "sim.record.answers"
 local format = require "sim.base.format"
@@ -14,18 +15,22 @@ local shares = require "sim.run.recovery.shares"
 local timeline = require "sim.record.timeline"
 local warnings = require "sim.base.warnings"
 
---- Requests that are compared in one respect: those of one node, those of one kind, or all.
+--- A set of requests whose success or speed is compared: those to one node, those of one kind, or
+--- all.
 ---@class sim.RequestGroup
 ---@field node string?
 ---@field f string?
 ---@field measure "success"|"speed"
----@field own sim.Share[] for each round
+---@field own sim.Share[] the good replies of this run in each round
 ---@field control sim.Share[]
 
 local SLOW_US = 200000 -- a reply is slow if it takes this much more than twice the usual time
-local ROUND_TRIPS = 10 -- that an operation of the load may take
-local ENOUGH, LATEST = 8, 20 -- operations after the faults: at least, and those that count
-local FAR_WORSE = 2 / 3 -- of the control's share of successes
+local ROUND_TRIPS = 10 -- an operation of the load may take this many round trips without being slow
+-- no probes are needed if the last LATEST operations were all answered quickly, and ENOUGH
+-- succeeded
+local ENOUGH, LATEST = 8, 20
+-- a success rate is far worse if it is at most this fraction of the control's
+local FAR_WORSE = 2 / 3
 local CHANCE, CHANCE_OF_SWAP, CHANCE_OF_TREND = 1e-5, 1e-3, 0.05
 
 -- Whether the history shows that all is well again, so that no probe is needed.
@@ -72,7 +77,7 @@ local function groups_of(plan)
   return groups
 end
 
--- Only successes have a speed.
+-- Returns the replies that belong to a group. A group that compares speed has only successes.
 ---@param group sim.RequestGroup
 ---@param replies sim.Reply[]
 ---@return sim.Reply[]
@@ -112,7 +117,7 @@ local function share_of(group, replies, of_control)
   return { good = count - #bad_replies(group, replies, of_control), count = count }
 end
 
--- Sends the control its next round; nil if it cannot answer one.
+-- Sends the next round of probes to the control. Returns nil if the control cannot answer.
 ---@param run sim.Driver
 ---@param progress sim.Progress
 ---@param began_us integer when the round of the run began
@@ -188,8 +193,8 @@ local function is_improving(group)
   return group.measure == "success" and shares.chance(early, late) < CHANCE_OF_TREND
 end
 
--- Whether another node does better than in the control, as when a standby has taken over. Then only
--- the groups of all nodes can be compared.
+-- Whether another node does better than in the control, as when a standby has taken over. The nodes
+-- have then swapped roles, so only groups that span all nodes can be compared.
 ---@param group sim.RequestGroup
 ---@param progress sim.Progress
 ---@return boolean
@@ -218,8 +223,9 @@ local function describe(group, progress)
     progress.seconds, format.seconds(median_us(members(group, progress.of_control)) * 1000))
 end
 
--- The nodes of a protocol may compete, as proposers in Paxos do, and how many requests lose depends
--- on the past. So if requests fail in the control too, only a large gap shows that they are stuck.
+-- Whether a group fails too often for contention to explain it. Nodes may compete, as proposers in
+-- Paxos do, and how many requests lose depends on earlier events. So if requests fail in the
+-- control too, only a large difference shows that the nodes are stuck.
 ---@param group sim.RequestGroup
 ---@return boolean
 local function is_beyond_competition(group)

@@ -1,5 +1,6 @@
---- The checks after the faults, in order: which runs get each, what it demands, and how long it may
---- take. `make docs` copies their words into lua/sim/explore/README.md.
+--- Lists the recovery checks, which follow the faults, in order. Each entry says which runs get the
+--- check, what it demands, and how long it may take. `make docs` copies the names and demands into
+--- lua/sim/explore/README.md.
 
 local culprits = require "sim.run.recovery.culprits"
 local ending = require "sim.diagnosis.ending"
@@ -18,9 +19,10 @@ local timeline = require "sim.record.timeline"
 ---@field phase sim.CheckPhase
 ---@field demand string
 ---@field applies fun(run: sim.Driver): any
----@field reviews string? the code of the problem that it follows; other checks follow none
+---@field reviews string? if set, the check runs only after a problem with this code; other checks
+---   run only while there is no problem
 ---@field seconds? fun(run: sim.Driver): number? default: 60, or --recovery if that is more
----@field pause number? seconds between two attempts; nil if one attempt retries its own requests
+---@field pause number? seconds between two attempts; nil if there is only one attempt
 ---@field steps sim.CheckSteps
 
 local OUTAGES, LONG_US = { "kill", "partition" }, 10000000
@@ -39,7 +41,8 @@ local function had_one_long_outage(run)
     and windows[1].to_us - windows[1].from_us >= LONG_US
 end
 
--- Maelstrom reads once, and so do the runs that it could make.
+-- Whether the final reads may be repeated. Maelstrom reads only once, and so do we in any run that
+-- Maelstrom supports.
 ---@param run sim.Driver
 ---@return boolean
 local function may_read_again(run)
@@ -144,7 +147,7 @@ return {
 
   { name = "second chance", phase = "judged",
     demand = "a kind of operation that always failed in a short load succeeds somewhere",
-    applies = function(run) -- with --recovery they have had their chance
+    applies = function(run) -- with --recovery, the probes have already retried each kind
       return not (run.opts.recovery and ending.has_majority(run))
     end,
     seconds = function(run) return not run.opts.engine.is_virtual and 10 or nil end,

@@ -54,8 +54,8 @@ local function ask_node(run, found, seconds, done)
   ask(generate())
 end
 
--- Asks all nodes that are up at once. The questions of the others can starve a correct node, as
--- among competing proposers in Paxos, so a node that fails is asked again alone.
+-- Asks all live nodes at once. Concurrent requests can starve a correct node, as with competing
+-- proposers in Paxos, so a node that fails is asked again alone.
 ---@param run sim.Driver
 ---@param seconds number
 ---@return sim.Contents[]

@@ -7,17 +7,17 @@ local timeline = require "sim.record.timeline"
 
 ---@class sim.Culprit
 ---@field node string
----@field text string follows its name
+---@field text string what is wrong with the node, worded to follow its name
 
 local culprits = {
-  STEADY = 5, -- seconds without an exit
+  STEADY = 5, -- a server counts as stable after this many seconds without an exit
 }
 
-local SECOND_US = 1000000 -- that a note "busy" stands for
+local SECOND_US = 1000000 -- each "busy" note of the supervisor covers this much time
 local MIN_SPIN_US = 3 * SECOND_US
 
---- An exit of the last few seconds, after which the program was started again. One with
---- status 0 counts only if the program loops.
+--- Returns an exit in the last few seconds after which the program was restarted, if there is one.
+--- An exit with status 0 counts only if the program keeps exiting.
 ---@param run sim.Driver
 ---@return sim.NodeEvent?
 function culprits.recent_exit(run)
@@ -30,8 +30,8 @@ function culprits.recent_exit(run)
   return recent and recent.event
 end
 
--- Since when a node has been busy without a break. One that was busy under the load before any
--- fault may poll by design.
+-- Returns the time since which a node has been continuously busy, or nil. A node that was already
+-- busy before the first fault may poll by design, and also gets nil.
 ---@param run sim.Driver
 ---@param id string
 ---@param fault_us integer when the first fault began
@@ -49,8 +49,9 @@ local function spinning_since(run, id, fault_us)
   return run:time_us() - since_us >= MIN_SPIN_US and math.max(0, since_us) or nil
 end
 
---- A worker that has fallen silent: it takes no connections, has sent something during the load,
---- and nothing since a time. That only means something if work has been waiting for it.
+--- Finds a background worker that has gone silent: a node that accepts no connections, sent
+--- something during the load, and has sent nothing since `since_us`. The silence matters only if
+--- work has been waiting for that worker.
 ---@param run sim.Driver
 ---@param since_us integer since the load began
 ---@return sim.Culprit?
@@ -65,8 +66,8 @@ function culprits.silent_worker(run, since_us)
   return nil
 end
 
--- A worker that has ignored the last change which a node accepted, as when its queue is now full.
--- One with a slow timer may only be asleep.
+-- Finds a background worker that has been silent since the last accepted write, as when its queue
+-- has filled up. A worker with a slow timer does not count, since it may only be asleep.
 ---@param run sim.Driver
 ---@return sim.Culprit?
 local function idle_worker(run)
@@ -80,7 +81,7 @@ local function idle_worker(run)
   return worker and not run.world:notes(worker.node, "timer")[1] and worker or nil
 end
 
---- A server that still exits, spins or ignores its work after the faults.
+--- Finds a server that keeps exiting, is in a busy loop or ignores its work after the faults.
 ---@param run sim.Driver
 ---@return sim.Culprit?
 function culprits.find(run)

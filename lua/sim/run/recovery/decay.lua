@@ -1,7 +1,8 @@
---- Judges the run without faults: the run itself, or its control. A service that has worked at
---- first must not go on failing, or a run with faults would pass by being no worse.
+--- Checks that a service which works at first does not go on to fail without any fault. It examines
+--- the fault-free run: the run itself, or its control. Without this check, a run with faults would
+--- pass just by being no worse than a broken control.
 ---
---- The probes come one at a time and far apart, so a limit on the rate lets them through.
+--- The probes are sent one at a time and far apart, so that a rate limit does not reject them.
 
 local answers = require "sim.record.answers"
 local continued = require "sim.run.load.continued"
@@ -12,9 +13,10 @@ local probing = require "sim.run.recovery.probing"
 local rounds = require "sim.run.recovery.rounds"
 local shares = require "sim.run.recovery.shares"
 
-local SAMPLE = 20 -- operations at the start of the load, at least, and at its end
-local PROBES, GAP = 60, 4 -- and the seconds between two
-local IN_A_ROW = 5 -- successes that clear a service, at least
+-- the number of operations compared at the end of the load, and the minimum at its start
+local SAMPLE = 20
+local PROBES, GAP = 60, 4 -- the maximum number of probes, and the seconds between two probes
+local IN_A_ROW = 5 -- the service passes after at least this many successes in a row
 local CHANCE, CHANCE_OF_FALL, CHANCE_OF_RISE = 1e-4, 0.05, 1e-3
 local LIMIT = 1e6 -- seconds; each request has a time-out of its own
 
@@ -42,7 +44,7 @@ end
 -- Whether the last probes have all succeeded, and are too many for that to be luck.
 ---@param run sim.Driver
 ---@param probes sim.Attempted[]
----@param late sim.Share of the requests before them
+---@param late sim.Share the successes among the last requests before the probes
 ---@return boolean
 local function has_risen(run, probes, late)
   local count = 0
@@ -55,8 +57,8 @@ local function has_risen(run, probes, late)
 end
 
 ---@param run sim.Driver
----@param late sim.Share of its latest requests
----@return sim.Attempted[] probes none if the service is cleared, or cannot be probed
+---@param late sim.Share the successes among the run's latest requests
+---@return sim.Attempted[] probes empty if the service has passed, or cannot be probed
 local function probe_slowly(run, late)
   local plan, draw, probes = rounds.plan(run), continued.generator(run), {}
   for number = 0, plan.samples[1] and PROBES - 1 or -1 do
@@ -84,7 +86,8 @@ local function probe_slowly(run, late)
   return probes
 end
 
--- The requests before the first failure, or the first few if those are more.
+-- Counts the successes at the start of the load: up to the first failure, but over at least SAMPLE
+-- requests.
 ---@param run sim.Driver
 ---@param ops sim.Attempted[]
 ---@return sim.Share
@@ -97,7 +100,7 @@ local function early_share(run, ops)
 end
 
 ---@param fault_free sim.Driver a run without faults
----@param last_round sim.Share? of the probes that it has had since its load
+---@param last_round sim.Share? the successes in its last round of probes, if it has had one
 ---@return {node: string, text: string}?
 local function find_decay(fault_free, last_round)
   if fault_free.problems[1] or not (fault_free.serving or {})[1] then

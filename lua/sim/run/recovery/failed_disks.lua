@@ -1,6 +1,6 @@
---- Restarts the nodes that refuse their work after an error of their disk. That is as safe as to
---- exit, and an operator would restart them too. It happens before the last reads, which check
---- their data.
+--- Restarts the nodes that refuse requests after a disk error. Refusing is as safe as exiting, and
+--- an operator would restart such a node too. This happens before the final reads, which then check
+--- the node's data.
 
 local answers = require "sim.record.answers"
 local disks = require "sim.nemesis.disks"
@@ -21,8 +21,9 @@ local function last_operations(run, id)
   return last
 end
 
--- Without an operation since the failure we cannot tell. Then a node counts if it keeps its data on
--- disk: another may only have failed to write its log.
+-- Whether a node may be refusing requests since its disk failed. If it has had no operation since
+-- then, we assume so only if it has synced data to disk. Other nodes may only have failed to write
+-- a log file.
 ---@param run sim.Driver
 ---@param id string
 ---@param failed_us integer since the load began

@@ -1,6 +1,7 @@
---- For --converge on kafka: each node lists its committed offsets, before the final polls commit
---- them all again. With --recovery these lists are part of the history. Here they stay out of it
---- and of the counts, and lie within the quiet time, so that Maelstrom's figures stay the same.
+--- Implements --converge for kafka: each node lists its committed offsets, before the final polls
+--- commit them all again. With --recovery such requests are part of the history. Here they are kept
+--- out of the history and the message counts, and are sent within the quiet time, so that the
+--- figures stay the same as Maelstrom's.
 
 local commits = require "sim.checkers.kafka.commits"
 local ending = require "sim.diagnosis.ending"
@@ -10,10 +11,10 @@ local requests = require "sim.run.requests"
 local warnings = require "sim.base.warnings"
 
 local final_lists = {
-  SECONDS = 1, -- at the end of the quiet time
+  SECONDS = 1, -- the requests begin this long before the end of the quiet time
 }
 
-local LIMIT = 10 -- seconds in which lists may begin
+local LIMIT = 10 -- no request begins after this many seconds
 
 ---@param run sim.Driver
 ---@return boolean?

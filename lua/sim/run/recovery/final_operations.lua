@@ -1,6 +1,7 @@
---- The final operations of a workload, such as a last read at each node. Maelstrom makes them once,
---- and so do the runs that it could make. For real servers, and in other runs with --recovery, they
---- are repeated while a value is missing, and after a fault also until each node has answered.
+--- Performs the final operations of a workload, such as a last read at each node. Maelstrom
+--- performs them once, and so do we in any run that Maelstrom supports. For real servers, and in
+--- other runs with --recovery, they are repeated while a value is missing, and after a fault also
+--- until each node has answered.
 
 local ending = require "sim.diagnosis.ending"
 local final_lists = require "sim.run.recovery.final_lists"
@@ -15,7 +16,8 @@ local timing = require "sim.record.timing"
 local warnings = require "sim.base.warnings"
 
 local FINAL_LIMIT = 10 -- seconds in which final operations may begin
-local MAX_AT_ONCE = 100000 -- final operations at one instant, in a run without latency
+-- more final operations than this at one instant mean that `final` never ends
+local MAX_AT_ONCE = 100000
 
 ---@param run sim.Driver
 ---@param workers table[]
@@ -57,8 +59,8 @@ local function perform(run, workers, generator)
   end)
 end
 
--- Whether the final operations from a place on have succeeded at each node that is up. With
--- --may-refuse one node is enough.
+-- Whether each live node has answered a final operation. With --may-refuse, one success from index
+-- `first` of the history on is enough.
 ---@param run sim.Driver
 ---@param first integer
 ---@return boolean
@@ -71,8 +73,9 @@ local function are_answered(run, first)
   return not ending.unchecked(run)[1]
 end
 
--- A load with --idle may end in a slow job, during which a node refuses requests. Without an
--- answer, a read from the middle of the load would count as that node's last.
+-- Retries the final operations at nodes that have not answered. A load with --idle may end while a
+-- node runs a slow job and refuses requests. Without a retry, a read from the middle of the load
+-- would count as that node's last read.
 ---@param run sim.Driver
 ---@param first integer the place in the history of the first final operation
 local function retry_unanswered(run, first)

@@ -1,20 +1,21 @@
---- Makes the checks of sim.run.recovery.checks. One loop repeats each until the cluster has
---- settled, or its deadline has come.
+--- Runs the recovery checks that sim.run.recovery.checks lists. Each check is attempted until it
+--- passes or its deadline comes.
 ---
---- The time counts from the start of each check. Some checks first make the network fast, and a
---- slow answer to one check must not fail the next.
+--- Each check has its own deadline, counted from its start. Some checks first make the network
+--- fast, and a slow answer to one check must not fail the next.
 
 local checks = require "sim.run.recovery.checks"
 
 --- The progress of one check in one run.
 ---@class sim.Progress
----@field seconds number that the check may take
+---@field seconds number the time that the check may take
 ---@field began_us integer since the load began
----@field first integer the place in the history of its first operation
+---@field first integer the index in the history of the check's first operation
 ---@field [string] any what the check keeps from one attempt to the next
 
 ---@class sim.CheckSteps
----@field attempt fun(run: sim.Driver, progress: sim.Progress): boolean whether it has settled
+---@field attempt fun(run: sim.Driver, progress: sim.Progress): boolean returns true if no further
+---   attempt is needed
 ---@field finish? fun(run: sim.Driver, progress: sim.Progress, has_settled: boolean)
 
 local recovery = {}
@@ -39,8 +40,8 @@ local function run_check(run, check)
   end
 end
 
---- Makes the checks of a phase, up to the first that finds a problem, and then those that review
---- it. Raises a failure if the run ends meanwhile.
+--- Runs the checks of a phase until one finds a problem, and then only the checks that review that
+--- problem. Raises a failure if the run ends meanwhile.
 ---@param run sim.Driver with all faults healed
 ---@param phase sim.CheckPhase
 function recovery.run(run, phase)

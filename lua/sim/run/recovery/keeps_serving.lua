@@ -1,6 +1,6 @@
---- After one long outage, or with --outlast-timers, a run goes on for a while, and the nodes must
---- then serve once more. A thread that died in the outage is missed only when the lease ends that
---- it should have renewed.
+--- After one long outage, or with --outlast-timers, this check waits for the nodes' timers and then
+--- probes the nodes again. If a thread died during the outage, the damage may only show when the
+--- lease that it should have renewed expires.
 
 local exits = require "sim.verdict.exits"
 local failure = require "sim.base.failure"
@@ -9,10 +9,10 @@ local serves = require "sim.run.recovery.serves"
 local timers = require "sim.run.recovery.timers"
 local warnings = require "sim.base.warnings"
 
-local TIMERS = 3 -- of the longest that a node has set
-local USUAL_TIMER = 60 -- seconds
+local TIMERS = 3 -- the wait lets the longest timer fire this many times
+local USUAL_TIMER = 60 -- without --outlast-timers, timers of more seconds than this are ignored
 
--- The first part of the wait shows how busy the nodes are, and so how long a second part can be.
+-- Waits in two parts. The first part measures how busy the nodes are, which limits the second.
 ---@param run sim.Driver
 ---@return number seconds that it has waited
 local function wait_for_timers(run)
@@ -34,7 +34,8 @@ local function wait_for_timers(run)
   return math.max(seconds, TIMERS * timer)
 end
 
--- A program may stay up by a long sleep, and end after it. Then nothing more can be checked.
+-- Whether the run ended because a program exited normally. A program may stay up with one long
+-- sleep, and exit after it. Nothing more can be checked then.
 ---@param run sim.Driver
 ---@return boolean
 local function has_finished(run)

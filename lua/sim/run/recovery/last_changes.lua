@@ -1,6 +1,6 @@
---- The check of --read-back: every change is read once more, also one of unknown outcome. Where the
---- answers differ, every node is asked again: the first answers may all be in order, if the change
---- took effect between them.
+--- The final check of --read-back reads every write once more, including writes with an unknown
+--- outcome. If the answers to a read differ, the nodes are asked again: the first answers may all
+--- be legal, if the write took effect between them.
 
 local answers = require "sim.record.answers"
 local lists = require "sim.base.lists"
@@ -8,11 +8,11 @@ local read_back = require "sim.run.load.read_back"
 local requests = require "sim.run.requests"
 local value = require "sim.base.value"
 
-local LAST_READS = 400 -- about so many at the end, but one at least for each thing that was changed
-local RETRIES, PAUSE = 4, 0.5 -- of each node at the end, and the seconds before one
+local LAST_READS = 400 -- the approximate limit on reads; every written item still gets at least one
+local RETRIES, PAUSE = 4, 0.5 -- the retries that each worker has, and the seconds before each retry
 local LIMIT = 1e6 -- seconds; each request has a time-out of its own
 
--- The reads of all that may have changed.
+-- Returns one read for each item that the history may have changed.
 ---@param run sim.Driver
 ---@return sim.Read[]
 local function all_reads(run)
@@ -27,7 +27,7 @@ local function all_reads(run)
   return reads
 end
 
--- The reads that have got different answers, among the operations from a place on.
+-- Returns the reads that got different answers, from index `first` of the history on.
 ---@param run sim.Driver
 ---@param first integer
 ---@return sim.Read[]
@@ -51,7 +51,7 @@ local function disputed_reads(run, first)
   return reads
 end
 
--- Deals reads to the nodes.
+-- Distributes the reads round-robin over the nodes, each to as many nodes as LAST_READS allows.
 ---@param reads sim.Read[]
 ---@param nodes string[]
 ---@return table<string, sim.Read[]>
@@ -66,7 +66,7 @@ local function distribute(reads, nodes)
   return by_node
 end
 
--- Asks the nodes some reads. Returns whether it has asked and got no answer at all.
+-- Sends the reads to the nodes. Returns true if some were sent and none was answered.
 ---@param run sim.Driver
 ---@param reads sim.Read[]
 ---@return boolean
@@ -76,7 +76,7 @@ local function read_everywhere(run, reads)
   run.observe = function(op) last = op end
   run.when_free = function(worker) on_end[worker](assert(last)) end
 
-  -- The workers of a node share its reads. One that fails goes back to the others.
+  -- The workers of a node share one queue of reads. A failed read goes back into the queue.
   local function read_all(worker, done)
     local retries = { pause = PAUSE * run.opts.fault_scale, left = RETRIES }
     local function question(finish)

@@ -1,5 +1,6 @@
---- Ends the probes of --recovery, so that the workload's checker can judge them. If the workload
---- has final operations, each node does them once more. Values may be as late as after the load.
+--- Completes the probes of --recovery, so that the workload's checker can judge them. If the
+--- workload has final operations, each node performs them once more. Values get as much time to
+--- arrive as they did after the load.
 
 local histories = require "sim.record.history"
 local lists = require "sim.base.lists"
@@ -55,7 +56,8 @@ local function attempt(run, progress)
   local first_index = run.last_index
   run.round = (run.round or 1) + 1
   local is_answered = read_everywhere(run, progress.seconds)
-  local is_disturbed = lists.find(run.probes, function(op) -- a node that refused is still probed
+  -- a probe at a node that refused earlier may have succeeded during these reads
+  local is_disturbed = lists.find(run.probes, function(op)
     return not op.final and op.outcome == "ok" and op.complete_index > first_index
   end)
   run.has_whole_probes = is_answered and not is_disturbed

@@ -1,9 +1,9 @@
---- Continues the load without faults, while some kind of operation has never succeeded. Faults may
---- fill all of a short run, and then it could not be judged.
+--- Continues the load without faults while some kind of operation has never succeeded. Faults may
+--- cover the whole of a short run, which then could not be judged.
 ---
---- For a workload of ours, the probes of --recovery show that each kind works. In a user's
---- workload one operation may need another, as a release needs its lock, and the checker may need
---- successes in its history. So only the workload's own clients can go on.
+--- For a built-in workload, the probes of --recovery show that each kind works. In a user's
+--- workload one operation may depend on another, as a release depends on its lock, and the checker
+--- may need successes in the history. So the workload's own clients have to continue.
 
 local generated_load = require "sim.run.load.generated"
 local stats = require "sim.checkers.stats"

@@ -1,6 +1,6 @@
---- Probes nodes after the history has ended. Each node gets a fresh operation of each kind, again
---- and again, until it answers. The network and the disks are fast meanwhile: a node whose
---- time-outs are too short for them is not stuck for good.
+--- Sends probes: requests after the end of the history that test whether a node has recovered. Each
+--- node gets new operations of each kind until it answers. The network and the disks are made fast
+--- first, so that a node whose time-outs are merely too short does not count as stuck.
 
 local continued = require "sim.run.load.continued"
 local culprits = require "sim.run.recovery.culprits"
@@ -15,7 +15,7 @@ local probing = {}
 
 local MIN_PIPE_TIME = 0.002 -- seconds
 
---- The last operation of each kind, in the order of their first appearance.
+--- Returns the last operation of each kind, in the order in which the kinds first appear.
 ---@param history sim.Operation[]
 ---@return sim.Operation[]
 function probing.samples(history)
@@ -33,7 +33,7 @@ end
 ---@field node string
 ---@field f string
 ---@field draw fun(): sim.Step[]? see sim.run.load.continued
----@field has_always_worked boolean before the faults
+---@field has_always_worked boolean this kind of operation always succeeded before the first fault
 ---@field is_answered boolean?
 ---@field is_spent boolean? the workload has no more operations of this kind
 ---@field err table? the last error
@@ -82,8 +82,8 @@ local function repeat_probe(run, probe, seconds, on_attempt)
   end)
 end
 
--- Whether all operations of a kind succeeded that ended before the first fault, and there were
--- some.
+-- Whether at least one operation of a kind ended before the first fault, and all of those
+-- succeeded.
 ---@param run sim.Driver
 ---@param f string
 ---@return boolean
@@ -108,7 +108,8 @@ function probing.nodes(run)
   return lists.filter(ending.live_nodes(run), function(id) return run.world:is_running(id) end)
 end
 
---- Probes these nodes. Raises a failure if the run ends meanwhile.
+--- Probes every live node with each kind of operation, until `is_enough` returns true. Raises a
+--- failure if the run ends meanwhile.
 ---@param run sim.Driver
 ---@param samples sim.Operation[] one of each kind to probe
 ---@param seconds number at most
@@ -128,7 +129,8 @@ function probing.run(run, samples, seconds, is_enough)
     end
   end
   topology_setup.make_fast(run)
-  if run.opts.latency_dist == "exact" then -- it has no pipes, and now no latency either
+  -- this distribution adds no pipe delay, so a round trip would now take no time
+  if run.opts.latency_dist == "exact" then
     run.world:pipe_time(MIN_PIPE_TIME)
   end
   run:await(seconds, function(done)
@@ -158,12 +160,12 @@ function probing.are_all_served(samples, probes)
 end
 
 --- Records that a node has failed its probes. If a server has visibly not recovered, the finding
---- names that one first.
+--- names that server first.
 ---@param run sim.Driver
 ---@param node string
 ---@param summary string
 ---@param text string
----@param suspect sim.Culprit? it is named if no server exits or spins
+---@param suspect sim.Culprit? the server to name if `culprits.find` finds none
 ---@return sim.Problem
 function probing.add_stuck(run, node, summary, text, suspect)
   local warning, culprit = run.world:warning(node), culprits.find(run) or suspect

@@ -16,7 +16,7 @@ local workloads = require "sim.workloads"
 ---@field is_together boolean the clients of a server send at the same moment, to reach a whole pool
 
 ---@class sim.Reply
----@field node string that of the plan
+---@field node string the node in the plan, even if another node had to be asked
 ---@field f string
 ---@field error table?
 ---@field is_success boolean
@@ -24,13 +24,14 @@ local workloads = require "sim.workloads"
 
 local rounds = {}
 
-local CLIENTS = 4 -- of each node
-local PROBES, MIN_EACH = 40, 5 -- in a round, and of each client
+local CLIENTS = 4 -- clients per node
+local PROBES, MIN_EACH = 40, 5 -- the probes in a round, and the minimum per client
 local GAP_US = 400000 -- between two probes of a client
 local LIMIT = 1e6 -- seconds; each request has a time-out of its own
 
---- Plans the rounds of a run. A change of a user's workload is left out: it may wait by design once
---- it is repeated, like taking a lock. Operations that can conflict are sent one after the other.
+--- Plans the rounds of a run. Writes of a user's workload are left out, because a repeated write
+--- may block by design, like taking a lock. If any operation was declined, the clients send at
+--- different times, to avoid conflicts.
 ---@param run sim.Driver
 ---@return sim.RoundPlan
 function rounds.plan(run)
@@ -44,9 +45,10 @@ function rounds.plan(run)
     is_together = run.cluster.servers ~= nil and not declined }
 end
 
---- Returns a function that sends the next round. That raises a failure if the run ends meanwhile.
+--- Returns a function that sends one round and returns its replies. That function raises a failure
+--- if the run ends meanwhile.
 ---@param run sim.Driver whose nodes have answered the first probes
----@param plan sim.RoundPlan with a node and a sample, perhaps of another run
+---@param plan sim.RoundPlan has at least one node and one sample; it may come from another run
 ---@return fun(): sim.Reply[]
 function rounds.sender(run, plan)
   local draw, senders = continued.generator(run), {}
@@ -55,7 +57,8 @@ function rounds.sender(run, plan)
   for at = 0, count - 1 do
     local node = plan.nodes[at % #plan.nodes + 1]
     senders[at + 1] = { node = node, offset_us = plan.is_together and 0 or GAP_US * at // count,
-      target = lists.contains(run.serving, node) and node or run.serving[1] } -- another may lead
+      -- in this run, a different node may be the leader
+      target = lists.contains(run.serving, node) and node or run.serving[1] }
   end
   return function()
     local replies, began_us = {}, run:time_us()

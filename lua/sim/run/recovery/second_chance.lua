@@ -5,7 +5,8 @@ local ending = require "sim.diagnosis.ending"
 local lists = require "sim.base.lists"
 local probing = require "sim.run.recovery.probing"
 
--- Sets `has_recovered` if some node answers each kind, or none has to.
+-- Sets `has_recovered` if each kind is answered by some node, or if no majority of the nodes is
+-- left.
 ---@param run sim.Driver
 ---@param progress sim.Progress
 ---@return boolean

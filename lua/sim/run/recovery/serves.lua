@@ -25,7 +25,8 @@ local function may_fail_by_design(run, probe)
     or err ~= nil and err.definite and err.name ~= "temporarily_unavailable")
 end
 
--- Whether a probe needs no answer of its own, since another one has an answer.
+-- Whether an unanswered probe is acceptable, because a related probe was answered or the workload
+-- has no more such operations.
 ---@param run sim.Driver
 ---@param probe sim.Probe
 ---@param probes sim.Probe[]

@@ -1,5 +1,5 @@
---- A change that a node accepts after the faults must become visible there. A queue whose worker
---- never reconnects still answers every request.
+--- Checks that a write which a node accepts after the faults becomes visible at that node. Replies
+--- alone do not prove recovery: a queue whose worker never reconnects still answers every request.
 
 local continued = require "sim.run.load.continued"
 local culprits = require "sim.run.recovery.culprits"
@@ -10,12 +10,14 @@ local requests = require "sim.run.requests"
 --- The field `new_work` of a workload.
 ---@class sim.NewWork
 ---@field f string the operation that changes something
----@field value any default: a fresh one from the generator
----@field shows fun(value: any, before: any, after: any): boolean from the results of two reads
+---@field value any the value to write; by default the generator supplies a new one
+---@field shows fun(value: any, before: any, after: any): boolean whether the write is visible,
+---   given the results of a read before it and a read after it
 
 local NOT_YET = { name = "not_visible" } -- makes sim.run.requests repeat a read
 
--- Reads, makes a change, and reads until that shows. `on_read` learns each time whether it does.
+-- Reads, writes, and then reads until the write is visible. After each successful read of that last
+-- step, it calls `on_read` with whether the write was visible.
 ---@param run sim.Driver
 ---@param id string
 ---@param draw fun(): any the value of a change

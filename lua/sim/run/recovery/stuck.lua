@@ -1,12 +1,12 @@
---- Finds out whether nodes that are stuck need a fault for that. Those that need none may have used
---- up a quota, so they get the time until their longest timer has fired.
+--- Determines whether a stuck node also gets stuck without faults. Such a node may have used up a
+--- quota, so it is probed again after its longest timer has fired.
 
 local incidents = require "sim.record.incidents"
 local serves = require "sim.run.recovery.serves"
 local timeline = require "sim.record.timeline"
 local timers = require "sim.run.recovery.timers"
 
-local SAMPLE_SECONDS = 10 -- seconds that show how busy the nodes are
+local SAMPLE_SECONDS = 10 -- the time over which we measure how busy the nodes are
 
 ---@param run sim.Driver
 ---@return boolean
@@ -15,7 +15,8 @@ local function serves_now(run)
     { seconds = assert(run.opts.recovery), began_us = run:time_us(), first = #run.history + 1 })
 end
 
--- The control has been probed after its load. If the run failed later, it is probed then too.
+-- Whether the fault-free control is stuck too. It was probed after its load. If the main run failed
+-- a later probe, the control is probed again at that time.
 ---@param run sim.Driver
 ---@return boolean?
 local function is_control_stuck(run)
@@ -45,7 +46,7 @@ local function wait_for_timer(run, unserved)
   run:wait(math.max(0, timer - (run:time_us() - unserved.began_us) / 1e6))
   local count = #run.problems
   local has_served = serves_now(run)
-  run.problems[count + 1] = nil -- the first problem says it all
+  run.problems[count + 1] = nil -- a second failure would only repeat the first problem
   if has_served then
     local problem = table.remove(run.problems, 1)
     local text = ("every %s for %g s, and serves again after a timer of %.0f s. The last refusal "

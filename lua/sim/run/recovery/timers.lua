@@ -1,17 +1,18 @@
---- The timers that nodes have set, and which of them a run can afford to wait for.
+--- Lists the timers that nodes have set, and estimates how long a run can afford to wait for them.
 
 local lists = require "sim.base.lists"
 
 local timers = {
   MAX = 3600, -- seconds; a longer timer stands for "never"
-  SLOW = 13, -- seconds; the usual runs outlast a shorter timer
-  --- How often an outage or a wait lets a timer fire. A sweep may act only on what it has seen a
-  --- few times.
+  SLOW = 13, -- seconds; a shorter timer fires in an ordinary run anyway
+  --- How many times an outage or a wait lets a timer fire. A periodic clean-up may only act on an
+  --- item after it has seen that item several times.
   FIRINGS = 4,
 }
 
-local MAX_TURNS = { scripts = 100000, programs = 10000 } -- of all nodes, in one long wait
-local SAMPLE_SECONDS = 2 -- seconds that show how busy idle nodes are
+-- the wake-ups of all nodes together that one long wait may cost
+local MAX_TURNS = { scripts = 100000, programs = 10000 }
+local SAMPLE_SECONDS = 2 -- the time over which we measure how busy idle nodes are
 local MIN_PATIENCE = 60 -- seconds
 
 --- The pending timers of scripts, and the long waits that any program has begun.
@@ -49,7 +50,7 @@ function timers.slowest(list, limit)
   return seconds >= timers.SLOW and math.ceil(seconds) or nil
 end
 
---- How often the nodes have woken.
+--- Returns how many times the nodes have woken up, in total.
 ---@param run sim.Run
 ---@return integer
 function timers.turns(run)
@@ -63,7 +64,7 @@ end
 --- Measures how busy the nodes are during a wait.
 ---@param run sim.Run
 ---@param seconds number
----@param wait fun() lets that time pass
+---@param wait fun() advances the world by `seconds`
 ---@return number seconds for how much longer the run can afford to wait
 function timers.gauge(run, seconds, wait)
   local turns = timers.turns(run)
@@ -72,10 +73,11 @@ function timers.gauge(run, seconds, wait)
   return seconds * budget / math.max(1, timers.turns(run) - turns)
 end
 
---- The longest timer for which a run can wait. This lets its world go on, idle.
+--- Returns the longest timer that a run can afford to wait for. This advances its world, without
+--- load.
 ---@param run sim.Run
 ---@return number seconds
----@return number affordable the same without its bounds
+---@return number affordable the same estimate, before it is clamped to MIN_PATIENCE and MAX
 function timers.patience(run)
   local affordable = timers.gauge(run, SAMPLE_SECONDS, function() run.world:run(SAMPLE_SECONDS) end)
   return math.max(MIN_PATIENCE, math.min(timers.MAX, affordable)), affordable

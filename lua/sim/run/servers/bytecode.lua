@@ -11,9 +11,9 @@ local warnings = require "sim.base.warnings"
 
 local bytecode = { KIND = "slow start" }
 
-local MANY = 8 -- folders or files that Python could not write
+local MANY = 8 -- the warning needs at least this many failed writes of bytecode
 
--- The name of the outermost package that has a path in a __pycache__, if any.
+-- Returns the name of the top-level package that contains a __pycache__ path, if any.
 ---@param path string
 ---@return string?
 local function package_of(path)
@@ -50,7 +50,7 @@ function bytecode.review(run)
   end
 end
 
---- The text of that warning, if a run has it.
+--- Returns the text of the warning that `review` has added to a run, if any.
 ---@param run sim.Run
 ---@return string?
 function bytecode.hint(run)

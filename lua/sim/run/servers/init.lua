@@ -1,5 +1,5 @@
---- What a cluster of real servers needs besides: their commands and disks, their clients, and the
---- host of a client program.
+--- Sets up the parts that only a cluster of real servers needs: their commands and disks, their
+--- clients, and the host that runs a client program.
 
 local bytecode = require "sim.run.servers.bytecode"
 local clients = require "sim.server.client"
@@ -21,12 +21,12 @@ local warnings = require "sim.base.warnings"
 ---@class sim.Servers: sim.ServerContext
 ---@field init_fields table<string, table> by host, see sim.server.launch
 ---@field roles sim.RoleNodes[]?
----@field client_host string? its id, once it runs the file's client program
+---@field client_host string? the id of the host of the client program, once it has started
 ---@field is_ready table<string, true> by node
----@field named_leader (fun(): string?)? if the file says who leads
+---@field named_leader (fun(): string?)? returns the current leader, if the file defines `leader`
 ---@field private client_latency number seconds
 ---@field private images table<string, string> by node, the path of its prepared disk
----@field private words string[] that start a supervisor
+---@field private words string[] the command that starts a supervisor
 ---@field private starts_fast boolean
 local Servers = {}
 Servers.__index = Servers
@@ -48,10 +48,11 @@ function Servers:prepare_disk(node, init)
   self.images[node.id] = path
 end
 
---- Runs the server file anew. Raises a failure for a mistake in it.
+--- Evaluates the server file again, and prepares the nodes' disks. Raises a failure if the file has
+--- a mistake.
 ---@param world table
 ---@param opts sim.Description
----@param words string[] that start a supervisor
+---@param words string[] the command that starts a supervisor
 ---@return sim.Servers
 function servers.new(world, opts, words)
   local found, ids = assert(opts.engine.server), opts.nodes
@@ -126,7 +127,8 @@ function Servers:before_init()
   end
 end
 
--- The host starts after the nodes, since they take a client's first message for their init.
+-- Starts the host of the client program. It must start after the nodes, because a node treats the
+-- first message from any client as its init.
 ---@private
 ---@param cluster table
 function Servers:start_client_host(cluster)

@@ -1,5 +1,6 @@
---- Asks each node who leads, through the server file's function `leader`. It does so in every run
---- of that file, so a run stays the same when the shrinker puts a node in place of the word.
+--- Polls each node for the current leader, with the server file's function `leader`. Every run of
+--- that file polls, so a run stays the same when the shrinker replaces the word "leader" in a fault
+--- by a node's id.
 
 local clients = require "sim.server.client"
 
@@ -7,10 +8,10 @@ local leader = {}
 
 local EVERY, TIMEOUT = 0.25, 1 -- seconds
 
---- Begins to ask.
+--- Starts polling all nodes.
 ---@param self sim.Servers
 ---@param cluster table
----@return fun(): string? named the node that most have named in their latest answers
+---@return fun(): string? named returns the leader that most nodes gave in their latest answers
 function leader.poll(self, cluster)
   local answers = {} ---@type table<string, string?>
   local function ask(client, id)

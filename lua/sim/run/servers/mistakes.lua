@@ -35,13 +35,14 @@ end
 ---@param self sim.Servers
 ---@param id string
 ---@param kind string
----@return string? texts of those notes, in one
+---@return string? texts the first few notes of this kind, joined by commas
 local function notes_of(self, id, kind)
   local notes = self.world:notes(id, kind)
   return notes[1] and format.list(notes, 4, function(note) return format.clean(note.text) end)
 end
 
--- What the supervisor has seen of a host that did not get ready.
+-- Describes the ports, restarts and refused calls that the supervisor saw on a host that did not
+-- become ready.
 ---@param self sim.Servers
 ---@param id string
 ---@return string
@@ -119,7 +120,7 @@ local function of_programs(self)
   end
 end
 
--- The server has rejected every request of some type, and the client has called that a success.
+-- Reports a type of request that the server always rejected, while the client reported success.
 ---@param self sim.Servers
 ---@return string?
 local function of_operations(self)
@@ -140,7 +141,8 @@ function mistakes.find(self, run)
   if certain or timeline.struck(run)[1] or run.decision.mark == "VALID" then
     return certain
   end
-  return self.loop or of_operations(self) -- with faults, a correct client may do these
+  -- under faults, a correct client may show these symptoms too
+  return self.loop or of_operations(self)
 end
 
 return mistakes

@@ -16,7 +16,8 @@ local TRY_TIMEOUT, PAUSE = 5, 0.1 -- seconds
 local CALL_TIMEOUT = 10 -- seconds for one call in the set-up
 local WITHOUT_PORT_US = 2000000 -- after this, a node that listens nowhere counts as ready
 
--- A client program need not know the requests ready and setup.
+-- Returns the text of an error, or nil. It ignores not_supported, since a client program need not
+-- implement the requests `ready` and `setup`.
 ---@param err table?
 ---@return string?
 local function objection(err)
@@ -119,7 +120,8 @@ local function call_program(self, cluster, done)
   end)
 end
 
---- Raises a failure if the run ends meanwhile, or the file has a mistake.
+--- Waits until all servers are ready, and then runs the set-up. Raises a failure if the run ends
+--- meanwhile, or if the server file has a mistake.
 ---@param self sim.Servers
 ---@param cluster table whose nodes have had their init
 function setup.run(self, cluster)
