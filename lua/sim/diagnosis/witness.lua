@@ -5,6 +5,7 @@
 --- end. It may also give the operation itself. A case may list these operations under `witness`;
 --- otherwise all operations that it names anywhere are its witness.
 
+local frozen = require "sim.record.frozen"
 local sorted = require "hearsay.sorted"
 
 local witness = {}
@@ -16,21 +17,37 @@ function witness.case(op)
   return { op = { process = op.process, time = op.invoke_us * 1000 } }
 end
 
+---@class sim.WitnessIndex the places of operations in the history
+---@field by_event table<integer, integer> by the index of the operation's start or end
+---@field by_process table<integer, table<integer, integer>> by process, then by start or end time
+
+---@param history sim.Operation[]
+---@return sim.WitnessIndex
+local function index_of(history)
+  local by_event, by_process = {}, {}
+  for i, op in ipairs(frozen.original(history)) do
+    local by_time = by_process[op.process] or {}
+    by_process[op.process] = by_time
+    by_event[op.invoke_index], by_event[op.complete_index or -1] = i, i
+    by_time[op.invoke_us], by_time[op.complete_us or -1] = i, i
+  end
+  return { by_event = by_event, by_process = by_process }
+end
+
 --- Returns a function that takes a part of a case, and returns the index in the history of the
 --- operation that this part names, or nil.
 ---@param history sim.Operation[]
 ---@return fun(event: table): integer?
 function witness.finder(history)
-  local by_index, by_time = {}, {}
-  for i, op in ipairs(history) do
-    by_index[op.invoke_index], by_index[op.complete_index or -1] = i, i
-    by_time[("%d %d"):format(op.process, op.invoke_us)] = i
-    by_time[("%d %d"):format(op.process, op.complete_us or -1)] = i
-  end
+  local index ---@type sim.WitnessIndex? built at the first use, since a valid run has no cases
   return function(event)
-    local ns = event.time or event["invoke-time"]
-    return math.type(event.process) == "integer" and (by_index[event.index or event.invoke_index]
-      or math.type(ns) == "integer" and by_time[("%d %d"):format(event.process, ns // 1000)]) or nil
+    if math.type(event.process) ~= "integer" then
+      return nil
+    end
+    index = index or index_of(history)
+    local ns, by_time = event.time or event["invoke-time"], index.by_process[event.process]
+    return index.by_event[event.index or event.invoke_index]
+      or math.type(ns) == "integer" and by_time and by_time[ns // 1000] or nil
   end
 end
 
