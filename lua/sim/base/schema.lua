@@ -50,7 +50,14 @@ function schema.fields(check)
   return makes[check].fields
 end
 
+-- The path for a trial, whose caller asks only whether a value fits. No sentence is built for it,
+-- since that costs far more than the check. It is not UTF-8, so no field has this name.
+local TRIAL = "\xff"
+
 local function expected(what, v, path)
+  if path == TRIAL then
+    return "it does not fit"
+  end
   return ("%s is %s, not %s"):format(path, format.cut(value.text(v), SHOWN), what)
 end
 
@@ -112,10 +119,12 @@ end
 
 -- Checks each item of a list against `item`, or against its own schema in `items`.
 local function check_items(v, path, items, item)
+  local any = schema.any
   for i = 1, #v do
     local check = item or items[i]
-    if check(v[i], path) then -- only a fault needs the exact path
-      return check(v[i], ("%s[%d]"):format(path, i - 1))
+    local wrong = check ~= any and check(v[i], path)
+    if wrong then -- only a fault needs the exact path
+      return path == TRIAL and wrong or check(v[i], ("%s[%d]"):format(path, i - 1))
     end
   end
 end
@@ -206,7 +215,7 @@ end
 -- @treturn function
 function schema.either(first, second, what, hint_for)
   return made("`" .. what:gsub(" or ", "` or `") .. "`", function(v, path)
-    if not (first(v, path) and second(v, path)) then
+    if not (first(v, TRIAL) and second(v, TRIAL)) then
       return nil
     end
     local hint = hint_for and hint_for(v)
