@@ -7,6 +7,7 @@ local challenges = require "sim.options.challenges"
 local extension = require "sim.base.extension"
 local fault_kinds = require "sim.nemesis.faults"
 local finding = require "sim.verdict.finding"
+local frozen = require "sim.record.frozen"
 local gauges = require "sim.base.gauges"
 local graph = require "sim.graph"
 local header = require "sim.show.header"
@@ -103,7 +104,7 @@ end
 -- time at its node. A run that has failed lists its operations, so it also gets their texts.
 local function operations(run, has_failed)
   local list, seen, gives = json.array({}), {}, workloads.get(run.workload).spreads
-  for i, op in ipairs(run.history) do
+  for i, op in ipairs(frozen.original(run.history)) do
     local entry = { process = op.process, node = op.node, f = op.f, invoke_us = op.invoke_us,
       complete_us = op.complete_us, outcome = op.outcome }
     if has_failed then

@@ -12,6 +12,7 @@ local commits = require "sim.checkers.kafka.commits"
 local errors = require "hearsay.errors"
 local examples = require "sim.base.examples"
 local format = require "sim.base.format"
+local frozen = require "sim.record.frozen"
 local json = require "hearsay.json"
 local key_pool = require "sim.workloads.key_pool"
 local lists = require "sim.base.lists"
@@ -388,7 +389,7 @@ end
 
 -- Final assigns always succeed, so Maelstrom does not notice a node that never lists its offsets.
 local function note_lists(page)
-  local asked = lists.filter(page.run.history, commits.is_list)
+  local asked = lists.filter(frozen.original(page.run.history), commits.is_list)
   local failed = lists.filter(asked, function(op) return op.error end)
   if failed[1] and #failed == #asked and not page.run.faults[1] then
     page:row("Not checked", ("no list_committed_offsets succeeded; the first got %s at %s."):format(
@@ -479,13 +480,14 @@ function kafka.defects(result, proof)
       explain(found, proof, kind[4], kind[5])
     end
   end
-  local lost = commits.lost(proof.run.history, proof.run.faults)
+  local history = frozen.original(proof.run.history)
+  local lost = commits.lost(history, proof.run.faults)
   if lost[1] then
     proof:defect("lost commits", format.count(#lost, "reply lacks", "replies lack")
       .. " a committed offset")
     examples(proof, "Committed", lost, commits.describe, EXAMPLES)
   end
-  local cases = not result["bad-error-types"][1] and behind.find(proof.run.history) or {}
+  local cases = not result["bad-error-types"][1] and behind.find(history) or {}
   if cases[1] then
     proof:defect("hidden messages", ("the final polls at %s never reach the end of a log"):format(
       cases[2] and format.count(#cases, "node") or cases[1].op.node))

@@ -4,6 +4,7 @@
 --- store must show a write in the end, or one that came later.
 
 local fault_free = require "sim.checkers.fault_free"
+local frozen = require "sim.record.frozen"
 local value = require "sim.base.value"
 
 ---@class sim.txn.Writes the acknowledged ones of one node to one key
@@ -56,7 +57,8 @@ end
 ---@param is_list boolean
 ---@return sim.Overlooked? found for a read of --converge, its case has `after-run`, and no `op`
 function lasting.lost(run, is_list)
-  local by_node, is_lost, found = writes_of(run.history), {}, nil
+  local history = frozen.original(run.history)
+  local by_node, is_lost, found = writes_of(history), {}, nil
   local function event(op, time_us)
     return { process = op.process, node = op.node, time = time_us * 1000 }
   end
@@ -80,7 +82,7 @@ function lasting.lost(run, is_list)
       writes.checked = at
     end
   end
-  for _, op in ipairs(run.history) do
+  for _, op in ipairs(history) do
     local due_us = op.outcome == "ok" and fault_free.due_before(op, run.faults) or -1
     for _, micro in ipairs(due_us >= 0 and op.result or {}) do
       if micro[1] == "r" then
