@@ -195,7 +195,7 @@ describe("the judgement", function()
     local function story_of(script, options, is_unrecorded)
       local run = bench.run(sh:write("mine.lua", script), LOAD .. " --seed 1 " .. options,
         function(world) world:journal() end)
-      local events = is_unrecorded and story.tell(run, false) or story.retell(run)
+      local events = is_unrecorded and story.build(run, false) or story.rebuild(run)
       return table.concat(layout.story(events, 1000, {}), "\n")
     end
 

@@ -70,7 +70,7 @@ local function check_story(name, options, counts)
   local run = assert(recording.repeat_run(first))
   local _ <close> = run.world
   local messages, by_id = messages_of(run)
-  for _, event in ipairs(first.decision.cause and story.tell(run, true) or {}) do
+  for _, event in ipairs(first.decision.cause and story.build(run, true) or {}) do
     for _, arrow in ipairs(event.arrows or {}) do
       assert.equal(by_id[arrow.id].is_lost or false, arrow.drop ~= nil)
     end

@@ -152,11 +152,11 @@ local function run_once(opts, seed)
   local has_story = (run.opts.strict or run.opts.load) and look_inside.is_worth(run) -- if shrunk
   -- A second run would call the user's workload again, and that may print or keep state.
   if has_story and extension.is_file(run.workload) then
-    run.story = require("sim.show.story").tell(run, true)
+    run.story = require("sim.show.story").build(run, true)
   end
   run = results.for_challenge(follow_up.of(run), opts.challenge)
   if has_story and not run.story then
-    run.story = require("sim.show.story").retell(run)
+    run.story = require("sim.show.story").rebuild(run)
   end
   local is_interrupted = not machine.wait(0)
   if is_interrupted and not run.interrupted then -- the verdict stands, and gets time to be stored

@@ -164,7 +164,7 @@ local function describe_fault(windows, op)
       local span = ending.span(fault)
       if lists.contains(fault.silenced or {}, op.node) then
         return ("the nemesis had %s it %s"):format(faults.traits(fault.fault).stopped, span)
-      elseif not cut and timeline.has_struck(fault) and is_cut_off(fault, op.node) then
+      elseif not cut and timeline.took_effect(fault) and is_cut_off(fault, op.node) then
         cut = ("it was cut off from other nodes %s (%s)"):format(span, fault.text)
       end
     end

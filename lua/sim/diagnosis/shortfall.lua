@@ -88,7 +88,7 @@ function shortfall.collect(run)
   if run.opts.engine.is_simulated then
     check_faults(run)
   end
-  if not timeline.struck(run)[1] then -- faults are meant to slow the clients down
+  if not timeline.effective(run)[1] then -- faults are meant to slow the clients down
     check_rate(run)
   end
 end

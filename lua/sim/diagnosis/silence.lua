@@ -28,7 +28,7 @@ local found_in = setmetatable({}, { __mode = "k" })
 ---@return number microseconds
 local function fault_free_from(run)
   local from_us = -math.huge
-  for _, window in ipairs(timeline.struck(run)) do
+  for _, window in ipairs(timeline.effective(run)) do
     local is_permanent = faults.traits(window.fault).is_permanent
     from_us = math.max(from_us, (is_permanent and window.from_us or window.to_us) + GRACE_US)
   end

@@ -74,7 +74,8 @@ end
 local function summarize(run)
   local outcome = { fingerprint = run.fingerprint, operations = #run.history, sometimes = {},
     messages = run.results.net.all["msg-count"], nodes = #run.opts.nodes }
-  outcome.outage = math.floor(timeline.longest(lists.filter(timeline.struck(run), function(window)
+  local effective = timeline.effective(run)
+  outcome.outage = math.floor(timeline.longest(lists.filter(effective, function(window)
     return window.cut or window.silenced
   end)) + 0.5)
   outcome.goes_on = #run.opts.nodes == 1 and search and search.node_counts[2] ~= nil or nil

@@ -106,7 +106,7 @@ local function switch(self, cluster, opts, stream, fault, tries)
       window.effects = more and more.effects and math.tointeger(more.effects())
       window.is_cut_short = more and more.is_cut_short
       window.text = (more and more.text or window.text) .. (more and more.ending or "")
-      if not timeline.has_struck(window) then
+      if not timeline.took_effect(window) then
         window.text = more.idle_text or window.text .. " (no effect)"
       end
       if faults.get(name).takes_kind then

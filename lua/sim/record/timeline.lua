@@ -63,15 +63,15 @@ end
 --- other fault is idle, and excuses nothing.
 ---@param window sim.Window
 ---@return boolean
-function timeline.has_struck(window)
+function timeline.took_effect(window)
   return window.effects ~= 0 or window.silenced ~= nil or (window.absences or {})[1] ~= nil
 end
 
 --- The faults of a run that have struck, in the order in which they began.
 ---@param run sim.Run
 ---@return sim.Window[]
-function timeline.struck(run)
-  return lists.filter(run.faults, timeline.has_struck)
+function timeline.effective(run)
+  return lists.filter(run.faults, timeline.took_effect)
 end
 
 --- The longest time for which some faults have lasted without a break.
@@ -93,11 +93,11 @@ end
 ---@param run sim.Run
 ---@param time_us number? since the load began; default: the end of the run
 ---@return boolean
-function timeline.is_calm(run, time_us)
+function timeline.is_fault_free(run, time_us)
   if run.has_unknown_faults or (run.opts.loss or 0) > 0 then
     return false
   end
-  local first = lists.find(run.faults, timeline.has_struck)
+  local first = lists.find(run.faults, timeline.took_effect)
   return not first or first.from_us > (time_us or math.huge)
 end
 

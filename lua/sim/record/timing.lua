@@ -51,7 +51,7 @@ timing.slow_reply_schema = schema.object({ f = text, node = text, invoke_us = sc
 ---@param run sim.Run
 ---@return number seconds
 function timing.outage(run)
-  return timeline.longest(timeline.struck(run))
+  return timeline.longest(timeline.effective(run))
 end
 
 --- Whether that was longer than any outage under Maelstrom.

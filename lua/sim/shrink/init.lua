@@ -122,12 +122,12 @@ local function story_of(trials, needs_reloads)
   local _ <close> = run and run.world or nil
   if run and not run.interrupted then
     if repetition.needs_check(run.opts) and run.fingerprint ~= trials.run.fingerprint then
-      return story.tell(trials.run, false), repetition.compare(trials.run, run)
+      return story.build(trials.run, false), repetition.compare(trials.run, run)
     end
     run = results.amend(run, { wait = trials.run.wait, slow_reply = trials.run.slow_reply })
-    return story.tell(run, true, passing, not needs_reloads)
+    return story.build(run, true, passing, not needs_reloads)
   end
-  return story.tell(trials.run, false)
+  return story.build(trials.run, false)
 end
 
 -- Runs what it begins with. A defect fails a command only with --strict, so it adds that option.

@@ -298,7 +298,7 @@ function reduce.placeholders(trials, may_remove_nodes)
   local rest = lists.filter(best.faults or {}, function(fault)
     return not lists.find(run.faults, function(window)
       return window.fault == fault.name and window.from_us == fault.from_us
-        and not timeline.has_struck(window)
+        and not timeline.took_effect(window)
     end)
   end)
   if #rest == #(best.faults or {}) then

@@ -91,7 +91,7 @@ cells.suspects_schema = schema.list(schema.object({ fault = schema.text, role = 
 ---@return boolean?
 local function needs_no_fault(run)
   local fatal = finding.fatal(run.findings or {})
-  return timeline.is_calm(run) or fatal and fatal.evidence.problem.needs_no_fault
+  return timeline.is_fault_free(run) or fatal and fatal.evidence.problem.needs_no_fault
     or run.wait and run.wait.delay and run.wait.delay.needs_no_fault
 end
 
@@ -108,7 +108,7 @@ function cells.aftermath(run)
   local successes = lists.filter(lists.append(later, run.judged_probes or {}), function(op)
     return op.outcome == "ok"
   end)
-  return { struck = lists.map(timeline.struck(run), function(window) return window.fault end),
+  return { struck = lists.map(timeline.effective(run), function(window) return window.fault end),
     needs_no_fault = needs_no_fault(run),
     is_degraded_anyway = (incidents.first(run, "degraded") or {}).needs_no_fault,
     is_cut_short = first and first.is_cut_short, load = #load, successes = #successes }
@@ -135,7 +135,7 @@ end
 ---   are blamed only if all that took effect are of one kind
 ---@return sim.Suspect[]
 function cells.suspects(run, causes)
-  local struck, suspects, is_listed = timeline.struck(run), json.array(), {}
+  local struck, suspects, is_listed = timeline.effective(run), json.array(), {}
   if needs_no_fault(run) then
     return suspects
   elseif causes then

@@ -115,7 +115,7 @@ function exits.judge(run)
       has_bad_disk = state.has_disk_error or state.is_damaged,
       is_memory_fault = lists.contains(MEMORY_FAULTS, event.signal),
       is_abort = lists.contains(ABORTS, event.signal),
-      is_fault_free = timeline.is_calm(run, event.time_us - run.start_us),
+      is_fault_free = timeline.is_fault_free(run, event.time_us - run.start_us),
       is_late = run.opts.outlast_timers == true and event.time_us - run.start_us
         > (run.duration_us or math.huge) + (run.opts.recovery or math.huge) * 1e6,
     }

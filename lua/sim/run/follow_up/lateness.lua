@@ -214,7 +214,7 @@ local function of_pass(run, terms)
     return nil
   end
   local delay = { seconds = waited_in(run), cured = json.array(), is_of_values = true,
-    needs_no_fault = not timeline.is_calm(run) and is_late_anyway(run) or nil }
+    needs_no_fault = not timeline.is_fault_free(run) and is_late_anyway(run) or nil }
   return { options = { recovery = run.opts.recovery }, delay = delay }
 end
 

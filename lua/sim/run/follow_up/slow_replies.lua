@@ -18,7 +18,7 @@ local LONG_TIMEOUT = 120 -- the clients' time-out in the repeat, in seconds
 ---@return sim.Operation[]
 local function candidates(run, cause)
   return lists.filter(run.history, function(op)
-    if cause.code == "availability" and timeline.is_calm(run) then
+    if cause.code == "availability" and timeline.is_fault_free(run) then
       return true
     end
     return op.final and finding.refutes_history(cause)

@@ -38,7 +38,7 @@ local CHANCE, CHANCE_OF_SWAP, CHANCE_OF_TREND = 1e-5, 1e-3, 0.05
 ---@return boolean
 local function works_again(run)
   local end_us = 0
-  for _, window in ipairs(timeline.struck(run)) do
+  for _, window in ipairs(timeline.effective(run)) do
     end_us = math.max(end_us, window.to_us)
   end
   local after = lists.filter(run.history, function(op)

@@ -30,13 +30,13 @@ local OUTAGES, LONG_US = { "kill", "partition" }, 10000000
 ---@param run sim.Driver
 ---@return boolean
 local function had_faults(run)
-  return timeline.struck(run)[1] ~= nil
+  return timeline.effective(run)[1] ~= nil
 end
 
 ---@param run sim.Driver
 ---@return boolean
 local function had_one_long_outage(run)
-  local windows = timeline.struck(run)
+  local windows = timeline.effective(run)
   return #windows == 1 and lists.contains(OUTAGES, windows[1].fault)
     and windows[1].to_us - windows[1].from_us >= LONG_US
 end
@@ -123,7 +123,7 @@ return {
   { name = "decay", phase = "probes",
     demand = "without faults, late requests succeed as often as early ones",
     applies = function(run)
-      return run.serving and run.control and (run.control_share or timeline.is_calm(run))
+      return run.serving and run.control and (run.control_share or timeline.is_fault_free(run))
     end,
     steps = require "sim.run.recovery.decay" },
 

@@ -85,7 +85,7 @@ end
 ---@param run sim.Driver
 ---@return sim.Culprit?
 function culprits.find(run)
-  local first = run.cluster.servers and timeline.struck(run)[1]
+  local first = run.cluster.servers and timeline.effective(run)[1]
   if not first then
     return nil
   end

@@ -122,7 +122,7 @@ local function attempt(run, progress)
   end
   progress.is_behind = progress.seconds > 0 and run.rules.is_behind
     and run.rules.is_behind(histories.for_checker(run.history))
-  local needs_answers = timeline.struck(run)[1] or run.round
+  local needs_answers = timeline.effective(run)[1] or run.round
   return not progress.is_behind and (not needs_answers or are_answered(run, first))
 end
 

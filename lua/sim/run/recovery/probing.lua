@@ -88,7 +88,7 @@ end
 ---@param f string
 ---@return boolean
 local function has_always_worked(run, f)
-  local first = timeline.struck(run)[1]
+  local first = timeline.effective(run)[1]
   local until_us, has_worked = first and first.from_us or math.huge, false
   for _, op in ipairs(run.history) do
     if op.f == f and op.complete_us and op.complete_us <= until_us then

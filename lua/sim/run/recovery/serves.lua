@@ -96,7 +96,7 @@ local function attempt(run, progress)
     end
     local problem = probing.add_stuck(run, stuck.node,
       ("no %s succeeds there, %g s after the %s"):format(stuck.f, seconds,
-        timeline.is_calm(run) and "load" or "last fault"),
+        timeline.is_fault_free(run) and "load" or "last fault"),
       ("no %s has succeeded for %g s without faults; the last one got %s"):format(stuck.f, seconds,
         last_reply))
     local is_served = probing.are_all_served({ stuck }, probes)

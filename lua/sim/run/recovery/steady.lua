@@ -17,7 +17,7 @@ local function finish(run, progress)
   local exit = culprits.recent_exit(run)
   if exit then
     local text = ("never recovers: %g s after the %s it still %s%s"):format(progress.seconds,
-      timeline.struck(run)[1] and "last fault" or "load", exit.how, exit_warnings.quote(exit))
+      timeline.effective(run)[1] and "last fault" or "load", exit.how, exit_warnings.quote(exit))
     run:add_stuck(exit.node, roles.label(run.opts.roles, exit.node) .. " " .. text, text)
   end
 end

@@ -61,11 +61,11 @@ end
 ---@return boolean
 local function attempt(run)
   local problem = run.problems[1]
-  if timeline.struck(run)[1] and is_control_stuck(run) then
+  if timeline.effective(run)[1] and is_control_stuck(run) then
     problem.needs_no_fault = true
     problem.summary = problem.summary .. "; the same run without faults gets stuck too"
   end
-  if run.unserved and (problem.needs_no_fault or timeline.is_calm(run)) then
+  if run.unserved and (problem.needs_no_fault or timeline.is_fault_free(run)) then
     wait_for_timer(run, run.unserved)
   end
   return not run.problems[1]

@@ -138,7 +138,7 @@ end
 ---@return string?
 function mistakes.find(self, run)
   local certain = of_client_program(self) or self.mistake or of_programs(self)
-  if certain or timeline.struck(run)[1] or run.decision.mark == "VALID" then
+  if certain or timeline.effective(run)[1] or run.decision.mark == "VALID" then
     return certain
   end
   -- under faults, a correct client may show these symptoms too

@@ -295,7 +295,7 @@ end
 ---@param passing sim.Passing? to compare it with
 ---@param fails_without_reloads boolean? see sim.diagnosis.reloads
 ---@return sim.Event[] events in the order of time
-function story.tell(run, is_open, passing, fails_without_reloads)
+function story.build(run, is_open, passing, fails_without_reloads)
   local evidence, problem = proofs.evidence(run), proofs.problem(run)
   local proof, events, is_told = proofs.witness(run, evidence), {}, {}
   local function add(time_us, kind, text, node, arrows)
@@ -326,15 +326,15 @@ end
 --- Tells the story of a run that was not recorded. It repeats the run if that has scripts.
 ---@param run sim.Run with a journal; its world may be closed
 ---@return sim.Event[]
-function story.retell(run)
+function story.rebuild(run)
   local again = recording.has_scripts(run.opts) and not run.interrupted
     and recording.repeat_run(run) or nil
   local _ <close> = again and again.world
   if again and again.fingerprint == run.fingerprint then
-    return story.tell(records.extend(run,
+    return story.build(records.extend(run,
       { world = again.world, journal = again.journal, drops = again.drops }), true)
   end
-  return story.tell(run, (pcall(run.world.now_us, run.world)))
+  return story.build(run, (pcall(run.world.now_us, run.world)))
 end
 
 return story

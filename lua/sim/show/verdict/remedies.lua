@@ -34,7 +34,7 @@ end
 local function of_exit(_, run)
   local exit = lists.find(exits.judge(run), function(one) return one.is_fatal end)
   local would_help = exit and exit.cause == "no restart"
-    and (exit.event.is_clean or not timeline.is_calm(run, exit.event.time_us - run.start_us))
+    and (exit.event.is_clean or not timeline.is_fault_free(run, exit.event.time_us - run.start_us))
   if would_help and has_servers(run) then
     return { "If systemd or Kubernetes would start the program again, set restart = true." }
   end
@@ -57,7 +57,7 @@ end
 ---@param run sim.Run
 ---@return boolean
 local function has_erased_memory(run)
-  return lists.find(timeline.struck(run), function(window)
+  return lists.find(timeline.effective(run), function(window)
     return faults.traits(window.fault).erases_memory
   end) ~= nil
 end

@@ -28,7 +28,8 @@ function words.delay(_, run)
     return what .. " only if the run waits longer"
   end
   local text = ("%s about %s s after the load, %s"):format(what,
-    format.whole(math.floor(delay.seconds + 0.5)), timeline.is_calm(run) and "without any fault"
+    format.whole(math.floor(delay.seconds + 0.5)),
+    timeline.is_fault_free(run) and "without any fault"
       or ("which had an outage of %g s"):format(math.ceil(timing.outage(run) * 10) / 10))
   return delay.needs_no_fault and text .. ". Without the faults they do not arrive in time either"
     or text

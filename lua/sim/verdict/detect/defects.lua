@@ -51,7 +51,7 @@ end
 ---@param run sim.Run
 ---@return boolean
 local function had_copies(run)
-  return lists.filter(timeline.struck(run), function(window)
+  return lists.filter(timeline.effective(run), function(window)
     return faults.traits(window.fault).copies_messages
   end)[1] ~= nil
 end

@@ -154,12 +154,12 @@ return function(run, report)
     report("ignored", { node = incident.node, time = incident.time,
       evidence = { incident = incident, summary = incident.summary } })
   end
-  if timeline.is_calm(run) then
+  if timeline.is_fault_free(run) then
     if lists.find(run.history, function(op) return op.error end)
       and not judge_failures(run, report, find_failures) then
       judge_failures(run, report, find_decline)
     end
-  elseif timeline.struck(run)[1] then
+  elseif timeline.effective(run)[1] then
     count_answers(run, report)
   end
 end
