@@ -29,7 +29,7 @@ describe("./sim replay", function()
       last = time
       local client, verb = line:match("client (%d+) (%l+)")
       if client then
-        assert.equal(verb == "has", open[client] or false, line)
+        assert.equal(verb == "gets", open[client] or false, line)
         open[client] = verb == "asks"
       end
     end

@@ -154,7 +154,7 @@ describe("./sim watch", function()
         await 4
       ]], "ours.lua --time-limit 2 " .. option .. " own.lua")
       assert.matches("own.lua:2: ", runs[2])
-      assert.matches("own.lua: expected a file that returns", runs[3])
+      assert.matches("own.lua: the file must return a", runs[3])
       assert.matches(" VALID", runs[4])
     end)
   end
