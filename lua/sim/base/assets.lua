@@ -1,5 +1,5 @@
---- The program's own files, by their paths in a clone, such as "challenges/echo_1.lua". The one
---- executable has them inside it: BUNDLED in the Makefile lists them.
+--- Reads Hearsay's own files by their paths in the repository, such as "challenges/echo_1.lua". The
+--- single-file executable embeds them; BUNDLED in the Makefile lists them.
 
 local bundle = require "hearsay.bundle"
 local failure = require "sim.base.failure"
@@ -37,7 +37,7 @@ function assets.list(folder)
   return names
 end
 
---- Our folder in the user's cache; nil if the environment names none.
+--- Returns Hearsay's folder in the user's cache, or nil if the environment names no cache or home.
 ---@return string?
 function assets.user_cache()
   local cache, home = os.getenv("XDG_CACHE_HOME") or "", os.getenv("HOME") or ""
@@ -47,7 +47,7 @@ function assets.user_cache()
   return home:find("^/") and home .. "/.cache/hearsay" or nil
 end
 
---- The folders that may take unpacked files, best first.
+--- Returns the folders into which files may be unpacked, in order of preference.
 ---@return string[]
 local function caches()
   local found = { assets.user_cache() }
@@ -55,8 +55,8 @@ local function caches()
   return found
 end
 
---- Writes a file unless it is there already. Other runs may do so at the same time, so it gets
---- its name only when it is whole.
+--- Writes a file unless it already has this content. Other processes may do so at the same time, so
+--- this writes a temporary file and then renames it.
 ---@param path string
 ---@param content string
 ---@return boolean is_there
@@ -74,9 +74,9 @@ local function unpack_file(path, content)
   return is_there == true
 end
 
---- Returns a path at which another program can read a file, and finds the other files of
---- its folder beside it. The one executable unpacks them into ~/.cache/hearsay first. Raises a
---- failure if it cannot.
+--- Returns a real path at which another program can read one of our files, with the other files of
+--- its folder beside it. The single-file executable first unpacks them into ~/.cache/hearsay, and
+--- raises a failure if it cannot.
 ---@param name string
 ---@return string? path nil if there is no such file
 function assets.path(name)

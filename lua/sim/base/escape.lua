@@ -1,5 +1,5 @@
---- Keeps users' text from being read as anything else: by a terminal, a shell, a spreadsheet or a
--- file system.
+--- Escapes users' text, so that a terminal, a shell, a spreadsheet or a file system does not
+--- interpret it.
 
 local escape = {}
 
@@ -24,9 +24,9 @@ local function valid_utf8(run)
   end
 end
 
---- Returns text that a terminal shows and does not obey. Line feeds and tabs stay. Other control
--- characters become `\u001b`, so JSON keeps its meaning, and invalid UTF-8 becomes `\xff`. The
--- characters that reorder text, such as U+202E, count as control characters.
+--- Escapes text for a terminal. Line feeds and tabs stay. Other control characters become `\u001b`,
+--- so JSON keeps its meaning, and invalid UTF-8 becomes `\xff`. The characters that reorder text,
+--- such as U+202E, count as control characters.
 ---@param text string
 ---@return string
 function escape.terminal(text)
@@ -57,12 +57,12 @@ function escape.path(path)
   return escape.shell(path:find("^%-") and "./" .. path or path)
 end
 
--- A word of a printed command. The shell gets unprintable bytes from printf.
+-- Quotes one word of a printed command. A word with unprintable bytes becomes a call of printf.
 local function printable_word(word)
   if escape.terminal(word) == word and not word:find("[\t\n]") then
     return escape.shell(word)
   end
-  local body, line_feeds = word:match("^(.-)(\n*)$") -- $(..) drops those at the end
+  local body, line_feeds = word:match("^(.-)(\n*)$") -- $(..) strips trailing line feeds
   local octal = body:gsub("[^%w_./,=+:@]", function(byte) return ("\\%03o"):format(byte:byte()) end)
   return ([["$(printf '%s')"]]):format(octal)
     .. (line_feeds ~= "" and "'" .. line_feeds .. "'" or "")
@@ -90,8 +90,8 @@ function escape.csv(text)
   return text:find('[,";\r\n]') and '"' .. text:gsub('"', '""') .. '"' or text
 end
 
---- Returns a name for one file: slashes, control characters and a leading dot become `%2F` and so
--- on. Different names stay different.
+--- Makes a name safe to use as a file name: slashes, control characters and a leading dot are
+--- percent-encoded. Different names stay different.
 ---@param name string
 ---@return string
 function escape.file_name(name)

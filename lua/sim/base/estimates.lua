@@ -1,7 +1,9 @@
---- The mean of a figure over several seeds, with its 95 % confidence interval by Student's t.
+--- An estimate is the mean of a figure over several seeds, with its 95 % confidence interval by
+--- Student's t.
 ---
---- Estimates add up without their single numbers (Chan, Golub, LeVeque: "Updating formulae and a
---- pairwise algorithm for computing sample variances", 1979), so machines can share the seeds.
+--- Two estimates can be merged without their individual samples (Chan, Golub, LeVeque: "Updating
+--- formulae and a pairwise algorithm for computing sample variances", 1979), so the seeds can be
+--- split over several machines.
 
 local schema = require "sim.base.schema"
 
@@ -9,7 +11,7 @@ local schema = require "sim.base.schema"
 ---@field seeds integer
 ---@field mean number
 ---@field sd number the standard deviation of the sample; 0 for one seed
----@field ci95 number? half the width of the interval; one seed has none
+---@field ci95 number? half the width of the interval; nil for a single seed
 ---@field min number
 ---@field max number
 
@@ -18,11 +20,11 @@ local estimates = {}
 -- The 97.5 % quantile of Student's t for 1, 2, .. degrees of freedom.
 local T = { 12.70620, 4.30265, 3.18245, 2.77645, 2.57058, 2.44691, 2.36462, 2.30600, 2.26216,
   2.22814 }
-local Z = 1.959963985 -- its limit
+local Z = 1.959963985 -- the limit of that quantile for many degrees of freedom
 
---- The factor of a two-sided 95 % interval. Beyond the table it is Fisher's expansion (Abramowitz
---- and Stegun, 26.7.5), which has five digits there.
----@param freedom integer degrees, from 1
+--- Returns Student's t for a two-sided 95 % interval. Beyond the table it uses Fisher's expansion
+--- (Abramowitz and Stegun, 26.7.5), which is accurate to five digits there.
+---@param freedom integer the degrees of freedom, at least 1
 ---@return number
 function estimates.t(freedom)
   return T[freedom] or Z + (Z ^ 3 + Z) / 4 / freedom
@@ -42,7 +44,7 @@ function estimates.gap(a, b)
   return not are_whole and math.abs(gap) <= ROUNDING * math.abs(a) and 0 or gap
 end
 
---- The estimate of seeds that all had the same number.
+--- Returns the estimate for seeds that all gave the value `x`.
 ---@param x number
 ---@param seeds? integer default 1
 ---@return sim.Estimate
@@ -51,7 +53,7 @@ function estimates.of(x, seeds)
     max = x }
 end
 
---- The estimate of the seeds of two others. One of them may be nil.
+--- Merges two estimates into one over the seeds of both. Either may be nil.
 ---@param a sim.Estimate?
 ---@param b sim.Estimate?
 ---@return sim.Estimate?

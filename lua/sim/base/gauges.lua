@@ -1,13 +1,15 @@
---- The library's measures are gauges: each is a state of a node, such as its term. A gauge has a
---- last value and steps over time, and its mean says nothing.
+--- Handles the measures that our library records as gauges. A gauge is a state of a node, such as
+--- its Raft term. It is shown as its last value and as steps over time, since its mean is
+--- meaningless.
 
 local lists = require "sim.base.lists"
 
 local gauges = {}
 
 local NAMES = { ["raft role"] = true, ["raft term"] = true, ["raft commit"] = true }
-local PERIOD_US = 1000000 -- a running node records each gauge at least so often
-local SILENT_US = 2500000 -- after that long it has stopped doing so, even if its clock is slow
+local PERIOD_US = 1000000 -- a running node records each gauge at least this often
+-- after this long without a reading a node has stopped, even if its clock is slow
+local SILENT_US = 2500000
 
 ---@alias sim.GaugeStep [integer, integer, number] from and to in microseconds, and the value
 
@@ -32,7 +34,7 @@ function gauges.without(names)
   return lists.filter(names, function(name) return not gauges.has(name) end)
 end
 
--- The places of the readings by time. A sample is not in that order.
+-- Returns the indices of the readings, sorted by time. A sampled series is not in time order.
 ---@param times integer[]
 ---@return integer[]
 local function in_order(times)
@@ -46,7 +48,7 @@ local function in_order(times)
   return places
 end
 
---- The steps of each node. They have a gap where the node recorded nothing.
+--- Returns each node's intervals of constant value. There is a gap where a node recorded nothing.
 ---@param series sim.Series with `times` and `nodes`
 ---@param start_us integer when the load began
 ---@return table<string, sim.GaugeStep[]>

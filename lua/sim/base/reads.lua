@@ -1,22 +1,23 @@
---- Keeps the long reads of a set in little memory. A run of minutes has thousands of reads with
--- thousands of values each.
---
--- A read usually continues the last one of its node. Then all of them share one list. Other reads
--- are kept as JSON text. `op.result` of such an operation makes the list anew on each use, so a
--- checker notices nothing; pairs(op) and json.encode(op) need reads.whole.
+--- Stores the long results of set reads compactly. A run of several minutes has thousands of reads
+--- with thousands of values each.
+---
+--- A read usually extends the previous read at its node, so such reads share one list. Other reads
+--- are kept as JSON text. `op.result` rebuilds the list on demand, so checkers need no change; but
+--- pairs(op) and json.encode(op) need reads.whole.
 -- @module sim.base.reads
 
 local json = require "hearsay.json"
 
 local reads = {}
 
-local LONG = 1200 -- values; shorter reads stay as they are
+local LONG = 1200 -- a read with fewer values than this is not compacted
 
-local last_op, last_result -- code reads op.result several times in a row
+-- caches the last rebuilt result, which is often used several times in a row
+local last_op, last_result
 
 ---@param op table
 ---@param make fun(): any[]
----@param shared? any[] a list that begins with its values
+---@param shared? any[] a list that begins with the values of the read
 local function replace(op, make, shared)
   local count = #op.result
   op.result = nil
@@ -30,12 +31,13 @@ local function replace(op, make, shared)
   end })
 end
 
---- Whether one list of integers begins with the other. 1.0 equals 1 in Lua, but not in a set.
+--- Whether one list of integers is a prefix of the other. A float does not match: 1.0 equals 1 in
+--- Lua, but they are different elements of a set.
 ---@param list any[]
 ---@param shared integer[]
 ---@return boolean
 function reads.continues(list, shared)
-  local sum = 0 -- one float makes it a float; math.type of each value is much slower
+  local sum = 0 -- any float makes the sum a float; calling math.type on each value is much slower
   for i = 1, math.min(#list, #shared) do
     local v = list[i]
     if v ~= shared[i] then
@@ -51,7 +53,7 @@ function reads.continues(list, shared)
   return math.type(sum) == "integer"
 end
 
---- Returns a function that takes each operation of a run when it has ended.
+--- Returns a function to call with each finished operation. It compacts the result of a long read.
 ---@return fun(op: table)
 function reads.keeper()
   local lists = {} -- by node
@@ -81,9 +83,9 @@ function reads.count(op)
   return kept and kept.count or type(op.result) == "table" and #op.result or nil
 end
 
---- The values of a read without a copy.
+--- Returns the values of a read without copying a shared list.
 ---@param op table
----@return any[] list which may have more values after them
+---@return any[] list only its first `count` values belong to the read
 ---@return integer count
 function reads.values(op)
   local kept = getmetatable(op)
@@ -93,7 +95,7 @@ function reads.values(op)
   return op.result, #op.result
 end
 
---- An operation with all its fields in the table itself.
+--- Returns an operation as a plain table that includes `result`; a copy if it was compacted.
 ---@param op table
 ---@return table
 function reads.whole(op)

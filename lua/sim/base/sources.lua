@@ -1,7 +1,8 @@
---- Reads a user's files, such as a workload or a topology, and remembers them for the run's folder.
---
--- That includes what a Lua file loads with `dofile` or `loadfile`, and the user's modules that it
--- requires. When a stored run is judged again, its copies take the place of the files.
+--- Reads a user's files, such as a workload or a topology, and remembers their text, so that a
+--- stored run includes copies of them.
+---
+--- That includes what a Lua file loads with `dofile` or `loadfile`, and the user's modules that it
+--- requires. When a stored run is judged again, its copies are read in place of the files.
 -- @module sim.base.sources
 
 local assets = require "sim.base.assets"
@@ -13,9 +14,10 @@ local OURS = { hearsay = true, sim = true, cli = true } -- the first part of a m
 
 local sources = {}
 
----@type table<string, string> by path; a module's name has "require " in front
+---@type table<string, string> the text of each file read, by its path, or by "require NAME" for a
+---   module
 local texts = {}
----@type table<string, string> the same, of a stored run
+---@type table<string, string> the copies from a stored run, with the same keys
 local copies = {}
 ---@type table<string, any>
 local modules = {}
@@ -33,7 +35,8 @@ function sources.read(path, name)
     inputs.note(path)
     text, why = system.read(path)
   end
-  if not text and path:find("^challenges/") then -- ours, which work in any folder
+  -- our own solutions are found from any working folder
+  if not text and path:find("^challenges/") then
     text = assets.read(path)
   end
   texts[name or path] = text
@@ -55,7 +58,7 @@ local function compile(name, path, env)
   return load(code, "@" .. path, "bt", env)
 end
 
--- As package.searchpath, and notes each place at which it looks.
+-- Like package.searchpath, but records each path that it tries, so that `watch` notices a new file.
 ---@param module string
 ---@return string? path
 local function find_module(module)
@@ -69,7 +72,7 @@ local function find_module(module)
   return nil
 end
 
--- Lua's `io`, which also notes the files that it reads.
+-- A version of Lua's `io` that records the files it reads, for `watch`.
 local noting_io = setmetatable({}, { __index = io, __newindex = io })
 
 rawset(noting_io, "open", function(path, mode)
@@ -86,8 +89,8 @@ rawset(noting_io, "lines", function(path, ...)
 end)
 
 -- Returns an environment whose `dofile`, `loadfile` and `require` read through this module.
----@param globals table? takes the globals that the files set; nil: the environment itself
----@param required table<string, any> takes the user's modules
+---@param globals table? receives the globals that the files set; by default the environment does
+---@param required table<string, any> caches the user's modules that have been loaded
 ---@return table
 local function new_environment(globals, required)
   local environment = { io = noting_io }
@@ -147,7 +150,7 @@ function sources.all()
   return texts
 end
 
---- Records that a file has a mistake. A file that does not exist has none.
+--- Records that a file has a mistake, unless the file could not be read at all.
 ---@param path string
 function sources.reject(path)
   has_rejected = has_rejected or texts[path] ~= nil
@@ -159,7 +162,7 @@ function sources.has_rejected()
   return has_rejected
 end
 
---- Forgets all texts. From now on it takes these copies in place of files.
+--- Forgets all files read so far. Later reads use the `stored` copies in place of the files.
 ---@param stored? table<string, string> as sources.all returned them
 function sources.reset(stored)
   texts, copies, has_rejected = {}, stored or {}, false

@@ -6,7 +6,7 @@ local urls = {}
 --- Splits a list at its commas.
 ---@param list string
 ---@return string[]? urls
----@return string? why what is wrong, without any part of the list
+---@return string? why an error message, which never quotes the list, since that may hold a password
 function urls.split(list)
   local found = {}
   for url in list:gmatch("[^,%s][^,]*") do
@@ -24,7 +24,7 @@ end
 ---@return string
 function urls.hide(list)
   local pieces = {}
-  -- A URL without a scheme stays with the one before it: it may be the rest of a password.
+  -- Split only before a scheme, since text after any other comma may be the rest of a password.
   for piece in (list:gsub(",(%s*%a+://)", "\0%1") .. "\0"):gmatch("([^\0]*)\0") do
     local scheme, rest = piece:match("^(%s*%a+://)(.*)$")
     pieces[#pieces + 1] = (scheme or "") .. (rest or piece):match("[^@]*$")

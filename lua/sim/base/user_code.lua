@@ -1,4 +1,5 @@
---- Tells a mistake in a user's workload, fault, graph or network from a bug in our own code.
+--- Distinguishes a mistake in a user's workload, fault, graph or network from a bug in our own
+--- code.
 ---
 --- An error is the user's if a function from one of those files was on the stack. This module reads
 --- that from the traceback, since an error in a callback of the world reaches us only as text.
@@ -39,7 +40,8 @@ end
 ---@return string?
 function user_code.explain(traceback)
   local message, frames = traceback:match("^(.-)\nstack traceback:(.*)")
-  message = (message or traceback):gsub("( not found):\n\tno .*", "%1") -- where require has looked
+  -- drop the list of paths that `require` tried
+  message = (message or traceback):gsub("( not found):\n\tno .*", "%1")
   local file, line, rest = message:match("^([^\n]-):(%d+): (.*)")
   if paths[file] then
     return quoted(paths[file] .. ":" .. line, rest)
@@ -77,9 +79,9 @@ local function pass(...)
   return ...
 end
 
---- Returns a function that calls a user's function, or any other value as it is. A tail call, as in
---- `return partition.apply(..)`, removes the user's function from the stack. So the caller is
---- compiled as if it stood on that function's first line, and a traceback still shows the line.
+--- Wraps a user's function so that tracebacks always show it; any other value is returned as it is.
+--- A tail call, as in `return partition.apply(..)`, removes the user's function from the stack. The
+--- wrapper is therefore compiled with that function's file name and first line.
 ---@generic T
 ---@param fn T
 ---@return T
