@@ -1,4 +1,5 @@
---- What only the faults of earlier releases use, and so the copies that users have made of them.
+--- Restores the functions and fields that the faults of earlier releases used. Users may have
+--- copies of those faults.
 
 local lifecycle = require "sim.nemesis.lifecycle"
 local stops = require "sim.nemesis.stops"
@@ -28,7 +29,7 @@ function faults.install()
   triggers.at_call, stops.count_lost_writes = at_call, count_lost_writes
 end
 
---- Returns a user's fault, whose cluster also has the old field `churn_rate`.
+--- Wraps the `begin` of a user's fault, so that its cluster has the old field `churn_rate`.
 ---@param fault table
 ---@return table
 function faults.adapt(fault)

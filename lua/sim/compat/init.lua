@@ -1,5 +1,5 @@
---- The names that modules of the simulator had in earlier releases, which users' workloads and
--- faults may require. `require` asks here for a module "sim.*" that it finds nowhere else.
+--- Maps the module names of earlier releases to today's modules, since users' workloads and faults
+--- may require them. `require` calls this searcher for a module "sim.*" that it finds nowhere else.
 -- @module sim.compat
 
 local MOVED = {
@@ -34,7 +34,8 @@ local MOVED = {
   ["sim.workloads.reads"] = "sim.base.reads",
 }
 
--- The third argument of the txn checker says whether the keys are lists.
+-- Users pass these two former modules as the third argument of the txn checker. That argument is
+-- now a boolean, which says whether the keys hold lists.
 local VALUES = {
   ["sim.checkers.txn.list_versions"] = true,
   ["sim.checkers.txn.register_versions"] = false,

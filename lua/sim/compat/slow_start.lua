@@ -1,5 +1,6 @@
---- Guesses whether 0.5.0 printed a command. Its servers started under the run's latency and loss,
---- and each command that it printed has these three options. --fast-start overrides the guess.
+--- Guesses whether release 0.5.0 printed a command. In that release, servers started under the
+--- run's latency and loss, and every printed command had a seed, a workload and its nodes.
+--- --fast-start overrides the guess.
 
 ---@param opts sim.Description
 ---@return boolean

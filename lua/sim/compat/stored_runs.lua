@@ -9,7 +9,7 @@ local stored_runs = {}
 
 local SIGSEGV = 11
 
---- 0.6.0 wrote an empty list of struck nodes as {}.
+--- Repairs the field `struck` of faults, which 0.6.0 wrote as {} when it was an empty list.
 ---@param run table the content of run.json, not yet checked
 function stored_runs.mend_lists(run)
   if type(run.faults) ~= "table" then
@@ -22,7 +22,8 @@ function stored_runs.mend_lists(run)
   end
 end
 
---- The events of a run that has none. 0.7.0 kept only the worst exit, as a warning with its cause.
+--- Rebuilds the events of a run that was stored without them. 0.7.0 kept only the worst exit, as a
+--- warning with its cause.
 ---@param run sim.Run
 ---@return sim.NodeEvent[]
 function stored_runs.events(run)
@@ -42,7 +43,8 @@ function stored_runs.events(run)
   return events
 end
 
---- The incidents of a run that has none. Up to 0.8.0 they were only warnings.
+--- Rebuilds the incidents of a run that was stored without them. Up to 0.8.0 they were only
+--- warnings.
 ---@param run sim.Run
 ---@return sim.Incident[]
 function stored_runs.incidents(run)

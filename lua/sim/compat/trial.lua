@@ -24,7 +24,7 @@ function trial.options(args, command)
   return opts, why
 end
 
---- Runs and judges. Options that the caller has set since count.
+--- Runs a test and judges it. Fields that the caller has changed in `opts` take effect.
 ---@param opts table from trial.options, or of a command
 ---@param on_start function? see sim.run.runner
 ---@return sim.Run? run
