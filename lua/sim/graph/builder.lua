@@ -1,5 +1,5 @@
---- A node that only runs a script's graph file, as a real node would: see sim.graph.rehearsal.
---- Its arguments are that file, the script, and the script's own arguments.
+--- A node script that only evaluates a user's graph file, as a real node would; sim.graph.rehearsal
+--- runs it. Its arguments are the graph file, the user's script, and that script's arguments.
 
 local digest = require "hearsay.digest"
 local dispatch = require "hearsay.dispatch"
@@ -14,12 +14,13 @@ rawset(arg, 0, table.remove(arg, 1))
 local folder = arg[0]:match("^.*/") or "./"
 local beside = ("%s?.lua;%s?/init.lua"):format(folder, folder)
 package.path = beside .. ";" .. package.path
-rawset(io, "stdout", io.output("/dev/null")) -- the simulator's own build has printed already
+-- the simulator's own build has already printed the file's output
+rawset(io, "stdout", io.output("/dev/null"))
 
 local relative_path -- the first file that the graph file finds only through the working folder
 
 ---@param library table
----@param name string of a function whose first argument is a path
+---@param name string the name of a function in `library` whose first argument is a path
 local function watch_paths(library, name)
   local original = library[name]
   library[name] = function(file, ...)
@@ -41,7 +42,8 @@ table.insert(package.searchers, 1, function(name)
   end
 end)
 
-local own_random, draws_random = math.random, false -- whether the file takes this node's numbers
+-- `draws_random` is set when the graph file uses this node's random numbers
+local own_random, draws_random = math.random, false
 
 ---@param ... integer
 ---@return number
@@ -55,7 +57,8 @@ rawset(node, "random", watched_random)
 
 local padding = {}
 
--- Gives `os` this node's clocks, and moves its tables to other addresses than those of the others.
+-- Makes this node differ from the others as real nodes do. `os` gets the node's clocks, and padding
+-- moves later tables to different addresses.
 ---@param place integer
 local function imitate_real_node(place)
   local time, date = os.time, os.date
@@ -68,9 +71,10 @@ local function imitate_real_node(place)
   end
 end
 
--- The reply leaves out a graph whose hash the simulator knows.
+-- Builds the graph. The reply omits it if its hash equals the hash that the simulator already has.
 node.on("build", function(msg)
-  relative_path, draws_random = nil, false -- init has read the script
+  -- forget what happened during init, which reads the script
+  relative_path, draws_random = nil, false
   imitate_real_node(assert(dispatch.place_of(node.id)))
   local reply, why = failure.catch(function()
     local built, warning = graphs.for_script(path, node.ids,

@@ -13,21 +13,21 @@ local script_files = require "hearsay.internal.script_files"
 local sources = require "sim.base.sources"
 
 ---@class sim.graph.Declared
----@field name string? of a built-in graph
----@field nodes string[]? those that a table names
+---@field name string? the name of a built-in graph
+---@field nodes string[]? the nodes that the script's graph names, if that graph is a table
 ---@field files {name: string, script: string, node: string}[]
----@field is_own boolean? a script chooses a graph, and does not take the given one
+---@field is_own boolean? a script chooses its own graph, and ignores the topology message
 ---@field is_replaced boolean? a handler has set other neighbours
----@field policy sim.graph.Policy? of hearsay.gossip
+---@field policy sim.graph.Policy? the policy of hearsay.gossip that the script uses
 
 ---@class sim.graph.Policy
----@field name string the one in force
----@field asked string? the one that the script names, if the graph has changed it
----@field unused string[]? options that it has left out
+---@field name string the policy in use
+---@field asked string? the policy that the script names, if the graph needed a different policy
+---@field unused string[]? the script's options that this policy ignores
 ---@field caveat string? why it may lose values by design
 
 ---@class sim.graph.ScriptFile
----@field name string as the script has it
+---@field name string the file's name as it is written in the script
 ---@field path string where it was found
 ---@field graph hearsay.internal.graph.Graph
 ---@field parts table<string, hearsay.gossip.graph.Part> by node
@@ -114,8 +114,8 @@ function declared.nodes(found)
   end)
 end
 
----@param builds {neighbours: sim.graph.Neighbours, warning: string?}[] by node, or else the first
---- stands for all
+---@param builds {neighbours: sim.graph.Neighbours, warning: string?}[] one build for each node; if
+---   there are fewer, all nodes use the first
 ---@param ids string[]
 ---@return table<string, hearsay.gossip.graph.Part>
 local function parts_of(builds, ids)
@@ -131,8 +131,9 @@ local function parts_of(builds, ids)
   return parts
 end
 
--- The simulator's own build keeps the sources for the run's folder. Where real nodes would build
--- something else, the simulated ones get that.
+-- Builds a script's graph file, first in the simulator, which records the sources for the stored
+-- run, and then as real nodes would. If real nodes would get a different graph, the simulated nodes
+-- get that graph.
 ---@param file {name: string, script: string, node: string}
 ---@param cluster table
 ---@param regions? table<string, string>

@@ -8,7 +8,7 @@
 
 ---@class sim.graph.Choice
 ---@field id string
----@field neighbours string[] those that this node has chosen
+---@field neighbours string[] the neighbours that this node has computed for itself
 
 ---@class sim.graph.View
 ---@field id string
@@ -56,7 +56,8 @@ function disagreement.at_ends(choices)
   return nil
 end
 
---- A link of only one star. If each node takes itself for the hub, all links agree at their ends.
+--- Finds a link on which two nodes disagree because their stars have different hubs. `at_ends`
+--- misses this if each node takes itself for the hub, since all links then agree at their ends.
 ---@param stars {id: string, centre: string}[]
 ---@param ids string[]
 ---@return sim.graph.Disagreement?

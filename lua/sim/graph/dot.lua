@@ -21,10 +21,10 @@ end
 ---@field region_of table<string, string>
 ---@field why_apart? string
 ---@field warning? string
----@field notes? string[] how its file was read
+---@field notes? string[] remarks on how the graph's file was interpreted
 
---- The text of a graph. Regions are clusters, a link with a latency has it as its label, and the
---- nodes whose loss splits the graph are filled.
+--- Returns the DOT text of a graph. Regions become clusters, latencies become labels of links, and
+--- the nodes whose loss would split the graph are filled.
 ---@param drawing sim.graph.Drawing
 ---@return string
 function dot.write(drawing)

@@ -1,12 +1,12 @@
---- The figures of a graph: degrees, distances, clustering, and the nodes that hold it together.
--- Nodes are places from 1. Links count in both directions.
+--- Computes the statistics of a graph: degrees, distances, clustering and cut vertices. Nodes are
+--- identified by their index, from 1. Links are undirected.
 -- @module sim.graph.figures
 
 local figures = {}
 
 ---@alias sim.graph.Rows integer[][] the neighbours of each node
 
---- Makes rows from pairs of places. Leaves out loops and doubles.
+--- Makes adjacency lists from pairs of node indices. It drops self-loops and duplicate links.
 ---@param count integer of nodes
 ---@param links integer[][]
 ---@return sim.graph.Rows
@@ -29,7 +29,7 @@ function figures.rows(count, links)
   return rows
 end
 
---- Each link once, as a pair of places with the lower one first.
+--- Returns each link once, as a pair of node indices with the lower index first.
 ---@param rows sim.graph.Rows
 ---@return integer[][]
 function figures.links(rows)
@@ -79,8 +79,8 @@ end
 -- Searches breadth first from up to 64 nodes at once, with a bit for each.
 ---@param rows sim.graph.Rows
 ---@param first integer
----@param pairs_at integer[] by distance: the pairs of nodes so far
----@param tick? fun(done: integer) called now and then, since long paths make one search long
+---@param pairs_at integer[] counts the pairs of nodes at each distance; the search adds to it
+---@param tick? fun(done: integer) is called periodically, since a search can take long
 local function search(rows, first, pairs_at, tick)
   local reached, fresh = {}, {}
   for node = 1, #rows do
@@ -118,7 +118,7 @@ end
 
 --- The longest and the mean of the shortest paths between all nodes that reach each other.
 ---@param rows sim.graph.Rows
----@param tick? fun(done: integer) gets the number of nodes so far, now and then
+---@param tick? fun(done: integer) is called periodically with the number of nodes done
 ---@return integer diameter
 ---@return number mean
 function figures.distances(rows, tick)
@@ -132,7 +132,8 @@ function figures.distances(rows, tick)
   return #pairs_at, count > 0 and sum / count or 0
 end
 
---- The share of the pairs of a node's neighbours that are linked, as a mean over all nodes.
+--- Returns the average clustering coefficient: the share of a node's pairs of neighbours that are
+--- linked, averaged over all nodes.
 ---@param rows sim.graph.Rows
 ---@param tick? fun(done: integer) as for figures.distances
 ---@return number
@@ -156,8 +157,9 @@ function figures.clustering(rows, tick)
   return sum / #rows
 end
 
---- The nodes whose loss splits their part of the graph, in order. A node is one if a subtree of the
---- depth-first search below it has no link to a node above it.
+--- Returns the cut vertices in ascending order: the nodes whose loss splits their component. A node
+--- is a cut vertex if a subtree below it in the depth-first search has no link to a node above it.
+--- The root needs two such subtrees.
 ---@param rows sim.graph.Rows
 ---@return integer[]
 function figures.cut_nodes(rows)

@@ -15,7 +15,7 @@ local user_code = require "sim.base.user_code"
 
 local graph = {}
 
-local NAMED = 8 -- nodes that a message lists
+local NAMED = 8 -- the maximum number of nodes that a message lists
 
 ---@alias sim.graph.Neighbours hearsay.internal.graph.Neighbours
 ---@alias sim.graph.Graph hearsay.internal.graph.Graph
@@ -38,7 +38,8 @@ function graph.is_edge_list(name)
   return graph.is_file(name) and not name:find("%.lua$")
 end
 
---- The kind of --topology, see sim.base.kinds. It reads no file, since a stored run needs none.
+--- Parses the value of --topology, as a kind of sim.base.kinds. It does not read a graph file,
+--- since a stored run must open without that file.
 ---@param text string
 ---@return string? name
 ---@return string? hint
@@ -63,7 +64,7 @@ local function places_of(ids)
   return places
 end
 
---- The neighbours by their places, with each link in both directions.
+--- Converts neighbours by id to adjacency lists by index, with each link in both directions.
 ---@param neighbours sim.graph.Neighbours
 ---@param ids string[]
 ---@return sim.graph.Rows
@@ -93,12 +94,13 @@ local function stop_if_interrupted()
   end
 end
 
--- Calls the code of a graph file, which may loop for ever, so that ^C or a save can end it.
+-- Calls the code of a graph file, which may loop for ever, so that Ctrl-C or a save can interrupt
+-- it.
 ---@param fn function
 ---@param ... any
 ---@return any ...
 local function call_interruptibly(fn, ...)
-  if debug.gethook() then -- the caller sees to that
+  if debug.gethook() then -- the caller already has a hook for interrupts
     return fn(...)
   end
   local _ <close> = setmetatable({}, { __close = function() debug.sethook() end })
@@ -117,7 +119,8 @@ local function run_file(path)
   return function(...) return call_interruptibly(made, ...) end
 end
 
---- The simulator as a host of hearsay.internal.graph: it keeps the files for the run's folder.
+--- Returns the callbacks with which hearsay.internal.graph reads and runs files in the simulator.
+--- They record the files for the stored run.
 ---@param seed integer?
 ---@param regions? table<string, string>
 ---@return hearsay.internal.graph.Host
@@ -162,7 +165,7 @@ function graph.link_count(name, count)
   return math.min(all, count * parameters[1] / (family.name == "scale-free" and 1 or 2))
 end
 
---- Names the nodes that are apart from the largest part of a graph.
+--- Returns a sentence that names the nodes outside the largest connected component of a graph.
 ---@param rows sim.graph.Rows
 ---@param ids string[]
 ---@return string? # nil if the graph has one part
@@ -183,10 +186,10 @@ function graph.nodes_in(path)
   return graphs.nodes_in(path, graph.host())
 end
 
---- The option that gives a run the nodes of a graph, for when the user named none: if they
---- are numbered without a gap, or have names of their own. Otherwise the default stays, so that a
---- mistyped id is reported.
----@param ids string[] those that the graph names
+--- Returns the option that gives a run the nodes of a graph, for when the user has named no nodes.
+--- The graph's ids are used if they are numbered without a gap, or are not of the form n0, n1.
+--- Otherwise the default ids stay, so that a mistyped id is reported.
+---@param ids string[] the ids in the graph
 ---@param default string[] the default ids
 ---@return string name of the option
 ---@return string text of its value

@@ -1,10 +1,10 @@
---- Runs a Lua graph file as real nodes do: once for each node, outside the sandbox, each with its
---- own random numbers, order of `pairs` and clock. Each build has a world of its own, so the run
---- stays as it is.
+--- Checks that real nodes would all build the same graph from a Lua graph file. It runs the file
+--- once for each node, outside the sandbox, each time with that node's own random numbers, order of
+--- `pairs` and clock. Each build has its own world, so the main run is not affected.
 ---
---- A build costs as much as the graph is large. So a few nodes go first, and the others follow only
---- if one of those differs from the simulator's own build. A file that calls math.random may differ
---- only now and then, so it gets further seeds.
+--- Building a large graph is expensive. So only a few nodes build it at first, and the rest follow
+--- only if one result differs from the simulator's own. A file that calls math.random may differ
+--- only occasionally, so it is tried with several seeds.
 
 local bundle = require "hearsay.bundle"
 local digest = require "hearsay.digest"
@@ -28,24 +28,28 @@ local worlds = require "hearsay.world"
 ---@field relative_path string?
 ---@field draws_random boolean
 
---- It is empty if real nodes get the simulator's own graph.
+--- The result of a rehearsal. It is empty if real nodes get the same graph as the simulator.
 ---@class sim.graph.Rehearsal
----@field builds sim.graph.Build[]? of the first nodes; of all, if there are at most MAX_NODES
+---@field builds sim.graph.Build[]? set if a build differs from the simulator's: the builds of all
+---   nodes, or only of the first few if there are more than MAX_NODES
 ---@field disagreement sim.graph.Disagreement?
 ---@field error {node: string, text: string}? a real node cannot build the graph
----@field needs_regions boolean? the graph is another one without them
----@field is_slow boolean? it meets the instruction limit, so only a small cluster was compared
+---@field needs_regions boolean? the graph is different without the regions of --network
+---@field is_slow boolean? the file hit the instruction limit, so only a small cluster was compared
 ---@field relative_path string? of a file that it reads from the working folder
 ---@field draws_random boolean? it calls math.random or node.random
 
 local BUILDER = bundle.root .. "/lua/sim/graph/builder.lua"
-local FIRST_BUILDS, FIRST_ENTRIES = 25, 20000 -- at most; but two nodes always build
+-- limits on the number of first builds, and on their total size; at least two nodes always build
+local FIRST_BUILDS, FIRST_ENTRIES = 25, 20000
 local MAX_NODES = 300
-local SEED_EFFORT = 8 -- all seeds together get so many times the first builds
-local START_GAP = 61.0137 -- seconds; uneven, so that the times differ in each unit and remainder
+local SEED_EFFORT = 8 -- all seeds together may cost this many times the first builds
+-- seconds between the clocks of two builds; the odd value makes minutes, seconds and fractions all
+-- differ
+local START_GAP = 61.0137
 
--- Results for the further runs of a search; of one with builds, only its seed. They count until
--- files are read anew.
+-- Caches rehearsals for the further runs of a search. A result with builds is large, so only its
+-- seed is kept. The outer key is the table of sources, so the cache ends when files are read again.
 ---@type table<table, table<integer, {found: sim.graph.Rehearsal?, seed: integer}?>?>
 local caches = setmetatable({}, { __mode = "k" })
 
@@ -56,7 +60,7 @@ local caches = setmetatable({}, { __mode = "k" })
 ---@param regions? table<string, string>
 ---@return sim.graph.Build? build
 ---@return string? why there is none
----@return boolean? is_slow the instruction limit has ended it
+---@return boolean? is_slow the build hit the instruction limit
 local function build_at(stage, seed, place, known, regions)
   local id = stage.ids[place]
   local world <close> = worlds.new({ seed = seed, limits = stage.limits, no_sandbox = true })
@@ -100,7 +104,8 @@ local function rehearse(stage, known, seed)
       break
     end
     local build, why, is_slow = build_at(stage, seed, place, known, stage.regions)
-    if is_slow and known.hash then -- a real node counts instructions only after a second
+    -- a real node counts instructions only after a second, so it may still succeed
+    if is_slow and known.hash then
       local few = { path = stage.path, command = stage.command, regions = stage.regions,
         limits = stage.limits, ids = { table.unpack(ids, 1, FIRST_BUILDS) } }
       return { is_slow = true, disagreement = rehearse(few, {}, seed).disagreement }
@@ -126,7 +131,7 @@ local function rehearse(stage, known, seed)
   return found
 end
 
--- Tries seeds until the nodes disagree, or the effort is spent.
+-- Tries seeds until the nodes disagree, or SEED_EFFORT is spent.
 ---@param stage sim.graph.Stage
 ---@param known {hash: integer?, neighbours: sim.graph.Neighbours?}
 ---@return sim.graph.Rehearsal
@@ -160,7 +165,7 @@ return function(stage, own)
   if not found then
     found, seed = search_seeds(stage, known)
   end
-  if interrupts.is_pending() then -- an interrupt is no fault of the file
+  if interrupts.is_pending() then -- a build that was interrupted says nothing about the file
     return {}
   elseif key and not found.error then
     caches[sources.all()] = cache
