@@ -8,9 +8,11 @@ local value = require "sim.base.value"
 
 local floods = {}
 
-local MIN_COPIES = 3 -- of one message among the samples
+local MIN_COPIES = 3 -- a flood has at least this many copies of one message among the samples
 local MIN_RATE = 2000 -- copies a second; a loop with a pause of a millisecond sends half as many
-local MAX_MESSAGES = 50000 -- in a row of such looks. A short flood leaves the verdict alone
+-- the run ends after this many messages in consecutive flooded intervals; a shorter flood is
+-- ignored
+local MAX_MESSAGES = 50000
 
 ---@class sim.Resent
 ---@field src string
@@ -19,13 +21,13 @@ local MAX_MESSAGES = 50000 -- in a row of such looks. A short flood leaves the v
 ---@field line string one of its copies
 ---@field copies integer among the samples
 
--- The message with the most copies among those whose receiver has sent nothing back.
+-- Returns the most repeated message among the samples whose receiver has sent nothing back.
 ---@param lines string[] see world:samples
 ---@return sim.Resent?
 local function most_resent(lines)
   local all, by_text, is_used = {}, {}, {}
   for _, line in ipairs(lines) do
-    local message = value.decode(line) -- a long line is cut
+    local message = value.decode(line) -- the samples truncate long lines, which then do not decode
     if type(message) == "table" and type(message.body) == "table" then
       local src, dest = tostring(message.src), tostring(message.dest)
       message.id, message.body.msg_id, is_used[src .. " " .. dest] = nil, nil, true
@@ -49,9 +51,10 @@ local function most_resent(lines)
   return most
 end
 
---- Returns a function for the caller's regular looks at the network. It takes the number of
---- messages that nodes have sent since the last call, and in how many seconds. That number must be
---- at least what the samples cover, or else 0.
+--- Returns a function that checks for a flood; sim.services.retries calls it at regular intervals.
+--- It takes the number of messages that nodes have sent in the interval, and the interval's length
+--- in seconds. The number must be at least as large as the range that world:samples covers, or else
+--- 0.
 ---@param world table
 ---@return fun(sent: integer, seconds: number)
 function floods.watch(world)

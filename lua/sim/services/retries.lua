@@ -1,6 +1,6 @@
---- Notices a node that repeats a failing request without a pause, and then lets the
---- errors to that request wait. A slow reply is legal, so the verdict stays honest. But virtual
---- time would need minutes for the millions of messages of such a run.
+--- Detects a node that retries a failing request without a pause, and then delays the error replies
+--- to that request. A slow reply is legal, so the verdict stays correct. Without the delay,
+--- simulating the millions of messages of such a run would take minutes.
 
 local floods = require "sim.services.floods"
 local format = require "sim.base.format"
@@ -9,13 +9,16 @@ local value = require "sim.base.value"
 
 local retries = {}
 
-local MANY = 1000 -- equal errors, at which it looks at their pace
-local WITHIN_US = 2000000 -- for so many; a loop with a pause takes longer
-local PER_REQUEST = 10 -- times the requests of clients meanwhile, which may each cause one
-local DELAY = 0.25 -- seconds
+local MANY = 1000 -- the rate of identical errors is checked after each MANY of them
+-- MANY errors within this time are a tight loop; a loop with a pause takes longer
+local WITHIN_US = 2000000
+-- a loop must have this many times more messages than the clients sent requests
+local PER_REQUEST = 10
+local DELAY = 0.25 -- seconds by which an error is delayed
 local SAMPLED = 4000 -- messages between nodes that world:samples covers
-local ERROR_SHARE = 0.4 -- of them; each error has its request
-local QUOTED = 100 -- columns
+-- the share of errors among the samples that shows a loop; half are requests
+local ERROR_SHARE = 0.4
+local QUOTED = 100 -- the maximum width of a quoted request or error
 
 ---@param body table
 ---@return string
@@ -42,7 +45,8 @@ local function report(note, src, dest, body, reply)
       format.cut(tostring(body.type), QUOTED), why)) })
 end
 
---- Returns a function that takes each error of a service, and returns the seconds that it waits.
+--- Returns a function to call with each error reply of a service. It returns the seconds by which
+--- to delay that reply, or nil.
 ---@param world table
 ---@param note sim.Note
 ---@return fun(service: string, src: string, body: table, reply: table): number?
@@ -54,7 +58,8 @@ function retries.watch(world, note)
     local streak = streaks[key]
     if not streak then
       streak, count = { count = 0 }, count + 1
-      streaks = count % (100 * MANY) == 0 and {} or streaks -- most errors never come again
+      -- bound the memory: most errors never recur
+      streaks = count % (100 * MANY) == 0 and {} or streaks
       streaks[key] = streak
     elseif streak.is_endless then
       return DELAY
@@ -74,7 +79,7 @@ function retries.watch(world, note)
   end
 end
 
--- Lets the errors on a link wait, and passes them on at intervals.
+-- Holds back the error replies on a link, and releases them every DELAY seconds.
 ---@param world table
 ---@param src string
 ---@param dest string
@@ -86,15 +91,15 @@ local function slow_down(world, src, dest)
   end)
 end
 
--- The latest errors from one node to another, if they are a large part of all messages; and one of
--- the requests that the first one answers.
+-- Returns the error replies among the sampled messages. If they are a large share of the samples,
+-- it also returns a request on the link of the first error.
 ---@param world table
 ---@return table[] errors
 ---@return table? request
 local function latest_errors(world)
   local lines = world:samples()
   local messages = lists.map(lines, function(line)
-    local message = value.decode(line) -- a long line is cut
+    local message = value.decode(line) -- the samples truncate long lines, which then do not decode
     return type(message) == "table" and type(message.body) == "table" and message or nil
   end)
   local errors = lists.filter(messages, function(message)
@@ -107,8 +112,8 @@ local function latest_errors(world)
   return errors, #errors >= ERROR_SHARE * #lines and request or nil
 end
 
---- Does the same for requests from node to node, by a sample of the messages. It also looks for
---- floods, see sim.services.floods.
+--- Detects tight retry loops between nodes from samples of their messages, and delays the errors on
+--- those links. It also looks for floods, see sim.services.floods.
 ---@param world table
 ---@param note sim.Note
 function retries.watch_peers(world, note)

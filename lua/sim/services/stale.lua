@@ -1,12 +1,12 @@
--- The answers that seq-kv gave from an old state, and those of them that made a counter wrong.
+-- Records the stale answers of seq-kv, and finds those that made a counter's final read wrong.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 
-local MOST = 100000 -- answers that are kept
+local MOST = 100000 -- the maximum number of stale answers that are recorded
 local BLAMED = 4
 
---- Keys and values are JSON texts.
+--- One answer of seq-kv from an old state. Keys and values are JSON text.
 ---@class sim.StaleAnswer
 ---@field node string
 ---@field time_us integer
@@ -70,8 +70,8 @@ local function explains(answers, wrong, acceptable)
     ~= nil
 end
 
--- Whether an old answer errs in the same direction as a wrong read. Of values that are no integers,
--- it only assumes that the older one has fewer adds.
+-- Whether a stale answer is wrong in the same direction as a wrong read. For values that are not
+-- integers, this only assumes that the older value includes fewer adds.
 local function errs_alike(answer, wrong, run)
   local seen, newest = integer_of(answer.seen), integer_of(answer.newest)
   local acceptable = run.results.workload.acceptable
@@ -82,9 +82,10 @@ local function errs_alike(answer, wrong, run)
     or not (seen and newest) and run.workload == "pn-counter"
 end
 
---- Finds the old answers that made a counter wrong: those that a node still relied on when it
---- answered a final read, or else the first one after which a node overwrote the key. An
---- answer counts only if the sum is right without it, or errs in its direction.
+--- Finds the stale answers that made a counter wrong: the answers that a node still relied on when
+--- it answered a final read, or else the first answer after which a node overwrote the key. An
+--- answer counts only if the newest values would make the sum right, or if it is wrong in the same
+--- direction as the sum.
 ---@param answers sim.StaleAnswer[] with the world's times
 ---@param run table a judged run, see sim.run.runner
 ---@return sim.StaleRead[]? nil unless it finds one
