@@ -8,8 +8,8 @@ local sorted = require "hearsay.sorted"
 
 local search = {}
 
-local OWN_KEYS = 8 -- at most
-local AT_ONCE = 4 -- keys in a list; a node may ask a service for each of them
+local OWN_KEYS = 8 -- the load style own-logs uses at most this many logs at a time
+local AT_ONCE = 4 -- keys per list_committed_offsets request; a node may ask a service for each key
 
 -- A load in which each client sends to one log and polls it. As in Maelstrom's load, a new log
 -- replaces a full one.
@@ -17,7 +17,7 @@ local AT_ONCE = 4 -- keys in a list; a node may ask a service for each of them
 ---@return function generator
 local function consumers(slot_of)
   return function(opts, random)
-    local logs, assigned, count = {}, {}, 0 -- by slot; by process
+    local logs, assigned, count = {}, {}, 0 -- `logs` is by slot, and `assigned` is by process
     return function(worker)
       local log = logs[slot_of(worker)]
       if not log or log.sent >= opts.max_writes_per_key then
@@ -41,7 +41,8 @@ search.styles = {
   ["one-log"] = consumers(function() return 0 end),
 }
 
---- A client lists the committed offsets of all keys. It asks again for one that is too low.
+--- Returns the generator for `before_final`: each client lists the committed offsets of all keys,
+--- and retries a key whose offset is too low.
 ---@param history sim.Operation[]
 ---@return function generate
 ---@return function observe

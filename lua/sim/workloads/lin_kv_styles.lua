@@ -1,12 +1,13 @@
---- Loads for lin-kv that make damage visible. With Maelstrom's five values, a stale read often has
---- the right value by chance, and the next write hides one that was lost.
+--- Load styles for lin-kv that expose lost and stale writes. With Maelstrom's five values, a stale
+--- read often has the right value by chance, and the next write hides a lost write.
 
 ---@alias sim.Generator fun(opts: table, random: hearsay.random.random): function, function
 
 ---@type table<string, sim.Generator>
 local styles = {}
 
-local WRITES_PER_KEY = 24 -- changes of unknown outcome make a key hard to judge
+-- kept small, since many writes with an unknown outcome make a key slow to check
+local WRITES_PER_KEY = 24
 
 --- One key at a time, and no value is written twice. A cas expects a value that the key had a
 --- moment ago, or may have by now.
@@ -49,8 +50,8 @@ styles["write-once"] = function(_, random)
   end
 end
 
---- The same without reads, for --read-back. Where reads go through a log, every entry is then one
---- whose loss shows.
+--- Like write-once, but without reads, for use with --read-back. In a system that puts reads
+--- through its log, every log entry is then a write, whose loss can be detected.
 styles["writes-only"] = function()
   local keys = 0
   return function()

@@ -1,4 +1,5 @@
---- Workload membership: each node says which others it suspects, and which it holds dead.
+--- Workload membership: each node reports which other nodes it suspects, and which it considers
+--- dead.
 
 local checker = require "sim.checkers.membership"
 local examples = require "sim.base.examples"
@@ -9,8 +10,8 @@ local workloads = require "sim.workloads"
 
 local IDS = schema.list(schema.text)
 
--- By kind of error: the verdict, the label of its cases, the event that a case counts from, and
--- perhaps a question about the usual cause.
+-- The words for each kind of error: the verdict, the label of its examples, the event whose time an
+-- example mentions, and optionally a question that points to the usual cause.
 local PHRASES = {
   mute = { "running nodes do not show their view", "No view" },
   ["unknown-id"] = { "views have unknown ids", "Unknown id" },

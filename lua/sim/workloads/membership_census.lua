@@ -1,11 +1,11 @@
---- The census of the workload membership. Ten times a second it notes who holds whom suspect or
---- dead (see sim.Views), and measures:
+--- The census of the workload membership. Ten times a second it records which nodes each node
+--- suspects or has marked dead (see sim.Views), and measures:
 ---
----   first suspicion ms  from when a node went down until some node suspected it, or held it dead
----   detection ms        from then until a node held it dead, for each node
----   false alarms        how often some node began to hold a running one dead, when none did before
----   healing ms          from the end of a partition, a pause or a kill until all nodes hold
----                       exactly the crashed ones dead, and go on doing so until the next fault
+---   first suspicion ms  from when a node went down until some node suspected it, or marked it dead
+---   detection ms        from then until a node marked it dead, for each node
+---   false alarms        how often some node marked a live node dead, when none had before
+---   healing ms          from the end of a partition, a pause or a kill until all nodes have
+---                       marked exactly the crashed nodes dead, and that lasts to the next fault
 
 local faults = require "sim.nemesis.faults"
 local json = require "hearsay.json"
@@ -14,17 +14,19 @@ local schema = require "sim.base.schema"
 ---@class sim.MembershipMemory
 ---@field views sim.Views
 ---@field open table<string, sim.Belief[]> by observer, its beliefs at the last census
----@field noticed table<string, integer> by observer and subject, the stop that it has noticed
----@field is_marked_dead table<string, true> the nodes that somebody held dead at the last census
+---@field noticed table<string, integer> by observer and subject, the start of the last outage
+---   noticed
+---@field is_marked_dead table<string, true> the nodes that any node had marked dead at the last
+---   census
 ---@field is_right boolean all views were right at the last census
----@field agreed_us integer? since when all have held exactly the nodes dead that are down
----@field relapsed_us integer? when a node last buried a running one, or revived one that is down
+---@field agreed_us integer? since when every node has marked exactly the down nodes as dead
+---@field relapsed_us integer? when a node last marked a live node dead, or a down node alive again
 ---@field healed_us integer? when the faults ended, if no other has begun since
 
 local IDS = schema.list(schema.text)
 local VIEW = schema.object({ suspect = IDS, dead = IDS }, nil, schema.any)
 
-local STABLE_US = 10000000 -- without a relapse, until right views count as settled
+local STABLE_US = 10000000 -- correct views count as stable after this long without such a mistake
 
 local census = { every = 0.1, request = { type = "members" } }
 
@@ -97,7 +99,8 @@ local function compare_views(memory, moment)
   memory.agreed_us = is_agreed and (memory.agreed_us or moment.time_us) or nil
 end
 
--- When the last fault ended that cut links or stopped nodes; nil if one is on, or began since.
+-- Returns when the last fault that cut links or stopped nodes ended. Returns nil if a temporary
+-- fault is still active, or if a permanent fault has begun since.
 ---@param moment sim.Moment
 ---@return integer?
 local function healed_us_of(moment)
@@ -115,7 +118,7 @@ local function healed_us_of(moment)
   return healed_us and healed_us >= began_us and healed_us or nil
 end
 
---- The time that the views took to heal since the last fault, if they have.
+--- Returns the measure "healing ms" for the last fault, if the views have healed since.
 ---@param memory sim.MembershipMemory
 ---@return table<string, number>
 function census.finish(memory)
@@ -123,13 +126,13 @@ function census.finish(memory)
   return { ["healing ms"] = healed_us and agreed_us and math.max(0, agreed_us - healed_us) / 1000 }
 end
 
--- Adds the measures of detection.
+-- Adds the measures "first suspicion ms", "detection ms" and "false alarms" to `found`.
 ---@param memory sim.MembershipMemory
 ---@param moment sim.Moment
 ---@param found table<string, any>
 local function measure_detection(memory, moment, found)
   local suspicions, detections, alarms, is_marked_dead = {}, {}, {}, {}
-  local function note_once(list, who, subject) -- for each time that the subject goes down
+  local function note_once(list, who, subject) -- records one delay for each outage of the subject
     local since, key = moment.down[subject], who .. " " .. subject
     if since and memory.noticed[key] ~= since then
       memory.noticed[key] = since

@@ -1,7 +1,7 @@
---- Finds the mistakes of a user's workload, so that neither a node nor Hearsay gets the blame.
---
--- A mistake that no run survives is an error at once. Any other is a warning, and becomes an error
--- only where a run fails because of it.
+--- Finds the mistakes in a user's workload, so that they are not blamed on a node or on Hearsay.
+---
+--- A mistake that would break every run is an error at once. Any other mistake is a warning, and
+--- becomes an error only if a run fails because of it.
 
 local command_line = require "hearsay.command_line"
 local failure = require "sim.base.failure"
@@ -18,7 +18,7 @@ local VERDICTS = { [true] = true, [false] = true, unknown = true }
 
 ---@class sim.WorkloadMistakes
 ---@field path string
----@field of_schemas string[] they may make a correct reply look malformed
+---@field of_schemas string[] mistakes in schemas, which may make a correct reply look malformed
 ---@field others string[]
 ---@field unsent table<string, string> by operation, why its value was not sent in this run
 
@@ -65,7 +65,8 @@ local function names_in(t)
   return names
 end
 
--- A user may keep own fields in these tables, so only a name near a missing one counts.
+-- Returns warnings about misspelt fields. Users may keep their own fields in these tables, so a
+-- name counts only if it resembles a known field that is missing.
 ---@param t table
 ---@param known string[]
 ---@param prefix string
@@ -86,7 +87,7 @@ local function check_fields(fields_of_reply, place)
   end
 end
 
--- An error with a name and a text, which stored runs need. Any other value becomes such an error.
+-- Converts any error value into a table with a `name` and a `text`, which stored runs need.
 ---@param err any
 ---@return table
 local function completed(err)
@@ -139,7 +140,8 @@ local function inspect_operation(name, operation, found)
   end
 end
 
---- Notes the mistakes of a workload that has just been loaded. Raises if no run would survive one.
+--- Records the mistakes of a workload that has just been loaded. Raises for a mistake that would
+--- break every run.
 ---@param workload table
 ---@param path string
 function mistakes.inspect(workload, path)
@@ -184,7 +186,8 @@ function mistakes.of(workload)
   return found and lists.append(lists.append({}, found.of_schemas), found.others) or {}
 end
 
---- Notes a request that lacks the value of its operation. The node would get the blame for that.
+--- Records a warning if a request lacks its operation's value by mistake, since the node would be
+--- blamed otherwise. A value without any request is no mistake: it may be meant for the checker.
 ---@param workload table
 ---@param op table with `f` and `value`
 ---@param returned any the result of the operation's `request`, if it has that function
@@ -282,7 +285,8 @@ function mistakes.call_generator(workload, field, generator, ...)
     mistakes.raise(workload, user_code.at(generator,
       ("the second result of %s is a %s, not a function"):format(field, type(observe))))
   end
-  return user_code.keep_on_stack(generate) or refuse, observe -- a run may draw no operation
+  -- `refuse` fails only on use, since a run may need no operation
+  return user_code.keep_on_stack(generate) or refuse, observe
 end
 
 --- The seconds that a client waits for a reply, if the workload says so.
@@ -317,7 +321,7 @@ function mistakes.setup(workload, ...)
   end
 end
 
---- The operation of a name that a generator has drawn.
+--- Returns the operation with the name that a generator has returned. Raises if there is none.
 ---@param workload table
 ---@param name any
 ---@return table
@@ -348,7 +352,7 @@ function mistakes.call(workload, name, field, ...)
   return fn(...)
 end
 
---- Sends a request. If that fails because it is no JSON, the error is the workload's.
+--- Sends a request. If its body cannot be encoded as JSON, this reports a mistake in the workload.
 ---@param workload table
 ---@param request fun(body: table, answer: function)
 ---@param body table

@@ -1,5 +1,5 @@
---- Workloads in the form of release 94863cd: one `request` and `result`, or one `perform`, for all
--- operations, and the set `idempotent`.
+--- Converts workloads that are written in the form of release 94863cd. That form has one `request`
+--- and `result`, or one `perform`, for all operations, and the set `idempotent`.
 -- @module sim.workloads.old_form
 
 local rename = require "hearsay.compat.rename"

@@ -7,7 +7,7 @@
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 
-local KEYS = 5 -- live keys, by default
+local KEYS = 5 -- the default number of keys in use at a time
 
 ---@param write "w"|"append" the micro-operation that writes
 ---@return fun(opts: sim.Description, random: table): fun(): string, table[]
