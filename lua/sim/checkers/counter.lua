@@ -6,7 +6,8 @@ local value = require "sim.base.value"
 
 local counter = {}
 
--- The sums that are possible with or without one more add, as intervals {low, high} in order.
+-- Returns the sums that are possible once another add of `delta` may or may not have taken effect.
+-- Both the argument and the result are ascending lists of intervals {low, high}.
 ---@param intervals integer[][]
 ---@param delta integer
 ---@return integer[][]
@@ -72,8 +73,8 @@ function counter.check(history)
   }
 end
 
---- Finds reads with a value that no choice of the adds before their end can give. Maelstrom looks
--- only at final reads.
+--- Finds reads whose value is below or above every possible sum of the adds that began before the
+--- read ended. It skips the final reads, which are the only reads that Maelstrom checks.
 ---@param history table[]
 ---@return table[] cases `{value, low, high, op}`
 function counter.impossible_reads(history)
@@ -86,7 +87,7 @@ function counter.impossible_reads(history)
       highs[at] = highs[at - 1] + math.max(op.value, 0)
     end
   end
-  local before = 0 -- adds that began before the read did
+  local before = 0 -- the number of adds that began before the read
   for _, op in ipairs(history) do
     before = before + (op.f == "add" and 1 or 0)
     if op.f == "read" and op.outcome == "ok" and not op.final then

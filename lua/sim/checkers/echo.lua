@@ -5,12 +5,13 @@ local value = require "sim.base.value"
 
 local echo = {}
 
-local LISTED = 48 -- wrong echoes in the results
+local LISTED = 48 -- the maximum number of wrong echoes that the results list
 
---- Judges a history. As in Maelstrom, a refused echo counts as wrong, and one without a reply does
--- not. Under our own policy neither does, since a server that is down refuses connections.
---- On real machines, error 11 does not count either: a host sends it while its program is down.
----@param history table[] its operations "echo" count: their value was sent, their result came back
+--- Judges a history. As in Maelstrom, a refused echo counts as wrong, and an unanswered echo does
+--- not. Under the policy "hearsay" a refusal is allowed, since a server that is down refuses
+--- connections. On real machines error 11 is allowed, since a host sends it while its program is
+--- down.
+---@param history table[] only "echo" operations count; `value` was sent, and `result` came back
 ---@param opts {policy: sim.PolicyName?, live: table?}?
 ---@return table # `errors`, up to 48 wrong echoes: `expected`, `outcome`, and `received` or the
 ---   name of the `error`; error-count; unanswered-count, the echoes without any reply

@@ -1,12 +1,14 @@
---- How long a node may take to show what it has acknowledged.
+--- Decides which acknowledged changes a read must show: those followed by enough fault-free time.
 
 local fault_free = {}
 
-local CALM_US = 10000000 -- without faults, as before the final reads of sets and counters
+-- the fault-free time that nodes get, as before the final reads of sets and counters
+local CALM_US = 10000000
 
---- The time before which a change must have been acknowledged for a read to show it. A read soon
---- after a fault has to show nothing.
----@param read sim.Operation one that has ended
+--- Returns a deadline: the read must show every change that was acknowledged before it. If a fault
+--- was active during the read or shortly before, the read need not show any change, and the
+--- deadline is -math.huge.
+---@param read sim.Operation a completed read
 ---@param faults sim.Window[]
 ---@return number microseconds
 function fault_free.due_before(read, faults)

@@ -1,23 +1,23 @@
---- The checker of failure detectors: in the end, each running node holds all running nodes alive
---- and all crashed ones dead.
+--- The checker of failure detectors. At the end of a run, each running node must consider all
+--- running nodes alive and all crashed nodes dead.
 
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local schema = require "sim.base.schema"
 
---- A stretch of time in which one node held another suspect or dead.
+--- A period during which the node `observer` considered the node `subject` suspect or dead.
 ---@class sim.Belief
 ---@field observer string
 ---@field subject string
 ---@field state "suspect"|"dead"
 ---@field from_us integer
----@field to_us integer? nil if it lasted until the end
+---@field to_us integer? nil if the belief lasted until the end of the run
 
---- What the nodes believed in a run. A node holds alive whom it has no belief about.
+--- The beliefs of all nodes during a run. Without a belief, a node considers another node alive.
 ---@class sim.Views
 ---@field beliefs sim.Belief[] in the order in which they began
----@field answered string[] the nodes that showed their view in the end
+---@field answered string[] the nodes that reported their view at the end of the run
 ---@field end_us integer
 
 ---@alias sim.ViewError "unnoticed"|"came-back"|"split"|"stayed-dead"|"false-alarm"|"suspected"
@@ -27,17 +27,18 @@ local schema = require "sim.base.schema"
 ---| "only-suspected"
 ---| "premature"
 
---- One node's wrong view of another in the end.
+--- A wrong view that the observer has of the subject at the end of the run.
 ---@class sim.WrongView
 ---@field kind sim.ViewError
 ---@field observer string
 ---@field subject string
----@field since integer? nanoseconds: when the observer took this view, if it ever had another
+---@field since integer? when the observer adopted this view, in nanoseconds; nil if it never
+---   changed its view
 ---@field event integer? nanoseconds: when the subject crashed or restarted, or the last fault
 --- ended; for "premature", when the first one began
 
 local membership = {
-  --- The kinds of errors, the most telling first.
+  --- The kinds of errors, the most informative first.
   ---@type sim.ViewError[]
   KINDS = { "mute", "unknown-id", "self", "premature", "came-back", "unnoticed",
     "only-suspected", "stayed-dead", "split", "false-alarm", "suspected" },
@@ -49,8 +50,8 @@ local membership = {
   }),
 }
 
-local LISTED = 8 -- cases of each kind in the result
-local QUOTED = 60 -- columns of an id
+local LISTED = 8 -- the maximum number of cases of each kind in the result
+local QUOTED = 60 -- an unknown id is cut to this many columns
 
 local SENTENCES = {
   mute = "%s is running, and does not show its view",
@@ -66,14 +67,15 @@ local SENTENCES = {
   suspected = "%s suspects %s, which is running",
 }
 
---- Says what is wrong with a view, without its times.
+--- Returns a sentence that describes a wrong view, without its times.
 ---@param case sim.WrongView
 ---@return string
 function membership.describe(case)
   return SENTENCES[case.kind]:format(case.observer, case.subject)
 end
 
--- The views in the final operations, for a history that comes without a census.
+-- Builds the views from the results of the final operations. This is the fallback for a history
+-- without a census, which records the views throughout the run.
 ---@param history sim.Operation[]
 ---@return sim.Views
 local function views_of(history)
@@ -94,9 +96,9 @@ local function views_of(history)
 end
 
 ---@class sim.MembershipEvents
----@field crashed_us table<string, integer> by node
----@field restarted_us table<string, integer> by node, the last time
----@field stopped_us table<string, integer> by node, when it last went down
+---@field crashed_us table<string, integer> when each node that stays down went down
+---@field restarted_us table<string, integer> when each node last restarted with empty memory
+---@field stopped_us table<string, integer> when each node last went down
 ---@field struck_us integer? when the first fault began
 ---@field healed_us integer? when the last fault ended
 
@@ -123,9 +125,9 @@ local function events_of(faults, end_us)
   return events
 end
 
----@class sim.Opinion all that one node believed of another
----@field last sim.Belief? the one that lasted until the end
----@field revoked_us integer? when it last stopped holding the other dead
+---@class sim.Opinion a summary of an observer's beliefs about a subject
+---@field last sim.Belief? the belief that lasted until the end of the run
+---@field revoked_us integer? when the observer last stopped considering the subject dead
 
 ---@param views sim.Views
 ---@param events sim.MembershipEvents
@@ -140,7 +142,8 @@ local function opinions_of(views, events)
       opinion.last = belief
     elseif belief.state == "dead"
       and belief.from_us > (events.stopped_us[belief.observer] or -1) then
-      opinion.revoked_us = belief.to_us -- it changed its mind, and did not just lose its memory
+      -- the observer changed its view, and did not just lose its memory
+      opinion.revoked_us = belief.to_us
     end
   end
   return function(observer, subject)
@@ -186,11 +189,11 @@ local function judge(observer, subject, opinion_of, events)
   return "split", last.from_us, events.healed_us
 end
 
--- What the final operations show beyond the views.
+-- Finds the nodes whose final operations failed, or listed an unknown id.
 ---@param history sim.Operation[]
 ---@param nodes string[]
----@return table<string, boolean> has_failed by node, whether all of them failed there
----@return table<string, string> strangers by node, the first id in its view that no node has
+---@return table<string, boolean> has_failed by node, whether all its final operations failed
+---@return table<string, string> strangers by node, the first id in its view that is not a node's id
 local function final_answers(history, nodes)
   local has_failed, strangers, is_node = {}, {}, {}
   for _, id in ipairs(nodes) do
@@ -215,7 +218,8 @@ end
 ---@param history sim.Operation[]
 ---@param opts {nodes: string[]}
 ---@param faults sim.Strike[]?
----@param views sim.Views? from the census; by default those of the final operations
+---@param views sim.Views? the views that the census recorded; by default they come from the final
+---   operations
 ---@return table result `counts` of the wrong views by kind; `cases`, some of each kind, see
 --- sim.WrongView; the same as sentences in `errors`; and the `running` and `crashed` nodes
 function membership.check(history, opts, faults, views)
@@ -234,7 +238,7 @@ function membership.check(history, opts, faults, views)
   local is_mute, strangers = final_answers(history, opts.nodes)
   for _, observer in ipairs(views.answered) do
     is_mute[observer] = false
-    if strangers[observer] then -- nobody knows whom it means
+    if strangers[observer] then -- the unknown id may stand for any node, so the rest is not judged
       add(observer, format.cut(format.clean(strangers[observer]), QUOTED), "unknown-id")
     else
       for _, subject in ipairs(opts.nodes) do

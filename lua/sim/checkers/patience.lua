@@ -1,6 +1,7 @@
---- Lets ^C and the deadline of a search end a checker.
+--- Lets Ctrl-C and the deadline of a search interrupt a checker.
 ---
---- After an interrupt the checkers still get a moment, so that a run can show what it has so far.
+--- An interrupt takes effect only after the checkers have run for a grace period, so that an
+--- interrupted run can usually still show a verdict on its history.
 
 local failure = require "sim.base.failure"
 local interrupts = require "sim.base.interrupts"
@@ -8,12 +9,12 @@ local machine = require "hearsay.machine"
 
 local patience = {}
 
-local GRACE = 0.5 -- seconds of this machine
-local INSTRUCTIONS = 1000000 -- of a user's checker between two looks at the clock
+local GRACE = 0.5 -- seconds of real time, counted from when the checkers began
+local INSTRUCTIONS = 1000000 -- a user's checker runs this many Lua instructions between two checks
 
 local began, has_ended ---@type number?, boolean?
 
---- Raises a failure if the checkers must stop. A loop that may take long calls it now and then.
+--- Raises a failure if the checkers must stop. Loops that may take long call it regularly.
 function patience.check()
   if began and interrupts.is_pending() and machine.now() > began + GRACE then
     has_ended = true
@@ -21,7 +22,8 @@ function patience.check()
   end
 end
 
---- Wraps a function that does not call patience.check, such as a user's. That slows it down.
+--- Makes a function interruptible that does not call patience.check itself, such as a user's
+--- checker. The wrapper uses a debug hook, which slows the function down.
 ---@param fn function
 ---@return function
 function patience.watched(fn)
@@ -35,7 +37,7 @@ function patience.watched(fn)
   end
 end
 
---- Calls a function that judges. Returns whether it was ended early.
+--- Calls `judge`, which runs the checkers. Returns whether an interrupt ended it early.
 ---@param judge function
 ---@return boolean
 function patience.run(judge)

@@ -1,18 +1,19 @@
---- Finds a witness for a register that is not linearizable: a few operations that no order explains
---- even when they stand alone.
+--- Finds a witness for a register that is not linearizable: a few operations that are not
+--- linearizable even without the rest of the history.
 ---
---- Any read fails once the write that it saw is left out. So with each operation that saw a value,
---- a witness has every change that can have given it that value. An order of the whole history is
---- then also an order of the witness.
+--- Leaving out a write would make any read of its value look wrong. So for each operation that saw
+--- a value, the witness includes every change that may have produced that value. A valid order of
+--- the whole history would then also be a valid order of the witness.
 
 local lists = require "sim.base.lists"
 local register_search = require "sim.checkers.register_search"
 local value = require "sim.base.value"
 
-local BUDGET = 2000 -- configurations of one search, beside one for each operation
-local SEARCHES = 60 -- that try to make a witness smaller
+local BUDGET = 2000 -- configurations that each search may visit, plus one for each operation
+local SEARCHES = 60 -- the maximum number of searches that try to make a witness smaller
 
----@alias sim.Need {to: string?, unless: string?} the text of a value, or of one that it must not be
+---@alias sim.Need {to: string?, unless: string?} the value, as JSON, that an operation needs the
+---   register to have (`to`) or not to have (`unless`)
 
 ---@param op sim.Operation
 ---@return boolean
@@ -32,12 +33,12 @@ local function need_of(op)
   return { to = value.text(op.value.from) }
 end
 
--- The changes that an operation may have seen, directly or through a cas of unknown outcome.
+-- Returns the changes that `op` may have seen, directly or through a cas of unknown outcome.
 ---@param changes sim.Operation[]
----@param op sim.Operation with a known outcome
+---@param op sim.Operation an operation with a known outcome
 ---@return sim.Operation[]
 local function sources_of(changes, op)
-  local overwritten = 0 -- a change that ended before this event is gone when `op` begins
+  local overwritten = 0 -- a change that ended before this index was overwritten before `op` began
   for _, change in ipairs(changes) do
     if change.outcome == "ok" and change.complete_index < op.invoke_index then
       overwritten = change.invoke_index
@@ -63,7 +64,8 @@ local function sources_of(changes, op)
   return sources
 end
 
--- Returns a function that adds to some operations their sources, and the sources of those.
+-- Returns a function that extends a list of operations by the changes that they may have seen,
+-- transitively.
 ---@param ops sim.Operation[]
 ---@return fun(roots: sim.Operation[]): sim.Operation[]
 local function closure_in(ops)
@@ -81,7 +83,7 @@ local function closure_in(ops)
   end
 end
 
--- Takes halves, then quarters and so on out of a list, while the rest is enough.
+-- Removes halves, then quarters and so on from a list, as long as the rest passes `is_enough`.
 ---@param list sim.Operation[]
 ---@param is_enough fun(rest: sim.Operation[]): boolean
 ---@return sim.Operation[]
@@ -103,11 +105,11 @@ local function minimize(list, is_enough)
   return list
 end
 
----@param all sim.Operation[] of one key, in the order in which they began
----@param wrong sim.Operation the first to end that no order explains
----@param named sim.Operation[] that the witness must have besides
+---@param all sim.Operation[] the operations on one key, in the order in which they began
+---@param wrong sim.Operation the first operation to end that no order explains
+---@param named sim.Operation[] further operations that the witness must include
 ---@param is_sharp boolean? see register_search.run
----@return sim.Operation[] witness in the same order
+---@return sim.Operation[] witness in the order of `all`
 return function(all, wrong, named, is_sharp)
   local ops = lists.filter(all, function(op) return op.invoke_index < wrong.complete_index end)
   local close = closure_in(ops)
@@ -126,7 +128,7 @@ return function(all, wrong, named, is_sharp)
   end)
   local latest = {}
   while not is_enough(latest) do
-    if #latest == #earlier then -- the search needs a larger budget
+    if #latest == #earlier then -- even all earlier operations give no proof within the budget
       return with(earlier)
     end
     latest = table.move(earlier, math.max(1, #earlier - 2 * #latest), #earlier, 1, {})

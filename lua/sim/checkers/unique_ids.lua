@@ -7,8 +7,8 @@ local value = require "sim.base.value"
 
 local unique_ids = {}
 
-local LISTED = 48 -- duplicated ids in the results, as in Jepsen
-local DETAILED = 8 -- duplicated ids that are listed with their nodes
+local LISTED = 48 -- the maximum number of duplicated ids in the results, as in Jepsen
+local DETAILED = 8 -- the maximum number of ids that are described, and of operations for each id
 
 ---@param id any
 ---@return string
@@ -19,7 +19,7 @@ local function kind_of(id)
   return value.is_wide(id) and "number" or value.is_array(id) and "list" or "object"
 end
 
----@param ops table the operations that returned one id, its `element`
+---@param ops table the operations that returned the same id; the field `element` is that id
 ---@return table
 local function describe(ops)
   local givers = lists.map(ops, function(op)
@@ -29,7 +29,7 @@ local function describe(ops)
 end
 
 --- Judges a history.
----@param history table[] its operations "generate" count; their result is the id
+---@param history table[] only "generate" operations count; their result is the id
 ---@return table # with Jepsen's keys: `duplicated` maps the text of an id to how often
 ---  nodes returned it; worst-duplicated has up to eight with these nodes; `kinds` are the types of
 ---  the ids. Unknown when Jepsen's checker crashes: it sorts the ids, and cannot compare

@@ -1,18 +1,20 @@
---- Finds nodes that hide messages to the end. Maelstrom is content if any node shows a message.
+--- Finds nodes whose final polls never reach the end of a log. Maelstrom misses this, since it
+--- accepts a message as soon as any node shows it.
 
 local sorted = require "hearsay.sorted"
 
-local STILL_US = 5000000 -- for which a client's final polls must have shown nothing new
+-- a client counts as stuck once its final polls show nothing new for this long
+local STILL_US = 5000000
 
 ---@class sim.kafka.Behind
 ---@field key string
----@field offset integer the highest that was acknowledged or polled during the load
----@field reached integer? the highest that the node showed
----@field op {process: integer, node: string, time: integer} its last poll
+---@field offset integer the highest offset that was acknowledged or polled during the load
+---@field reached integer? the highest offset that the client's final polls showed
+---@field op {process: integer, node: string, time: integer} the client's last poll
 
 local behind = {}
 
---- The highest offset of each key in the result of a send or poll.
+--- Returns the highest offset of each key in the result of a successful send or poll.
 ---@param op sim.Operation
 ---@return table<string, integer>
 function behind.highest_offsets(op)
@@ -29,7 +31,7 @@ function behind.highest_offsets(op)
   return highest
 end
 
--- Raises the offsets in `highest` to those of an operation. Returns whether one has grown.
+-- Raises the offsets in `highest` to an operation's offsets. Returns whether any offset has grown.
 local function raise(highest, op)
   local has_grown = false
   for key, offset in pairs(behind.highest_offsets(op)) do
@@ -40,11 +42,12 @@ local function raise(highest, op)
   return has_grown
 end
 
---- Finds the nodes at which all final polls of a client succeeded, and stayed short of a log's end.
+--- Finds the nodes at which all final polls of a client succeeded, but stopped making progress
+--- before the end of a log.
 ---@param history sim.Operation[]
----@return sim.kafka.Behind[] cases one for each such node
+---@return sim.kafka.Behind[] cases a case for each such node
 function behind.find(history)
-  local ends, clients = {}, {} -- clients: by worker
+  local ends, clients = {}, {} -- the highest offset by key; the state of the final polls by worker
   for _, op in ipairs(history) do
     if not op.final then
       raise(ends, op)

@@ -10,12 +10,13 @@ local lists = require "sim.base.lists"
 
 ---@alias sim.kafka.Excuse "refused commit"|"out of time"
 
----@class sim.kafka.Reader a client in the final polls
+---@class sim.kafka.Reader the progress of a client during the final polls
 ---@field reached table<string, integer> the highest offset of each key that a node has served it
 ---@field dropped table<string, {after: number, last: integer}[]> offsets of failed polls, by key
----@field has_news boolean its last poll with an answer showed a new message
+---@field has_news boolean whether the client's last answered poll showed a new message
 ---@field process integer
----@field has_crashed boolean a commit had an unknown outcome, so it has lost its positions
+---@field has_crashed boolean whether a commit had an unknown outcome, which makes the client lose
+---   its positions
 
 local excuses = {}
 
@@ -25,7 +26,8 @@ local function final_readers(history)
   local readers = {}
   for _, op in ipairs(history) do
     local reader = readers[op.worker] or { reached = {}, dropped = {}, has_news = false }
-    local is_first_process = op.process == (reader.process or op.process) -- a later one has no logs
+    -- a worker's later processes are assigned to no logs
+    local is_first_process = op.process == (reader.process or op.process)
     if op.final and op.f == "poll" and is_first_process and (op.outcome == "ok" or op.commit) then
       readers[op.worker], reader.process, reader.has_news = reader, op.process, false
       for key, offset in pairs(op.commit or behind.highest_offsets(op)) do
@@ -112,9 +114,9 @@ function excuses.drop_test(history)
   end
 end
 
---- Says why errors prove nothing; nil if one of them does.
+--- Returns why the errors prove nothing about the nodes, or nil if any error has no excuse.
 ---@param history sim.Operation[]
----@param kinds string[] of the errors that make the history invalid
+---@param kinds string[] the kinds of errors that make the history invalid
 ---@param by_kind table<string, {at: sim.Operation, fields: table}[]>
 ---@return sim.kafka.Excuse?
 function excuses.find(history, kinds, by_kind)

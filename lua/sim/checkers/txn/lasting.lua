@@ -1,16 +1,16 @@
---- Finds acknowledged writes that their own node still lacks after a long calm.
+--- Finds acknowledged writes that the acknowledging node still lacks after a long fault-free time.
 ---
 --- Weak models allow stale reads, so a read that misses a recent write proves nothing. But every
---- store must show a write in the end, or one that came later.
+--- store must eventually show the write, or a later write of the same key.
 
 local fault_free = require "sim.checkers.fault_free"
 local frozen = require "sim.record.frozen"
 local value = require "sim.base.value"
 
----@class sim.txn.Writes the acknowledged ones of one node to one key
----@field list {op: sim.Operation, value: any}[] in the order of their beginnings
+---@class sim.txn.Writes the writes to one key that one node has acknowledged
+---@field list {op: sim.Operation, value: any}[] the writes, in the order in which they began
 ---@field by_value table<any, sim.Operation>
----@field checked integer reads were compared with the first so many
+---@field checked integer how many writes at the start of `list` were compared with a read
 
 local lasting = {}
 
@@ -33,7 +33,7 @@ local function writes_of(history)
   return by_node
 end
 
--- Returns a test for the writes that a read proves to be missing.
+-- Returns a function that says whether a read of the value `shown` proves a write to be missing.
 ---@param shown any
 ---@param writes sim.txn.Writes
 ---@param is_list boolean
@@ -52,10 +52,11 @@ local function missed_by(shown, writes, is_list)
   return function(write) return writer ~= nil and writer.complete_index < write.op.invoke_index end
 end
 
---- Finds such writes, by the reads of the history and by what --converge has read after it.
+--- Finds lost writes, using the reads in the history and the reads of --converge after the run.
 ---@param run sim.Run
 ---@param is_list boolean
----@return sim.Overlooked? found for a read of --converge, its case has `after-run`, and no `op`
+---@return sim.Overlooked? found if the first case comes from a read of --converge, it has
+---   `after-run` and no `op`
 function lasting.lost(run, is_list)
   local history = frozen.original(run.history)
   local by_node, is_lost, found = writes_of(history), {}, nil
@@ -68,7 +69,8 @@ function lasting.lost(run, is_list)
       return
     end
     local misses = missed_by(shown, writes, is_list)
-    for at = math.max(writes.checked, 1), #writes.list do -- the last one again: a node may forget
+    -- repeats the last checked write, since a node may lose it later
+    for at = math.max(writes.checked, 1), #writes.list do
       local write = writes.list[at]
       if write.op.complete_us > due_us then
         break

@@ -1,4 +1,4 @@
--- Finds mistakes of registers that Elle can miss. They leave the verdict alone.
+-- Finds anomalies of registers that Elle can miss. They do not change Elle's verdict.
 --
 -- Elle orders two versions of a register only if a transaction read one and then wrote the other.
 -- So it cannot tell a write that was dropped from one that was overwritten at once.
@@ -10,7 +10,8 @@ local overlooked = {}
 
 ---@class sim.Overlooked
 ---@field count integer
----@field first table a case: key, value (written), read, and op, the transaction that read it
+---@field first table the first case: `key`, the written `value`, the value that was `read`, and
+---   `op`, the reading transaction
 
 local function event(op, time_us)
   return { process = op.process, node = op.node, time = time_us * 1000 }
@@ -22,7 +23,7 @@ local function count(found, case)
   return found
 end
 
--- Lists the acknowledged transactions twice, as they begin and as they end, in the order of time.
+-- Lists the start and the end of each acknowledged transaction, in the order of time.
 local function beginnings_and_ends(book)
   local events = {}
   for _, txn in ipairs(book.list) do
@@ -35,8 +36,9 @@ local function beginnings_and_ends(book)
   return events
 end
 
--- Whether a version was there before a transaction began. Without real time only one node counts:
--- a write of another node may arrive late, and win.
+-- Returns whether a version existed before a transaction began. Unless the model asks for real
+-- time, only versions from the transaction's own node count, since another node's write may arrive
+-- late and win.
 local function is_older(book, version, txn, is_realtime)
   if version == book.initial[book.key_of[version]] then
     return true
@@ -53,7 +55,7 @@ end
 ---@return sim.Overlooked?
 function overlooked.dropped(book, is_realtime)
   local found, is_read = nil, {}
-  local unchecked = {} -- by node and key: the writes that no read has followed yet
+  local unchecked = {} -- by node and key: the writes that the next read must be compared with
   for _, txn in ipairs(book.list) do
     for _, version in ipairs(txn.reads) do
       is_read[version] = true
@@ -78,7 +80,8 @@ function overlooked.dropped(book, is_realtime)
       local writes = unchecked[place][key]
       if at.is_end then
         lists.add(unchecked[place], key, version)
-      elseif writes then -- the newest write stays, for a later read that goes back
+      -- keeps the newest write, since a later read may show an older version again
+      elseif writes then
         local is_dropped
         for _, written in ipairs(writes) do
           is_dropped = check(at.txn, version, written)
@@ -90,10 +93,11 @@ function overlooked.dropped(book, is_realtime)
   return found
 end
 
--- Returns a case if a transaction wrote a key, read another's value of it, and wrote it again.
+-- Returns a case if a transaction wrote a key, then read a concurrent transaction's value of that
+-- key, and then wrote the key again.
 local function interleaving(book, txn)
-  local own, foreign = {}, {} -- by key: its last write, and what it read in place of that
-  local writers = {} -- by key, of what it read
+  local own, foreign = {}, {} -- by key: the transaction's last write; the other value that it read
+  local writers = {} -- by key: the transaction that wrote the value in `foreign`
   for _, micro in ipairs(txn.ops) do
     local key = book:key(micro[2])
     if micro[1] ~= "r" and foreign[key] then
@@ -112,8 +116,9 @@ local function interleaving(book, txn)
   end
 end
 
---- Finds transactions that saw the write of a concurrent one between two of their own. So the two
---- were not isolated. That need not be a write cycle (G0), since the second write may have lost.
+--- Finds transactions that saw a concurrent transaction's write between two of their own writes, so
+--- the two were not isolated. That need not be a write cycle (G0), since the second write may have
+--- lost to the concurrent write.
 ---@param book table see sim.checkers.txn.transactions, with versions
 ---@return sim.Overlooked?
 function overlooked.interleaved(book)
@@ -132,7 +137,7 @@ end
 ---@param shown table<integer, true> the versions in the node's replies before the transaction began
 ---@return table? case
 local function unread_write(book, txn, shown)
-  local own, earlier = {}, {} -- by key: its last write; by version: it was there before that write
+  local own, earlier = {}, {} -- the last write by key; the set of versions from before that write
   for _, micro in ipairs(txn.ops) do
     local key = book:key(micro[2])
     local version = book:version(key, micro[3])
@@ -149,11 +154,11 @@ local function unread_write(book, txn, shown)
   return nil
 end
 
---- Finds transactions that miss their own write.
+--- Finds transactions in which a read misses the transaction's own earlier write.
 ---@param book table see sim.checkers.txn.transactions, with versions
 ---@return sim.Overlooked?
 function overlooked.unread(book)
-  if not book.counts.internal then -- each case is also one of Elle's `internal`
+  if not book.counts.internal then -- every such case is also an `internal` anomaly of Elle
     return nil
   end
   local found, shown_by_node = nil, {}

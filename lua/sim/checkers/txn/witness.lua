@@ -1,8 +1,9 @@
---- Finds a witness for an anomaly: a few transactions that show it even when they stand alone.
+--- Finds a witness for an anomaly: a few transactions that show the anomaly even without the rest
+--- of the history.
 ---
---- It has the transactions of the anomaly, the writes that these have read, and if necessary the
---- reads that order those writes. Each keeps only the steps that matter. Leaving out a read or a
---- whole key cannot create an anomaly.
+--- The witness has the transactions of the anomaly, the writes that they have read, and if
+--- necessary the reads that order those writes. Each transaction keeps only the steps that matter.
+--- That is sound, since leaving out a read or a whole key cannot create an anomaly.
 
 local lists = require "sim.base.lists"
 local value = require "sim.base.value"
@@ -12,7 +13,7 @@ local value = require "sim.base.value"
 ---@field keys table<integer, true>
 
 ---@param book table
----@param case table as it was found
+---@param case table the anomaly as the checker found it
 ---@param explained table see sim.checkers.txn.explain
 ---@return sim.Anomaly
 local function anomaly_of(book, case, explained)
@@ -32,13 +33,14 @@ local function anomaly_of(book, case, explained)
   return { txns = cycle or case.txns or { case.txn, case.writer }, keys = keys }
 end
 
--- The history of some readers, and of the writes that they have seen.
+-- Builds a history from the `readers` and the writers whose versions they saw. It keeps only steps
+-- on the given keys, and the other writers lose their reads.
 ---@param book table
 ---@param keys table<integer, true>
 ---@param readers table[]
 ---@return sim.Operation[]
 local function history_of(book, keys, readers)
-  local keeps_reads = {} -- by transaction
+  local keeps_reads = {} -- by transaction in the history: whether it keeps its reads
   for _, txn in ipairs(readers) do
     keeps_reads[txn] = true
   end
@@ -65,10 +67,10 @@ local function history_of(book, keys, readers)
 end
 
 ---@param book table see sim.checkers.txn.transactions, with versions
----@param case table of an anomaly, as it was found
----@param explained table the same, see sim.checkers.txn.explain
+---@param case table the anomaly as the checker found it
+---@param explained table the description of that anomaly, from sim.checkers.txn.explain
 ---@param shows_it fun(history: sim.Operation[]): boolean
----@return table[] witness for the results; `value` has the steps that matter
+---@return table[] witness the transactions for the results; each `value` has the steps that matter
 return function(book, case, explained, shows_it)
   local anomaly, longest, all = anomaly_of(book, case, explained), {}, {}
   for key in pairs(anomaly.keys) do
