@@ -1,5 +1,5 @@
---- The page of `watch --open`: one file that each run replaces, and a small script beside it. The
---- page polls that script, and so needs no server. See page/follow.js.
+--- Writes the page of `watch --open`. Each run replaces the same HTML file, and updates a small
+--- script beside it. The open page polls that script, so it needs no server. See page/follow.js.
 
 local data = require "sim.report.data"
 local digest = require "hearsay.digest"
@@ -16,18 +16,18 @@ local system = require "sim.base.system"
 ---@field path string
 ---@field private folder string
 ---@field private script string the name of the file that the page polls
----@field private version string? of the page that is written
----@field private saves sim.PageSave[] the newest first
+---@field private version string? identifies the page on disk; nil until the first page is written
+---@field private saves sim.PageSave[] the rows of the table of saves, the newest first
 local Live = {}
 Live.__index = Live
 
 local live = {}
 
-local SAVES = 10 -- that the page lists
+local SAVES = 10 -- the number of saves that the page lists
 
---- Chooses the page's files, and removes those of earlier days. Raises a failure if no folder can
---- be written.
----@param command string of the run; two commands in one folder have a page each
+--- Chooses the names of the page's files, and removes the pages of earlier days. Raises a failure
+--- if there is no writable folder.
+---@param command string the command line; different commands in one folder get different pages
 ---@return sim.LivePage
 function live.new(command)
   local folder = last_run.folder() or failure.need(system.run("mktemp -d"))
@@ -60,8 +60,9 @@ function Live:add_save(shown)
   self.saves[SAVES + 1] = nil
 end
 
---- Replaces the page, and opens it the first time. Raises a failure if it cannot write.
----@param shown sim.Run|sim.PageProblem a run, or why there is none
+--- Replaces the page, and opens it in the browser on the first call. Raises a failure if the page
+--- cannot be written.
+---@param shown sim.Run|sim.PageProblem a run, or the problem that prevented the run
 ---@param notes string[]
 function Live:show(shown, notes)
   local is_first, version = not self.version, ("%.6f"):format(machine.now())
@@ -69,7 +70,7 @@ function Live:show(shown, notes)
   local extras = { notes = notes, saves = self.saves,
     follow = { script = self.script, version = version, time = os.date("%H:%M:%S") } }
   local render = shown.opts and report.render or report.render_problem
-  last_run.folder() -- the user may have removed the store
+  last_run.folder() -- creates the folder again, in case the user has removed the store
   report.write(self.path, render(shown, extras))
   self.version = version
   self:announce("waiting")

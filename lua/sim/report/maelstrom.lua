@@ -1,4 +1,5 @@
---- The data for the page of a run that Maelstrom stored. Its history is judged as by `check`.
+--- Builds the page data for a run that Maelstrom stored. The history is judged as `check` judges
+--- it.
 
 local data = require "sim.report.data"
 local failure = require "sim.base.failure"
@@ -11,7 +12,8 @@ local maelstrom_run = require "sim.store.maelstrom_run"
 local results = require "sim.run.results"
 local system = require "sim.base.system"
 
--- Maelstrom also fails a run for reasons that are not in the history, such as a crash.
+-- Combines our verdict on the history with Maelstrom's verdict. They can differ, since Maelstrom
+-- also fails a run for reasons that are not in the history, such as a crash.
 ---@param ours {mark: string, word: string, headline: string}
 ---@param theirs string?
 ---@return {mark: string, word: string, headline: string}
@@ -28,7 +30,7 @@ local function joint_verdict(ours, theirs)
       or "Maelstrom left no verdict; see jepsen.log", ours.word:lower(), ours.headline) }
 end
 
--- Puts what the logs show before the findings of the history.
+-- Puts the problems from the logs in front of the findings from the history.
 ---@param built table
 ---@param problems sim.LoggedProblem[]
 local function add_problems(built, problems)
@@ -43,7 +45,7 @@ end
 
 --- Raises a failure if the history is missing, or cannot be judged.
 ---@param folder string
----@return table data as from sim.report.data
+---@return table data in the form of sim.report.data
 return function(folder)
   local path, stored = folder .. "/history.edn", maelstrom_run.read(folder)
   local mistake = maelstrom_mistake.find(folder)

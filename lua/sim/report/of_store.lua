@@ -1,5 +1,5 @@
---- Writes the page of a stored run. The run that the user saw last may not be stored; then it is
---- repeated first.
+--- Writes the page of a stored run. If the run that the user saw last was not stored, this module
+--- first repeats and stores that run.
 
 local escape = require "sim.base.escape"
 local failure = require "sim.base.failure"
@@ -16,20 +16,22 @@ local results = require "sim.run.results"
 local store = require "sim.store"
 local system = require "sim.base.system"
 
--- The store, inside the usual one, for the runs that this command repeats. It has its own `latest`,
--- so store/latest stays the run of the last `test`.
+-- The name of a second store, inside the usual store, for repeated runs. It has its own `latest`,
+-- so store/latest still points to the run of the last `test`.
 local REPEATS = "repeated"
 
 local of_store = {}
 
--- The folder of the run. A store, or a workload's folder in it, stands for its latest run.
+-- Returns the folder of the run. For a store, or a workload's folder in a store, that is the folder
+-- of the latest run.
 local function find_folder(operand)
   local folder = operand or "store/latest"
   failure.need(system.exists(folder), maelstrom_mistake.no_run(folder))
   return system.is_folder(folder .. "/latest") and folder .. "/latest" or folder
 end
 
--- Says why a page may not show what the user expects.
+-- Returns a warning if the page may not show the run that the user expects: files have changed
+-- since the last run, or the repeated run differs from it.
 local function difference(last, run)
   local changed = last_run.changed_files(last)
   if changed[1] then
@@ -46,7 +48,7 @@ local function write_page(folder, opts, last)
     return path, built.run
   end
   local run = failure.need(store.open(folder))
-  run.results, run.details = results.build(run) -- for the details, which are not stored
+  run.results, run.details = results.build(run) -- recomputes the details, which are not stored
   for name, text in pairs(opts.edn and jepsen_history.texts(run) or {}) do
     failure.need(system.write(run.store .. "/" .. name, text))
   end
@@ -66,7 +68,7 @@ local function show_stored(folder, opts, last)
   return path
 end
 
--- Stores a remembered run by way of `test`. Returns why that failed, or nil.
+-- Repeats and stores the last run by calling `test`. Returns an error message, or nil on success.
 local function store_again(last, root)
   if last.program ~= program.sim then
     return ("%s made it, and has its own library; use %s report"):format(last.program, last.program)

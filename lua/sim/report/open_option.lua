@@ -9,8 +9,8 @@ local open_option = {
     help = "Afterwards, show the report of the run in the browser" },
 }
 
---- Opens the page of the run that the command has shown, if the user asked for it. It writes only
---- to stderr, since stdout may be JSON.
+--- If --open was given, opens the page of the run that the command has just shown. This function
+--- writes only to stderr, since stdout may be JSON.
 ---@param opts sim.CommandLine
 function open_option.after(opts)
   if not opts.open or interrupts.is_pending() then

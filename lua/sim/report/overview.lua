@@ -1,5 +1,6 @@
---- The data of a page's first screen: the words of the verdict, the main figures, and the two
---- breakdowns of a broadcast. The texts are those of the terminal. See page/overview.js.
+--- Builds the data for the first screen of a page: the wording of the verdict, the main figures,
+--- and a broadcast's breakdowns of time and messages. The texts are the same as in the terminal.
+--- See page/overview.js.
 
 local breakdown = require "sim.show.breakdown"
 local challenges = require "sim.options.challenges"
@@ -13,8 +14,8 @@ local verdicts = require "sim.show.verdict"
 
 local overview = {}
 
-local LINES = 2 -- that fit beside the verdict
-local TYPES, TYPES_BESIDE_SAVES = 8, 4 -- rows of message types that fit the first screen
+local LINES = 2 -- the number of lines that fit beside the verdict
+local TYPES, TYPES_BESIDE_SAVES = 8, 4 -- rows of message types that fit on the first screen
 
 ---@class sim.PageFigure
 ---@field name string such as "median stable latency"
@@ -23,9 +24,9 @@ local TYPES, TYPES_BESIDE_SAVES = 8, 4 -- rows of message types that fit the fir
 ---@field isOver boolean?
 
 ---@class sim.PageSave one row of the table of saves
----@field number integer? counts the saves since `watch` began
+---@field number integer? the number of this save, counted from the start of `watch`
 ---@field mark sim.Mark
----@field outcome string a few words
+---@field outcome string a short result, such as "passes"
 ---@field topology string?
 ---@field figures sim.PageFigure[] empty if there was no run, or nothing succeeded
 
@@ -36,7 +37,8 @@ local function missed_limits(run)
   return found and found.evidence.missed and run.decision.valid == true and found or nil
 end
 
---- Words the verdict of a run whose only fault is a missed limit. Returns nothing for other runs.
+--- Returns the title and the detail for a run that is correct but misses a limit of its challenge.
+--- Returns nil for other runs.
 ---@param run sim.Run
 ---@return string? title
 ---@return string? detail
@@ -55,7 +57,7 @@ function overview.limit_verdict(run)
     table.concat(sentences, #sentences > LINES and " " or "\n")
 end
 
---- The figures by which challenges judge a run.
+--- Returns the figures by which challenges judge a run, with their limits.
 ---@param run sim.Run
 ---@param challenge string? the challenge whose limits apply to the run
 ---@return sim.PageFigure[]
@@ -75,7 +77,7 @@ end
 local SHORT_OUTCOMES = { ["too many messages"] = "too many",
   ["too slow and too many messages"] = "over limits" }
 
---- Sums up a run for the table of saves.
+--- Summarises a run as a row of the table of saves.
 ---@param run sim.Run
 ---@param challenge string? the challenge whose limits apply to the run
 ---@return sim.PageSave
@@ -93,7 +95,7 @@ function overview.save(run, challenge)
     topology = topology and escape.terminal(topology) }
 end
 
---- Builds the data of the panel.
+--- Builds the data for page/overview.js.
 ---@param run sim.Run
 ---@param challenge string? the challenge whose limits apply to the run
 ---@param has_saves boolean whether the table of saves takes a part of the screen

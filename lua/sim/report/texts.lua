@@ -1,4 +1,4 @@
---- The request and the reply of an operation as short texts for the page.
+--- Describes the request and the reply of an operation in short texts for the page.
 
 local escape = require "sim.base.escape"
 local explain = require "sim.checkers.txn.explain"
@@ -9,14 +9,15 @@ local value = require "sim.base.value"
 
 local texts = {}
 
-local WIDTH = 120 -- columns of a text
-local LISTED = 20 -- values; a longer list is shown as its length
+local WIDTH = 120 -- a text is cut to this many columns
+local LISTED = 20 -- a list with more values than this is shown as its length
 
 ---@param text string
 ---@return string
 ---@return boolean is_shortened
 local function cut(text)
-  text = escape.terminal(text) -- U+202E would reverse the words after it
+  -- a raw U+202E (right-to-left override) would reverse the words after it
+  text = escape.terminal(text)
   return format.cut(text, WIDTH), format.columns(text) > WIDTH
 end
 
@@ -29,14 +30,14 @@ local function text_of(v)
   elseif type(v) == "table" and #v > LISTED then
     return format.count(#v, "value"), true
   end
-  local is_encoded, text = pcall(value.text, v) -- it may be nested too deeply
+  local is_encoded, text = pcall(value.text, v) -- fails if the value is nested too deeply
   if not is_encoded then
     return "(cannot be shown)", true
   end
   return cut(text)
 end
 
--- Describes a request. A key comes first, before the other fields.
+-- Describes a request. The field `key` comes first, and the other fields follow in sorted order.
 ---@param op sim.Operation
 ---@return string
 ---@return boolean? is_shortened
@@ -61,7 +62,7 @@ end
 ---@return string
 ---@return boolean? is_shortened
 local function reply(op, key)
-  local count = reads.count(op) -- op.result would copy a long read
+  local count = reads.count(op) -- reading op.result would copy a long list
   if count and count > LISTED then
     return format.count(count, "value"), true
   elseif op.result == true then
@@ -73,13 +74,13 @@ end
 
 --- Describes an operation.
 ---@param op sim.Operation
----@param key any if the reply is an object with this key, the rest is left out
+---@param key any if the reply is an object with this key, only that key's value is shown
 ---@return string request
 ---@return string reply
----@return true? is_shortened whether they leave something out
+---@return true? is_shortened whether either text leaves something out
 function texts.of(op, key)
   local is_ok, problem = op.outcome == "ok", op.error and op.error.name or ""
-  if op.f == "txn" then -- a user's workload may have another form under that name
+  if op.f == "txn" then -- a user's workload may have a "txn" of another form
     local is_ours, steps = pcall(explain.operations, is_ok and op.result or op.value, is_ok)
     if is_ours and steps ~= "" then
       local text, is_cut = cut(steps)
