@@ -54,17 +54,17 @@ local LISTED = 8 -- the maximum number of cases of each kind in the result
 local QUOTED = 60 -- an unknown id is cut to this many columns
 
 local SENTENCES = {
-  mute = "%s is running, and does not show its view",
+  mute = "%s is running, but does not report its view",
   ["unknown-id"] = '%s lists "%s", which is not the id of a node',
   self = "%s lists itself",
-  premature = "%s holds %s dead, which is running",
-  ["only-suspected"] = "%s suspects %s, but does not hold it dead",
+  premature = "%s lists the running node %s as dead",
+  ["only-suspected"] = "%s suspects %s, but has not marked it dead",
   unnoticed = "%s has not noticed that %s crashed",
-  ["came-back"] = "%s held %s dead after its crash, and took it back",
-  split = "%s still holds %s dead, which is running",
-  ["stayed-dead"] = "%s still holds %s dead, which has restarted",
-  ["false-alarm"] = "%s holds %s dead, which is running",
-  suspected = "%s suspects %s, which is running",
+  ["came-back"] = "%s marked the crashed node %s dead, and revoked that",
+  split = "%s still lists the running node %s as dead",
+  ["stayed-dead"] = "%s still lists the restarted node %s as dead",
+  ["false-alarm"] = "%s lists the running node %s as dead",
+  suspected = "%s suspects the running node %s",
 }
 
 --- Returns a sentence that describes a wrong view, without its times.

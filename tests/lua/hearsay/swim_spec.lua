@@ -32,7 +32,7 @@ describe("SWIM", function()
   it("is invalid if it is too slow to notice", function()
     local run = bench.run(SWIM .. " suspicion=60",
       WORKLOAD .. "--time-limit 3 --faults crash:n1@1-2")
-    assert.equal("n2 suspects n1, but does not hold it dead", run.results.workload.errors[1])
+    assert.equal("n2 suspects n1, but has not marked it dead", run.results.workload.errors[1])
   end)
 
   it("needs its helpers where a link is cut", function()
