@@ -3,7 +3,7 @@
 local fault_free = {}
 
 -- the fault-free time that nodes get, as before the final reads of sets and counters
-local CALM_US = 10000000
+local FAULT_FREE_US = 10000000
 
 --- Returns a deadline: the read must show every change that was acknowledged before it. If a fault
 --- was active during the read or shortly before, the read need not show any change, and the
@@ -12,7 +12,7 @@ local CALM_US = 10000000
 ---@param faults sim.Window[]
 ---@return number microseconds
 function fault_free.due_before(read, faults)
-  local since_us = read.invoke_us - CALM_US
+  local since_us = read.invoke_us - FAULT_FREE_US
   for _, window in ipairs(faults) do
     if window.from_us <= read.complete_us and window.to_us > since_us then
       return -math.huge

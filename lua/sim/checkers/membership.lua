@@ -99,7 +99,7 @@ end
 ---@field crashed_us table<string, integer> when each node that stays down went down
 ---@field restarted_us table<string, integer> when each node last restarted with empty memory
 ---@field stopped_us table<string, integer> when each node last went down
----@field struck_us integer? when the first fault began
+---@field first_fault_us integer? when the first fault began
 ---@field healed_us integer? when the last fault ended
 
 ---@param faults sim.Strike[]
@@ -107,18 +107,18 @@ end
 ---@return sim.MembershipEvents
 local function events_of(faults, end_us)
   local events = { crashed_us = {}, restarted_us = {}, stopped_us = {},
-    struck_us = faults[1] and faults[1].from_us }
-  for _, strike in ipairs(faults) do
-    local is_over = strike.to_us <= end_us
+    first_fault_us = faults[1] and faults[1].from_us }
+  for _, fault in ipairs(faults) do
+    local is_over = fault.to_us <= end_us
     if is_over then
-      events.healed_us = math.max(events.healed_us or 0, strike.to_us)
+      events.healed_us = math.max(events.healed_us or 0, fault.to_us)
     end
-    for _, id in ipairs(strike.is_down and strike.nodes or {}) do
-      events.stopped_us[id] = strike.from_us
+    for _, id in ipairs(fault.is_down and fault.nodes or {}) do
+      events.stopped_us[id] = fault.from_us
       if not is_over then
-        events.crashed_us[id] = events.crashed_us[id] or strike.from_us
-      elseif strike.erases_memory then
-        events.restarted_us[id] = strike.to_us
+        events.crashed_us[id] = events.crashed_us[id] or fault.from_us
+      elseif fault.erases_memory then
+        events.restarted_us[id] = fault.to_us
       end
     end
   end
@@ -177,8 +177,8 @@ local function judge(observer, subject, opinion_of, events)
     return "self", last.from_us
   elseif last.state == "suspect" then
     return "suspected", last.from_us, events.healed_us
-  elseif events.struck_us and last.from_us < events.struck_us then
-    return "premature", last.from_us, events.struck_us
+  elseif events.first_fault_us and last.from_us < events.first_fault_us then
+    return "premature", last.from_us, events.first_fault_us
   elseif not events.healed_us or revoked_us and revoked_us > events.healed_us then
     return "false-alarm", last.from_us, events.healed_us
   end
@@ -193,25 +193,25 @@ end
 ---@param history sim.Operation[]
 ---@param nodes string[]
 ---@return table<string, boolean> has_failed by node, whether all its final operations failed
----@return table<string, string> strangers by node, the first id in its view that is not a node's id
+---@return table<string, string> unknown_ids by node, the first unknown id in its view
 local function final_answers(history, nodes)
-  local has_failed, strangers, is_node = {}, {}, {}
+  local has_failed, unknown_ids, is_node = {}, {}, {}
   for _, id in ipairs(nodes) do
     is_node[id] = true
   end
-  local function is_stranger(id)
+  local function is_unknown(id)
     return not is_node[id]
   end
   for _, op in ipairs(history) do
     if op.final and op.outcome == "ok" then
       has_failed[op.node] = false
-      strangers[op.node] = lists.find(op.result.dead, is_stranger)
-        or lists.find(op.result.suspect, is_stranger)
+      unknown_ids[op.node] = lists.find(op.result.dead, is_unknown)
+        or lists.find(op.result.suspect, is_unknown)
     elseif op.final and has_failed[op.node] == nil then
       has_failed[op.node] = true
     end
   end
-  return has_failed, strangers
+  return has_failed, unknown_ids
 end
 
 --- Judges a run.
@@ -235,11 +235,11 @@ function membership.check(history, opts, faults, views)
       end
     end
   end
-  local is_mute, strangers = final_answers(history, opts.nodes)
+  local is_mute, unknown_ids = final_answers(history, opts.nodes)
   for _, observer in ipairs(views.answered) do
     is_mute[observer] = false
-    if strangers[observer] then -- the unknown id may stand for any node, so the rest is not judged
-      add(observer, format.cut(format.clean(strangers[observer]), QUOTED), "unknown-id")
+    if unknown_ids[observer] then -- the id may stand for any node, so the rest is not judged
+      add(observer, format.cut(format.clean(unknown_ids[observer]), QUOTED), "unknown-id")
     else
       for _, subject in ipairs(opts.nodes) do
         add(observer, subject, judge(observer, subject, opinion_of, events))

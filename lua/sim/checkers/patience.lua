@@ -9,14 +9,14 @@ local machine = require "hearsay.machine"
 
 local patience = {}
 
-local GRACE = 0.5 -- seconds of real time, counted from when the checkers began
+local GRACE_SECONDS = 0.5 -- seconds of real time, counted from when the checkers began
 local INSTRUCTIONS = 1000000 -- a user's checker runs this many Lua instructions between two checks
 
 local began, has_ended ---@type number?, boolean?
 
 --- Raises a failure if the checkers must stop. Loops that may take long call it regularly.
 function patience.check()
-  if began and interrupts.is_pending() and machine.now() > began + GRACE then
+  if began and interrupts.is_pending() and machine.now() > began + GRACE_SECONDS then
     has_ended = true
     failure.raise("interrupted", failure.INTERRUPTED)
   end

@@ -4,7 +4,7 @@
 local sorted = require "hearsay.sorted"
 
 -- a client counts as stuck once its final polls show nothing new for this long
-local STILL_US = 5000000
+local STUCK_US = 5000000
 
 ---@class sim.kafka.Behind
 ---@field key string
@@ -64,8 +64,8 @@ function behind.find(history)
   for _, worker in ipairs(sorted.keys(clients)) do
     local client = clients[worker]
     local last = client.last
-    local is_still = not client.has_failed and last.invoke_us - client.news_us >= STILL_US
-    for _, key in ipairs(is_still and keys or {}) do
+    local is_stuck = not client.has_failed and last.invoke_us - client.news_us >= STUCK_US
+    for _, key in ipairs(is_stuck and keys or {}) do
       if not is_found[last.node] and (client.reached[key] or -math.huge) < ends[key] then
         is_found[last.node] = true
         table.insert(cases, { key = key, offset = ends[key], reached = client.reached[key],
