@@ -35,7 +35,7 @@ local function rounds(round)
   return function(size)
     local h = history.new()
     for i = 1, size do
-      round(h, 10 * i, i, i // ROUNDS_OF_KEY)
+      round(h, 10 * i, i, i // ROUNDS_OF_KEY, size)
     end
     return h.ops
   end
@@ -75,6 +75,13 @@ local CASES = {
   { "a counter with unanswered adds", checker("counter"), rounds(function(h, ms, i)
     h:info(h:invoke(ms, "n1", "add", i % 5), ms + 1)
     h:did(ms + 2, "n1", "read", nil, -1).final = true
+  end) },
+  -- A read of a set stands for all elements, so the number of reads is the same at both sizes.
+  { "a set that loses elements", checker("set_full"), rounds(function(h, ms, i, _, size)
+    h:did(ms, "n1", "add", i)
+    if 5 * i % size == 0 then
+      h:did(ms + 2, "n2", "read", nil, { i, i })
+    end
   end) },
   { "stale reads of registers", checker("linearizable"), rounds(function(h, ms, i, key)
     h:did(ms, "n1", "write", { key = key, value = i })
