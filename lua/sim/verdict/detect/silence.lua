@@ -155,7 +155,7 @@ return function(run, report)
       evidence = { incident = incident, summary = incident.summary } })
   end
   if timeline.is_fault_free(run) then
-    if lists.find(run.history, function(op) return op.error end)
+    if lists.find(frozen.original(run.history), function(op) return op.error end)
       and not judge_failures(run, report, find_failures) then
       judge_failures(run, report, find_decline)
     end
