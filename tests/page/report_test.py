@@ -80,7 +80,7 @@ class ReportTest(RunCase):
             self.assertGreaterEqual(self.count(".case svg .bar"), 3)
         b = self.open("lossy")
         self.assertGreater(self.count(".case svg .bar.bad"), 0)
-        self.assertIn("misses it", self.label(".case svg"))
+        self.assertIn("misses the value", self.label(".case svg"))
         b.click(".case button")
         self.assertEqual("diagram", b.run("return document.activeElement.className"))
         value = re.search(r"value (\d+)", self.text(".case")).group(1)

@@ -17,17 +17,17 @@ local PROOFS = 12 -- operations of a case, unless it lists its witness
 -- The role of an operation in a case, by the key under which the checker names it. The page marks
 -- the `wrong` ones; the others explain why they are wrong.
 local ROLES = {
-  known = { "known" },
-  ["last-present"] = { "the last that shows it" },
-  ["last-absent"] = { "misses it", wrong = true },
-  read = { "shows it more than once", wrong = true },
-  writer = { "sent it" },
-  reader = { "shows it", wrong = true },
-  ["max-read"] = { "got further" },
-  ["given-by"] = { "gave it" },
-  ["overwritten-by"] = { "replaced that" },
-  ["refused-by"] = { "failed, and gave it" },
-  op = { "cannot be", wrong = true },
+  known = { "confirms the value" },
+  ["last-present"] = { "last read with the value" },
+  ["last-absent"] = { "misses the value", wrong = true },
+  read = { "returns the value more than once", wrong = true },
+  writer = { "writes the value" },
+  reader = { "returns the value", wrong = true },
+  ["max-read"] = { "reads past the value" },
+  ["given-by"] = { "source of the value" },
+  ["overwritten-by"] = { "overwrites the value" },
+  ["refused-by"] = { "failed write of the value" },
+  op = { "wrong result", wrong = true },
   ops = {},
 }
 

@@ -134,8 +134,8 @@ describe("anomalies", function()
     assert.matches("^value 7: n1 acknowledged it at 0.011 s; no read ever showed it; "
       .. "the read at n2 that began at 0.100 s misses it.$", found[1].texts[1])
     assert.same({
-      { op = 0, given = "7", answered = "", role = "known" },
-      { op = 4, given = "", answered = "[8]", role = "misses it", wrong = true },
+      { op = 0, given = "7", answered = "", role = "confirms the value" },
+      { op = 4, given = "", answered = "[8]", role = "misses the value", wrong = true },
     }, found[1].proofs)
   end)
 
