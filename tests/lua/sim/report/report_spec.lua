@@ -152,7 +152,7 @@ describe("anomalies", function()
     local back
     for _, case in ipairs(build("kafka", kafka.parse("n1 send a 1 @0\nn1 send a 2 @1\n"
       .. "n1 send b 9 @0\nn2 poll a 0:1 1:2\nn2 poll a 0:1 b 0:9")).anomalies) do
-      back = case.label == "Back" and case or back
+      back = case.label == "Out of order" and case or back
     end
     assert.same({ { op = 3, given = "", answered = "[[0,1],[1,2]]" },
       { op = 4, given = "", answered = "[[0,1]]", wrong = true } }, back.proofs)
