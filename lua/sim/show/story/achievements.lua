@@ -1,4 +1,4 @@
---- Reads what the library's protocols have achieved from their messages.
+--- Summarises the messages of the library's protocols as outcomes, such as "n1 becomes leader".
 
 local lists = require "sim.base.lists"
 
@@ -9,8 +9,8 @@ local lists = require "sim.base.lists"
 
 ---@class sim.Protocol
 ---@field types string[] of its messages
----@field tells_losses boolean? a lost message stays in the story, since it explains what follows
----@field read fun(messages: sim.Message[]): sim.Achievement[] gets those of its types, in order
+---@field tells_losses boolean? whether lost messages stay visible, since they explain what follows
+---@field read fun(messages: sim.Message[]): sim.Achievement[] summarises this protocol's messages
 
 ---@param message sim.Message
 ---@param text string follows the name of its sender
@@ -52,13 +52,13 @@ local function news_in(message)
   end)
 end
 
--- Each piece of bad news is told once, when it is first sent. So is its refutation, when that
--- reaches a node which has said such a thing.
+-- Reports each rumour that a node is suspect, dead or has left once, when it is first sent. Also
+-- reports its refutation, when that reaches the node that first sent the rumour.
 ---@param messages sim.Message[]
 ---@return sim.Achievement[]
 local function read_swim(messages)
   local steps, is_told = {}, {}
-  local doubted = {} -- by a node and the one that it doubts: the incarnation
+  local doubted = {} -- the incarnation in the rumour, keyed by "sender subject"
   local verbs = { suspect = "says that %s is suspect", dead = "says that %s is dead",
     left = "says that %s has left" }
   for _, message in ipairs(messages) do
@@ -79,7 +79,8 @@ local function read_swim(messages)
   return steps
 end
 
--- A repair takes many comparisons, and an acknowledgement makes the earlier ones needless.
+-- Reports only the last delivered message of each type on each link, since a repair takes many
+-- comparisons, and an acknowledgement supersedes the earlier ones.
 ---@param messages sim.Message[]
 ---@return sim.Achievement[]
 local function read_links(messages)

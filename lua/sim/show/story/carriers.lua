@@ -1,7 +1,7 @@
 --- Finds the exchanges that carry the values of some operations, whichever roles they are between.
 ---
---- A small number also occurs by chance, as a counter or a time-out. So a number counts only after
---- words that are always followed by the value of an operation that has begun.
+--- A small number also occurs by chance, as a counter or a time-out. So a number counts only if the
+--- text before it is always followed by the value of an operation that has already begun.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -11,10 +11,11 @@ local wording = require "sim.server.wording"
 
 local carriers = {}
 
-local CONTEXT = 10 -- bytes before a number
-local MIN_TEXT = 4 -- bytes of a value that is no number
-local WHOLE = 4000 -- columns
-local VISIBLE, HEAD, AROUND = 90, 40, 25 -- bytes of a long quotation
+local CONTEXT = 10 -- the bytes before a number that form its context
+local MIN_TEXT = 4 -- a shorter string would match by chance
+local WHOLE = 4000 -- the columns of a message that are searched
+-- in bytes: a value beyond VISIBLE is quoted as the first HEAD bytes and those AROUND the value
+local VISIBLE, HEAD, AROUND = 90, 40, 25
 
 -- Adds the numbers and strings in a value to a list.
 ---@param v any
@@ -33,7 +34,8 @@ local function leaves(v, list)
   return list
 end
 
--- By value, when the first operation began that has it. A list that was read has no new values.
+-- Maps each value to the start time of the first operation that uses it. A result that is a table,
+-- such as the list from a read, contributes no values.
 ---@param operations sim.Operation[]
 ---@return table<string, integer>
 local function values_of(operations)
@@ -68,7 +70,7 @@ local function each_number(exchange, visit)
   end
 end
 
--- Makes the quotation of a long message show a place.
+-- Rewrites the quotation of a long message so that it includes the byte at offset `at`.
 ---@param message sim.Message
 ---@param at integer
 local function reveal(message, at)
@@ -80,7 +82,7 @@ local function reveal(message, at)
   end
 end
 
---- Returns the exchanges that have a value of the witness.
+--- Returns the exchanges that contain a value of the operations that prove the failure.
 ---@param list sim.Exchange[]
 ---@param witness sim.Operation[]
 ---@param history sim.Operation[]

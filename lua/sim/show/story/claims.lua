@@ -1,4 +1,4 @@
---- Tells what the nodes of a story have claimed, and the trials of their `save` and `load`.
+--- Adds the nodes' claims to a story, and the simulator's checks of their `save` and `load`.
 
 local facts = require "sim.diagnosis.facts"
 local format = require "sim.base.format"
@@ -12,7 +12,8 @@ local claim_events = {}
 local MAX_CLAIMS, MAX_RELOADS = 5, 3
 local QUOTED = 200 -- columns of a value
 
--- The few claims that have most words in common with a broken statement, and then the latest.
+-- Returns the few claims whose subjects share the most words with the violated statement. Later
+-- claims win ties.
 ---@param claims sim.Statement[]
 ---@param broken sim.Statement
 ---@return sim.Statement[]
@@ -31,7 +32,8 @@ local function most_alike(claims, broken)
   return lists.filter(claims, function(claim) return lists.contains(best, claim) end)
 end
 
---- Tells the claims that mark turns of the story: those of source lines that claim little.
+--- Adds the claims that are likely to be turning points: those from source lines that make only a
+--- few claims in the whole run.
 ---@param run sim.Run
 ---@param claims sim.Statement[]
 ---@param add sim.Add
@@ -58,7 +60,7 @@ function claim_events.tell(run, claims, add)
   end
 end
 
---- Tells the last trials of `save` and `load` up to a time.
+--- Adds the simulator's last few checks of a script's `save` and `load`, up to `end_us`.
 ---@param run sim.Run
 ---@param end_us number
 ---@param are_harmless boolean?

@@ -1,4 +1,4 @@
---- Tells the end of a story: the rule that was broken, and what explains that.
+--- Adds the end of a story: the rule that was broken, and the evidence that explains it.
 
 local facts = require "sim.diagnosis.facts"
 local lists = require "sim.base.lists"
@@ -11,7 +11,8 @@ local conclusion = {}
 
 local MAX_EXPLANATIONS = 4
 
--- Names the node once. The rest may quote its log, which stays as it is.
+-- Prefixes a problem's text with the node's name, unless the text begins with the node already. The
+-- rest is not changed, since it may quote the node's log.
 ---@param problem sim.Problem
 ---@param list sim.RoleNodes[]?
 ---@return string
@@ -23,7 +24,8 @@ local function describe_problem(problem, list)
   return name .. (problem.rule == "stuck" and " " or ": ") .. problem.text
 end
 
--- The rows with which `test` explains a failure, beside its cases.
+-- Returns the verdict's rows that explain the failure, apart from the checker's individual cases
+-- and the row that the story already shows.
 ---@param run sim.Run
 ---@param told sim.Row?
 ---@return sim.Row[]
@@ -59,7 +61,7 @@ function conclusion.tell(run, rows, end_us, add)
   else
     add(end_us, "broken", roles.in_text(rows[1] and rows[1].label .. ": " .. rows[1].text
       or verdicts.line(verdicts.of(run)), run.opts.roles))
-    for i = 2, #rows do -- those that continue the first
+    for i = 2, #rows do -- add the rows that continue the first row
       if rows[i].label ~= "" or i > 2 and (not rows[i].case or rows[i].case ~= rows[1].case) then
         break
       end

@@ -1,19 +1,20 @@
---- Compares the messages of a run that fails with those of one that passes. A message differs in
---- substance if the other run has none with the same ends and fields; times and ids do not count.
+--- Compares the messages of a failing run with those of a passing run. A message differs if the
+--- passing run has no message with the same sender, receiver and fields. Times and ids are ignored.
 
 local fields = require "sim.show.story.fields"
 local lists = require "sim.base.lists"
 local services = require "sim.services"
 
 ---@class sim.Difference
----@field messages sim.Message[] those that differ, without repeats, in the order of sending
----@field differs table<sim.Message, true> the same, with the repeats
+---@field messages sim.Message[] the messages that differ, without repeats, in the order of sending
+---@field differs table<sim.Message, true> the set of the messages that differ, including repeats
 ---@field twin_of fun(message: sim.Message): sim.Message? the message of the other run that has the
 --- same ends and kind, and is closest in time
 
 local difference = {}
 
--- Clients change their names after a time-out.
+-- Identifies a message's sender and receiver. It leaves out the ids of clients, which change after
+-- a time-out.
 ---@param message sim.Message
 ---@return string
 local function ends_of(message)
@@ -24,8 +25,8 @@ local function ends_of(message)
   return message.src .. " " .. message.dest
 end
 
--- Returns a function that gives each message of a run its key. A write that comes a second time
--- has another key, since it may undo what happened in between.
+-- Returns a function that computes the comparison key of each message of one run. A repeated write
+-- to a service gets a different key, since it may undo what happened in between.
 ---@return fun(message: sim.Message): string
 local function keys()
   local is_written = {}

@@ -4,24 +4,24 @@ local sockets = require "sim.show.story.sockets"
 
 ---@class sim.Connection
 ---@field latest sim.Exchange?
----@field requests integer without handshakes
----@field ended_us integer? when the side that listens has closed it, or either side has reset it
----@field is_closed boolean? by either side
----@field is_given_up boolean? the caller has closed it in order
----@field reset sim.Message? the first with which the caller's side has reset it
+---@field requests integer how many requests it carried, not counting handshakes
+---@field ended_us integer? when the listening side closed it, or either side reset it
+---@field is_closed boolean? whether either side closed or reset it
+---@field is_given_up boolean? whether the caller closed it with a FIN
+---@field reset sim.Message? the first reset that the caller's side sent
 
---- Bytes to a port that listens, and those that came back on that connection. Bytes that come later
---- still, as a subscriber gets them, are `sent` in an exchange of their own.
+--- A request to a listening port, and the response on that connection. Bytes that the server pushes
+--- later, for example to a subscriber, form a separate exchange, in which they are `sent`.
 ---@class sim.Exchange
 ---@field sent sim.Message
 ---@field answer sim.Message?
----@field answer_at integer? the bytes of earlier answers on that connection
+---@field answer_at integer? the offset of the answer in the connection's stream of responses
 ---@field connection sim.Connection
----@field next sim.Exchange? on that connection
+---@field next sim.Exchange? the next exchange on the same connection
 
 local exchanges = {}
 
--- Bytes that a program writes within these times are one request, or one answer.
+-- Writes within these intervals are joined into a single request or a single answer.
 local REQUEST_US, ANSWER_US = 1000, 10000
 
 ---@param message sim.Message
@@ -70,7 +70,7 @@ end
 
 --- Returns the exchanges in the order of their beginnings, without handshakes.
 ---@param condensed sim.Journal see sim.show.story.sockets
----@param segments sim.Journal the same with all segments
+---@param segments sim.Journal the full journal, which also has the FINs and resets
 ---@return sim.Exchange[]
 function exchanges.read(condensed, segments)
   local list, connections = {}, {}

@@ -1,6 +1,6 @@
---- The messages of a story that a fault of a whole link or node has lost, held or copied. There may
---- be hundreds, so messages of one kind on one link share a line, and those come first that have
---- mattered most.
+--- Adds the messages that were lost, delayed or duplicated by a fault of a whole link or node.
+--- There may be hundreds, so messages of one kind on one link share a line, and only the lines that
+--- most likely mattered are shown.
 
 local fields = require "sim.show.story.fields"
 local format = require "sim.base.format"
@@ -11,15 +11,16 @@ local messages_of = require "sim.show.story.messages"
 ---@field first sim.Message
 ---@field time_us integer
 ---@field count integer
----@field weight integer how likely it has mattered
----@field parts sim.Message[]? of a broadcast
+---@field weight integer higher if these messages more likely contributed to the failure
+---@field parts sim.Message[]? one message for each receiver, if the line is a broadcast
 
 local fates = {}
 
-local MAX_LOST, MAX_LATE, MAX_COPIED = 8, 5, 4 -- lines
-local REACTION_US = 10000 -- what a node sends so soon after an arrival may be its answer
+local MAX_LOST, MAX_LATE, MAX_COPIED = 8, 5, 4 -- the maximum lines of each kind
+local REACTION_US = 10000 -- a message sent this soon after an arrival may be a reaction to it
 
--- Puts a message into a line. The line shows the one with the highest weight.
+-- Adds a message to the line for its link and kind. A line quotes its message with the highest
+-- weight.
 ---@param lines sim.Fate[]|table<string, sim.Fate>
 ---@param message sim.Message
 ---@param time_us integer
@@ -36,7 +37,8 @@ local function collect(lines, message, time_us, weight)
   end
 end
 
--- The lines with the highest weights; of equal ones, the latest.
+-- Returns the `count` lines with the highest weights, in their original order. Later lines win
+-- ties.
 ---@param lines sim.Fate[]
 ---@param count integer
 ---@return sim.Fate[]
@@ -49,7 +51,7 @@ local function heaviest(lines, count)
   return lists.filter(lines, function(line) return lists.contains(ranked, line) end)
 end
 
--- Joins the lines whose messages a node has sent at once, with the same fields.
+-- Merges the lines of a broadcast: equal messages that one node sent in the same millisecond.
 ---@param lines sim.Fate[]
 ---@return sim.Fate[]
 local function broadcasts(lines)
@@ -74,7 +76,8 @@ local function more(line)
   return line.count > 1 and (" (%d more like it)"):format(line.count - 1) or ""
 end
 
---- Tells of lost messages. One weighs more if no other brought its news, and if it was no routine.
+--- Adds lines for lost messages. It prefers a message if no equal message reached the receiver, and
+--- if it was sent at most twice, unlike a heartbeat.
 ---@param teller sim.MessageTeller
 ---@param end_us number later messages cannot have mattered
 function fates.tell_lost(teller, end_us)
@@ -104,8 +107,8 @@ function fates.tell_lost(teller, end_us)
   end
 end
 
---- Tells of late messages and copies. One weighs more if its receiver then sends something that it
---- does not send in the run that passes, or answers a client.
+--- Adds lines for late and duplicated messages. It prefers a message if the receiver reacts by
+--- answering a client, or by sending something that it does not send in the passing run.
 ---@param teller sim.MessageTeller
 ---@param run sim.Run
 ---@param end_us number

@@ -1,4 +1,4 @@
---- Tells when the faults of a story begin and end.
+--- Adds the start and the end of each fault to a story.
 
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
@@ -9,7 +9,8 @@ local fault_events = {}
 local MAX_FAULTS = 24
 local TRIGGER_US = 1000 -- a fault that begins so soon after a message is said to follow it
 
--- The last message that a struck node sent just before a fault.
+-- Returns a clause that names the last message that an affected node sent just before the fault
+-- began, or "" if there is none.
 ---@param window sim.Window
 ---@param messages sim.Message[]
 ---@param nodes string[]
@@ -27,7 +28,7 @@ local function trigger_of(window, messages, nodes)
   return found and (", just after %s sent %s"):format(found.src, found.kind) or ""
 end
 
--- The first message that arrives at the end of a fault that kept it.
+-- Returns a clause that names the first message that the fault held until its end, or "".
 ---@param window sim.Window
 ---@param messages sim.Message[]
 ---@param nodes string[]
@@ -43,7 +44,7 @@ local function late_of(window, messages, nodes)
   return ""
 end
 
--- The nodes that work again when a window ends. Another fault may still hold some of its own.
+-- Returns the nodes that run again when a fault ends. Another fault may keep some of them stopped.
 ---@param run sim.Run
 ---@param window sim.Window
 ---@return string[]
@@ -92,7 +93,8 @@ local function tell_window(run, window, messages, end_us, add)
   tell_absences(window, end_us, add)
 end
 
---- Returns the windows that have caught one message, which are told with that.
+--- Adds the faults up to `end_us`. Faults that affected a single message are returned instead, so
+--- that the caller can show them together with that message.
 ---@param run sim.Run
 ---@param told {journal: sim.Journal, between_servers: sim.Message[]}
 ---@param end_us number

@@ -1,4 +1,4 @@
---- Words for a message in a story: its kind, and the fields that differ from the usual ones.
+--- Describes a message for a story: its kind, and the fields that have unusual values.
 
 local format = require "sim.base.format"
 local sorted = require "hearsay.sorted"
@@ -7,12 +7,15 @@ local value = require "sim.base.value"
 local fields = {}
 
 local ENVELOPE = { type = true, kind = true, msg_id = true, in_reply_to = true }
-local USUAL, MIN_SAMPLE = 0.75, 8 -- a usual value is in this share of at least so many messages
-local SAMPLE = 2000 -- messages of a kind
-local MAX_FIELDS, COLUMNS = 10, 60 -- of a message, and of a value, unless they decide
-local MIN_COLUMNS = 12 -- for the beginning of an entry
-local WIDE = 400 -- columns of a value that decides
-local OPAQUE = 40 -- bytes of a string without spaces
+-- A value is usual if this share of a kind's messages have it, given at least MIN_SAMPLE messages.
+local USUAL, MIN_SAMPLE = 0.75, 8
+local SAMPLE = 2000 -- how many messages of a kind are examined
+-- These limit the fields of a message and the width of a value, unless the passing run differs
+-- there.
+local MAX_FIELDS, COLUMNS = 10, 60
+local MIN_COLUMNS = 12 -- the least room in which the start of an entry is worth showing
+local WIDE = 400 -- the width of a value that differs from the passing run
+local OPAQUE = 40 -- a longer string without spaces is shown only as its size
 
 --- Returns a value as JSON. A long list or object loses entries in the middle, since the end of a
 --- list is often what has changed. If even the first entry is too long, it is shortened too.
@@ -60,20 +63,21 @@ local function shown(v, columns)
   return fields.shortened(v, columns)
 end
 
--- A value in which two messages differ. If both would look the same, it shows where they part.
+-- Formats a value in which two messages differ. If both values would look the same when shortened,
+-- it shows the part where they diverge.
 ---@param v any
 ---@param other any
 ---@return string
 local function differing(v, other)
   if other ~= nil and shown(v, WIDE) == shown(other, WIDE) then
     local excerpt = format.excerpt(value.text(v), value.text(other), COLUMNS)
-    return (excerpt:gsub("^%.%.%d+,", "..,"):gsub(",%d+%.%.$", ",..")) -- no part of a number
+    return (excerpt:gsub("^%.%.%d+,", "..,"):gsub(",%d+%.%.$", ",..")) -- never show half a number
   end
   return shown(v, WIDE)
 end
 
--- The fields of a body without its envelope. Those of an inner object, such as a payload, stand
--- beside the others, unless it has many and is rather a map.
+-- Returns the fields of a body without `type` and the ids. A nested object, such as a payload, is
+-- flattened into names like "payload.key", unless it has so many fields that it is probably a map.
 ---@param body table
 ---@return table<string, any>
 local function flat(body)
@@ -91,8 +95,9 @@ local function flat(body)
   return all
 end
 
--- Whether it helps to say that a body lacks a flat field of its twin. It does not if the body has
--- that field as an object, or if the inner object is empty or a message of another type.
+-- Whether to point out that a body lacks a flattened field that its counterpart in the passing run
+-- has. That would mislead if the body has the field as an object, or if the nested object is empty
+-- or is a message of another type.
 ---@param name string
 ---@param body table
 ---@param twin table
@@ -106,7 +111,7 @@ local function is_missed(name, body, twin)
   return body[name] == nil
 end
 
---- A text that is the same for two messages if they have the same kind and fields.
+--- Returns a key that is equal for two messages with the same kind and fields.
 ---@param message sim.Message
 ---@return string
 function fields.substance(message)
@@ -131,10 +136,11 @@ local function census(messages, kind)
   return { total = total, counts = counts }
 end
 
---- Returns a function from a message to its words, such as "vote {granted=true, term=3}". If that
---- also gets a `twin`, the fields in which the two differ are all there, and whole.
----@param messages sim.Message[] those that say what is usual
----@param columns integer? of a value
+--- Returns a function that describes a message, as in "vote {granted=true, term=3}". If that
+--- function also gets a `twin`, the counterpart in the passing run, it shows every field that
+--- differs, with much more room for the value.
+---@param messages sim.Message[] the sample that decides which values are usual, and so left out
+---@param columns integer? the maximum width of a value
 ---@return fun(message: sim.Message, twin: sim.Message?): string
 function fields.describer(messages, columns)
   local by_kind = {}

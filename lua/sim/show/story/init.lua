@@ -1,5 +1,5 @@
---- Tells a small run as a story: its faults and operations, what the nodes claimed and logged, the
--- steps of scripts and the messages that matter, and in the end the rule that was broken.
+--- Builds the story of a small failing run: a timeline of its faults and operations, the nodes'
+--- claims and logs, the steps of scripts and the relevant messages. It ends with the broken rule.
 
 local claim_events = require "sim.show.story.claims"
 local conclusion = require "sim.show.story.conclusion"
@@ -33,19 +33,19 @@ local steps = require "sim.diagnosis.steps"
 ---  |"state"|"note"
 ---@field text string
 ---@field node string? where it happened
----@field arrows sim.Arrow[]? the messages of which it tells
----@field lines sim.StoryLine[]? what a script did then
----@field ran sim.Place[]? all lines that it ran then
----@field files sim.StoryFile[]? of the note that ends a script's story
+---@field arrows sim.Arrow[]? the messages that the report draws for this event
+---@field lines sim.StoryLine[]? the script's lines that are shown below this event
+---@field ran sim.Place[]? all lines that the script ran in this step, shown or not
+---@field files sim.StoryFile[]? the user's source files; only a script's closing note has them
 ---@field is-folded true? it is a message or a claim of the library, see sim.show.story.library
 
---- Nearly the same run, in which the rule holds.
+--- A nearly identical run that does not show the bug. The story compares the failing run with it.
 ---@class sim.Passing
 ---@field run sim.Run with a journal
----@field log sim.LogLine[]? of servers
+---@field log sim.LogLine[]? the log lines of its nodes, if they are real servers
 ---@field condition string how it differs, such as "Without the partition at 1.000 s"
 
---- A story that is being told.
+--- The state of a story while it is being built.
 ---@class sim.Telling
 ---@field run sim.Run
 ---@field is_open boolean
@@ -57,18 +57,20 @@ local steps = require "sim.diagnosis.steps"
 ---@field problem_us integer? when a problem has ended the run
 ---@field events sim.Event[]
 ---@field add sim.Add
----@field operations sim.Operation[] of the load, once they are told
+---@field operations sim.Operation[] the load's operations that concern the failure; set by
+---   add_outline
 
 local story = {}
 
-local MAX_ANCHORS = 4 -- operations whose messages are told
+local MAX_ANCHORS = 4 -- how many of the last operations have their messages shown
 -- The order of events at one time.
 local RANKS = { mix = 0, fault = 1, operation = 1, claim = 2, log = 2, difference = 3,
   message = 3, broken = 4 }
 local RANKS_WITH_STEPS = { mix = 0, fault = 1, operation = 2, step = 2, message = 2,
   claim = 3, log = 3, broken = 4 }
 
--- The events at which the rule broke: the statements, the problem, or the last replies to clients.
+-- Returns the nodes and times at which the failure showed: the conflicting statements, the problem
+-- that ended the run, or else the last replies to clients.
 ---@param run sim.Run
 ---@param operations sim.Operation[]
 ---@return sim.Anchor[]
@@ -97,7 +99,8 @@ local function tell_messages(self, teller, passing)
   local run, proof, anchors = self.run, self.proof, anchors_of(self.run, self.operations)
   local problem, reached, end_us = proofs.problem(run), anchors, -math.huge
   local is_stuck = problem and problem.rule == "stuck"
-  if is_stuck or not anchors[1] or not problem and run.rules.final then -- the end shows the failure
+  -- In these cases the failure shows only at the end of the run, so every node counts.
+  if is_stuck or not anchors[1] or not problem and run.rules.final then
     reached = lists.map(run.opts.nodes, function(id)
       return { node = id, time_us = proof.end_us or proof.final_us or run.duration_us }
     end)
@@ -132,7 +135,8 @@ local function focus_of(run, proof)
     end_us = proof.end_us or problem and problem.time // 1000 or run.duration_us }
 end
 
--- Events of one instant and rank come in the order of their messages and steps.
+-- Sorts events by time, then by the rank of their kind, then in the order of their messages and
+-- steps.
 ---@param events sim.Event[]
 ---@param ranks table<string, integer>
 ---@param places table<sim.Event, number>
@@ -154,7 +158,7 @@ local function sort(events, ranks, places)
   end)
 end
 
---- When a run has shown its failure.
+--- Returns the time at which a run's failure became evident.
 ---@param run sim.Run
 ---@return integer? time_us since the load began; nil if it passes, or only its end shows that
 function story.failure_us(run)
@@ -167,7 +171,7 @@ function story.failure_us(run)
   return cause and proofs.witness(run, proofs.evidence(run)).end_us
 end
 
--- Tells the faults and the operations.
+-- Adds the faults and the operations.
 ---@param self sim.Telling
 ---@param teller sim.MessageTeller
 ---@return table<sim.Operation, sim.ToldOperation>
@@ -189,7 +193,7 @@ local function tell_outline(self, teller)
   return told
 end
 
--- Returns the requests that were answered late.
+-- Adds the requests that nodes sent repeatedly. Returns the requests that were answered late.
 ---@param self sim.Telling
 ---@param teller sim.MessageTeller
 ---@return sim.Message[]
@@ -203,7 +207,7 @@ local function tell_retries(self, teller)
   return retries.tell(teller, failed, self.run)
 end
 
--- Tells what the nodes have claimed, and the rule that was broken.
+-- Adds the nodes' claims, and the rule that was broken.
 ---@param self sim.Telling
 local function tell_outcome(self)
   local run, end_us = self.run, self.proof.end_us
@@ -227,7 +231,8 @@ local function comparing_teller(self)
     self.passing and difference.find(self.journal, journal.read(self.passing.run)))
 end
 
--- The steps tell their own messages. The others are the library's, or another program's.
+-- Builds the story of a script. The recorded steps show the messages that the script itself sent,
+-- so only the messages of the library or of other programs get their own lines.
 ---@param self sim.Telling
 ---@param record sim.Steps
 local function tell_script(self, record)
@@ -250,7 +255,7 @@ local function tell_script(self, record)
   end
 end
 
--- Of other programs, only the messages are known.
+-- Builds the story of a program without recorded steps, from its messages.
 ---@param self sim.Telling
 local function tell_program(self)
   local teller = comparing_teller(self)
@@ -268,13 +273,13 @@ local function tell_program(self)
   sort(self.events, RANKS, {})
 end
 
--- Of servers, only the logs are compared with those of the run that passes.
+-- Builds the story of real servers. Only their logs are compared with the passing run.
 ---@param self sim.Telling
 local function tell_servers(self)
   local run, has, problem = self.run, self.proof.has, proofs.problem(self.run)
   local teller = messages_of.new(sockets.condense(self.journal), self.add)
   tell_outline(self, teller)
-  if not run.opts.roles then -- or else their requests say more
+  if not run.opts.roles then -- with roles, servers.add_events shows the requests, which say more
     tell_messages(self, teller)
   end
   tell_outcome(self)
@@ -289,10 +294,10 @@ local function tell_servers(self)
   sort(self.events, RANKS, {})
 end
 
---- Tells the story of a run that fails.
----@param run sim.Run from sim.run.recording; or else the story has no steps or no messages
+--- Returns the story of a failing run.
+---@param run sim.Run from sim.run.recording; any other run may lack steps or messages
 ---@param is_open boolean whether its world is open
----@param passing sim.Passing? to compare it with
+---@param passing sim.Passing? a similar run without the bug, for comparison
 ---@param fails_without_reloads boolean? see sim.diagnosis.reloads
 ---@return sim.Event[] events in the order of time
 function story.build(run, is_open, passing, fails_without_reloads)
@@ -300,7 +305,9 @@ function story.build(run, is_open, passing, fails_without_reloads)
   local proof, events, is_told = proofs.witness(run, evidence), {}, {}
   local function add(time_us, kind, text, node, arrows)
     text = kind == "fault" and roles.in_text(text, run.opts.roles) or text
-    local line = time_us .. " " .. text -- two clients may well do the same at once
+    -- the key for dropping duplicate lines; operations and steps are exempt, since two clients may
+    -- do the same at once
+    local line = time_us .. " " .. text
     if time_us <= (proof.end_us or math.huge)
       and (kind == "operation" or kind == "step" or not is_told[line]) then
       events[#events + 1] = { time = time_us * 1000, kind = kind, text = format.clean(text),
@@ -323,7 +330,8 @@ function story.build(run, is_open, passing, fails_without_reloads)
   return events
 end
 
---- Tells the story of a run that was not recorded. It repeats the run if that has scripts.
+--- Returns the story of a run whose steps were not recorded. If the run has scripts, this repeats
+--- it to record them.
 ---@param run sim.Run with a journal; its world may be closed
 ---@return sim.Event[]
 function story.rebuild(run)

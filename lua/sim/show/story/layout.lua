@@ -8,7 +8,8 @@ local layout = { COLUMNS = 80 }
 
 local COLORS = { fault = "yellow", operation = "bold", difference = "yellow", broken = "red",
   note = "dim" }
-local TIME, NUMBER, VALUES = 10, 6, 48 -- columns
+-- the width of the time, the width of a line number, and the column where values begin
+local TIME, NUMBER, VALUES = 10, 6, 48
 
 -- Breaks a text at spaces, but not before a unit or around the sign of an assignment.
 ---@param text string without control characters
@@ -35,8 +36,8 @@ local function fold(text, width)
   return rows
 end
 
---- A line of a step. Its values stand in a column, or below a source that leaves no room. A line
---- that only sends gives up its source instead.
+--- Formats one line of a step. Its values go in a column beside the source, or below the source if
+--- there is no room. If a line only sends a message and both do not fit, the source is dropped.
 ---@param line sim.StoryLine
 ---@param file string? how the margin names its file
 ---@param width integer
@@ -85,7 +86,7 @@ end
 ---@param event sim.Event
 ---@param width integer
 ---@param style table see cli.terminal
----@param letters table<string|integer, string> the files named so far, and by name their letters
+---@param letters table<string|integer, string> the files named so far, and each file's short label
 ---@return string[]
 local function event_rows(event, width, style, letters)
   local lines, indent = {}, (" "):rep(TIME + 2)

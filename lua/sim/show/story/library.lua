@@ -1,5 +1,5 @@
---- Folds the messages of the library's protocols into what they have achieved. The events of those
---- messages stay in the story, with a mark, so that a reader can ask for them.
+--- Replaces the messages of the library's protocols with summaries, such as "n1 becomes leader".
+--- Their events stay in the story, flagged `is-folded`, so that --all-messages can show them.
 
 local facts = require "sim.diagnosis.facts"
 local lists = require "sim.base.lists"
@@ -7,9 +7,11 @@ local protocols = require "sim.show.story.achievements"
 
 local library = {}
 
-local MAX_STEPS = 8 -- of a protocol; the latest are told
+local MAX_STEPS = 8 -- only the last few summaries of each protocol are shown
 
--- The kind of an arrow does not name a protocol: a link's acknowledgement has that of its values.
+-- Whether an event is about a protocol's messages. This looks them up in the journal, because an
+-- arrow's kind is not enough: a link's acknowledgement has the same kind as the values that it
+-- confirms.
 ---@param event sim.Event
 ---@param protocol sim.Protocol
 ---@param journal sim.Journal
@@ -30,7 +32,8 @@ local function is_part_of(event, protocol, journal)
   end)
 end
 
---- Whether the library's events are folded. If one of its own rules is broken, they are the story.
+--- Whether the library's events are folded. They are not if one of the library's own invariants is
+--- broken, since they then explain the failure.
 ---@param run sim.Run
 ---@return boolean
 function library.is_folded(run)
@@ -48,7 +51,7 @@ function library.folds(run, message)
   end) ~= nil
 end
 
---- Marks the events of the library's messages, and tells its steps.
+--- Flags the events of the library's messages as folded, and adds each protocol's summaries.
 ---@param run sim.Run
 ---@param events sim.Event[]
 ---@param journal sim.Journal

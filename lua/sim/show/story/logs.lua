@@ -12,11 +12,12 @@ local lists = require "sim.base.lists"
 local logs = {}
 
 local MOST, COLUMNS = 6, 160
-local RARE = 4 -- lines of a node that differ only in their numbers
+-- A line is rare if its node logged it at most this often, ignoring the numbers in it.
+local RARE = 4
 local NEAR_US = 1000
-local OWN = "hearsay: " -- begins what a program says to us, such as a claim
+local OWN = "hearsay: " -- the prefix of lines meant for the simulator, such as claims
 
--- A time at the beginning of a line, as loggers write it. The story has its own.
+-- Common formats of leading timestamps. They are removed, since the story shows its own times.
 local STAMPS = { "^%[?%d%d%d%d[-/]%d%d[-/]%d%d[T ]%d%d:%d%d:%d%d[.,]?%d*Z?[+-]?[%d:]*%]?%s+",
   "^%[?%d%d:%d%d:%d%d[.,]?%d*%]?%s+", "^%[%s*%d+%.%d+ ?s?%]%s+" }
 
@@ -48,7 +49,7 @@ local function is_at_crash(run, id, time_us)
     and fatal.time // 1000 - time_us <= NEAR_US
 end
 
---- Reads the lines that have a time, while the world of a run is open.
+--- Returns the nodes' timestamped log lines in order. The run's world must still be open.
 ---@param run sim.Run
 ---@return sim.LogLine[]
 function logs.read(run)
@@ -89,8 +90,8 @@ local function is_near(line, events)
   end)[1] ~= nil
 end
 
---- Adds the last few lines that are rare, or that were written at one of the other events. Of lines
---- that differ only in their numbers, it adds two at most.
+--- Adds the last few log lines that are rare, or that a node wrote at the time of one of its events
+--- in the story. Lines that differ only in their numbers are added at most twice.
 ---@param lines sim.LogLine[]
 ---@param events sim.Event[] the story so far
 ---@param add sim.Add

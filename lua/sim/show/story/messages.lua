@@ -1,6 +1,6 @@
---- The messages of a story: those that differ from a run that passes, those that lead to the broken
---- rule, those that a fault has struck alone, requests to services, and those that repeat while a
---- node is stuck.
+--- Adds messages to a story: messages that differ from a passing run, lead to the broken rule or
+--- were singled out by a fault, requests to services, and messages that repeat while a node is
+--- stuck.
 
 local faults = require "sim.nemesis.faults"
 local fields = require "sim.show.story.fields"
@@ -29,19 +29,20 @@ local value = require "sim.base.value"
 ---@field journal sim.Journal
 ---@field add sim.Add
 ---@field private describe fun(message: sim.Message, twin: sim.Message?): string
----@field private difference sim.Difference? from a run that passes
----@field is_told table<sim.Message, true>
----@field is_struck table<sim.Message, true> told as the only message of a fault, or left out
+---@field private difference sim.Difference? how this run differs from the passing run
+---@field is_told table<sim.Message, true> the messages that need no further line
+---@field is_struck table<sim.Message, true> messages shown with their own fault, or left to the
+---   steps
 local Teller = {}
 Teller.__index = Teller
 
 local messages = {}
 
 local MAX_EXCHANGES, MAX_REPEATS = 10, 3
-local FIRST_DIFFERENCES, LAST_DIFFERENCES = 5, 7 -- lines
+local FIRST_DIFFERENCES, LAST_DIFFERENCES = 5, 7 -- how many lines are shown at each end
 local MAX_SERVICE_REQUESTS = 16
 local BROADCAST_US = 1000 -- equal messages that a node sends within this time share a line
-local LATE_US = 50000 -- a story says when a message has arrived that took longer than the others
+local LATE_US = 50000 -- the margin beyond the usual latency after which a message counts as late
 
 ---@param message sim.Message
 ---@return sim.Arrow
@@ -60,7 +61,7 @@ local function arrows_of(message)
   return { arrow_of(message), message.reply and arrow_of(message.reply) }
 end
 
---- Whether a message, or a request with its reply, has taken longer than the others.
+--- Whether a message, or a request with its reply, took much longer than the latency explains.
 ---@param taken_us integer
 ---@param run sim.Run
 ---@return boolean
@@ -105,27 +106,28 @@ function messages.new(journal, add, difference)
     difference = difference, describe = fields.describer(journal.messages) }, Teller)
 end
 
---- Leaves a message and its copies to another part of the story.
+--- Excludes a message and its duplicates, because another part of the story shows them.
 ---@param message sim.Message
 function Teller:leave_out(message)
   self.is_told[message], self.is_struck[message] = true, true
 end
 
---- Whether the run that passes has no message like this one.
+--- Whether the passing run has no equal message.
 ---@param message sim.Message
 ---@return boolean
 function Teller:differs(message)
   return self.difference ~= nil and self.difference.differs[message] == true
 end
 
---- The kind of a message and its fields, with all in which it differs from the run that passes.
+--- Describes a message by its kind and fields, including all fields that differ in the passing run.
 ---@param message sim.Message
 ---@return string
 function Teller:words(message)
   return self.describe(message, self:differs(message) and self.difference.twin_of(message) or nil)
 end
 
--- ", which answers ..", if the reply to a message has not been told.
+-- Returns a clause such as ", which answers ok", or "" if there is no reply or it is shown already.
+-- The reply then counts as shown.
 ---@private
 ---@param message sim.Message
 ---@param lead string
@@ -139,10 +141,10 @@ function Teller:answer_to(message, lead)
   return (", %s answers %s"):format(lead, self:words(reply))
 end
 
---- Tells of a fault that has caught one message.
+--- Adds a fault that affected a single message, and that message's late arrival if there was one.
 ---@param window sim.Window
 ---@param message sim.Message
----@param role sim.Role? of the fault
+---@param role sim.Role? what the fault does to the message, such as "lost" or "copied"
 function Teller:struck(window, message, role)
   local what, sent = self:words(message), format.seconds(message.sent_us * 1000)
   local fates = { lost = "is lost", copied = "will come again" }
@@ -167,7 +169,8 @@ local function are_one_broadcast(a, b)
     and fields.substance(a) == fields.substance(b)
 end
 
--- Tells a broadcast in one line, as far as it has arrived in time. Returns whether it is one.
+-- Adds one line for all parts of a broadcast that arrived in time. Returns false, and adds nothing,
+-- if the message is not one of several such parts.
 ---@private
 ---@param message sim.Message
 ---@param run sim.Run
@@ -194,7 +197,8 @@ function Teller:broadcast(message, run)
   return true
 end
 
--- Says if a message or its reply is late, or if the reply is lost.
+-- Returns a clause that says that a message or its reply was late, or that the reply was lost.
+-- Otherwise it returns "".
 ---@param message sim.Message
 ---@param last sim.Message the message itself, or its reply
 ---@param run sim.Run
@@ -207,7 +211,8 @@ local function fate_of(message, last, run)
   return last ~= message and last.drop and "; the reply never arrives" or ""
 end
 
---- Tells a message with its reply, unless it is told already. A reply is told with its request.
+--- Adds a line for a message and its reply, unless it is shown already. Given a reply, it starts
+--- from the request.
 ---@param found sim.Message
 ---@param run sim.Run
 ---@return boolean is_new
@@ -215,7 +220,8 @@ function Teller:exchange(found, run)
   local request = found.request
   local message = request and not self.is_told[request] and request.reply == found and request
     or found
-  if self.is_told[found] or found.quoted == false or found.is_handshake then -- of servers
+  -- The last two conditions skip the unreadable bytes and the handshakes of real servers.
+  if self.is_told[found] or found.quoted == false or found.is_handshake then
     return false
   elseif self:broadcast(message, run) then
     return true
@@ -229,7 +235,7 @@ function Teller:exchange(found, run)
   return true
 end
 
---- Tells the first message that differs from the run that passes, and what its sender got before.
+--- Adds the first message that differs from the passing run, and the messages that triggered it.
 ---@param passing sim.Passing
 ---@param run sim.Run
 function Teller:first_difference(passing, run)
@@ -237,7 +243,7 @@ function Teller:first_difference(passing, run)
   if not first then
     return
   end
-  for _, part in ipairs(self.difference.messages) do -- of a broadcast, one that has arrived
+  for _, part in ipairs(self.difference.messages) do -- for a broadcast, prefer a part that arrived
     if not first.received_us and part.received_us and part.src ~= part.dest
       and are_one_broadcast(first, part) then
       first = part
@@ -264,7 +270,8 @@ function Teller:first_difference(passing, run)
   end
 end
 
--- Counts some messages that differ. If all are the library's, the line is folded like them.
+-- Adds a line that counts the omitted differences. If all are the library's messages, the line is
+-- folded too.
 ---@private
 ---@param list sim.Message[]
 ---@param run sim.Run
@@ -277,8 +284,9 @@ function Teller:left_out(list, run)
   end
 end
 
---- Follows the difference: tells the messages that differ and can have reached some events. If a
---- message that both runs have has set one off, it was handled differently, so that comes too.
+--- Adds the messages that differ from the passing run and can have influenced the anchors. If such
+--- a message was triggered by a message that both runs share, the trigger is added too, since the
+--- node handled it differently.
 ---@param anchors sim.Anchor[]
 ---@param run sim.Run
 ---@param until_us number later messages only show the damage
@@ -309,8 +317,8 @@ function Teller:differences(anchors, run, until_us)
   end
 end
 
---- Tells the requests to services. If there are many, it keeps to those whose key has `key` in it.
----@param key any of the operations that show the failure
+--- Adds the requests to services. If there are many, it keeps those whose key contains `key`.
+---@param key any the key of the operations that show the failure
 ---@param end_us number
 ---@param run sim.Run
 function Teller:services(key, end_us, run)
@@ -324,8 +332,8 @@ function Teller:services(key, end_us, run)
     return word and message.body.key ~= nil and value.text(message.body.key):find(word)
   end)
   about = (#all <= MAX_SERVICE_REQUESTS or not about[1]) and all or about
-  local is_seen, distinct = {}, {} -- a node may poll a key
-  local last_changes = {} -- by key
+  local is_seen, distinct = {}, {} -- drops repeats, since a node may poll a key
+  local last_changes = {} -- the last successful write or cas of each key
   for _, message in ipairs(about) do
     local text = message.src .. fields.substance(message)
       .. (message.reply and fields.substance(message.reply) or "")
@@ -340,7 +348,7 @@ function Teller:services(key, end_us, run)
   end
 end
 
---- Guesses backwards: tells the last messages before some events.
+--- Adds the last messages before the anchors, as a guess at what caused the failure.
 ---@param anchors sim.Anchor[]
 ---@param run sim.Run
 function Teller:causes(anchors, run)
@@ -353,7 +361,7 @@ function Teller:causes(anchors, run)
   end
 end
 
--- The place of the first message that was sent at this time or later.
+-- Returns the index of the first message that was sent at `time_us` or later.
 ---@param all sim.Message[] in the order in which they were sent
 ---@param time_us integer
 ---@return integer
@@ -370,7 +378,8 @@ local function first_sent_from(all, time_us)
   return low
 end
 
---- What the receiver of a message has sent back at once, perhaps without `in_reply_to`.
+--- Returns the reply to a message. Without `in_reply_to`, that is the first message that the
+--- receiver promptly sent back.
 ---@param message sim.Message
 ---@return sim.Message?
 function Teller:sent_back(message)
@@ -390,11 +399,11 @@ function Teller:sent_back(message)
   return nil
 end
 
---- Tells what goes on while a node is stuck.
+--- Adds the messages that keep repeating while a node is stuck, and says if the node is silent.
 ---@param node string
 ---@param from_us integer
 function Teller:stuck(node, from_us)
-  local describe = fields.describer({}) -- what repeats has become the usual
+  local describe = fields.describer({}) -- with no sample, no repeated field is hidden as usual
   local found = repeats.find(self.journal, node, from_us)
   for i = 1, math.min(#found, MAX_REPEATS) do
     local last = found[i].last

@@ -1,4 +1,4 @@
---- Tells the clients' operations in a story.
+--- Adds the clients' operations to a story.
 
 local fields = require "sim.show.story.fields"
 local format = require "sim.base.format"
@@ -32,7 +32,9 @@ local function outcome_of(op)
   return outcome .. (is_late and " at " .. format.seconds(op.complete_us * 1000) or "")
 end
 
---- Tells the whole witness, and the latest other operations of its key. Returns those of the load.
+--- Adds the operations that prove the failure, and the latest others on the same key. Returns the
+--- load's operations on that key (all operations if there are none), and the event of each added
+--- one.
 ---@param run sim.Run
 ---@param proof sim.Witness
 ---@param add sim.Add

@@ -9,10 +9,10 @@ local witness = require "sim.diagnosis.witness"
 
 --- The operations that prove a failure.
 ---@class sim.Witness
----@field case table of the checker; empty if there is none
+---@field case table the checker's description of the anomaly; empty if there is none
 ---@field has table<sim.Operation, true>
 ---@field end_us integer? when the proof was complete
----@field final_us integer? just before the final operations, if the proof needs none of them
+---@field final_us integer? the time just before the final operations, if none is in `has`
 
 local proofs = {}
 
@@ -77,7 +77,8 @@ local function failed_operations(run)
     or is_in_the_end and ops[#ops] or nil }
 end
 
---- The first case of the evidence, its operations, and when the last of them ended.
+--- Returns the first anomaly in the evidence, the operations that prove it, and when the last of
+--- them ended.
 ---@param run sim.Run
 ---@param evidence sim.Row[]
 ---@return sim.Witness
@@ -96,7 +97,8 @@ function proofs.witness(run, evidence)
   for _, op in ipairs(places[1] and {} or failed_operations(run)) do
     found.has[op] = true
   end
-  -- A case without a list may name only a write, and not the final read that shows its fate.
+  -- A case without a `witness` list may name only a write, and not the final read that lacks it.
+  -- The story must then not end at that write.
   local is_whole = found.case.witness
     or places[2] and (not run.rules.final or run.history[places[#places]].final)
   if not is_whole then

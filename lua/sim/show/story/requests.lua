@@ -1,4 +1,4 @@
---- Tells the requests that clients and roles have sent, each with its answer.
+--- Adds the requests of real servers and their clients to a story, each with its answer.
 
 local carriers = require "sim.show.story.carriers"
 local faults = require "sim.nemesis.faults"
@@ -11,9 +11,9 @@ local requests = {}
 
 local MAX_OF_OPERATION, MAX_OF_FAULT, MAX_STRUCK, MAX_CARRIERS = 6, 4, 12, 10
 local MAX_BETWEEN_ROLES, MIN_OTHERS = 12, 4
-local MAX_ABANDONED = 4 -- connections
-local MAX_EQUAL = 3 -- requests of one node with the same words
-local LATE_US = 100000 -- a story gives the time of what took longer
+local MAX_ABANDONED = 4 -- how many leaked connections are shown
+local MAX_EQUAL = 3 -- how often a node's identical request and answer are shown
+local LATE_US = 100000 -- after a longer delay, the story gives the time of arrival
 
 ---@param time_us integer
 ---@return string
@@ -21,7 +21,7 @@ local function at(time_us)
   return " at " .. format.seconds(time_us * 1000)
 end
 
--- When the connection ended on which a request still waited.
+-- Returns when the connection ended, if this request was still waiting for an answer on it.
 ---@param exchange sim.Exchange
 ---@return integer?
 local function cut_us(exchange)
@@ -40,7 +40,7 @@ local function is_reset(exchange)
   return reset.sent_us <= answer.received_us and (reset.body.ack or 0) <= exchange.answer_at
 end
 
--- What became of a request, to follow the name of its receiver.
+-- Returns the clause that follows the receiver's name and says what happened to a request.
 ---@param exchange sim.Exchange
 ---@return string
 local function outcome_of(exchange)
@@ -81,7 +81,7 @@ local function is_during(op, message)
     or message.sent_us > op.invoke_us and message.sent_us < (op.complete_us or math.huge)
 end
 
---- Tells the last requests that a client has sent for an operation.
+--- Adds the last few requests that a client sent for an operation.
 ---@param exchanges sim.Exchange[]
 ---@param op sim.Operation
 ---@param sender {id: string, name: string, roles: sim.RoleNodes[]?} the client, and what the story
@@ -98,7 +98,7 @@ function requests.tell_of_client(exchanges, op, sender, add)
   end
 end
 
--- Whether a fault has held a request or its answer, or has cut it off.
+-- Whether a fault delayed or dropped a request or its answer, or ended its connection.
 ---@param exchange sim.Exchange
 ---@param window sim.Window
 ---@param run sim.Run
@@ -126,7 +126,7 @@ local function is_struck(exchange, window, run)
     and (lists.contains(nodes, sent.dest) or lists.contains(nodes, sent.src))
 end
 
--- The first requests that each fault has struck.
+-- Returns the first few requests that each fault affected.
 ---@param list sim.Exchange[]
 ---@param run sim.Run
 ---@return sim.Exchange[]
@@ -139,8 +139,8 @@ local function struck(list, run)
   return lists.last(all, MAX_STRUCK)
 end
 
--- The last request on each connection that a stuck node neither uses nor closes. That is how a
--- connection looks which its pool has leaked.
+-- Returns the last request on each connection that the stuck node neither uses again nor closes.
+-- Its pool has probably leaked such a connection.
 ---@param list sim.Exchange[]
 ---@param story sim.ServerStory
 ---@return sim.Exchange[]
@@ -154,7 +154,7 @@ local function abandoned(list, story)
   return lists.last(all, MAX_ABANDONED)
 end
 
--- Leaves out most rounds of a poll or a retry.
+-- Keeps only the first few repeats of a poll or a retry.
 ---@param list sim.Exchange[]
 ---@return sim.Exchange[]
 local function without_rounds(list)
@@ -167,8 +167,9 @@ local function without_rounds(list)
   end)
 end
 
--- Returns the set of exchanges to tell: those that a fault has struck, and those that carry the
--- witness's value. Of many others it keeps the last ones that nodes sent during operations.
+-- Returns the set of exchanges to show: those that a fault affected, and those that carry a value
+-- from the failure's proof. It fills up with the latest others; if there are many, only with
+-- requests that nodes sent during operations.
 ---@param all sim.Exchange[] also those before the load
 ---@param story sim.ServerStory
 ---@return table<sim.Exchange, true>
@@ -178,7 +179,8 @@ local function choose(all, story)
     count, is_chosen[exchange] = count + (is_chosen[exchange] and 0 or 1), true
   end
   local list = lists.filter(all, function(exchange) return exchange.sent.sent_us >= 0 end)
-  lists.map(struck(lists.filter(all, function(exchange) -- a worker waits since before the load
+  -- A worker's request may have been waiting since before the load began.
+  lists.map(struck(lists.filter(all, function(exchange)
     return exchange.sent.sent_us >= 0 or cut_us(exchange)
   end), story.run), take)
   local carrying = without_rounds(carriers.find(all, story.witness, story.run.history))
@@ -201,7 +203,8 @@ local function choose(all, story)
   return is_chosen
 end
 
--- Numbers the connections of each pool: several between two nodes, each for many requests.
+-- Numbers the connections of each pool. A pool is several connections from one node to one port,
+-- each of which carries several requests.
 ---@param list sim.Exchange[]
 ---@return table<sim.Connection, integer>
 local function number_pools(list)
@@ -222,7 +225,7 @@ local function number_pools(list)
   return numbers
 end
 
---- Tells what the roles have asked of each other.
+--- Adds the requests between nodes of different roles.
 ---@param exchanges sim.Exchange[]
 ---@param story sim.ServerStory
 ---@param add sim.Add

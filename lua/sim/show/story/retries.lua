@@ -1,5 +1,5 @@
---- The requests in a story that a node sends again before it has an answer, and the answers that
---- come late. Messages do not show why a node acts, so this never speaks of a time-out.
+--- Finds the requests that a node resends before it has an answer, and the answers that come late.
+--- Messages do not show why a node acts, so the text never claims that something timed out.
 
 local fields = require "sim.show.story.fields"
 local format = require "sim.base.format"
@@ -9,10 +9,10 @@ local messages = require "sim.show.story.messages"
 
 local retries = {}
 
-local MAX_TOLD = 4 -- of each of the two kinds
+local MAX_TOLD = 4 -- the limit for repeated requests, and also for late answers
 local MAX_REQUESTS = 1000 -- a run that has not shrunk may have far more
 
--- Whether equal messages ask for an answer, which periodic gossip does not.
+-- Whether these equal messages are requests that expect an answer, unlike periodic gossip.
 ---@param teller sim.MessageTeller
 ---@param copies sim.Message[]
 ---@return boolean
@@ -22,7 +22,7 @@ local function expects_answer(teller, copies)
   return copies[1].body.msg_id ~= nil or back ~= nil and back.kind ~= copies[1].kind
 end
 
--- Lists of equal requests to one node, each sent while no earlier one had its answer.
+-- Groups the retries: equal requests to one node, each sent before any earlier copy was answered.
 ---@param teller sim.MessageTeller
 ---@param requests sim.Message[]
 ---@return sim.Message[][]
@@ -80,11 +80,12 @@ local function tell_repeated(teller, copies, run)
   end
 end
 
---- Tells them for the nodes of some operations, from the first of those on.
+--- Adds the retries of each node that handled one of `ops`, from that node's first such operation
+--- on.
 ---@param teller sim.MessageTeller
 ---@param ops sim.Operation[]
 ---@param run sim.Run
----@return sim.Message[] late requests whose answers came late, which the story must also have
+---@return sim.Message[] late requests whose answers came late; the caller adds them to the story
 function retries.tell(teller, ops, run)
   local from_us = {}
   for _, op in ipairs(ops) do

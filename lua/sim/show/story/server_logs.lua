@@ -8,11 +8,11 @@ local roles = require "sim.server.roles"
 local server_logs = {}
 
 local MAX_LINES, COLUMNS = 8, 140
-local NEW_WEIGHT = 2 -- of a line that the passing run lacks
-local BURST_US, MAX_OF_BURST = 20000, 2 -- lines of one node at nearly one time
+local NEW_WEIGHT = 2 -- the extra weight of a line that the passing run lacks
+local BURST_US, MAX_OF_BURST = 20000, 2 -- A node gets at most MAX_OF_BURST lines within BURST_US.
 local STARTING_US, MIN_WEIGHT_AT_START = 1000000, 2
 
--- Patterns, each with its weight.
+-- Patterns that suggest an important line. A line's weight is the sum over the patterns it matches.
 local TELLING = {
   { "became", 3 }, { "elected", 3 }, { "switch", 3 }, { "promot", 3 }, { "convert", 3 },
   { "stepp", 3 }, { "truncat", 3 }, { "corrupt", 3 }, { "panic", 3 }, { "fatal", 3 },
@@ -55,8 +55,8 @@ local function patterns_of(passing)
   return patterns
 end
 
--- Leaves out what a node logs as it starts again, unless that reports a problem. A start begins
--- with the first line that the node has ever logged.
+-- Drops what a node logs just after a restart, unless the line looks important. A restart is
+-- recognised by the node repeating its very first log line.
 ---@param lines sim.LogLine[]
 ---@return sim.LogLine[]
 local function without_starts(lines)
@@ -72,10 +72,11 @@ local function without_starts(lines)
   end)
 end
 
--- Of lines that differ only in their numbers, the first; the most telling ones come first.
+-- Returns the lines with the highest weight first. Lines that differ only in their numbers count
+-- once.
 ---@param lines sim.LogLine[]
 ---@param to_us number
----@param is_usual table<string, true> by pattern: the passing run has it too
+---@param is_usual table<string, true> the line patterns that the passing run has too
 ---@return table[]
 local function ranked(lines, to_us, is_usual)
   local list, is_known = {}, {}
@@ -102,7 +103,7 @@ end
 ---@param lines sim.LogLine[]
 ---@param to_us number
 ---@param add sim.Add
----@param passing sim.LogLine[]? those of nearly the same run, which passes
+---@param passing sim.LogLine[]? the log lines of a nearly identical run that passes
 ---@param list sim.RoleNodes[]?
 function server_logs.tell(lines, to_us, add, passing, list)
   local chosen = {}

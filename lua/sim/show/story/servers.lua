@@ -14,18 +14,19 @@ local sockets = require "sim.show.story.sockets"
 
 ---@class sim.ServerStory
 ---@field run sim.Run
----@field is_open boolean its world
----@field segments sim.Journal all of them
+---@field is_open boolean whether the run's world is still open, so that logs can be read
+---@field segments sim.Journal the journal with all segments
 ---@field condensed sim.Journal
----@field operations sim.Operation[] that have to do with the evidence
+---@field operations sim.Operation[] the operations that relate to the failure
 ---@field witness sim.Operation[] that prove the failure
----@field end_us number when that was complete
+---@field end_us number when the proof of the failure was complete
 ---@field stuck string? the node that never recovers, if that is the failure
 ---@field passing sim.Passing?
 
 local servers = {}
 
-local LAST, MAX_DETAILED = 2, 5 -- operations whose requests are told
+-- Requests are shown for the LAST operations, and for at most MAX_DETAILED in all.
+local LAST, MAX_DETAILED = 2, 5
 local MAX_RESTARTS, MAX_SWALLOWED = 3, 4
 
 ---@param a sim.Operation
@@ -36,7 +37,8 @@ local function overlap(a, b)
     and b.invoke_us < (a.complete_us or math.huge)
 end
 
--- The last operations, and those of the witness whose requests interleave with theirs.
+-- Returns the operations whose requests are shown: the last ones, and earlier operations of the
+-- failure's proof that overlap with them.
 ---@param story sim.ServerStory
 ---@return sim.Operation[]
 local function detailed_operations(story)

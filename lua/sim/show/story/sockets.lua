@@ -1,5 +1,5 @@
---- The segments of real servers as their programs saw them: connections and bytes.
---- Acknowledgements and repeated segments are the kernels' business.
+--- Presents the segments of real servers as their programs saw them: as connections and bytes.
+--- Acknowledgements and retransmissions are left out.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -11,10 +11,10 @@ local sockets = {}
 
 local COLUMNS = 100 -- of a quotation
 local JOINED_BYTES = 4000
-local MAX_CONNECTIONS = 6 -- lines
-local TOGETHER_US = 500000 -- nodes that meet the same within this time share a line
+local MAX_CONNECTIONS = 6 -- the maximum lines about connections
+local TOGETHER_US = 500000 -- nodes with the same connection event in this time share a line
 
--- Finds `quoted`, `words` and `is_handshake` of a message only when a story needs them.
+-- This metatable computes a message's `quoted`, `words` and `is_handshake` on demand.
 local LAZY_WORDS = { __index = function(message, name)
   if name == "is_handshake" then
     return wording.is_handshake(segments.unescape(message.body.data))
@@ -57,7 +57,8 @@ function sockets.condense(journal)
       table.insert(kept.messages, message)
       message.kind = body.kind or (body.type == "udp" and "a datagram" or "data")
       setmetatable(message, LAZY_WORDS)
-    elseif body.type == "tcp_data" and not first_of[key].received_us then -- it is sent again
+    -- a retransmission of a segment that did not arrive
+    elseif body.type == "tcp_data" and not first_of[key].received_us then
       first_of[key].received_us, first_of[key].drop = message.received_us, message.drop
     end
   end
@@ -69,7 +70,8 @@ function sockets.condense(journal)
   return kept
 end
 
--- What a segment says about a connection, as a sentence with places for a node and an address.
+-- Returns a format string for the connection event that a segment shows, if any. Its arguments are
+-- the calling node and the address.
 ---@param message sim.Message
 ---@return string?
 local function news_of(message)
@@ -87,11 +89,11 @@ local function news_of(message)
   end
 end
 
---- Tells the first of the connections that nodes make, miss or lose, after the load has begun.
+--- Adds the first few connections that nodes open, fail to open or lose after the load has begun.
 ---@param journal sim.Journal with all segments
 ---@param end_us number
 ---@param add sim.Add
----@param list sim.RoleNodes[]? with roles it leaves out those that are made, or closed in order
+---@param list sim.RoleNodes[]? the roles; if given, normal opens and closes are left out
 function sockets.tell_connections(journal, end_us, add, list)
   local groups, by_key, is_ending = {}, {}, {}
   for _, message in ipairs(journal.messages) do

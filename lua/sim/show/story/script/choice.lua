@@ -12,17 +12,18 @@ local words = require "sim.show.story.script.words"
 ---@field step sim.ScriptStep
 ---@field rows sim.StepRow[]
 ---@field is_quoted table<sim.StepRow, boolean>
----@field shape string is equal for the steps of a node that take the same way
+---@field shape string is equal for a node's steps that take the same path through the code
 ---@field is_brief boolean?
----@field is_racing boolean? its task then waits, while another one serves a client too
+---@field is_racing boolean? its task then waits, while the node also serves another client
 ---@field is_end boolean? its timer never fires again, or its task ends without another line
 ---@field is_shown boolean?
----@field count integer with the steps of its shape that follow and are not shown
----@field last_us integer of the last of those
+---@field count integer 1, plus the hidden steps of the same shape that follow this step
+---@field last_us integer the time of the last step that `count` includes
 
 local choice = {}
 
-local LONG_SERIES, SERIES_START = 6, 2 -- steps; the last one is shown too
+-- A series of LONG_SERIES or more similar steps shows only its first SERIES_START and its last.
+local LONG_SERIES, SERIES_START = 6, 2
 
 ---@param message sim.Message?
 ---@return boolean
@@ -50,7 +51,8 @@ local function key_of(place)
   return (place.file or "") .. ":" .. (place.line or "")
 end
 
--- Names what goes wrong in a step, each with its node and line.
+-- Returns a key for each thing that goes wrong in a step, such as a time-out or a lost message. The
+-- key includes the node and the line.
 ---@param step sim.ScriptStep
 ---@param run sim.Run
 ---@return string[]
@@ -91,7 +93,8 @@ local function candidate(step, telling)
     last_us = step.time_us, is_end = is_end }
 end
 
--- What can be seen of a step without its lines.
+-- Returns a key for a step's cause and effects, which are known even if its lines were not
+-- recorded.
 ---@param step sim.ScriptStep
 ---@param run sim.Run
 ---@return string
@@ -109,7 +112,8 @@ local function outline_of(step, run)
   return table.concat(parts, " ")
 end
 
--- A series goes on after the recorder has stopped following lines.
+-- Gives each step without recorded lines the shape of an earlier step with the same outline, so
+-- that a series continues after the recorder has stopped following lines.
 ---@param all sim.ChosenStep[]
 ---@param coarse_us integer
 ---@param run sim.Run
@@ -125,7 +129,7 @@ local function continue_shapes(all, coarse_us, run)
   end
 end
 
--- Whether a step is before the load and changes nothing, nor does the answer to its request.
+-- Whether a step precedes the load, and neither it nor the handling of its reply changes state.
 ---@param step sim.ScriptStep
 ---@param focus sim.Focus
 ---@return boolean
@@ -151,7 +155,9 @@ local function branch_of(row, to, source)
   return ("%s>%d %s"):format(key_of(row), to, table.concat(nils, " "))
 end
 
--- Steps before the load come last, so that an idle round of a timer does not use up its lines.
+-- Shows each step that is the first to run a line, take a branch or go wrong in some way. Steps
+-- before the load are visited last, so that an idle firing of a timer is not the one that is
+-- quoted.
 ---@param all sim.ChosenStep[]
 ---@param telling sim.ScriptTelling
 ---@param is_brief boolean
@@ -162,7 +168,8 @@ local function show_firsts(all, telling, is_brief)
     is_seen[key], one.is_shown = true, one.is_shown or is_new
     return is_new
   end
-  local function is_first_turn(one, row) -- from the way that its node took in an earlier step
+  -- Whether this is the first time that a node switches from its previous branch to this one.
+  local function is_first_turn(one, row)
     local key = one.step.node .. key_of(row)
     local before = ways[key] or { to = row.to }
     if not row.to or before.step == one.step then
@@ -181,7 +188,7 @@ local function show_firsts(all, telling, is_brief)
         one.is_quoted[row] = tells_ways and is_first_turn(one, row) or is_new_way or is_new_line
       end
       if has_kind(row.actions, "raise") and is_first(one, "error at " .. key_of(row)) then
-        one.is_quoted[row] = true -- and so it has the locals that it names
+        one.is_quoted[row] = true -- a quoted line also shows the locals that it uses
       end
     end
     for _, mishap in ipairs(mishaps_of(one.step, focus.run)) do
@@ -203,7 +210,8 @@ local function show_firsts(all, telling, is_brief)
   end
 end
 
--- An operation ends the series of its node, since the same lines then meet other values.
+-- Shows the steps that change state or serve a shown operation, and shortens long series of them.
+-- An operation starts a new series on its node, since the same lines then see different values.
 ---@param all sim.ChosenStep[]
 ---@param telling sim.ScriptTelling
 ---@param is_brief boolean
@@ -228,7 +236,8 @@ local function show_changes(all, telling, is_brief)
   end
 end
 
--- A back-off takes the same way each time, so its longest sleep would be folded away.
+-- Shows the step with the longest sleep of each line whose sleeps grow. A back-off runs the same
+-- lines each time, so that step would otherwise be hidden as a repeat.
 ---@param all sim.ChosenStep[]
 local function show_longest_sleeps(all)
   local longest = {} -- by line
@@ -247,9 +256,10 @@ local function show_longest_sleeps(all)
   end
 end
 
--- Without these, a node of the failure would seem not to send or get a whole series of messages,
--- or its timer or sleeping loop would seem to stop after the round that is shown.
--- Only steps after the load count, since an earlier one would stand for them with older values.
+-- Shows the first step of each series that is still completely hidden. Otherwise a node of the
+-- failure would seem not to send or receive those messages, or its timer or loop would seem to
+-- stop. Only steps after the last shown operation of the load count, since earlier steps have older
+-- values.
 ---@param all sim.ChosenStep[]
 ---@param telling sim.ScriptTelling
 local function show_hidden_series(all, telling)
@@ -260,7 +270,7 @@ local function show_hidden_series(all, telling)
       from_us = math.max(from_us, op.invoke_us)
     end
   end
-  local is_told = {} -- by timer
+  local is_told = {} -- the timers and loops that have a shown step
   for _, one in ipairs(all) do
     local step = one.step
     local has_message = step.cause == "message" or has_kind(step.events, "send")
@@ -280,8 +290,9 @@ local function show_hidden_series(all, telling)
   end
 end
 
--- The step at which the failure shows has its locals. That a value repeats may be the failure.
--- A long story has quoted no condition so far, and those of this step have decided its answer.
+-- Shows the step at which the failure appears, with its locals, since a repeated value may be the
+-- failure. A brief story has quoted no condition so far, so this also quotes the step's conditions,
+-- which decided its answer.
 ---@param one sim.ChosenStep
 ---@param source sim.Source
 local function show_failing(one, source)
@@ -299,7 +310,7 @@ end
 ---@param steps sim.ScriptStep[] up to the failure
 ---@param telling sim.ScriptTelling
 ---@param failing sim.ScriptStep?
----@param is_brief boolean it leaves out the lines and steps that change no state
+---@param is_brief boolean whether to leave out the lines and steps that change no state
 ---@return sim.ChosenStep[] in their true order
 function choice.take(steps, telling, failing, is_brief)
   local all, by_step, latest = {}, {}, {}
@@ -319,7 +330,7 @@ function choice.take(steps, telling, failing, is_brief)
   if by_step[failing] then
     show_failing(by_step[failing], telling.source)
   end
-  for _, one in ipairs(all) do -- an answer or a time-out needs its request
+  for _, one in ipairs(all) do -- a shown answer or time-out also needs its request shown
     local asking = by_step[one.step.asker or one.step.previous]
     if one.is_shown and not is_brief and asking and asking.step.request then
       asking.is_shown = asking.is_shown or asking.step.cause ~= "timeout"

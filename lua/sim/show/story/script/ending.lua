@@ -8,7 +8,8 @@ local ending = {}
 
 local MAX_NODES, COLUMNS = 3, 190
 
---- The variables of a node. If they do not all fit, those come first that any node changed last.
+--- Formats a node's variables. If they do not all fit, it prefers those that changed most recently
+--- on any node.
 ---@param steps sim.ScriptStep[]
 ---@param id string
 ---@return string?
@@ -43,7 +44,8 @@ local function state_of(steps, id)
     .. (#shown < #names and (", and %d more"):format(#names - #shown) or "")
 end
 
--- The main part is no step. So this has the plain values that it gave to variables that change.
+-- Returns a sentence with the initial values of the variables that change later, except tables. No
+-- step shows these values, since the script's main chunk sets them.
 ---@param steps sim.ScriptStep[]
 ---@return string?
 local function start_of(steps)
@@ -63,7 +65,8 @@ local function start_of(steps)
   return texts[1] and ("%s began with %s"):format(steps[1].node, table.concat(texts, ", "))
 end
 
---- A sentence about the start, and one for each of the first few nodes.
+--- Returns a sentence with the initial values, and one with the final state of each of the first
+--- few nodes. Returns none if the recording of variables stopped early.
 ---@param record sim.Steps
 ---@param ids string[]
 ---@param end_us number
@@ -79,7 +82,7 @@ function ending.states(record, ids, end_us)
   end, MAX_NODES))
 end
 
---- Sentences about what the record lacks up to a time.
+--- Returns sentences that say what the recording lacks up to `end_us`.
 ---@param record sim.Steps
 ---@param end_us number
 ---@return string[]

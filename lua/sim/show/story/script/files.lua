@@ -8,7 +8,7 @@ local sorted = require "hearsay.sorted"
 ---@field title string
 ---@field file string? as in the lines of the story
 ---@field text string[] its lines
----@field unrun integer[]? the lines that never ran, if the record has all that did
+---@field unrun integer[]? the lines that never ran; nil if the recording is incomplete
 
 ---@param record sim.Steps
 ---@param source sim.Source

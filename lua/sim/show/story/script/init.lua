@@ -11,19 +11,19 @@ local lists = require "sim.base.lists"
 local messages = require "sim.show.story.messages"
 local words_of = require "sim.show.story.script.words"
 
---- An operation that the story tells.
+--- An operation that appears in the story.
 ---@class sim.ToldOperation
 ---@field event sim.Event
 ---@field request string
 ---@field outcome string
 
---- What a story is about.
+--- The failure that a story explains, and the period that the story covers.
 ---@class sim.Focus
 ---@field run sim.Run
 ---@field witness table<sim.Operation, true> the operations that prove the failure
----@field last sim.Operation? the last of those
+---@field last sim.Operation? the last operation of `witness`
 ---@field anchors sim.Anchor[] where a rule broke or a problem arose, apart from operations
----@field from_us number the first operation
+---@field from_us number when the first operation began
 ---@field end_us number
 
 ---@class sim.ScriptTelling
@@ -36,12 +36,13 @@ local words_of = require "sim.show.story.script.words"
 
 local script = {}
 
-local MAX_ROWS = 120 -- of the steps, before only their changes are shown
-local MAX_BRIEF_ROWS, LAST_STEPS = 240, 30 -- of those changes, before only the last are shown
-local MAX_ARROWS = 20 -- of one step
-local VALUE_COLUMNS = 56 -- in a message
+local MAX_ROWS = 120 -- if the steps take more rows, only their changes of state are shown
+-- If the changes take more rows than this, only the last LAST_STEPS steps are shown.
+local MAX_BRIEF_ROWS, LAST_STEPS = 240, 30
+local MAX_ARROWS = 20 -- for each step
+local VALUE_COLUMNS = 56 -- the maximum width of a value in a message
 
---- Whether the steps tell of a message, since a line of a script has sent it or asked for it.
+--- Whether the steps already show a message, because the script's own code sent or requested it.
 ---@param record sim.Steps
 ---@param message sim.Message
 ---@param run sim.Run
@@ -51,7 +52,7 @@ function script.covers(record, message, run)
   return sender ~= nil and sender.is_scripts and not library.folds(run, message)
 end
 
--- Whether a step continues the line of its operation.
+-- Whether a step starts handling a shown operation at once, so that both can share a heading.
 ---@param self sim.ScriptTelling
 ---@param step sim.ScriptStep
 ---@return boolean
@@ -98,7 +99,7 @@ local function failing_step(self, steps)
   end))
 end
 
--- The heading and the lines of each step.
+-- Returns a draft event for each chosen step, with its heading and its lines.
 ---@param self sim.ScriptTelling
 ---@param chosen sim.ChosenStep[]
 ---@param words sim.StepWords
@@ -114,7 +115,7 @@ local function draft(self, chosen, words)
     local step = one.step
     one.is_racing = step.next ~= nil and name_of(self, step.node, step.op) ~= step.node
     local lines = lines_of(one, words, function(message)
-      if message.is_clients then -- the line of the operation has a plain outcome
+      if message.is_clients then -- hide a plain "ok", which the operation's heading already shows
         return message.kind == "init_ok"
           or begins_operation(self, step) and message.request == step.message
           and step.op.result == true
@@ -134,7 +135,7 @@ local function draft(self, chosen, words)
   end)
 end
 
--- All lines of a step, each once.
+-- Returns the distinct source lines that a step ran.
 ---@param self sim.ScriptTelling
 ---@param rows sim.StepRow[]
 ---@return sim.Place[]?
@@ -151,7 +152,7 @@ end
 
 ---@param step sim.ScriptStep
 ---@param run sim.Run
----@param is_drawn table<sim.Message, true> by earlier steps
+---@param is_drawn table<sim.Message, true> the messages that earlier steps have arrows for
 ---@return sim.Arrow[]?
 local function arrows_of(step, run, is_drawn)
   local parts = lists.append({ step }, step.events)
@@ -166,11 +167,11 @@ local function arrows_of(step, run, is_drawn)
   return arrows[1] and table.move(arrows, 1, MAX_ARROWS, 1, {})
 end
 
--- An operation's line has no outcome if a step shows its reply.
+-- Rewrites the operations' headings. A heading omits the outcome if a step shows the reply.
 ---@param self sim.ScriptTelling
 ---@param is_shown table<sim.ScriptStep, true>
 local function reword_operations(self, is_shown)
-  local is_delayed = {} -- a later step says that the node gets it
+  local is_delayed = {} -- the operations whose arrival a later step reports
   for step in pairs(is_shown) do
     if step.op and not step.previous and not begins_operation(self, step) then
       is_delayed[step.op] = true
@@ -193,7 +194,8 @@ local function reword_operations(self, is_shown)
   end
 end
 
--- The nodes of the failure. If those are fewer than two, the steps add some.
+-- Returns the nodes involved in the failure. If there are fewer than two, it adds nodes from the
+-- chosen steps.
 ---@param self sim.ScriptTelling
 ---@param chosen sim.ChosenStep[]
 ---@return string[]
@@ -256,7 +258,7 @@ local function choose(self, steps, words)
       table.concat(ids, ", "))
 end
 
---- Tells the steps.
+--- Adds the scripts' steps to the story.
 ---@param self sim.ScriptTelling
 ---@return sim.Event[] closing the events that follow all others; they have no time yet
 function script.tell(self)
@@ -272,7 +274,7 @@ function script.tell(self)
   for op, told in pairs(self.told) do
     local request = record.request_of[op]
     self.places[told.event] = request and request.id
-    if request and op.value == nil then -- the client has chosen its fields, as for a poll
+    if request and op.value == nil then -- the client chose the request's fields, as for a poll
       told.request = words.describe(request)
     end
   end

@@ -1,13 +1,15 @@
---- The lines of a chosen step: the quoted ones whole, and of the others only their effects.
+--- Builds the lines of a chosen step. Quoted lines show their source, the others only their
+--- effects.
 
 local lists = require "sim.base.lists"
 local words_of = require "sim.show.story.script.words"
 
-local MAX_REPEATS = 4 -- rows of a line in one step; the last one is shown too
+local MAX_REPEATS = 4 -- how many rows one source line gets in a step, apart from its last iteration
 
--- The latest assignments to the locals that quoted lines name, and to those of their loops. Without
--- them, a reader would take the values from the first time that those assignments ran. A racing
--- task also shows the locals with which it waits, since those may be stale when it goes on.
+-- Returns the latest assignments to the locals that quoted lines use, and to the variables of the
+-- enclosing loops. Without them, a reader would assume the values from the first time that those
+-- assignments ran. A racing task also shows the locals that it holds while it waits, since they may
+-- be stale when it resumes.
 ---@param chosen sim.ChosenStep
 ---@return table<sim.Action, true>
 local function inputs_of(chosen)
@@ -36,7 +38,8 @@ end
 
 ---@alias sim.ShownRow {row: sim.StepRow, actions: sim.Action[], is_quoted: boolean?}
 
--- A row that is not quoted keeps only its effects outside the task. A broadcast takes one row.
+-- Returns the rows to show. An unquoted row keeps only its effects outside the task, and the
+-- assignments that quoted rows depend on. A broadcast takes one row.
 ---@param chosen sim.ChosenStep
 ---@param source sim.Source
 ---@param hides fun(message: sim.Message): boolean
@@ -68,8 +71,9 @@ local function shown_rows(chosen, source, hides)
   return shown, by_line
 end
 
--- One line for a long loop that an earlier step has quoted: its first and its last round.
----@param rounds sim.ShownRow[] those of one line
+-- Returns one line with the first and last iteration of a long loop that an earlier step has
+-- quoted.
+---@param rounds sim.ShownRow[] the iterations of one source line
 ---@param step sim.ScriptStep
 ---@param words sim.StepWords
 ---@return sim.StoryLine
@@ -81,11 +85,12 @@ local function folded(rounds, step, words)
   return line
 end
 
---- A request's source is left to the step that gets the answer.
+--- Returns the lines of a step. A line that sends a request is not quoted here if the step that
+--- gets the answer quotes it.
 ---@param chosen sim.ChosenStep
 ---@param words sim.StepWords
 ---@param hides fun(message: sim.Message): boolean
----@param is_answered boolean the story has that step
+---@param is_answered boolean whether the step that gets the answer quotes the line
 ---@return sim.StoryLine[]
 return function(chosen, words, hides, is_answered)
   local step, lines, counts = chosen.step, {}, {}

@@ -24,7 +24,8 @@ local VALUE_COLUMNS = 2000
 ---@return string[] gaps sentences about what the record lacks
 return function(run, until_us, width)
   local record = steps.read(run, journal.read(run))
-  local problem = proofs.problem(run) -- without one, later probes are not in the journal
+  -- if no problem ended the run, the journal lacks the probes that follow the load
+  local problem = proofs.problem(run)
   until_us = math.min(until_us, math.max(run.duration_us, problem and problem.time // 1000 or 0))
   local source = sources.new(run, record)
   local words = words_of.new(run, record, source, VALUE_COLUMNS)

@@ -1,30 +1,32 @@
---- Arranges a step in rows: one for each time that a line runs, with all that the line does. The
---- rows of a call follow that of its caller, which also gets what happens after the return.
---- Only a caller that then sends, or changes the same variable, comes after them.
+--- Arranges a step in rows: one row for each execution of a line, with everything that the line
+--- does. The rows of a called function follow the caller's row, which also gets what happens after
+--- the return. The caller's row moves behind them only if it then sends, or changes the same
+--- variable.
 
 local lists = require "sim.base.lists"
 
 ---@class sim.StepRow: sim.Place
 ---@field actions sim.Action[]
----@field siblings sim.StepRow[] the rows of its call in this step
+---@field siblings sim.StepRow[] all rows of the same function call in this step
 ---@field order integer
----@field inputs sim.Action[] the latest assignments in its call to the names on its line
----@field loops sim.StepRow[] the latest rounds of the `for` loops of its call and of its callers
----@field to integer? the line that follows in its call; 0 if that returns; nil if it is not known
----@field is_head boolean? the first line of a function, which has only got its arguments
----@field is_next_round boolean? of a `for` that has run before in this call and step
----@field is_resumed boolean? it has begun in an earlier step
+---@field inputs sim.Action[] the latest assignments in this call to the names that the line uses
+---@field loops sim.StepRow[] the current iterations of the `for` loops in this call and its callers
+---@field to integer? the line that ran next in this call; 0 if the call returned; nil if unknown
+---@field is_head boolean? the row is a function's header, and only receives the arguments
+---@field is_next_round boolean? the row is a later iteration of a `for` in this call and step
+---@field is_resumed boolean? the line began in an earlier step, and waited
 
 ---@class sim.RowBuilder
 ---@field source sim.Source
 ---@field rows sim.StepRow[]
----@field calls table<integer, sim.StepRow[]> that are under way
+---@field calls table<integer, sim.StepRow[]> the rows of each function call in progress
 ---@field count integer of the actions so far
 ---@field changers table<string, sim.StepRow> by variable, the row that has changed it last
 
 local SILENT = { load = true, update = true, request = true, ["end"] = true }
 
--- Lua goes back and forth between the lines of one statement. Returns the row that it is back at.
+-- Returns the existing row if Lua has only come back to an earlier line of a statement that spans
+-- several lines, as it often does.
 ---@param call sim.StepRow[]
 ---@param line integer
 ---@param source sim.Source

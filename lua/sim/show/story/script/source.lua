@@ -1,5 +1,5 @@
---- The user's files, as a story quotes them. Lua itself says which lines have code. The look of a
---- line only decides its layout.
+--- Reads the user's files for quoting in a story. Lua's debug information says which lines have
+--- code. The text patterns here only decide how a line is presented.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -7,13 +7,14 @@ local system = require "sim.base.system"
 
 ---@class sim.SourceLine
 ---@field text string with its indentation
----@field quote string without it
+---@field quote string the text without its indentation
 ---@field is_empty boolean it has only words such as `end` and `else`, which are not worth a row
 ---@field is_code boolean it has instructions, and is not empty
 ---@field keyword string? the word with which it begins
----@field names string[] that it reads
+---@field names string[] the identifiers that the line uses
 ---@field is_branch boolean
----@field shape "block"|"guard"|nil it opens a block, or is all of `if .. then return .. end`
+---@field shape "block"|"guard"|nil a guard is a whole `if .. then return .. end`; a block opens a
+---   body
 ---@field is_send boolean it only sends or returns a body, whose fields it does not compute
 ---@field opens integer the brackets that it leaves open
 

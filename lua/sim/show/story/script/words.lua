@@ -1,5 +1,5 @@
---- Words for a step of a script: a heading that says what woke the task, and what it then did at
---- which line.
+--- Describes a step of a script: a heading that says what woke the task, and a text for what each
+--- line then did.
 
 local fields = require "sim.show.story.fields"
 local format = require "sim.base.format"
@@ -10,10 +10,10 @@ local messages = require "sim.show.story.messages"
 ---@field text string the source of the line, or else what it did
 ---@field line integer?
 ---@field file string? its name, unless it is the node's script
----@field is-change true? of state
+---@field is-change true? the line changed the node's state
 ---@field is-source true? the text quotes the line
 ---@field values string? what a quoted line did
----@field brief string? the same without what the source says, if the line only sends
+---@field brief string? a shorter `values` that omits what the source shows, if the line only sends
 
 ---@class sim.StepWords
 ---@field private run sim.Run
@@ -28,7 +28,7 @@ local words = {}
 ---@param run sim.Run
 ---@param record sim.Steps
 ---@param source sim.Source
----@param columns integer of a value in a message
+---@param columns integer the maximum width of a value in a message
 ---@return sim.StepWords
 function words.new(run, record, source, columns)
   return setmetatable({ run = run, record = record, source = source,
@@ -79,7 +79,7 @@ function Words:arrival(step)
   return text
 end
 
---- What has woken the task.
+--- Returns a step's heading, which says what woke the task.
 ---@param step sim.ScriptStep
 ---@param who string? in place of the node's id
 ---@return string
@@ -104,7 +104,7 @@ function Words:heading(step, who)
   return ("%s: the %s%s ends"):format(who, previous.events[#previous.events].kind, self:at(step))
 end
 
--- Equal messages to several nodes.
+-- Describes the sending of one message, or of equal messages to several nodes.
 ---@private
 ---@param sent sim.Message[]
 ---@return string
@@ -149,7 +149,7 @@ function words.are_one_broadcast(a, b)
   return a ~= nil and b ~= nil and a.dest ~= b.dest and fields.substance(a) == fields.substance(b)
 end
 
--- Also returns the brief words, if the actions are one send.
+-- Describes a row's actions. If they are a single send, it also returns a shorter description.
 ---@private
 ---@param actions sim.Action[]
 ---@param step sim.ScriptStep
@@ -206,12 +206,12 @@ function Words:outcome(row, has_gap)
   return "continues at line " .. row.to
 end
 
---- A row with some of its actions.
+--- Returns the story's line for a row, showing the given actions.
 ---@param row sim.StepRow
 ---@param actions sim.Action[]
 ---@param step sim.ScriptStep
 ---@param is_quoted boolean?
----@param has_gap boolean? the line that follows is not the next one shown
+---@param has_gap boolean? whether the line that ran next is not the next line shown
 ---@return sim.StoryLine
 function Words:line(row, actions, step, is_quoted, has_gap)
   local code = self.source:at(row)
