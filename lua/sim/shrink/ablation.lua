@@ -9,18 +9,19 @@ local scenario = require "sim.shrink.scenario"
 
 ---@class sim.Causes
 ---@field causes string[] the kinds of faults without which the run passes
----@field beyond string[] what the run has and Maelstrom lacks
----@field seeds integer that passed without each cause
+---@field beyond string[] the features of the run that Maelstrom lacks
+---@field seeds integer how many seeds were tried, and passed, without each cause
 ---@field failing integer? how many of these seeds fail with all faults
----@field is_complete boolean? the budget has lasted for trying each fault and operation alone
+---@field is_complete boolean? whether the budget sufficed to try removing each fault and operation
 
 local ablation = {}
 
 local SEEDS, FEW_SEEDS = 12, 4
 local DELAYED_US = 100000
 
--- A fault may only make a client send its next request later. So the requests keep their true times
--- when it goes.
+-- Returns the best scenario with the times at which its requests were really sent, if they were
+-- delayed. A fault may matter only because it delays a client, and that delay should survive its
+-- removal.
 ---@param trials sim.Trials
 ---@return sim.Scenario
 local function with_true_times(trials)
@@ -33,8 +34,8 @@ local function with_true_times(trials)
   return trials.best
 end
 
---- Runs the best scenario without each kind of its faults. If it fails all the same, that smaller
--- run becomes the best one, and this returns nil.
+--- Runs the best scenario without each kind of its faults. If it still fails, that smaller run
+--- becomes the best scenario, and this returns nil.
 ---@param trials sim.Trials
 ---@return sim.Causes?
 function ablation.find(trials)
@@ -56,7 +57,7 @@ function ablation.find(trials)
     failing = found[1] and trials:count_failing(trials.best, seeds) }
 end
 
---- What can be said of a run without further runs.
+--- Returns a result that names no cause, for when there is no time for further runs.
 ---@param run sim.Run
 ---@return sim.Causes
 function ablation.unknown(run)

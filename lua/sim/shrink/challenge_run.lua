@@ -1,5 +1,5 @@
---- Tries the bug of a shrunk run under the load of its challenge. A small run may need a fault only
---- to make two requests meet, which a real load does by itself.
+--- Checks whether a shrunk run's bug also shows under the load of its challenge. A small run may
+--- need a fault only to make two requests overlap, which happens anyway under a real load.
 
 local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
@@ -15,8 +15,9 @@ local trial = require "sim.shrink.trial"
 
 local challenge_run = {}
 
-local MAX_OPERATIONS = 5000 -- unless Maelstrom cannot produce the shrunk run
--- The options that say what is judged, and not what happens.
+local MAX_OPERATIONS = 5000 -- limits the load, unless Maelstrom cannot produce the shrunk run
+-- These options carry over from the shrunk run. They select the program and the checks, not the
+-- load.
 local KEPT = { "workload", "consistency-models", "strict", "converge", "no-sandbox", "bin" }
 
 -- The workload's last challenge with faults, or else its last one.

@@ -1,4 +1,5 @@
---- Two bold first steps of the shrinker, for runs that are too costly to halve again and again.
+--- Two aggressive first steps of the shrinker, for real servers, whose runs are too slow for
+--- bisection.
 
 local lists = require "sim.base.lists"
 local scenario = require "sim.shrink.scenario"
@@ -7,12 +8,12 @@ local witness = require "sim.diagnosis.witness"
 
 local focus = {}
 
-local MAX_FAULTS = 8 -- that it tries alone, the latest first
-local MARGIN_US = 500000 -- around a fault
+local MAX_FAULTS = 8 -- how many faults are tried alone, the latest first
+local MARGIN_US = 500000 -- operations this close to a fault are kept with it
 local SEEDS = 3
 
 -- A scenario whose load ends soon after its last fault or operation.
----@param candidate sim.Scenario with both
+---@param candidate sim.Scenario with explicit faults and operations
 ---@return sim.Scenario
 local function ending_early(candidate)
   local last_us = 0

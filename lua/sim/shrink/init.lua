@@ -1,4 +1,4 @@
---- Shrinks a failing run to the few nodes, faults and operations that matter, and tells its story.
+--- Shrinks a failing run to the few nodes, faults and operations that matter, and builds its story.
 
 local ablation = require "sim.shrink.ablation"
 local cells = require "sim.verdict.cells"
@@ -36,43 +36,43 @@ local verdicts = require "sim.show.verdict"
 ---@field nodes integer
 ---@field faults integer
 ---@field operations integer
----@field runs integer that it took
+---@field runs integer how many runs the shrinking took
 ---@field story sim.Event[]
 ---@field swallowed string? an error after which a server's client reported success
 ---@field causes string[] see sim.shrink.ablation
----@field suspects sim.Suspect[] the same, in the terms of the checklist
+---@field suspects sim.Suspect[] the causes, in the terms of explore's checklist
 ---@field cause-seeds integer
 ---@field failing-seeds integer?
 ---@field maelstrom boolean whether Maelstrom could produce it
----@field needs string[] what it has and Maelstrom lacks
+---@field needs string[] the features of the run that Maelstrom lacks
 ---@field in-challenge sim.ChallengeFailure? a run of the challenge that shows the same bug
 ---@field our-limits string[]? that the run met, see sim.diagnosis.our_limits
 ---@field parting sim.Parting? where two runs of its command differed
----@field minimal boolean no single fault, operation or step of one can go
----@field from-seed integer? it is not from the first failure, see sim.explore.smallest
+---@field minimal boolean no single fault, operation or part of an operation can be removed
+---@field from-seed integer? set if a later failing seed shrank further, see sim.explore.smallest
 ---@field go-on string? the command that shrinks it further, if the time or the budget has ended
 ---@field unfinished boolean? an interrupt or the clock ended the shrinking
----@field out-of-time boolean? it was the clock
+---@field out-of-time boolean? the deadline ended the shrinking, not an interrupt
 
 ---@class sim.Limits
 ---@field given table<string, string|boolean> options that stay as they are
 ---@field args string[] the first arguments of the script, which stay
 ---@field faults string[] the kinds that a smaller run may have
 ---@field deadline number? by machine.now
----@field gives_up boolean? it stops after the cheap steps if the run is still very large
+---@field gives_up boolean? whether to stop after the cheap passes if very many faults remain
 
 local shrinker = {}
 
-local APART_US = 2000000 -- operations that do not overlap
-local MAX_PARTITION = 20 -- seconds, under Maelstrom
-local TELLING, TELLING_OF_SERVERS = 1, 30 -- seconds
+local APART_US = 2000000 -- operations this far apart are assumed not to overlap
+local MAX_PARTITION = 20 -- Maelstrom's longest partition, in seconds
+local TELLING, TELLING_OF_SERVERS = 1, 30 -- the minimum seconds allowed for building the story
 
 local function keep_journal(world)
   world:journal() -- turns it on
 end
 
--- The best scenario without its last fault; or, if it has none, with one operation after the other.
--- Also returns how a story says that.
+-- Returns a variant that probably passes: the best scenario without its last fault or, if it has no
+-- faults, with its operations spread apart. Also returns the story's phrase for that change.
 local function harmless_variant(trials)
   local best, rest, last = trials.best, lists.append({}, trials.best.faults or {}), 1
   for at, fault in ipairs(rest) do
@@ -104,7 +104,7 @@ local function passing_run(trials)
   end
 end
 
--- Whether the bug is known to show without the simulator's trials of `save` and `load`.
+-- Whether the bug is known to show without the simulator's checks of `save` and `load`.
 local function fails_without_reloads(trials)
   if not trials.run.reloads[1] then
     return true
@@ -114,8 +114,8 @@ local function fails_without_reloads(trials)
   return run and trials:shows_bug(run)
 end
 
--- Runs the best scenario once more, to see its messages and steps. That needs time left.
--- Also returns where two runs of it part, if it does not repeat.
+-- Builds the story. If time is left, it repeats the best run to record its messages and steps. If
+-- that repeat has another fingerprint, it also returns where the two runs diverged.
 local function story_of(trials, needs_reloads)
   local passing = passing_run(trials)
   local run = not interrupts.is_pending() and recording.repeat_run(trials.run)
@@ -130,7 +130,8 @@ local function story_of(trials, needs_reloads)
   return story.build(trials.run, false)
 end
 
--- Runs what it begins with. A defect fails a command only with --strict, so it adds that option.
+-- Runs the initial scenario, and returns whether it fails. It adds --strict if the bug is a defect,
+-- which fails a command only with that option.
 local function begin(trials, opts)
   if not trials:try({ opts = opts }) then
     return false
@@ -149,8 +150,8 @@ local function keep_failing(trials)
   end
 end
 
--- Makes the command pass once the bug is fixed. With a drawn load that takes --operations, since
--- a short one may well have a kind of operation that never succeeds.
+-- Adds --operations to a generated load, so that the printed command passes once the bug is fixed.
+-- Otherwise a short load could fail because some kind of operation never succeeds.
 local function limit_load(trials)
   local opts, count = trials.run.opts, #scenario.load_of(trials.run)
   if not (opts.load or opts.operations) and count > 0 and not trials:needs_success() then
@@ -186,9 +187,10 @@ function shrinker.run(opts, limits, shown)
   local found, why, status = failure.catch(function()
     return begin(trials, opts) and shrink(trials, limits)
   end)
-  if opts.engine.is_script and limits.deadline then -- its story takes a few short runs
+  if opts.engine.is_script and limits.deadline then -- building the story takes a few short runs
     machine.deadline(math.max(limits.deadline, machine.now() + TELLING))
-  elseif opts.engine.server and limits.deadline then -- without them it would have no logs
+  -- without a repeat, the story would have no logs
+  elseif opts.engine.server and limits.deadline then
     machine.deadline(math.max(limits.deadline, machine.now() + TELLING_OF_SERVERS))
   end
   local events, parting, needs_reloads, challenge

@@ -1,5 +1,5 @@
---- Shrinks a run whose faults aim at the `leader` to one outage. Once they name nodes, no early
---- one can go, since that changes who leads later.
+--- Shrinks a run whose faults target the `leader` to a single outage. This must come before the
+--- faults name specific nodes: after that, removing an early fault changes which node leads later.
 
 local leader = require "sim.nemesis.leader"
 local lists = require "sim.base.lists"
@@ -9,7 +9,7 @@ local one_outage = {}
 
 local SEEDS = 12 -- for each outage
 
--- The faults that begin at one time, moved to the time of the first.
+-- Returns options that keep only the faults that begin at `from`, moved to the first fault's time.
 ---@param all sim.Scheduled[]
 ---@param from number
 ---@return sim.Changes

@@ -12,22 +12,22 @@ local scenario = require "sim.shrink.scenario"
 ---@class sim.Shrinking
 ---@field trials sim.Trials
 ---@field limits sim.Limits
----@field first sim.Description of the run that it began with
----@field drawn sim.Scenario? the best one before its load was written out, if that worked
----@field minimal_size integer? of the run at which no single fault or operation could go
----@field is_redrawn boolean? the last redraw has found a smaller run
+---@field first sim.Description the original failing run
+---@field drawn sim.Scenario? the best scenario before its load became explicit, if that worked
+---@field minimal_size integer? the run's size when no single fault or operation could be removed
+---@field is_redrawn boolean? whether the last regeneration of faults found a smaller run
 
 ---@alias sim.Pass fun(state: sim.Shrinking)
 ---@alias sim.Condition fun(state: sim.Shrinking): any
 
-local MAX_WRITTEN = 3000 -- operations that are written out while it shrinks
-local MAX_PRINTED = 40 -- operations in the command that it prints
+local MAX_WRITTEN = 3000 -- a load with more operations is not made explicit
+local MAX_PRINTED = 40 -- the most operations that the printed command lists
 local FEW_FAULTS, FEW_OPERATIONS = 4, 4
-local LARGE, VERY_LARGE = 8, 20 -- faults or operations
+local LARGE, VERY_LARGE = 8, 20 -- counts of faults or operations
 local REDRAWS = 2
-local SINGLES_BUDGET = 2 -- times that of the other steps
+local SINGLES_BUDGET = 2 -- the budget for removing single items, as a multiple of the standard
 
--- Options that a run may not need, the least harmless first.
+-- Options that a run may not need. Those that affect a run most come first.
 local OPTIONAL = { "no-head-of-line", "batch-time", "sync-time", "latency-dist", "latency",
   "topology", "recovery", "concurrency", "key-count", "loss", "mix", "contention", "warm-up",
   "client-latency", "fast-start", "idle", "outlast-timers" }
@@ -87,9 +87,10 @@ local IF = {
   many_faults = function(state) return #state.trials.run.faults > FEW_FAULTS end,
   leader = function(state) return leader.is_named(state.first, state.first.faults) end,
   servers = function(state) return state.first.engine.server end,
-  -- Other seeds hardly ever let a part of a server's run go, and each trial takes seconds.
+  -- For real servers, retries with other seeds hardly ever help, and each trial takes seconds.
   retries_pay = function(state) return not state.first.engine.server end,
-  -- For the same reason, a server's run that was minimal is only checked again in the end.
+  -- For the same reason, a server's run that was minimal is not rechecked until the end, unless its
+  -- size changes.
   parts_may_go = function(state)
     return not state.first.engine.server or state.minimal_size ~= size_of(state.trials)
   end,
@@ -130,8 +131,8 @@ local function without_faults(state)
   state.trials:try_seeds(scenario.with(state.trials.best, { faults = {} }), seeds)
 end
 
--- Keeps two nodes if the run needs its faults, while one node alone fails without any. That is
--- another bug, such as a leader that waits for votes from nobody.
+-- Keeps at least two nodes if the run has faults, and a single node fails even without them. That
+-- failure is another bug, such as a leader that waits for votes although it has no peers.
 ---@param trials sim.Trials
 local function rule_out_one_node(trials)
   local alone = scenario.with_options(scenario.with(trials.best, { faults = {} }),
@@ -150,11 +151,13 @@ end
 ---@param name string of an option
 ---@return boolean
 local function may_go(state, name)
-  local census = state.trials.run.rules.census -- without time to settle, a slow node would fail too
+  -- A census with a settling time needs --recovery, or a node that is merely slow would fail too.
+  local census = state.trials.run.rules.census
   return state.limits.given[name] == nil and not (name == "recovery" and census and census.settling)
 end
 
--- The operations of --recovery could stand in for those of the story.
+-- Tries to drop the recovery phase, whose operations could otherwise trigger the bug in place of
+-- the load's operations, which the story shows.
 ---@type sim.Pass
 local function without_recovery(state)
   for _, name in ipairs({ "outlast-timers", "recovery" }) do
@@ -169,7 +172,8 @@ local function without_options(state)
   local trials = state.trials
   reduce.options(trials, lists.filter(OPTIONAL, function(name) return may_go(state, name) end),
     state.limits.args)
-  if not trials.best.opts.recovery and may_go(state, "may-refuse") then -- else a follower is stuck
+  -- With --recovery, a follower that refuses would count as stuck without --may-refuse.
+  if not trials.best.opts.recovery and may_go(state, "may-refuse") then
     reduce.options(trials, { "may-refuse" }, trials.best.opts.args)
   end
 end
@@ -203,7 +207,7 @@ local function back_to_drawn_load(state)
   state.trials:try(state.drawn)
 end
 
--- Takes away operations with their faults, and then faults alone.
+-- Removes operations together with their faults, and then faults alone.
 local STRETCHES = all {
   renew_budget,
   while_gaining(0.25, {
@@ -212,8 +216,9 @@ local STRETCHES = all {
   }),
 }
 
--- Draws the faults anew for a short load, while many faults or operations remain.
----@param few integer operations
+-- Returns a pass that generates new faults for a short load, while many faults or operations
+-- remain.
+---@param few integer a load of at most this many operations is small enough
 ---@return sim.Pass
 local function resample(few)
   return function(state)
@@ -247,7 +252,9 @@ local CHEAP = all {
   when(IF.faults, { without_faults }),
   when(IF.nodes_may_go, { step(rule_out_one_node), step(reduce.node_count) }),
   without_recovery,
-  when(IF.leader, { step(reduce.fix_load) }), -- with a node's name it would add no operations
+  -- The load must become explicit first: once faults name a node instead of the leader, they add no
+  -- operations.
+  when(IF.leader, { step(reduce.fix_load) }),
   step(reduce.fix_faults),
   when(IF.servers, { step(focus.on_witness), step(focus.on_fault), renew_budget }),
   when(IF.too_long_to_write, { step(reduce.rate) }),
@@ -298,7 +305,7 @@ local TIMES = all {
   step(reduce.times),
 }
 
---- Shrinks the best run of some trials, until it needs each kind of its faults.
+--- Shrinks the best run, and repeats until no kind of fault can be removed. Returns the causes.
 ---@param trials sim.Trials
 ---@param limits sim.Limits
 ---@return sim.Causes

@@ -1,9 +1,10 @@
---- Looks for a much smaller run by drawing the faults anew.
+--- Looks for a much smaller failing run by generating new faults.
 ---
---- A protocol's counters and back-offs depend on all that came before, so a failure may vanish
---- whenever an early operation is taken away. But the options of the run suit the bug, and its last
---- few operations are of the kinds that show it. This tries some of them alone, at other nodes and
---- with other seeds. It also tries a few changes, and reads of them at every node.
+--- A protocol's counters and back-offs depend on all earlier events, so a failure may vanish
+--- whenever an early operation is removed. But the run's options suit the bug, and its last few
+--- operations are of the kinds that show it. So this module tries some of those operations alone,
+--- on other nodes and with other seeds. It also tries a few writes, followed by reads on every
+--- node.
 
 local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
@@ -11,13 +12,13 @@ local scenario = require "sim.shrink.scenario"
 
 local redraw = {}
 
-local SIZES = { 3, 3, 4, 4, 5, 6, 8 } -- operations
-local LATEST = 10 -- operations, from which they are drawn
+local SIZES = { 3, 3, 4, 4, 5, 6, 8 } -- the numbers of operations to try
+local LATEST = 10 -- operations are picked from this many at the end of the load
 local START_US = 100000
 local MAX_CHANGES, READ_GAP_US = 4, 50000
 local MAX_ATTEMPTS = 5000
 
--- Draws some of the last requests, always with the very last one, and lets them begin early.
+-- Picks some of the last requests, always including the very last, and moves them to the start.
 ---@param random hearsay.random.random
 ---@param load sim.Request[]
 ---@param size integer
@@ -44,7 +45,7 @@ local function draw_load(random, load, size, opts)
   return drawn
 end
 
--- Draws a few of the last changes, close together. After a pause every node reads each.
+-- Picks the last few writes, close together. After a pause, every node reads each of them back.
 ---@param random hearsay.random.random
 ---@param changes sim.Request[]
 ---@param opts sim.Description
@@ -74,10 +75,10 @@ local function draw_read_back(random, changes, opts, read_back)
   return drawn
 end
 
---- Tries short runs. Returns whether one fails; that is then the best one, with its faults still to
---- be written out.
+--- Tries short runs, and returns whether one fails. That run then becomes the best scenario; the
+--- caller still has to make its faults explicit.
 ---@param trials sim.Trials
----@param first sim.Description the run that it began with, which draws its faults
+---@param first sim.Description the original run, whose options generate the faults
 ---@param share number of the budget
 ---@return boolean
 function redraw.try(trials, first, share)

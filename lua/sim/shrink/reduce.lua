@@ -1,7 +1,7 @@
 --- The steps that make a failing run smaller. Each tries candidates, see sim.shrink.trials.
 --
--- Lists lose halves, then quarters and so on, as in delta debugging (Zeller, Hildebrandt:
--- "Simplifying and isolating failure-inducing input", IEEE TSE 28(2), 2002).
+-- They remove halves of a list, then quarters and so on, as in delta debugging (Zeller,
+-- Hildebrandt: "Simplifying and isolating failure-inducing input", IEEE TSE 28(2), 2002).
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
@@ -13,8 +13,8 @@ local reduce = {}
 
 local EARLY_US = 500000 -- soon after the start, yet late enough for a cluster to have settled
 local MANY_SEEDS, RARE_SEEDS = 40, 1000
-local FEW_NODES = 5 -- of so many, reduce.nodes tries to remove each
-local THIN_LOAD = 500 -- operations, with which a trial is cheap
+local FEW_NODES = 5 -- reduce.nodes tries to remove each of the last few nodes
+local THIN_LOAD = 500 -- a trial with at most this many operations is cheap
 local LONG_FAULT = 20 -- seconds
 
 local function without(list, at, count)
@@ -37,7 +37,7 @@ local function each_part(trials, share, current, try)
   end
 end
 
---- Writes out the faults. Returns whether the run still fails then.
+--- Replaces the generated faults with an explicit list. Returns whether the run still fails.
 ---@param trials sim.Trials
 ---@return boolean
 function reduce.fix_faults(trials)
@@ -45,21 +45,22 @@ function reduce.fix_faults(trials)
   return (trials:try_seeds(written, 4))
 end
 
---- Writes out the operations. Returns whether the run still fails then.
+--- Replaces the generated operations with an explicit list. Returns whether the run still fails.
 ---@param trials sim.Trials
 ---@return boolean
 function reduce.fix_load(trials)
   local load = scenario.written_load_of(trials.run)
   local written = scenario.with(trials.best, { load = load })
   local last_second = load[1] and load[#load].time_us // 1000000 + 1 or 0
-  if last_second > written.opts.time_limit then -- the last reads of --read-back
+  -- the last reads of --read-back may follow the time limit
+  if last_second > written.opts.time_limit then
     written = scenario.with_options(written, { ["time-limit"] = last_second })
   end
   return (trials:try_seeds(written, 4))
 end
 
---- Removes faults. Without an early fault, another node may come to play the part that later faults
--- aim at. So further attempts let two nodes change places, or use another seed.
+--- Removes faults. Without an early fault, a different node may take the role that later faults
+--- target, such as leader. So further attempts swap two nodes, or use another seed.
 ---@param trials sim.Trials
 ---@param attempts integer for each part
 ---@param share number of the budget
@@ -85,7 +86,7 @@ function reduce.faults(trials, attempts, share)
   end)
 end
 
---- Removes faults by their numbers, for a run whose faults cannot be written out.
+--- Removes faults by their window numbers, for a run that passes when its faults are made explicit.
 ---@param trials sim.Trials
 ---@param share number of the budget
 function reduce.windows(trials, share)
@@ -98,8 +99,8 @@ function reduce.windows(trials, share)
   end)
 end
 
---- Thins out a drawn load, as long as the run still fails. Ending the load early does not help if
---- the bug needs time to show.
+--- Lowers the rate of a generated load, as long as the run still fails. Ending the load early does
+--- not help if the bug needs time to show.
 ---@param trials sim.Trials
 function reduce.rate(trials)
   local is_kept = true
@@ -110,7 +111,7 @@ function reduce.rate(trials)
   end
 end
 
---- Ends the load as early as it can.
+--- Bisects for the fewest generated operations with which the run still fails.
 ---@param trials sim.Trials
 function reduce.load_end(trials)
   local passing, failing = 0, #scenario.load_of(trials.run)
@@ -124,7 +125,7 @@ function reduce.load_end(trials)
   end
 end
 
---- Removes single operations.
+--- Removes operations from an explicit load.
 ---@param trials sim.Trials
 ---@param attempts integer seeds for each part
 ---@param share number of the budget
@@ -134,7 +135,7 @@ function reduce.load(trials, attempts, share)
   end)
 end
 
---- Removes the reads of other keys than the one that shows the failure. Most are --read-back's.
+--- Removes the reads of keys other than the one that shows the failure. Most come from --read-back.
 ---@param trials sim.Trials
 function reduce.reads(trials)
   local rules, key = trials.run.rules, nil
@@ -182,8 +183,9 @@ local function remove_each(trials, field)
   end
 end
 
---- Removes each fault, each operation and each step of one alone, with the run's own seed, until
---- none can go. It has a budget of its own, since halving may use one up before it gets to these.
+--- Tries to remove each fault, each operation and each part of an operation alone, with the run's
+--- own seed, until nothing more can be removed. It has its own budget, since bisection may have
+--- used up the shared one.
 ---@param trials sim.Trials
 ---@param share number of the budget
 ---@return boolean is_minimal false if the budget has ended first
@@ -198,7 +200,7 @@ function reduce.singles(trials, share)
   end)
 end
 
---- Removes the faults that have waited for a message in vain.
+--- Removes the faults that waited for a message that never came.
 ---@param trials sim.Trials
 function reduce.idle_faults(trials)
   local struck = trials.best.faults and scenario.faults_of(trials.run)
@@ -207,7 +209,7 @@ function reduce.idle_faults(trials)
   end
 end
 
--- A scenario without the faults of single messages that begin in a stretch of time.
+-- Returns a scenario without the single-message faults that begin in an interval.
 ---@param self sim.Scenario
 ---@param from_us number
 ---@param to_us number
@@ -219,8 +221,8 @@ local function without_faults_in(self, from_us, to_us)
   end) })
 end
 
---- Removes operations together with the faults of their messages, which would else strike those of
---- later ones.
+--- Removes operations together with the faults on their messages. Otherwise those faults would hit
+--- the messages of later operations.
 ---@param trials sim.Trials
 ---@param share number of the budget
 function reduce.stretches(trials, share)
@@ -237,7 +239,7 @@ function reduce.stretches(trials, share)
   end)
 end
 
---- Gives the operations to as few clients as it can.
+--- Reassigns the operations to as few clients as possible.
 ---@param trials sim.Trials
 function reduce.clients(trials)
   local nodes, free_us, most = #trials.run.opts.client_nodes, {}, 0
@@ -261,8 +263,8 @@ function reduce.clients(trials)
   end
 end
 
--- Whether one node gets all operations, and talks to no other. The others then only change its
--- random numbers, so some seed fails without them.
+-- Whether one node gets all operations and no server sends a message. The other nodes then only
+-- affect its random numbers, so some seed fails without them.
 ---@param run sim.Run
 ---@return boolean
 local function has_one_busy_node(run)
@@ -271,7 +273,7 @@ local function has_one_busy_node(run)
     and not lists.find(load, function(op) return op.node ~= load[1].node end)
 end
 
--- A scenario on its busy node alone.
+-- Returns a scenario whose only node is the one that gets all operations.
 ---@param self sim.Scenario
 ---@param run sim.Run
 ---@return sim.Scenario
@@ -289,10 +291,10 @@ local function on_busy_node(self, run)
   return self
 end
 
---- Removes the faults that have struck nothing. A fault draws its random numbers by its place in
---- the list, so an idle one may seem needed. Some other seed then fails without it.
+--- Removes the faults that had no effect. A fault's random numbers depend on its position in the
+--- list, so an idle fault may seem necessary. This tries other seeds until one fails without it.
 ---@param trials sim.Trials
----@param may_remove_nodes boolean those that do nothing then go too
+---@param may_remove_nodes boolean whether idle nodes may be removed too
 function reduce.placeholders(trials, may_remove_nodes)
   local best, run = trials.best, trials.run
   local rest = lists.filter(best.faults or {}, function(fault)
@@ -335,7 +337,7 @@ function reduce.nodes(trials)
   until not has_shrunk
 end
 
---- Tries much smaller clusters, for a run whose faults and operations are still drawn.
+--- Tries much smaller clusters, while faults and operations still come from the seed.
 ---@param trials sim.Trials
 function reduce.node_count(trials)
   for _, count in ipairs({ 1, 2, 3, 5, 10 }) do
@@ -371,7 +373,7 @@ function reduce.options(trials, names, fixed)
   end
 end
 
---- Turns faults into the simpler ones that their records name.
+--- Replaces each fault with the simpler kind that its `shrink.simpler` names.
 ---@param trials sim.Trials
 ---@param allowed string[] the faults that a run may have
 function reduce.to_simpler(trials, allowed)
@@ -392,7 +394,7 @@ function reduce.to_simpler(trials, allowed)
   end
 end
 
---- Lets the only fault of a run cover all its operations. Then fewer of them may do.
+--- Extends a run's only fault to cover all operations. Fewer operations may then suffice.
 ---@param trials sim.Trials
 function reduce.widen(trials)
   local only, load = trials.best.faults and trials.best.faults[1], trials.best.load
@@ -403,7 +405,7 @@ function reduce.widen(trials)
   end
 end
 
---- Lets the first event come early, and ends the load soon after the last one.
+--- Moves all events closer to the start, and ends the load soon after the last event.
 ---@param trials sim.Trials
 function reduce.span(trials)
   local best = trials.best
@@ -430,7 +432,8 @@ function reduce.span(trials)
   end
 end
 
---- Shortens each very long fault to the whole seconds that it needs. What follows it moves up.
+--- Shortens each very long fault to the whole seconds that the failure needs. Later events move
+--- earlier by the same amount.
 ---@param trials sim.Trials
 function reduce.durations(trials)
   for at = 1, trials.best.load and #(trials.best.faults or {}) or 0 do
@@ -453,7 +456,7 @@ function reduce.durations(trials)
   end
 end
 
--- Moves each operation to a round time, and what follows it by as much.
+-- Delays each operation to a multiple of `unit`, and shifts all later events by the same amount.
 ---@param self sim.Scenario with a load
 ---@param unit integer microseconds
 ---@return sim.Scenario
@@ -469,7 +472,7 @@ local function on_grid(self, unit)
   end)
 end
 
--- Rounds times where a fault must meet one message, which a small shift would miss.
+-- Rounds times with less disturbance, for a fault that must hit one particular message.
 ---@param trials sim.Trials
 local function round_gently(trials)
   for _, unit in ipairs({ 100000, 10000, 1000 }) do

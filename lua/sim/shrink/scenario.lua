@@ -1,8 +1,8 @@
---- A run as something to edit: its options, and lists of its faults and operations.
+--- A scenario is an editable run: its options, and lists of its faults and operations.
 --
--- A seed draws faults and operations as the run goes, so taking one away would change all later
--- ones. A scenario writes them out for --faults and --load. Then each can be taken away alone, and
--- the seed only decides the small things, such as latencies and the random numbers of the nodes.
+-- A seed generates faults and operations during the run, so removing one would change all later
+-- ones. A scenario lists them explicitly, for --faults and --load. Each can then be removed alone,
+-- and the seed only decides details, such as latencies and the nodes' random numbers.
 
 local description = require "sim.options.description"
 local faults = require "sim.nemesis.faults"
@@ -14,21 +14,21 @@ local value = require "sim.base.value"
 
 ---@class sim.TimedFault
 ---@field name string
----@field kind string? of the message that it strikes
+---@field kind string? the kind of message that the fault targets
 ---@field nodes string[]?
 ---@field others string[]?
----@field turn integer? it draws what it strikes as this window of --nemesis does
+---@field turn integer? the fault picks its targets as the --nemesis window with this number does
 ---@field from_us integer
 ---@field to_us integer
 
 ---@class sim.Scenario
 ---@field opts sim.Description
----@field faults sim.TimedFault[]? nil: as the options say
----@field load sim.Request[]? nil: as the options say
+---@field faults sim.TimedFault[]? nil if the faults come from the options
+---@field load sim.Request[]? nil if the operations come from the options
 
 local scenario = {}
 
-local OPEN_US = 1000000 -- how much longer a fault lasts that was still on when all were ended
+local OPEN_US = 1000000 -- added to a fault that was still active when all faults were ended
 
 --- A copy of a table with some fields changed.
 ---@generic T: table
@@ -82,7 +82,7 @@ local function scheduled(fault)
     to = fault.to_us / 1e6 }
 end
 
---- The run of a scenario.
+--- Returns the description from which a scenario can be run.
 ---@param self sim.Scenario
 ---@return sim.Description
 function scenario.describe(self)
@@ -97,7 +97,7 @@ function scenario.describe(self)
       load = self.load })
   end
   if self.load and self.opts.adversary[1] and not self.faults then
-    changes.rate = self.opts.rate -- the adversary's sense of time
+    changes.rate = self.opts.rate -- the adversary derives its timing from the rate
   elseif self.faults and self.load then
     changes["fault-scale"] = false
   end
@@ -132,7 +132,8 @@ function scenario.faults_of(run)
   end)
   return lists.map(in_time, function(window)
     local origin, kind = run.fault_origins[window.number], faults.get(window.fault)
-    local nodes = origin.nodes and lists.append({}, origin.nodes) -- without the name of its group
+    -- the copy drops the name of the group
+    local nodes = origin.nodes and lists.append({}, origin.nodes)
       or kind.shrink.nodes_of and kind.shrink.nodes_of(window, run.opts.nodes)
     return { name = window.fault, kind = origin.kind, nodes = nodes, others = origin.others,
       turn = kind.strikes ~= "messages" and origin.turn or nil, from_us = window.from_us,
@@ -151,7 +152,7 @@ function scenario.load_of(run)
   end)
 end
 
---- The same, with the values that --load gives when it reads them from a printed command.
+--- As load_of, but with the values as --load would parse them from a printed command.
 ---@param run sim.Run
 ---@return sim.Request[]
 function scenario.written_load_of(run)
@@ -193,7 +194,7 @@ local function rename_faults(list, new_id, from_us)
   end)
 end
 
---- The option --faults for only the first nodes of a cluster.
+--- Returns the value of --faults for a cluster that keeps only its first `count` nodes.
 ---@param list sim.Scheduled[]
 ---@param nodes string[]
 ---@param count integer of the nodes that stay
@@ -216,7 +217,7 @@ end
 --- A scenario in which two nodes change places in all faults and operations from a time on.
 ---@param self sim.Scenario with faults
 ---@param nodes string[]
----@param a integer the place of one node
+---@param a integer the index of one node in `nodes`
 ---@param b integer
 ---@param from_us integer
 ---@return sim.Scenario

@@ -1,4 +1,4 @@
---- One run of a shrinker.
+--- Runs and judges one candidate for the shrinker.
 
 local decide = require "sim.verdict.decide"
 local finding = require "sim.verdict.finding"
@@ -9,7 +9,7 @@ local runner = require "sim.run.runner"
 ---@class sim.Trial
 ---@field run sim.Run? its world is closed; nil if it could not run
 ---@field problem string? why it could not run
----@field work integer? its cost in messages of a script; nil if it could not be judged
+---@field work integer? its cost, where a script's message costs 1; nil if it could not be judged
 ---@field found sim.Finding? the finding for which it fails
 
 local trial = {}

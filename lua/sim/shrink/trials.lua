@@ -1,4 +1,4 @@
---- Runs the candidates of a shrinker, and keeps the last one that failed in the same way.
+--- Runs the shrinker's candidates, and keeps the latest one that fails with the original bug.
 --
 -- Its budget counts runs and messages, so the result is the same on every machine.
 
@@ -11,15 +11,15 @@ local trial = require "sim.shrink.trial"
 local verdicts = require "sim.show.verdict"
 
 ---@class sim.Trials
----@field best sim.Scenario the smallest that fails
----@field run sim.Run its run; the world is closed
----@field bug sim.Finding? of the first run; a smaller run must have one like it
+---@field best sim.Scenario the smallest failing scenario so far
+---@field run sim.Run the run of `best`; its world is closed
+---@field bug sim.Finding? the first run's finding; a smaller run must have a similar finding
 ---@field min_nodes integer
 ---@field runs integer
 ---@field private work integer the cost of the runs that count against the current budget
 ---@field private budget number the work that the current budget allows
 ---@field on_run fun(self: sim.Trials)
----@field known table<string, boolean> the command lines that lack the bug, and whether they pass
+---@field known table<string, boolean> by command line of a run without the bug: whether it passed
 local Trials = {}
 Trials.__index = Trials
 
@@ -27,8 +27,9 @@ local trials = {}
 
 local UNKNOWN = 2 -- the exit status
 
-local BUDGET = 400000 -- of work, see sim.shrink.trial
-local LIMITED_RUNS = 10 -- that end at a limit of ours use it up, since each may take seconds
+local BUDGET = 400000 -- in the units of sim.Trial's `work`
+-- This many runs that hit a simulator limit use up the budget, since each may take seconds.
+local LIMITED_RUNS = 10
 
 --- Starts without a run.
 ---@param on_run fun(self: sim.Trials) called after each run
@@ -64,8 +65,8 @@ function Trials:refund(fraction)
   self.work = math.floor(self.work * (1 - fraction))
 end
 
---- Whether the bug is, or may turn out to be, that some kind of operation never succeeds.
---- Only then does that count, since a smaller run may well lack such an operation.
+--- Whether the bug is, or may turn out to be, that some kind of operation never succeeds. Only then
+--- does a lack of success count as a failure, since small runs often lack a success by chance.
 ---@return boolean
 function Trials:needs_success()
   return not self.bug or self.bug.class == "gap"
@@ -133,7 +134,7 @@ function Trials:try(candidate)
   return is_kept, not tried.found
 end
 
--- A scenario with its own seed for 0, and with the others from 1 up.
+-- Returns the scenario with the i-th seed to try: its own for 0, and then the others from 1 up.
 local function with_seed(candidate, i)
   local own = candidate.opts.seed
   local seed = i == 0 and own or i < own and i or i + 1
@@ -157,7 +158,7 @@ function Trials:try_seeds(candidate, count)
   return false, have_passed
 end
 
---- Counts the seeds with which a scenario breaks the rule, and keeps the best one as it is.
+--- Counts the seeds with which a scenario shows the bug. It does not change the best scenario.
 ---@param candidate sim.Scenario
 ---@param count integer seeds in all, beginning with its own
 ---@return integer
