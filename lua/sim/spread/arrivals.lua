@@ -13,12 +13,12 @@ local count_of = require("sim.base.reads").count
 local arrivals = {}
 
 local REAL_TIME_SLACK_US = 50000 -- a process may handle a read before an earlier message
-local ALL_SUBSETS = 4 -- fields of which each combination is tried
+local ALL_SUBSETS = 4 -- up to this many fields, every combination is tried
 
 ---@class sim.spread.Way how one value spread; times are those of the world's clock
 ---@field value integer
----@field origin integer the place of the node that got it from a client
----@field born_us integer when it did
+---@field origin integer the index of the node that got the value from a client
+---@field born_us integer when the origin got the value
 ---@field mask integer the fields that carried it
 ---@field took integer[] microseconds until each node that it reached, in order
 ---@field hops integer
@@ -34,7 +34,7 @@ local ALL_SUBSETS = 4 -- fields of which each combination is tried
 ---@field type integer a hash of the message type
 ---@field is_list boolean
 ---@field values integer how many distinct values it has carried
----@field beside integer the mask of the fields that were in one message with it
+---@field beside integer the mask of the fields that appeared in the same message as this field
 
 ---@param rows integer[][] see world:traffic
 ---@return sim.spread.Field[]
@@ -83,7 +83,7 @@ local function likely_fields(fields)
   return lists, singles, doubtful
 end
 
--- Traces all values. Returns nil if the fields leave a gap in the way of one.
+-- Traces all values. Returns nil if a node sent a value before these fields had brought it there.
 ---@param world hearsay.world.world
 ---@param values integer[][]
 ---@param mask integer
@@ -102,7 +102,7 @@ local function trace_all(world, values, mask)
   return ways, teachers
 end
 
--- How many times of a sorted list are not after a time.
+-- Counts the times in a sorted list that are at most `time_us`.
 ---@param times integer[]
 ---@param time_us integer
 ---@return integer
@@ -124,14 +124,15 @@ end
 ---@field to_us integer
 ---@field count integer of its values
 
--- A node need not show its own values at once, nor any value after a kill.
+-- Whether the size of every read fits the traced arrivals. A node need not show at once the values
+-- that clients gave it, and need not show any value once it has been killed.
 ---@param world hearsay.world.world
 ---@param ways sim.spread.Way[]
 ---@param reads table<integer, sim.spread.Read[]> by place
 ---@param outages table<integer, integer[]> by place, see sim.spread
 ---@return boolean
 local function agrees_with_reads(world, ways, reads, outages)
-  local given = {} -- by place: when the node got values from clients
+  local given = {} -- by node index: when the node got values from clients
   for _, way in ipairs(ways) do
     add(given, way.origin, way.born_us)
   end
@@ -193,8 +194,8 @@ local function masks_to_try(mask)
   return masks
 end
 
--- A field that every value first came in, although the others would have brought it too, may only
--- announce values. Returns the masks without such a field.
+-- Returns alternative masks, each without one field. If a field delivered every value first
+-- somewhere, although the other fields would reach the same nodes, it may only announce values.
 ---@param world hearsay.world.world
 ---@param ways sim.spread.Way[]
 ---@param mask integer
@@ -216,7 +217,8 @@ local function rivals_of(world, ways, mask)
   return rivals
 end
 
--- The mask of the single numbers that have carried at most half of the values, as a counter does.
+-- Returns the mask of the scalar fields that carried at most half of the values, as a counter
+-- might.
 ---@param fields sim.spread.Field[]
 ---@param value_count integer
 ---@return integer
@@ -254,7 +256,7 @@ local function without_counters(ways, suspects, try)
   return ways
 end
 
---- The way of each value, in the order in which nodes got them from clients.
+--- Returns the path of each value, in the order in which nodes got the values from clients.
 ---@param run table see sim.run.runner
 ---@param traffic table see world:traffic
 ---@param outages table<integer, integer[]> by place, see sim.spread
@@ -269,13 +271,15 @@ function arrivals.find(run, traffic, outages)
   local reads = reads_of(run)
   local function try(mask)
     local ways, teachers = trace_all(run.world, traffic.values, mask)
-    if mask & ~lists & ~teachers ~= 0 then -- a single number that is never news is no copy
+    if mask & ~lists & ~teachers ~= 0 then -- ignore scalar fields that never brought a new value
       ways = trace_all(run.world, traffic.values, mask & (lists | teachers))
     end
     return ways and agrees_with_reads(run.world, ways, reads, outages) and ways or nil
   end
   local masks = masks_to_try(lists | singles)
-  if doubtful ~= 0 then -- a type may send one value up, and both that field and a list down
+  -- One message type may carry a single value towards the root, and both that field and a list
+  -- back.
+  if doubtful ~= 0 then
     masks[#masks + 1] = lists | singles | doubtful
   end
   for _, mask in ipairs(masks) do

@@ -1,4 +1,4 @@
---- How values reached the nodes of each group of a mixed cluster.
+--- Measures how values reached the nodes of each group of a mixed cluster.
 
 local groups = {}
 

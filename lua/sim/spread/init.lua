@@ -1,5 +1,5 @@
---- The true figures of a run whose values must reach every node: how long they took, and what that
--- cost. The page store/README.md defines them.
+--- Measures how values really spread in a run: how long they took to reach every node, and how many
+--- messages that cost. The page store/README.md defines the figures.
 -- @module sim.spread
 
 local arrivals = require "sim.spread.arrivals"
@@ -15,7 +15,8 @@ local stats = require "sim.base.stats"
 
 local spread = {}
 
-local SHARES = { ["half-ms"] = 0.5, ["p99-ms"] = 0.99, ["all-ms"] = 1 } -- of the nodes
+-- The figures for the time until these fractions of the nodes had a value.
+local SHARES = { ["half-ms"] = 0.5, ["p99-ms"] = 0.99, ["all-ms"] = 1 }
 local CURVE_POINTS = 100
 local MISSED_US = 1 << 46 -- a value that misses a node is slower than any that does not
 local KEPT_LINKS = 200000
@@ -23,12 +24,13 @@ local KEPT_LINKS = 200000
 ---@class sim.spread.Reach how far and how fast one value got
 ---@field way sim.spread.Way
 ---@field count integer of the nodes that should get it
----@field times integer[] microseconds until each of those that did, in order
+---@field times integer[] microseconds until each of those nodes got it, sorted; missed nodes have
+---   none
 
 --- Whether a node should get a value that was under way from one time to another.
 ---@alias sim.spread.Counts fun(place: integer, from_us: integer, to_us: number): boolean
 
--- By place: the times at which a node was killed and started again, in turns.
+-- Returns, by node index, the times at which the node was alternately killed and restarted.
 ---@param changes integer[][]
 ---@return table<integer, integer[]>
 local function outages_of(changes)
@@ -52,7 +54,8 @@ local function was_down(outage, from_us, to_us)
   return false
 end
 
--- A node does not count if it was down at some time before the value reached it.
+-- Measures how far a value got. A node does not count if it was down at any time while the value
+-- was on its way there.
 ---@param run table
 ---@param way sim.spread.Way
 ---@param outages table<integer, integer[]>
@@ -122,7 +125,7 @@ local function add_times(figures, reaches)
   figures["reached-fraction"], figures["incomplete-count"] = reached / wanted, incomplete
 end
 
--- The share of the values that a final read shows, on average. It needs no trace of the messages.
+-- Returns the average fraction of the values that a final read shows. This works without a trace.
 ---@param run table
 ---@param value_count integer
 ---@return number?
@@ -137,7 +140,7 @@ local function shown_fraction(run, value_count)
   return wanted > 0 and shown / wanted or nil
 end
 
--- The sum of two columns of the loads, at the busiest node and at the median node.
+-- Sums the columns `column` and `column + 1` for each node, and returns the highest and median sum.
 ---@param loads integer[][]
 ---@param column integer
 ---@param ids string[]
@@ -151,7 +154,7 @@ local function load_of(loads, column, ids)
   return { busiest = sums[best], node = ids[best], median = stats.distribution(sums)["0.5"] }
 end
 
--- The links that carried values, if that is known, or else all that were used.
+-- Returns the links that carried values if the values were traced, and otherwise all used links.
 ---@param links integer[][] see world:traffic
 ---@param is_known boolean
 ---@return integer[][] # {place, place, messages}
@@ -164,7 +167,7 @@ local function used_links(links, is_known)
   return used
 end
 
--- For the page: a value's milliseconds until each hundredth of the nodes had it.
+-- Returns a curve for the report: the milliseconds until each percent of the nodes had a value.
 ---@param name string
 ---@param reach sim.spread.Reach
 ---@return table
@@ -191,8 +194,8 @@ local function examples_of(reaches)
     slowest = by_rank[ranks["1"]] }
 end
 
--- Adds where the time of two values went. For the page, it adds the curves of three values, the way
--- of the median one, and the `journeys` of the two.
+-- Adds the time breakdown of the median and the slowest value. For the report, it adds the curves
+-- of the fastest, median and slowest value, the path of the median value, and the two `journeys`.
 ---@param figures table
 ---@param picture table
 ---@param reaches sim.spread.Reach[]

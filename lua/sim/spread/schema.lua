@@ -1,4 +1,4 @@
---- Checks the true figures and the picture in a stored run, see sim.spread.
+--- Validates the figures and the report data of sim.spread in a stored run.
 -- @module sim.spread.schema
 
 local schema = require "sim.base.schema"

@@ -10,8 +10,9 @@ local topology = require "hearsay.topology"
 
 local shape = { OWN = "own graph" }
 
-local ALONG = 0.9 -- of the messages must follow the links of a graph
-local USED_IF_GIVEN, USED = 0.5, 0.9 -- of its links must be used: of --topology, and of another
+local ALONG = 0.9 -- the share of messages that must use a graph's links for a match
+-- The share of a graph's links that must be used: for a given or chosen graph, and for any other.
+local USED_IF_GIVEN, USED = 0.5, 0.9
 local KNOWN = { "line", "ring", "grid", "tree2", "tree3", "tree4", "hypercube" }
 
 ---@param links integer[][] {place, place, messages}
@@ -81,7 +82,7 @@ function shape.name(links, ids, name, given, chosen)
   elseif follows(links, graph.rows(topology.star(ids, ids[busiest(links)]), ids), USED) then
     return "star"
   end
-  local best, least -- a ring also follows a line, but for one link
+  local best, least -- take the closest link count, since a ring also matches a line
   for _, known in ipairs(KNOWN) do
     local gap = is_built(known, USED)
       and math.abs(topology.edges(topology.build(known, ids)) - #links)
