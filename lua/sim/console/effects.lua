@@ -7,13 +7,13 @@ local layout = require "cli.layout"
 
 local MAX_MESSAGES, MAX_LOG_LINES = 12, 12
 local ENTRY = '{"time":(%d+),"event":"(%a+)","id":(%d+),[^{]*()[^\n]*()}\n'
-local ENTRIES_PER_LOOK = 1000 -- for ^C
+local ENTRIES_PER_LOOK = 1000 -- how many entries are read between checks for Ctrl-C
 local NOT_ARRIVED = " (not arrived)"
 
 ---@class sim.console.Effects
----@field nodes table of hearsay.testing
----@field journal string[] texts that are not shown yet
----@field shown_bytes table<string, integer> of each node's log
+---@field nodes table the cluster, from hearsay.testing
+---@field journal string[] chunks of the message journal that have not been shown yet
+---@field shown_bytes table<string, integer> how much of each node's log has been shown
 local Effects = {}
 Effects.__index = Effects
 
@@ -30,7 +30,8 @@ function effects.watch(nodes)
   return self
 end
 
--- The user has typed what clients ask, and gets their replies as values.
+-- Whether a message is from or to a client. These are not listed, since the user typed the requests
+-- and sees the replies as return values.
 ---@param text string
 ---@param from integer where a message begins
 ---@return boolean
@@ -55,7 +56,8 @@ local function message_line(seconds, line, note, width)
   return layout.cut(layout.clean(("%9.3f %s"):format(seconds, text)), width - #note) .. note
 end
 
--- Iterates over a journal until its end, or until ^C: a long step leaves seconds of work.
+-- Iterates over a journal's entries. It stops at Ctrl-C, since a long step's journal takes seconds
+-- to read.
 ---@param text string
 ---@return fun(): ...
 local function entries(text)
@@ -68,7 +70,7 @@ local function entries(text)
   end
 end
 
--- A message has one line: at its arrival, or else when it was sent.
+-- Returns one line for each message, with its time of arrival, or of sending if it has not arrived.
 ---@private
 ---@param width integer
 ---@return string[]

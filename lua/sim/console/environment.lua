@@ -1,27 +1,29 @@
---- The globals of the typed code. They note what the code uses while it runs, since a saved spec
---- depends on that.
+--- Provides the globals for the code typed at the console. It records which names the code uses,
+--- because `save` needs them to write a spec that passes when repeated.
 
 local interrupts = require "sim.base.interrupts"
 local steps = require "sim.console.step"
 
-local INSTRUCTIONS = 100003 -- between two looks for ^C
+local INSTRUCTIONS = 100003 -- Lua instructions between two checks for Ctrl-C
 
--- These may give other values in another run. So may math.random, and modules that are not ours.
+-- Results from these globals may differ between runs. So may those of math.random and of
+-- third-party modules, which environment.new tracks separately.
 local UNREPEATABLE = { os = true, io = true, collectgarbage = true, pairs = true, next = true,
-  -- These lead to the others without being noted.
+  -- These give access to the globals above without that being recorded.
   _G = true, package = true, debug = true, load = true, loadfile = true, dofile = true }
 
 ---@class sim.console.Environment
 ---@field globals table
 ---@field variables table<string, true> the names that the code has set
 ---@field shadowed table<string, true> the globals of Lua or of the console that the code has set
----@field used table<string, true> the console's own names that it has read
----@field unrepeatable string? the first thing that it has used whose values may not repeat
+---@field used table<string, true> the console's own globals that the code has read
+---@field unrepeatable string? the first thing the code used whose results may differ between runs
 
 local environment = {}
 
--- The library is left alone, since a run of the world ends at ^C by itself. After a ^C the hook
--- runs at each instruction, so it raises again right after a pcall.
+-- This hook raises an error in the typed code after Ctrl-C. It does not raise inside the library,
+-- since the simulation stops at Ctrl-C by itself. After Ctrl-C it runs at every instruction, so a
+-- pcall cannot swallow the interrupt.
 local function stop_if_interrupted()
   local is_interrupted = interrupts.is_pending()
   debug.sethook(stop_if_interrupted, "", is_interrupted and 1 or INSTRUCTIONS)
@@ -45,8 +47,8 @@ local function changed(library, changes)
   return changes
 end
 
--- Each coroutine needs its own hook. A loop that only starts coroutines runs few instructions of
--- its own, so it also looks for ^C at each of them.
+-- Wraps a coroutine constructor so that Ctrl-C works, since each coroutine needs its own hook. It
+-- also checks for Ctrl-C itself, because a loop that only starts coroutines runs few instructions.
 ---@param make function coroutine.create or coroutine.wrap
 ---@return function
 local function with_interrupts(make)

@@ -12,16 +12,16 @@ local FIRST, MORE = "> ", ">> "
 local BYTE_ORDER_MARK = "\xEF\xBB\xBF"
 
 ---@class sim.console.Prompt
----@field is_terminal boolean whether the input is one
----@field edit (fun(prompt: string): string?)? reads a line with a library
----@field pasted string[] lines that came with an earlier one
+---@field is_terminal boolean whether standard input is a terminal
+---@field edit (fun(prompt: string): string?)? reads a line with readline or libedit, if available
+---@field pasted string[] the remaining lines of a multi-line paste
 ---@field is_after_cr boolean? whether the last byte of the input was a CR
 local Prompt = {}
 Prompt.__index = Prompt
 
 local prompt = {}
 
----@param libraries string[]? to try for editing lines; for tests
+---@param libraries string[]? the line-editing libraries to try; tests override the default
 ---@return sim.console.Prompt
 function prompt.open(libraries)
   local is_terminal = machine.is_terminal(0)
@@ -49,8 +49,8 @@ function Prompt:read_line()
   end
 end
 
--- Returns nil at the end of the input, and after an interrupt. The lines of a pipe are printed, so
--- that the output reads like a terminal's.
+-- Returns the next line, or nil at the end of the input or after an interrupt. Piped lines are
+-- echoed, so that the output reads like a terminal session.
 ---@private
 ---@param sign string
 ---@return string?
@@ -79,7 +79,7 @@ function Prompt:drop_pasted()
   self.pasted = {}
 end
 
---- Reads lines until they make a step. On a terminal, ^C drops them.
+--- Reads lines until they form a complete step. On a terminal, Ctrl-C discards the lines so far.
 ---@param globals table of the step
 ---@return sim.console.Step? step nil at the end of the input
 ---@return string? why the lines do not compile

@@ -1,4 +1,5 @@
---- A cluster of hearsay.testing, the variables of the prompt, and the steps so far.
+--- A console session holds a hearsay.testing cluster, the user's variables, and the steps typed so
+--- far.
 
 local effects = require "sim.console.effects"
 local environments = require "sim.console.environment"
@@ -26,18 +27,18 @@ local ENDED = "The cluster has ended. save() still works, and nodes = start() be
 ---@field globals table of the typed code
 ---@field environment sim.console.Environment
 ---@field has_saved boolean? whether the running step has called `save`
----@field steps sim.console.Step[] that a spec must repeat
+---@field steps sim.console.Step[] the steps that a saved spec must repeat
 ---@field nodes table the latest cluster
 ---@field effects sim.console.Effects
 ---@field source string|false the script's text at that cluster's start; false once it has changed
----@field save_to string[] where the running step has asked for a spec
----@field saved table<string, true> the paths of the specs so far
+---@field save_to string[] the paths that the running step has passed to `save`
+---@field saved table<string, true> the paths that this session has saved to, and may overwrite
 local Session = {}
 Session.__index = Session
 
 local session = {}
 
--- A script inside the executable has no file, and cannot change.
+-- Returns the script's text, or "" for a script built into the executable, which cannot change.
 ---@private
 ---@return string
 function Session:read_source()
@@ -72,7 +73,7 @@ function Session:own_globals()
     end
     table.insert(self.save_to, path)
   end
-  function globals.print(...) -- through the guard of the output
+  function globals.print(...) -- writes through io.stdout, like all our output
     local words = table.pack(...)
     for i = 1, words.n do
       local is_plain_table = type(words[i]) == "table" and not (debug.getmetatable(words[i])
@@ -121,7 +122,7 @@ function Session:text_of(value)
   return (values.write(value, terminal.columns(1) or WIDTH))
 end
 
---- An error's text, without the places that tell the user nothing.
+--- Returns an error's text without file positions inside Hearsay or the prompt.
 ---@param err any
 ---@return string
 function session.text_of_error(err)
@@ -157,8 +158,8 @@ function Session:save(path)
   return true
 end
 
--- Runs a step, and notes in it how it ended. Returns its error, and whether that came from a call
--- in it, which may have changed something.
+-- Runs a step, and records its outcome in the step. Returns its error, and whether the error came
+-- from a Lua function that the step called, which may have had side effects.
 ---@private
 ---@param step sim.console.Step
 ---@return any err
@@ -183,7 +184,8 @@ function Session:call(step)
     step.results = { n = 0 }
   elseif outcome[1] then
     step.has_returned = not step.is_expression
-    while outcome.n > 2 and outcome[outcome.n] == nil do -- such as the error of a good reply
+    -- drop trailing nils, such as a good reply's error
+    while outcome.n > 2 and outcome[outcome.n] == nil do
       outcome.n = outcome.n - 1
     end
     step.results = table.pack(table.unpack(outcome, 2, outcome.n))
@@ -219,7 +221,8 @@ function Session:run(step)
   local is_idle = step.is_expression and (step.has_saved and not has_taken_time
     or not step.results and not is_from_call and not has_taken_time)
   if not is_idle then
-    step.assertion, step.why_unasserted = spec.assertion(step) -- now: a table may change later
+    -- Build the assertion now, since a table in the results may change later.
+    step.assertion, step.why_unasserted = spec.assertion(step)
     table.insert(self.steps, step)
   end
   if not step.results then

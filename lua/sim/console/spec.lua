@@ -1,4 +1,4 @@
---- Writes the steps of a console as a busted spec. What they showed becomes its assertions.
+--- Writes the steps of a console session as a busted spec, which asserts the values they returned.
 
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
@@ -10,7 +10,7 @@ local MAX_LOCALS = 150 -- Lua allows a function 200; later variables stay global
 
 local spec = {}
 
--- The text of a step, so that more code can follow it.
+-- Returns a step's text, with a newline if it ends in a comment, so that more code can follow.
 ---@param step sim.console.Step
 ---@return string
 local function closed(step)
@@ -23,7 +23,7 @@ end
 local function statement(step)
   if step.is_expression and not load(step.text) then
     return "do local _ = " .. closed(step) .. " end"
-  elseif step.has_returned then -- it would end the spec
+  elseif step.has_returned then -- a bare `return` would end the test
     return "do (function() " .. closed(step) .. " end)() end"
   elseif syntax.needs_block(step.text) then
     return "do " .. closed(step) .. " end"
@@ -60,10 +60,10 @@ function spec.assertion(step)
   return ("%s,%s%s"):format(expected, is_short and " " or "\n  ", actual)
 end
 
--- Why the spec cannot check how a step ends, whatever its results are.
+-- Returns why the spec cannot assert a step's outcome, whatever its results are; nil if it can.
 ---@param step sim.console.Step
 ---@param source string the script's present text
----@param was_interrupted boolean? whether an earlier step was
+---@param was_interrupted boolean? whether an earlier step was interrupted
 ---@return string?
 local function why_unchecked(step, source, was_interrupted)
   if step.source ~= source then
@@ -120,7 +120,7 @@ end
 ---@param environment sim.console.Environment of the steps
 ---@return string text
 ---@return integer assertions how many it has
----@return integer unasserted how many steps have a comment in place of one
+---@return integer unasserted how many steps have a comment instead of an assertion
 function spec.write(script, source, options, steps, environment)
   local statements, count, unasserted = statements_of(steps, source, environment.shadowed)
   local body = table.concat(lists.map(statements, function(text)
@@ -134,7 +134,8 @@ function spec.write(script, source, options, steps, environment)
   if lists.find(steps, function(step) return step.has_saved end) then
     table.insert(head, "local function save() end")
   end
-  for _, name in ipairs(sorted.keys(environment.shadowed)) do -- the library keeps the original
+  -- Declare overwritten globals as locals, so that the library still sees the originals.
+  for _, name in ipairs(sorted.keys(environment.shadowed)) do
     table.insert(head, ("local %s = %s"):format(name, name))
   end
   local names = sorted.keys(environment.variables)

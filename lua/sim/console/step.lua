@@ -1,27 +1,28 @@
---- Compiles what was typed: an expression if it is one, and else statements.
+--- Compiles typed input into a step: as an expression if possible, and otherwise as statements.
 
 local step = {
   --- The name of all typed code in errors.
   SOURCE = "=console",
-  --- The argument of a step's function. Statements that run to their end return it.
+  --- This sentinel is passed to a step's function, which returns it if no `return` statement ran.
   END = {},
 }
 
 ---@class sim.console.Step
----@field text string its Lua, in which a leading `local` or `return` is left out
+---@field text string the Lua source, without a leading `local` or `return`
 ---@field is_expression boolean
 ---@field fn function
----@field results table? packed, if it ran to its end
----@field assertion string? the arguments of an `assert.same` of those, for a spec
----@field why_unasserted string? if it has results, but no assertion
----@field unrepeatable string? what it or an earlier step has used that may not repeat
+---@field results table? the packed return values; nil after an error or an interrupt
+---@field assertion string? the arguments of the `assert.same` that checks the results in a spec
+---@field why_unasserted string? why the results cannot be asserted
+---@field unrepeatable string? a source of varying results that this or an earlier step has used
 ---@field has_returned boolean? whether a `return` has ended its statements
 ---@field has_saved boolean? whether it has called `save`
 ---@field has_raised boolean?
 ---@field interrupted_after number? the virtual seconds that had passed in it before a ^C
 ---@field source string|false|nil the text of the script that it ran with; false if that had changed
 
--- Each step is a chunk of its own, so its locals would end with it.
+-- Removes a leading `local`. Each step is a separate chunk, so later steps would not see its
+-- locals.
 ---@param text string
 ---@return string
 local function without_local(text)
@@ -51,7 +52,8 @@ function step.compile(typed, globals)
       fn = load(text .. "\n;return ...", step.SOURCE, "t", globals) or fn }
   end
   ---@cast why string
-  if why_no_expression and why_no_expression:find("<eof>$") then -- how lua(1) tells it, too
+  -- lua(1) detects incomplete input in the same way
+  if why_no_expression and why_no_expression:find("<eof>$") then
     return nil, why_no_expression, true
   end
   return nil, why, why:find("<eof>$") ~= nil

@@ -16,8 +16,8 @@ function syntax.ends_in_comment(statements)
   return compiles(statements .. " !")
 end
 
---- Whether statements need `do .. end` between others: they have a local or a label of their own,
---- or begin with a parenthesis, which would call what stands before it.
+--- Whether statements need `do .. end` around them in a spec: they declare a local or a label, or
+--- begin with a parenthesis, which Lua would parse as a call of the preceding expression.
 ---@param statements string
 ---@return boolean
 function syntax.needs_block(statements)

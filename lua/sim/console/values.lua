@@ -1,4 +1,4 @@
---- Writes values as Lua: for the screen, where long ones are cut, and for a spec.
+--- Formats values as Lua source, for the screen and for saved specs. Long values are truncated.
 
 local json = require "hearsay.json"
 local layout = require "cli.layout"
@@ -14,7 +14,7 @@ local values = {}
 ---@class sim.console.Writing
 ---@field is_exact boolean whether the text so far is Lua for an equal value
 ---@field left integer how many more values may be written
----@field open table<table, true> the tables around the present value
+---@field open table<table, true> the tables that enclose the current value, to detect cycles
 
 --- A value's text on one line; for a table also its items, which may each get a line.
 ---@class sim.console.Shape
@@ -44,7 +44,7 @@ local function number_text(number, writing)
   return text
 end
 
--- `type` comes first, as in a message.
+-- Orders table keys. `type` comes first, as in a message.
 ---@param a any
 ---@param b any
 ---@return boolean
@@ -59,7 +59,7 @@ local function is_before(a, b)
   return type(a) == "boolean" and b and not a
 end
 
--- The keys of a table, and how many of them at the start are 1, 2, ..
+-- Returns a table's keys in order, and the length of its array part, whose keys come first.
 ---@param t table
 ---@return any[]
 ---@return integer
@@ -136,7 +136,7 @@ function shape_of(value, depth, writing)
   return { text = "<" .. type(value) .. ">" }
 end
 
--- Breaks a table that is too wide. Items that are no tables and have no keys share lines.
+-- Spreads a table that is too wide over several lines. Array items that are not tables share lines.
 ---@param shape sim.console.Shape
 ---@param start string what its first line begins with
 ---@param indent string of that line
@@ -160,7 +160,7 @@ local function laid_out(shape, start, indent, width)
   return table.concat(lines, "\n") .. "\n" .. indent .. "}"
 end
 
---- Calls no metamethod.
+--- Formats a value as Lua source, without calling __tostring, __index or __pairs.
 ---@param value any
 ---@param width integer columns
 ---@return string text
