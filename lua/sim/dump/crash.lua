@@ -1,4 +1,4 @@
---- Finds the stack of a native program that has crashed. It repeats the run for its core file.
+--- Finds the stack trace of a native program that crashed, by repeating the run to get a core file.
 
 local dump = require "sim.dump"
 local escape = require "sim.base.escape"

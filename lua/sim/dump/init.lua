@@ -1,5 +1,5 @@
---- Repeats a run, and writes what is inside its nodes at one time into a folder. Only the world and
---- the engines look, so the nodes do what they did before.
+--- Repeats a run, and writes the state of its nodes at a given time into a folder. The simulator
+--- reads that state from outside the nodes, so they behave as in the first run.
 
 local disk_calls = require "sim.dump.disk_calls"
 local escape = require "sim.base.escape"
@@ -12,20 +12,20 @@ local system = require "sim.base.system"
 
 ---@class sim.Dump
 ---@field folder string
----@field time_us integer that it shows, since the load began
+---@field time_us integer the moment that the dump shows, since the load began
 ---@field start_us integer when the load began, by the clock of the world
 ---@field has table<string, true> the names of its files, without the folder of their node
 ---@field cores sim.Core[]
 ---@field errors string[] what could not be written
 ---@field is_same boolean the run had the same fingerprint again
 ---@field is_interrupted boolean
----@field journal_full_us integer? the packets end then, before `time_us`
+---@field journal_full_us integer? when the journal filled up, if that cut the packet capture short
 local Dump = {}
 Dump.__index = Dump
 
 local dump = {}
 
-local AT_ONCE = 200 -- folders for one mkdir
+local AT_ONCE = 200 -- how many folders one mkdir command creates
 
 --- Raises a failure unless a run can be dumped into a folder. A dump never replaces a file.
 ---@param opts sim.Description
@@ -47,7 +47,7 @@ function Dump:folder_of(id)
 end
 
 --- Writes a file, unless it would be empty.
----@param id string? of its node
+---@param id string? the node whose folder gets the file; nil for the dump's own folder
 ---@param name string
 ---@param text string
 function Dump:write(id, name, text)
@@ -88,7 +88,7 @@ function Dump:take_program(world, id)
   end
 end
 
--- Writes what only the present moment has.
+-- Writes a node's current state: its log, and its variables, stacks and files or its core files.
 ---@package
 ---@param world table
 ---@param id string
@@ -128,7 +128,7 @@ function dump.make(first, folder, until_us, ids)
   local run = failure.need(reruns.open(first, { on_start = function(world)
     world:journal() -- turns it on
     world:inspect()
-    if until_us then -- as the first event of the next microsecond, when no program is at work
+    if until_us then -- Dump as the first event of the next microsecond, when no program is running.
       world:after((first.start_us + until_us + 1.25 - world:now_us()) / 1e6,
         function() take(world, until_us) end)
     end

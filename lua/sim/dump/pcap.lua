@@ -26,7 +26,7 @@ local TCP, UDP = 6, 17
 local FIN, SYN, RESET, PUSH, ACK = 1, 2, 4, 8, 16
 local FLAGS = { tcp_syn = SYN, tcp_accept = SYN | ACK, tcp_data = PUSH | ACK, tcp_fin = FIN | ACK,
   tcp_ack = ACK, tcp_probe = ACK, tcp_reset = RESET | ACK }
-local WINDOW_SCALE = "\1\3\3\10" -- the option of a SYN, so that no window seems full
+local WINDOW_SCALE = "\1\3\3\10" -- a SYN option, so that no window appears to be full
 local NODES, CLIENTS = 0x7F010000, 0x7F020000 -- as in core/supervisor/net/hosts.c
 local LATE_US = 100000
 
@@ -78,7 +78,9 @@ local function flows_of(connections, message)
   local body = message.body
   local key = body.is_reply and ("%s %s %s"):format(message.dest, body.dest_id, message.src)
     or ("%s %s %s"):format(message.src, body.src_id, message.dest)
-  if not connections[key] then -- its own first numbers tell it from an earlier one of these ports
+  -- Each connection gets different initial sequence numbers, to distinguish it from an earlier
+  -- connection between the same ports.
+  if not connections[key] then
     local first = (#connections + 1) << 20
     connections[key] = { caller = { port = body.from or 0, first = first, sent = 0 },
       callee = { port = body.port, first = first, sent = 0 } }
@@ -104,7 +106,8 @@ local function tcp_segment(body, own, peer)
     seq = body.seq or 0
     own.sent = math.max(own.sent, seq + #data + (flags & FIN))
   end
-  -- A client in Lua has no kernel, which would say what it has received.
+  -- A Lua client has no kernel that acknowledges bytes, so we acknowledge all that the peer has
+  -- sent.
   local ack = body.limit and (body.ack or 0) or peer.sent
   return (">I2I2I4I4BBI2I2I2"):pack(own.port, peer.port, (own.first + seq) & 0xFFFFFFFF,
     flags & ACK ~= 0 and (peer.first + ack) & 0xFFFFFFFF or 0, (20 + #options) << 2, flags, 0xFFFF,

@@ -1,4 +1,4 @@
---- Says what a dump has, and how to open it.
+--- Lists the files of a dump for the user, and says how to open them.
 
 local format = require "sim.base.format"
 local gdb = require "sim.dump.gdb"
@@ -10,7 +10,7 @@ local summary = {}
 
 local NAME_COLUMNS, MAX_CORES = 18, 12
 
--- The files that a dump may have. Those of a node are in its folder.
+-- The files that a dump may contain. A node's files are in that node's folder.
 local FILES = {
   { name = "steps.txt", about = "operations, faults and messages" },
   { name = "traffic.pcapng", about = "the packets, for Wireshark or tshark" },
