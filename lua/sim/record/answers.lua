@@ -1,4 +1,4 @@
---- Says whether a node has answered an operation. Nothing else classifies its errors.
+--- Decides whether a node has answered an operation, given the error that the operation ended with.
 
 local extension = require "sim.base.extension"
 local lists = require "sim.base.lists"
@@ -9,7 +9,7 @@ local lists = require "sim.base.lists"
 ---| "refused" # a definite error that may be by design, as for a lock that is taken
 ---| "failed"
 
---- A workload, as far as it matters here. A run is one.
+--- The parts of a workload that this module needs. A sim.Run has both fields, so it can be passed.
 ---@class sim.Asker
 ---@field workload string its name, or the path of a user's own
 ---@field rules table see sim.workloads
@@ -19,7 +19,8 @@ local answers = {}
 local OF_KEYS = { "key_does_not_exist", "key_already_exists", "precondition_failed" }
 local DECLINES = { "txn_conflict", table.unpack(OF_KEYS) }
 
---- Classifies the end of an operation. Its own `answers` replace all defaults.
+--- Classifies an operation's outcome. If the operation declares `answers`, they replace all
+--- defaults.
 ---@param asker sim.Asker
 ---@param f string the name of the operation
 ---@param err table?
@@ -42,7 +43,7 @@ function answers.of(asker, f, err)
   return "failed"
 end
 
---- Whether an operation has ended as only a working node ends it.
+--- Whether an operation's outcome shows that the node works: it was "done" or "declined".
 ---@param asker sim.Asker
 ---@param op sim.Operation
 ---@return boolean

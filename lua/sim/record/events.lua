@@ -22,12 +22,12 @@ local timeline = require "sim.record.timeline"
 ---@field time_us integer by the clock of the world
 ---@field signal integer? the signal that caused an exit, also behind a shell
 ---@field is_restarted boolean? the supervisor starts the program again after this exit
----@field is_looping true? it has ended within a second of its start, several times in a row
+---@field is_looping true? the program exited within a second of starting, several times in a row
 ---@field is_clean true? the status of the exit is 0
----@field is_child true? a program has started this process
+---@field is_child true? the process was a child of one of the node's programs
 ---@field how string? an exit in words, such as "exited with status 1"
 ---@field last_error string? the line of the log that explains an exit
----@field summary string? of an exit that 0.7.0 has stored, which has no `how`
+---@field summary string? describes an exit in runs stored by 0.7.0, which have no `how`
 
 ---@class sim.EventLog
 ---@field list sim.NodeEvent[]

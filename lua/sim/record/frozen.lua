@@ -1,5 +1,5 @@
---- Read-only views: of a verdict, and of a history with its operations. The values inside
---- an operation, such as the list that a read shows, are shared with the original.
+--- Makes read-only views of a verdict, and of a history with its operations. The values inside an
+--- operation, such as the list that a read returned, are shared with the original.
 
 local frozen = {}
 
@@ -28,12 +28,13 @@ local function view_of(op)
   return setmetatable({}, meta)
 end
 
---- Returns a view of the operations that a list has now.
+--- Returns a read-only view of a list of operations. Operations appended later are not included.
 ---@param ops sim.Operation[]
 ---@return sim.Operation[]
 function frozen.new(ops)
   local own = table.move(ops, 1, #ops, 1, {})
-  local views = setmetatable({}, { __index = function(made, at) -- most runs need none
+  -- Each operation's view is created on demand, since most runs need none.
+  local views = setmetatable({}, { __index = function(made, at)
     if own[at] then
       made[at] = view_of(own[at])
     end
@@ -58,8 +59,8 @@ function frozen.verdict(fields)
   return setmetatable({}, { __index = fields, __newindex = refuse_verdict, __pairs = fields_of })
 end
 
---- The operations behind a view, for encoders, our checkers, and other loops that every run takes.
---- They must not change them.
+--- Returns the plain operations behind a view. Encoders, our checkers and other hot loops use them
+--- for speed, and must not change them.
 ---@param history sim.Operation[] frozen or not
 ---@return sim.Operation[]
 function frozen.original(history)

@@ -22,8 +22,8 @@ function history.copy(ops)
   return copies
 end
 
---- The history as a checker gets it. A final read that was repeated because values were late is an
---- ordinary read there: it may lack a value, and must not show a wrong one.
+--- Returns the history for a checker. A final read that was later repeated, because values were
+--- late, becomes an ordinary read: it may lack a value, but must not show a wrong one.
 ---@param ops sim.Operation[]
 ---@return sim.Operation[] ops the list behind a frozen one, if no read was repeated
 function history.for_checker(ops)

@@ -1,7 +1,7 @@
---- The events of a run from which a finding may follow, apart from those of a node's life
+--- Incidents are events that may lead to a finding, apart from nodes starting and stopping
 --- (sim.record.events). A run keeps the first incident of each kind, and counts the others.
 ---
---- Each incident also gets a warning, for people. No detector reads warnings.
+--- Each incident also produces a warning for the user. Detectors read only the incidents.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -34,20 +34,20 @@ local warnings = require "sim.base.warnings"
 ---@field text string
 ---@field time integer? nanoseconds since the load began
 ---@field count integer? default: 1
----@field node_count integer? of a script error: the nodes whose first error is at the same line
+---@field node_count integer? for a script error: how many nodes had their first error at this line
 ---@field summary string? for the verdict
----@field advice string? a further row
+---@field advice string? an extra row on the screen, which suggests what to do
 ---@field excerpt string[]? further rows, with the script's line
 ---@field rule string? of a broken fact, as in sim.Problem
----@field name string? replaces the label of its kind; for a limit, it names that limit
----@field excuses sim.Excuses? of a limit
+---@field name string? for a limit: which limit was reached
+---@field excuses sim.Excuses? for a limit: which failures it may explain
 ---@field needs_no_fault true? the nodes are degraded without any fault too
 
 ---@alias sim.Note fun(incident: sim.Incident)
 
 local incidents = {}
 
---- The `kind` of each incident's warning. That of a limit is its name.
+--- Maps an incident's kind to the `kind` of its warning. A limit's warning uses the limit's name.
 ---@type table<sim.IncidentKind, string>
 incidents.LABELS = {
   ["script error"] = "script errors", ["broken fact"] = "broken facts",
@@ -75,7 +75,7 @@ function incidents.label(incident)
   return incident.name or incidents.LABELS[incident.kind]
 end
 
---- The incidents of a kind. Only limits can be several.
+--- Returns a run's incidents of one kind. Only the kind "limit" can have more than one.
 ---@param run sim.Run
 ---@param kind sim.IncidentKind
 ---@return sim.Incident[]
@@ -92,7 +92,7 @@ function incidents.first(run, kind)
 end
 
 --- Records an incident and its warning. The warnings of limits come first.
----@param run {incidents: sim.Incident[], warnings: sim.Warning[]} that still goes on
+---@param run {incidents: sim.Incident[], warnings: sim.Warning[]} a run that is still in progress
 ---@param incident sim.Incident
 function incidents.add(run, incident)
   local same_kind = incidents.all(run --[[@as sim.Run]], incident.kind)

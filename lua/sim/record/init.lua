@@ -1,6 +1,5 @@
---- The record of a run: what happened, once nothing more can happen. Checkers, detectors and
---- commands read it. They may add their conclusions, such as warnings, but cannot replace its facts
---- or change its operations.
+--- The record holds the facts of a finished run. Checkers, detectors and commands read it. They may
+--- add their conclusions, such as warnings, but cannot replace its facts or change its operations.
 
 local extension = require "sim.base.extension"
 local frozen = require "sim.record.frozen"
@@ -44,12 +43,12 @@ function record.freeze(driver)
   end
   facts.history = frozen.new(driver.history)
   facts.warnings = lists.append(json.array(), driver.warnings)
-  -- An interrupt may also come later, while a checker runs.
+  -- `interrupted` stays writable, since an interrupt may also come while a checker runs.
   return setmetatable({ interrupted = driver.interrupted },
     { __index = facts, __newindex = add_conclusion })
 end
 
---- Returns a record that has further facts. The given one stays as it is.
+--- Returns a new record with added or replaced facts. The original record is unchanged.
 ---@param run sim.Run
 ---@param facts table
 ---@return sim.Run
@@ -58,7 +57,8 @@ function record.extend(run, facts)
     { __index = setmetatable(facts, { __index = run }), __newindex = add_conclusion })
 end
 
---- The record for the functions of its workload. A user's workload gets a copy of the history.
+--- Returns the record to pass to a workload's functions. A user's workload gets a copy of the
+--- history.
 ---@param run sim.Run
 ---@return sim.Run
 function record.for_workload(run)

@@ -1,13 +1,14 @@
---- The timeline of a run: the states of each node, and the faults that struck.
+--- Answers questions about a run's timeline: the state of each node, and which faults took effect.
 
 local lists = require "sim.base.lists"
 
---- A machine can be on while its process is down. Then it still has its unsynced writes.
+--- The state of a node. Its machine can be on while its process is down; it then still has its
+--- unsynced writes.
 ---@class sim.NodeState
 ---@field machine "on"|"off"
 ---@field process "running"|"stopping"|"down"
----@field is_set_up boolean the first start of the servers is over
----@field has_disk_error boolean a call has failed since the node started
+---@field is_set_up boolean the servers have finished their first start and their set-up
+---@field has_disk_error boolean a disk call has failed since the node last started
 ---@field is_damaged boolean a fault has damaged one of its files at some time
 
 local timeline = {}
@@ -16,7 +17,8 @@ local timeline = {}
 timeline.FIRST = { machine = "on", process = "running", is_set_up = false, has_disk_error = false,
   is_damaged = false }
 
--- An exit changes nothing, since a node may have several programs.
+-- How each event changes a node's state. An exit changes nothing, since a node may run several
+-- programs.
 ---@type table<sim.NodeEventKind, table>
 local CHANGES = {
   ["set up"] = { is_set_up = true },
@@ -43,7 +45,7 @@ function timeline.after(state, event)
   return changed
 end
 
---- The events of one kind, each with the state in which it met its node.
+--- Returns the events of one kind, each with the state of its node just before the event.
 ---@param events sim.NodeEvent[]
 ---@param kind sim.NodeEventKind
 ---@return {event: sim.NodeEvent, state: sim.NodeState}[]
@@ -59,22 +61,22 @@ function timeline.moments(events, kind)
   return moments
 end
 
---- Whether a fault has struck: it stopped a node, had an effect, or does not count its effects. Any
---- other fault is idle, and excuses nothing.
+--- Whether a fault took effect: it stopped a node, counted an effect, or does not count its
+--- effects. Any other fault is idle, and cannot excuse a failure.
 ---@param window sim.Window
 ---@return boolean
 function timeline.took_effect(window)
   return window.effects ~= 0 or window.silenced ~= nil or (window.absences or {})[1] ~= nil
 end
 
---- The faults of a run that have struck, in the order in which they began.
+--- Returns the faults of a run that took effect, in the order in which they began.
 ---@param run sim.Run
 ---@return sim.Window[]
 function timeline.effective(run)
   return lists.filter(run.faults, timeline.took_effect)
 end
 
---- The longest time for which some faults have lasted without a break.
+--- Returns the length of the longest period that these faults cover without a gap.
 ---@param windows sim.Window[] that have ended, in the order in which they began
 ---@return number seconds
 function timeline.longest(windows)
@@ -89,7 +91,7 @@ function timeline.longest(windows)
   return longest_us / 1e6
 end
 
---- Whether nothing has disturbed a run up to a time.
+--- Whether a run is known to have had no random loss and no effective fault up to a time.
 ---@param run sim.Run
 ---@param time_us number? since the load began; default: the end of the run
 ---@return boolean

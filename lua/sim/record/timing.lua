@@ -1,16 +1,16 @@
---- The facts that further runs add to a record, see sim.run.follow_up.
+--- Describes the facts that follow-up runs with more time add to a record; see sim.run.follow_up.
 
 local schema = require "sim.base.schema"
 local timeline = require "sim.record.timeline"
 
---- A longer wait for values or answers.
+--- The outcome of repeating a run with a longer wait for missing values or answers.
 ---@class (exact) sim.Wait
----@field options table<string, number>? with which the run was repeated
----@field delay sim.Delay? if they came then
----@field unreached integer? seconds of a timer for which the nodes are too busy to wait
+---@field options table<string, number>? the options that gave the repeat more time
+---@field delay sim.Delay? set if the values or answers arrived in the repeat
+---@field unreached integer? the seconds of a timer that the repeat could not afford to wait for
 ---@field is_too_large true? the run was not repeated
----@field crash string? of a node, which only the repeat has reached
----@field gap sim.WaitGap? why a longer wait might still bring them
+---@field crash string? describes a node's crash that happened only in the repeat
+---@field gap sim.WaitGap? why the repeat does not rule out that a longer wait would help
 
 --- "own code": a repeat would call the user's workload or fault again.
 ---@alias sim.WaitGap "own code"|"bound"|"interrupted"|"failed"
@@ -18,8 +18,8 @@ local timeline = require "sim.record.timeline"
 ---@class (exact) sim.Delay
 ---@field seconds number from the end of the load until the values or answers had come
 ---@field is_at_most true? they may have come much sooner
----@field is_of_values boolean
----@field timer {seconds: number, place: string}? the only one that the script had pending
+---@field is_of_values boolean whether values were late, rather than answers
+---@field timer {seconds: number, place: string}? the script's pending timer, if it had only one
 ---@field cured sim.Finding[] the outlines of the findings that the wait removes
 ---@field needs_no_fault true? they are late without the faults too
 
@@ -27,9 +27,9 @@ local timeline = require "sim.record.timeline"
 ---@field f string
 ---@field node string
 ---@field invoke_us integer
----@field seconds number that it takes
+---@field seconds number how long the reply takes
 ---@field timeout number seconds that a client waits
----@field cured sim.Finding[] the outlines of the findings that patient clients remove
+---@field cured sim.Finding[] the outlines of the findings that a longer client time-out removes
 
 local timing = {
   QUIET = 10, -- seconds from the end of the load to the final reads, as in Maelstrom
@@ -47,14 +47,14 @@ timing.wait_schema = schema.object({}, { options = schema.map(number), unreached
 timing.slow_reply_schema = schema.object({ f = text, node = text, invoke_us = schema.integer,
   seconds = number, timeout = number, cured = CURED }, nil, any)
 
---- The longest time for which faults struck without a break.
+--- Returns the longest period in which effective faults lasted without a gap.
 ---@param run sim.Run
 ---@return number seconds
 function timing.outage(run)
   return timeline.longest(timeline.effective(run))
 end
 
---- Whether that was longer than any outage under Maelstrom.
+--- Whether the run's longest outage was longer than any under Maelstrom.
 ---@param run sim.Run
 ---@return boolean
 function timing.had_long_outage(run)
