@@ -59,9 +59,9 @@ function challenge_run.find(trials, is_beyond_maelstrom, given)
     return nil
   end
   local own = with_conditions(task, shrunk.opts)
-  local calm = description.vary(own, sources.none({ ["time-limit"] = not is_beyond_maelstrom
+  local fault_free = description.vary(own, sources.none({ ["time-limit"] = not is_beyond_maelstrom
     and math.min(own.time_limit, math.floor(MAX_OPERATIONS / own.rate)) or nil }))
-  for _, opts in ipairs({ calm, is_beyond_maelstrom and own.nemesis[1] and own or nil }) do
+  for _, opts in ipairs({ fault_free, is_beyond_maelstrom and own.nemesis[1] and own or nil }) do
     local tried = not interrupts.is_pending() and trial.run(opts, trials:needs_success())
     if tried and trials:is_bug(tried.found) and not tried.run.interrupted then
       return { name = task.name, ["has-faults"] = opts == own, command = tried.run.command }

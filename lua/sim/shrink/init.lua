@@ -65,7 +65,8 @@ local shrinker = {}
 
 local APART_US = 2000000 -- operations this far apart are assumed not to overlap
 local MAX_PARTITION = 20 -- Maelstrom's longest partition, in seconds
-local TELLING, TELLING_OF_SERVERS = 1, 30 -- the minimum seconds allowed for building the story
+-- The minimum seconds allowed for building the story.
+local STORY_SECONDS, SERVER_STORY_SECONDS = 1, 30
 
 local function keep_journal(world)
   world:journal() -- turns it on
@@ -188,10 +189,10 @@ function shrinker.run(opts, limits, shown)
     return begin(trials, opts) and shrink(trials, limits)
   end)
   if opts.engine.is_script and limits.deadline then -- building the story takes a few short runs
-    machine.deadline(math.max(limits.deadline, machine.now() + TELLING))
+    machine.deadline(math.max(limits.deadline, machine.now() + STORY_SECONDS))
   -- without a repeat, the story would have no logs
   elseif opts.engine.server and limits.deadline then
-    machine.deadline(math.max(limits.deadline, machine.now() + TELLING_OF_SERVERS))
+    machine.deadline(math.max(limits.deadline, machine.now() + SERVER_STORY_SECONDS))
   end
   local events, parting, needs_reloads, challenge
   if trials.run then

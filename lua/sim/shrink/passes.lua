@@ -13,7 +13,7 @@ local scenario = require "sim.shrink.scenario"
 ---@field trials sim.Trials
 ---@field limits sim.Limits
 ---@field first sim.Description the original failing run
----@field drawn sim.Scenario? the best scenario before its load became explicit, if that worked
+---@field generated sim.Scenario? the best scenario before its load became explicit, if that worked
 ---@field minimal_size integer? the run's size when no single fault or operation could be removed
 ---@field is_redrawn boolean? whether the last regeneration of faults found a smaller run
 
@@ -96,7 +96,7 @@ local IF = {
   end,
   adversary = function(state) return state.first.adversary[1] end,
   written_without_adversary = function(state)
-    return state.drawn and not state.first.adversary[1]
+    return state.generated and not state.first.adversary[1]
   end,
   all_written = function(state) return state.trials.best.load and state.trials.best.faults end,
   redrawn = function(state) return state.is_redrawn end,
@@ -105,7 +105,7 @@ local IF = {
     return not state.limits.given["node-count"] and not state.limits.given.nodes
   end,
   clients_may_go = function(state) return not state.limits.given.concurrency end,
-  long_drawn_load = function(state)
+  long_generated_load = function(state)
     return #state.trials.run.history > MAX_PRINTED and not state.trials.best.load
       and not state.trials.best.opts.given.load
   end,
@@ -114,7 +114,8 @@ local IF = {
       and not state.trials.best.opts.given.load and not state.limits.given.rate
   end,
   too_long_to_print = function(state)
-    return state.drawn and #state.trials.best.load > MAX_PRINTED and not state.drawn.opts.given.load
+    return state.generated and #state.trials.best.load > MAX_PRINTED
+      and not state.generated.opts.given.load
   end,
 }
 
@@ -190,9 +191,9 @@ end
 
 ---@type sim.Pass
 local function write_load(state)
-  local drawn = state.trials.best
-  if #state.trials.run.history <= MAX_WRITTEN and reduce.fix_load(state.trials) then
-    state.drawn = drawn
+  local generated = state.trials.best
+  if #state.trials.run.history <= MAX_WRITTEN and reduce.explicit_load(state.trials) then
+    state.generated = generated
   end
 end
 
@@ -202,9 +203,9 @@ local function first_singles(state)
 end
 
 ---@type sim.Pass
-local function back_to_drawn_load(state)
+local function back_to_generated_load(state)
   state.trials:refund(0.5)
-  state.trials:try(state.drawn)
+  state.trials:try(state.generated)
 end
 
 -- Removes operations together with their faults, and then faults alone.
@@ -232,7 +233,7 @@ local function resample(few)
       if #scenario.load_of(run) <= few and #run.faults <= LARGE
         or not redraw.try(trials, first, 1) then
         break
-      elseif reduce.fix_faults(trials) then
+      elseif reduce.explicit_faults(trials) then
         STRETCHES(state)
         reduce.singles(trials, 0.25)
       end
@@ -254,11 +255,11 @@ local CHEAP = all {
   without_recovery,
   -- The load must become explicit first: once faults name a node instead of the leader, they add no
   -- operations.
-  when(IF.leader, { step(reduce.fix_load) }),
-  step(reduce.fix_faults),
+  when(IF.leader, { step(reduce.explicit_load) }),
+  step(reduce.explicit_faults),
   when(IF.servers, { step(focus.on_witness), step(focus.on_fault), renew_budget }),
   when(IF.too_long_to_write, { step(reduce.rate) }),
-  when(IF.long_drawn_load, { step(reduce.load_end) }),
+  when(IF.long_generated_load, { step(reduce.load_end) }),
   write_load,
   when(IF.read_back, { step(reduce.reads) }),
   step(reduce.faults, 1, 0.1),
@@ -294,7 +295,7 @@ local THOROUGH = all {
   when(IF.written_without_adversary, {
     when(IF.faults, { resample(LARGE), when(IF.redrawn, { PARTS }) }),
   }),
-  when(IF.too_long_to_print, { back_to_drawn_load, PARTS }),
+  when(IF.too_long_to_print, { back_to_generated_load, PARTS }),
   when(IF.retries_pay, { without_placeholders }),
   when(IF.clients_may_go, { step(reduce.clients) }),
 }

@@ -40,7 +40,7 @@ end
 --- Replaces the generated faults with an explicit list. Returns whether the run still fails.
 ---@param trials sim.Trials
 ---@return boolean
-function reduce.fix_faults(trials)
+function reduce.explicit_faults(trials)
   local written = scenario.with(trials.best, { faults = scenario.faults_of(trials.run) })
   return (trials:try_seeds(written, 4))
 end
@@ -48,7 +48,7 @@ end
 --- Replaces the generated operations with an explicit list. Returns whether the run still fails.
 ---@param trials sim.Trials
 ---@return boolean
-function reduce.fix_load(trials)
+function reduce.explicit_load(trials)
   local load = scenario.written_load_of(trials.run)
   local written = scenario.with(trials.best, { load = load })
   local last_second = load[1] and load[#load].time_us // 1000000 + 1 or 0
@@ -203,9 +203,9 @@ end
 --- Removes the faults that waited for a message that never came.
 ---@param trials sim.Trials
 function reduce.idle_faults(trials)
-  local struck = trials.best.faults and scenario.faults_of(trials.run)
-  if struck and #struck < #trials.run.faults then
-    trials:try(scenario.with(trials.best, { faults = struck }))
+  local effective = trials.best.faults and scenario.faults_of(trials.run)
+  if effective and #effective < #trials.run.faults then
+    trials:try(scenario.with(trials.best, { faults = effective }))
   end
 end
 

@@ -15,7 +15,7 @@ local arrivals = {}
 local REAL_TIME_SLACK_US = 50000 -- a process may handle a read before an earlier message
 local ALL_SUBSETS = 4 -- up to this many fields, every combination is tried
 
----@class sim.spread.Way how one value spread; times are those of the world's clock
+---@class sim.spread.Path how one value spread; times are those of the world's clock
 ---@field value integer
 ---@field origin integer the index of the node that got the value from a client
 ---@field born_us integer when the origin got the value
@@ -44,14 +44,14 @@ local function fields_of(rows)
   end)
 end
 
--- The field that has carried the most values, among those that `is_rival` accepts. A list wins a
--- tie, and otherwise the earlier field.
+-- The field that has carried the most values, among those that `is_candidate` accepts. A list wins
+-- a tie, and otherwise the earlier field.
 ---@param fields sim.spread.Field[]
----@param is_rival fun(other: sim.spread.Field): boolean
+---@param is_candidate fun(other: sim.spread.Field): boolean
 ---@return sim.spread.Field
-local function leader_of(fields, is_rival)
+local function leader_of(fields, is_candidate)
   local best
-  for _, field in ipairs(filter(fields, is_rival)) do
+  for _, field in ipairs(filter(fields, is_candidate)) do
     if not best or field.values > best.values
       or field.values == best.values and field.is_list and not best.is_list then
       best = field
@@ -87,19 +87,19 @@ end
 ---@param world hearsay.world.world
 ---@param values integer[][]
 ---@param mask integer
----@return sim.spread.Way[]?
+---@return sim.spread.Path[]?
 ---@return integer teachers the fields that were the first to bring a value to a node
 local function trace_all(world, values, mask)
-  local ways, teachers = {}, 0
+  local paths, teachers = {}, 0
   for i, row in ipairs(values) do
-    local way = world:trace(row[1], mask)
-    if not way then
+    local path = world:trace(row[1], mask)
+    if not path then
       return nil, mask
     end
-    way.value, way.origin, way.born_us, way.mask = row[1], row[2], row[3], mask
-    ways[i], teachers = way, teachers | way.teachers
+    path.value, path.origin, path.born_us, path.mask = row[1], row[2], row[3], mask
+    paths[i], teachers = path, teachers | path.teachers
   end
-  return ways, teachers
+  return paths, teachers
 end
 
 -- Counts the times in a sorted list that are at most `time_us`.
@@ -127,17 +127,17 @@ end
 -- Whether the size of every read fits the traced arrivals. A node need not show at once the values
 -- that clients gave it, and need not show any value once it has been killed.
 ---@param world hearsay.world.world
----@param ways sim.spread.Way[]
+---@param paths sim.spread.Path[]
 ---@param reads table<integer, sim.spread.Read[]> by place
 ---@param outages table<integer, integer[]> by place, see sim.spread
 ---@return boolean
-local function agrees_with_reads(world, ways, reads, outages)
+local function agrees_with_reads(world, paths, reads, outages)
   local given = {} -- by node index: when the node got values from clients
-  for _, way in ipairs(ways) do
-    add(given, way.origin, way.born_us)
+  for _, path in ipairs(paths) do
+    add(given, path.origin, path.born_us)
   end
   for place, list in pairs(reads) do
-    local own, others = given[place] or {}, world:arrivals(place, ways[1].mask)
+    local own, others = given[place] or {}, world:arrivals(place, paths[1].mask)
     local killed_us = outages[place] and outages[place][1] or math.huge
     for _, read in ipairs(list) do
       if read.count > count_until(others, read.to_us) + count_until(own, read.to_us)
@@ -197,24 +197,24 @@ end
 -- Returns alternative masks, each without one field. If a field delivered every value first
 -- somewhere, although the other fields would reach the same nodes, it may only announce values.
 ---@param world hearsay.world.world
----@param ways sim.spread.Way[]
+---@param paths sim.spread.Path[]
 ---@param mask integer
 ---@return integer[]
-local function rivals_of(world, ways, mask)
-  local rivals = {}
+local function alternatives_to(world, paths, mask)
+  local alternatives = {}
   for _, bit in ipairs(bits_of(mask)) do
-    local is_rival, has_taught = true, false
-    for _, way in ipairs(ways) do
-      if is_rival and way.hops > 0 then
-        local without = way.teachers & bit ~= 0 and world:trace(way.value, mask & ~bit)
-        has_taught, is_rival = true, without and #without.took == #way.took or false
+    local is_candidate, has_taught = true, false
+    for _, path in ipairs(paths) do
+      if is_candidate and path.hops > 0 then
+        local without = path.teachers & bit ~= 0 and world:trace(path.value, mask & ~bit)
+        has_taught, is_candidate = true, without and #without.took == #path.took or false
       end
     end
-    if is_rival and has_taught then
-      rivals[#rivals + 1] = mask & ~bit
+    if is_candidate and has_taught then
+      alternatives[#alternatives + 1] = mask & ~bit
     end
   end
-  return rivals
+  return alternatives
 end
 
 -- Returns the mask of the scalar fields that carried at most half of the values, as a counter
@@ -230,37 +230,37 @@ local function rare_singles(fields, value_count)
   return mask
 end
 
----@param ways sim.spread.Way[]
+---@param paths sim.spread.Path[]
 ---@return integer # how many pairs of a value and a node were reached
-local function count_reached(ways)
+local function count_reached(paths)
   local count = 0
-  for _, way in ipairs(ways) do
-    count = count + #way.took
+  for _, path in ipairs(paths) do
+    count = count + #path.took
   end
   return count
 end
 
 -- A counter can equal a value by chance, and then seems to bring it early. So a suspect field
 -- counts only if the other fields fail to explain the run without it.
----@param ways sim.spread.Way[]
+---@param paths sim.spread.Path[]
 ---@param suspects integer a mask of fields
----@param try fun(mask: integer): sim.spread.Way[]?
----@return sim.spread.Way[]
-local function without_counters(ways, suspects, try)
-  for _, bit in ipairs(bits_of(ways[1].mask & suspects)) do
-    local others = try(ways[1].mask & ~bit)
-    if others and count_reached(others) == count_reached(ways) then
-      ways = others
+---@param try fun(mask: integer): sim.spread.Path[]?
+---@return sim.spread.Path[]
+local function without_counters(paths, suspects, try)
+  for _, bit in ipairs(bits_of(paths[1].mask & suspects)) do
+    local others = try(paths[1].mask & ~bit)
+    if others and count_reached(others) == count_reached(paths) then
+      paths = others
     end
   end
-  return ways
+  return paths
 end
 
 --- Returns the path of each value, in the order in which nodes got the values from clients.
 ---@param run table see sim.run.runner
 ---@param traffic table see world:traffic
 ---@param outages table<integer, integer[]> by place, see sim.spread
----@return sim.spread.Way[]? # nil if the messages and the reads do not show it
+---@return sim.spread.Path[]? # nil if the messages and the reads do not show it
 ---@return sim.spread.Untraced? # why they do not; nil also if no client gave a value
 function arrivals.find(run, traffic, outages)
   if traffic.problem or not traffic.values[1] then
@@ -270,11 +270,11 @@ function arrivals.find(run, traffic, outages)
   local lists, singles, doubtful = likely_fields(fields)
   local reads = reads_of(run)
   local function try(mask)
-    local ways, teachers = trace_all(run.world, traffic.values, mask)
+    local paths, teachers = trace_all(run.world, traffic.values, mask)
     if mask & ~lists & ~teachers ~= 0 then -- ignore scalar fields that never brought a new value
-      ways = trace_all(run.world, traffic.values, mask & (lists | teachers))
+      paths = trace_all(run.world, traffic.values, mask & (lists | teachers))
     end
-    return ways and agrees_with_reads(run.world, ways, reads, outages) and ways or nil
+    return paths and agrees_with_reads(run.world, paths, reads, outages) and paths or nil
   end
   local masks = masks_to_try(lists | singles)
   -- One message type may carry a single value towards the root, and both that field and a list
@@ -283,14 +283,14 @@ function arrivals.find(run, traffic, outages)
     masks[#masks + 1] = lists | singles | doubtful
   end
   for _, mask in ipairs(masks) do
-    local ways = try(mask)
-    if ways then
-      for _, rival in ipairs(rivals_of(run.world, ways, mask)) do
-        if try(rival) then
+    local paths = try(mask)
+    if paths then
+      for _, alternative in ipairs(alternatives_to(run.world, paths, mask)) do
+        if try(alternative) then
           return nil, "too-few-reads"
         end
       end
-      return without_counters(ways, rare_singles(fields, #traffic.values), try)
+      return without_counters(paths, rare_singles(fields, #traffic.values), try)
     end
   end
   return nil, traffic.fields[1] and "reads-disagree" or "values-not-found"

@@ -24,16 +24,16 @@ local delays = {}
 
 --- Follows a value back from the last node that it reached.
 ---@param run sim.Driver
----@param way sim.spread.Way
+---@param path sim.spread.Path
 ---@param counts sim.spread.Counts
 ---@return sim.spread.Journey
-function delays.follow(run, way, counts)
+function delays.follow(run, path, counts)
   local world = run.world
-  local trace = assert(world:trace(way.value, way.mask, true))
-  local last, missed, times = way.origin, 0, {}
+  local trace = assert(world:trace(path.value, path.mask, true))
+  local last, missed, times = path.origin, 0, {}
   for place, time_us in ipairs(trace.times) do
-    times[place] = time_us and time_us - way.born_us
-    if counts(place, way.born_us, time_us or math.huge) then
+    times[place] = time_us and time_us - path.born_us
+    if counts(place, path.born_us, time_us or math.huge) then
       if not time_us then
         missed = missed + 1
       elseif time_us > trace.times[last] then
@@ -42,7 +42,7 @@ function delays.follow(run, way, counts)
     end
   end
   local hops, to = json.array(), last
-  while to ~= way.origin do
+  while to ~= path.origin do
     local from, network_us = trace.senders[to], trace.network_us[to]
     local got_us = trace.times[from]
     local sent_us = math.max(got_us, trace.times[to] - network_us)
@@ -51,7 +51,7 @@ function delays.follow(run, way, counts)
       dropped_us = dropped_us, network_us = trace.times[to] - sent_us })
     to = from
   end
-  return { value = way.value, origin = way.origin, start_us = way.born_us - run.start_us,
+  return { value = path.value, origin = path.origin, start_us = path.born_us - run.start_us,
     last = last, missed = missed, times = times, senders = trace.senders, hops = hops }
 end
 

@@ -4,21 +4,21 @@ local groups = {}
 
 --- Returns `reached-fraction` and `mean-ms` of each group, as sim.spread has them for all nodes.
 ---@param run sim.Run
----@param ways sim.spread.Way[]
+---@param paths sim.spread.Path[]
 ---@param counts fun(place: integer, from_us: integer, to_us: number): boolean whether a node should
 --- get a value that was under way for this time
 ---@return table<sim.Group, table>
-function groups.measure(run, ways, counts)
+function groups.measure(run, paths, counts)
   local sums, figures = {}, {}
-  for _, way in ipairs(ways) do
-    for place, time_us in ipairs(assert(run.world:trace(way.value, way.mask, true)).times) do
-      if counts(place, way.born_us, time_us or math.huge) then
+  for _, path in ipairs(paths) do
+    for place, time_us in ipairs(assert(run.world:trace(path.value, path.mask, true)).times) do
+      if counts(place, path.born_us, time_us or math.huge) then
         local group = run.layout.group_of[run.opts.nodes[place]]
         local sum = sums[group] or { wanted = 0, reached = 0, timed = 0, us = 0 }
         sums[group], sum.wanted = sum, sum.wanted + 1
         sum.reached = sum.reached + (time_us and 1 or 0)
-        if time_us and place ~= way.origin then
-          sum.timed, sum.us = sum.timed + 1, sum.us + time_us - way.born_us
+        if time_us and place ~= path.origin then
+          sum.timed, sum.us = sum.timed + 1, sum.us + time_us - path.born_us
         end
       end
     end

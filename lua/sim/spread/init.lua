@@ -22,7 +22,7 @@ local MISSED_US = 1 << 46 -- a value that misses a node is slower than any that 
 local KEPT_LINKS = 200000
 
 ---@class sim.spread.Reach how far and how fast one value got
----@field way sim.spread.Way
+---@field path sim.spread.Path
 ---@field count integer of the nodes that should get it
 ---@field times integer[] microseconds until each of those nodes got it, sorted; missed nodes have
 ---   none
@@ -57,15 +57,15 @@ end
 -- Measures how far a value got. A node does not count if it was down at any time while the value
 -- was on its way there.
 ---@param run table
----@param way sim.spread.Way
+---@param path sim.spread.Path
 ---@param outages table<integer, integer[]>
 ---@return sim.spread.Reach
-local function reach_of(run, way, outages)
+local function reach_of(run, path, outages)
   if not next(outages) then
-    return { way = way, count = #run.opts.nodes, times = way.took }
+    return { path = path, count = #run.opts.nodes, times = path.took }
   end
-  local times, count, born_us = {}, 0, way.born_us
-  for place, time_us in ipairs(assert(run.world:trace(way.value, way.mask, true)).times) do
+  local times, count, born_us = {}, 0, path.born_us
+  for place, time_us in ipairs(assert(run.world:trace(path.value, path.mask, true)).times) do
     local outage = outages[place]
     if not (outage and was_down(outage, born_us, time_us or math.huge)) then
       count = count + 1
@@ -75,7 +75,7 @@ local function reach_of(run, way, outages)
     end
   end
   table.sort(times)
-  return { way = way, count = count, times = times }
+  return { path = path, count = count, times = times }
 end
 
 -- Milliseconds until a share of the nodes had a value; infinite if they never did.
@@ -110,15 +110,15 @@ local function add_times(figures, reaches)
     for i = 1, #times do
       total_us = total_us + times[i]
     end
-    local own = #reach.way.took - 1 -- the origin needs no copy
-    copies, needed = copies + reach.way.copies, needed + own
+    local own = #reach.path.took - 1 -- the origin needs no copy
+    copies, needed = copies + reach.path.copies, needed + own
     if own > 0 then
-      ratios[#ratios + 1] = reach.way.copies / own
+      ratios[#ratios + 1] = reach.path.copies / own
     end
     reached, wanted = reached + #reach.times, wanted + reach.count
     incomplete = incomplete + (#reach.times < reach.count and 1 or 0)
   end
-  figures.hops = stats.distribution(lists.map(reaches, function(r) return r.way.hops end))
+  figures.hops = stats.distribution(lists.map(reaches, function(r) return r.path.hops end))
   figures.redundancy = needed > 0 and copies / needed or nil
   figures["mean-ms"] = reached > #reaches and total_us / (reached - #reaches) / 1000 or nil
   figures["redundancy-by-value"] = stats.distribution(ratios)
@@ -177,7 +177,7 @@ local function curve_of(name, reach)
     local ms = time_until(reach, step / steps)
     points[step] = ms < math.huge and ms or nil
   end
-  return { name = name, value = reach.way.value, steps = steps, points = points }
+  return { name = name, value = reach.path.value, steps = steps, points = points }
 end
 
 -- The fastest value, the median one and the slowest one, by the time to reach every node.
@@ -206,8 +206,8 @@ local function add_examples(figures, picture, reaches, run, counts)
   picture.curves = lists.map({ "fastest", "median", "slowest" }, function(name)
     return curve_of(name, examples[name])
   end)
-  local typical = delays.follow(run, examples.median.way, counts)
-  local slowest = delays.follow(run, examples.slowest.way, counts)
+  local typical = delays.follow(run, examples.median.path, counts)
+  local slowest = delays.follow(run, examples.slowest.path, counts)
   picture.way = { value = typical.value, origin = typical.origin, senders = typical.senders,
     times = typical.times }
   picture.journeys = { typical = typical, slowest = slowest }
@@ -241,15 +241,15 @@ function spread.measure(run, chosen)
     return not (outages[place] and was_down(outages[place], from_us, to_us))
   end
   local picture = { loads = traffic.loads }
-  local ways, untraced = arrivals.find(run, traffic, outages)
-  figures["message-types"] = message_types.count(run.world, ways)
+  local paths, untraced = arrivals.find(run, traffic, outages)
+  figures["message-types"] = message_types.count(run.world, paths)
   if untraced == "values-not-found" and message_types.only_with_services(figures["message-types"])
   then
     untraced = "through-services"
   end
   figures.untraced = untraced
-  if ways then
-    local reaches = lists.map(ways, function(way) return reach_of(run, way, outages) end)
+  if paths then
+    local reaches = lists.map(paths, function(path) return reach_of(run, path, outages) end)
     add_times(figures, reaches)
     add_examples(figures, picture, reaches, run, counts)
   end
@@ -267,7 +267,7 @@ function spread.measure(run, chosen)
       picture.links[2 * i - 1], picture.links[2 * i] = link[1], link[2]
     end
   end
-  local by_group = ways and run.layout.groups and groups.measure(run, ways, counts)
+  local by_group = paths and run.layout.groups and groups.measure(run, paths, counts)
   return figures, picture, by_group
 end
 

@@ -22,16 +22,16 @@ end
 -- no delivery of them. So a field that never brought a node a new value is ignored in a reply, and
 -- does not make the messages of other types count as resent.
 ---@param world hearsay.world.world
----@param ways sim.spread.Way[]?
+---@param paths sim.spread.Path[]?
 ---@return table[]? # see world:message_types
-local function classify(world, ways)
-  local rows = world:message_types(ways and ways[1].mask)
-  if not (rows and ways) then
+local function classify(world, paths)
+  local rows = world:message_types(paths and paths[1].mask)
+  if not (rows and paths) then
     return rows
   end
   local teachers = 0
-  for _, way in ipairs(ways) do
-    teachers = teachers | way.teachers
+  for _, path in ipairs(paths) do
+    teachers = teachers | path.teachers
   end
   for at, row in ipairs(world:message_types(teachers) or {}) do
     local is_acknowledgement = row.new == 0 and row.replies == row.delivered
@@ -44,10 +44,10 @@ end
 
 --- Returns `message-types` for results.json, with the most frequent type first.
 ---@param world hearsay.world.world
----@param ways sim.spread.Way[]? nil if the values were not traced
+---@param paths sim.spread.Path[]? nil if the values were not traced
 ---@return table[]? # nil if the core ran out of memory
-function message_types.count(world, ways)
-  local counted = classify(world, ways)
+function message_types.count(world, paths)
+  local counted = classify(world, paths)
   if not counted then
     return nil
   end

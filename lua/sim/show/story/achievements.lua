@@ -9,7 +9,7 @@ local lists = require "sim.base.lists"
 
 ---@class sim.Protocol
 ---@field types string[] of its messages
----@field tells_losses boolean? whether lost messages stay visible, since they explain what follows
+---@field keeps_losses boolean? whether lost messages stay visible, since they explain what follows
 ---@field read fun(messages: sim.Message[]): sim.Achievement[] summarises this protocol's messages
 
 ---@param message sim.Message
@@ -57,7 +57,7 @@ end
 ---@param messages sim.Message[]
 ---@return sim.Achievement[]
 local function read_swim(messages)
-  local steps, is_told = {}, {}
+  local steps, is_added = {}, {}
   local doubted = {} -- the incarnation in the rumour, keyed by "sender subject"
   local verbs = { suspect = "says that %s is suspect", dead = "says that %s is dead",
     left = "says that %s has left" }
@@ -65,8 +65,8 @@ local function read_swim(messages)
     for _, news in ipairs(news_in(message)) do
       local key = ("%s %s %d"):format(news.id, news.state, news.incarnation)
       local view = message.dest .. " " .. news.id
-      if verbs[news.state] and not is_told[key] then
-        is_told[key], doubted[message.src .. " " .. news.id] = true, news.incarnation
+      if verbs[news.state] and not is_added[key] then
+        is_added[key], doubted[message.src .. " " .. news.id] = true, news.incarnation
         table.insert(steps, by_sender(message, verbs[news.state]:format(news.id)))
       elseif news.state == "alive" and message.received_us
         and news.incarnation > (doubted[view] or math.huge) then
@@ -106,5 +106,5 @@ return {
     "raft_survey", "raft_surveyed", "raft_vote", "raft_voted", "raft_compare" } },
   { read = read_swim, types = { "swim_ping", "swim_ping_for", "swim_ack" } },
   { read = read_links, types = { "link_ack", "link_compare", "link_compare_ok", "link_done" },
-    tells_losses = true },
+    keeps_losses = true },
 }

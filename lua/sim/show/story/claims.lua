@@ -37,7 +37,7 @@ end
 ---@param run sim.Run
 ---@param claims sim.Statement[]
 ---@param add sim.Add
-function claim_events.tell(run, claims, add)
+function claim_events.add_events(run, claims, add)
   local by_place, earlier = {}, run.broken.earlier
   if earlier and earlier.kind == "replica" then -- the logs agree, so Raft's claims say nothing
     claims = lists.filter(claims, function(claim) return not facts.is_librarys(claim) end)
@@ -65,7 +65,7 @@ end
 ---@param end_us number
 ---@param are_harmless boolean?
 ---@param add sim.Add
-function claim_events.tell_reloads(run, end_us, are_harmless, add)
+function claim_events.add_reloads(run, end_us, are_harmless, add)
   local before = lists.filter(run.reloads or {}, function(reload)
     return reload.time_us - run.start_us <= end_us
   end)

@@ -27,15 +27,15 @@ end
 -- Returns the verdict's rows that explain the failure, apart from the checker's individual cases
 -- and the row that the story already shows.
 ---@param run sim.Run
----@param told sim.Row?
+---@param listed sim.Row?
 ---@return sim.Row[]
-local function explanations(run, told)
+local function explanations(run, listed)
   return lists.map(verdicts.of(run).rows, function(row)
     local is_of_nodes = row.about == "nodes" and row.severity ~= "remark"
       and not lists.contains({ "no success", "journal", "node warnings", "pending" }, row.kind)
     local is_of_history = row.about == "history" and row.severity == "error"
       and (type(row.case) ~= "table" or row.case.stale)
-    return row ~= told and row.label ~= "" and (is_of_nodes or is_of_history) and row or nil
+    return row ~= listed and row.label ~= "" and (is_of_nodes or is_of_history) and row or nil
   end)
 end
 
@@ -43,7 +43,7 @@ end
 ---@param rows sim.Row[]
 ---@param end_us integer
 ---@param add sim.Add
-function conclusion.tell(run, rows, end_us, add)
+function conclusion.add_events(run, rows, end_us, add)
   local broken, problem = run.broken, proofs.problem(run)
   if problem and problem.code == "broken fact" and broken.first then
     for _, statement in ipairs(lists.append({ broken.earlier }, { broken.first })) do

@@ -78,21 +78,21 @@ end
 
 --- Adds lines for lost messages. It prefers a message if no equal message reached the receiver, and
 --- if it was sent at most twice, unlike a heartbeat.
----@param teller sim.MessageTeller
+---@param writer sim.MessageWriter
 ---@param end_us number later messages cannot have mattered
-function fates.tell_lost(teller, end_us)
+function fates.add_lost(writer, end_us)
   local lines, sent, arrived = {}, {}, {}
   local function key_of(message)
     return message.dest .. " " .. fields.substance(message)
   end
-  for _, message in ipairs(teller.journal.messages) do
+  for _, message in ipairs(writer.journal.messages) do
     local key = key_of(message)
     sent[key] = (sent[key] or 0) + 1
     arrived[key] = arrived[key] or message.received_us and message.received_us <= end_us
   end
-  for _, message in ipairs(teller.journal.messages) do
+  for _, message in ipairs(writer.journal.messages) do
     if message.drop and message.sent_us < end_us and not message.is_clients
-      and not teller.is_told[message] then
+      and not writer.is_added[message] then
       local key = key_of(message)
       collect(lines, message, message.sent_us,
         (arrived[key] and 0 or 2) + (sent[key] <= 2 and 1 or 0))
@@ -100,8 +100,8 @@ function fates.tell_lost(teller, end_us)
   end
   for _, group in ipairs(heaviest(broadcasts(lines), MAX_LOST)) do
     local first, parts = group.first, assert(group.parts)
-    teller.add(first.sent_us, "message", ("%s sends %s to %s, which is lost%s"):format(first.src,
-      teller:words(first),
+    writer.add(first.sent_us, "message", ("%s sends %s to %s, which is lost%s"):format(first.src,
+      writer:words(first),
       format.join(lists.map(parts, function(part) return part.dest end), " and "), more(group)),
       first.src, lists.map(parts, messages_of.arrow))
   end
@@ -109,19 +109,19 @@ end
 
 --- Adds lines for late and duplicated messages. It prefers a message if the receiver reacts by
 --- answering a client, or by sending something that it does not send in the passing run.
----@param teller sim.MessageTeller
+---@param writer sim.MessageWriter
 ---@param run sim.Run
 ---@param end_us number
-function fates.tell_late(teller, run, end_us)
+function fates.add_late(writer, run, end_us)
   local late, copied, reactions = {}, {}, {}
-  for _, message in ipairs(teller.journal.messages) do
-    if teller:differs(message) or message.is_clients then
+  for _, message in ipairs(writer.journal.messages) do
+    if writer:differs(message) or message.is_clients then
       lists.add(reactions, message.src, message)
     end
   end
   for _, id in ipairs(run.faults[1] and run.opts.nodes or {}) do
     local has_come, sent, next_sent = {}, reactions[id] or {}, 1
-    for _, arrival in ipairs(teller.journal.arrivals[id] or {}) do
+    for _, arrival in ipairs(writer.journal.arrivals[id] or {}) do
       local message = arrival.message
       while sent[next_sent] and sent[next_sent].sent_at < arrival.at do
         next_sent = next_sent + 1
@@ -129,11 +129,12 @@ function fates.tell_late(teller, run, end_us)
       local reaction = sent[next_sent]
       local weight = reaction and reaction.sent_us - arrival.time_us <= REACTION_US
         and (reaction.sent_at - arrival.at == 1 and 2 or 1) or 0
-      if arrival.time_us <= end_us and not message.is_clients and not teller.is_struck[message] then
+      if arrival.time_us <= end_us and not message.is_clients
+        and not writer.is_affected[message] then
         if has_come[message] then
           collect(copied, message, arrival.time_us, weight)
         elseif messages_of.is_late(arrival.time_us - message.sent_us, run)
-          and not teller.is_told[message] then
+          and not writer.is_added[message] then
           collect(late, message, arrival.time_us, weight)
         end
       end
@@ -144,8 +145,8 @@ function fates.tell_late(teller, run, end_us)
     { "copy of the", heaviest(copied, MAX_COPIED) } }) do
     for _, line in ipairs(kind[2]) do
       local first = line.first
-      teller.add(line.time_us, "message", ("%s gets the %s %s that %s sent at %s%s"):format(
-        first.dest, kind[1], teller:words(first), first.src, format.seconds(first.sent_us * 1000),
+      writer.add(line.time_us, "message", ("%s gets the %s %s that %s sent at %s%s"):format(
+        first.dest, kind[1], writer:words(first), first.src, format.seconds(first.sent_us * 1000),
         more(line)), first.dest, { messages_of.arrow(first) })
     end
   end

@@ -60,7 +60,7 @@ end
 ---@param window sim.Window
 ---@param end_us number
 ---@param add sim.Add
-local function tell_absences(window, end_us, add)
+local function add_absences(window, end_us, add)
   for _, absence in ipairs(window.absences or {}) do
     local from_us = window.from_us + absence.from_us
     local to_us = window.from_us + (absence.to_us or math.huge)
@@ -78,7 +78,7 @@ end
 ---@param messages sim.Message[]
 ---@param end_us number
 ---@param add sim.Add
-local function tell_window(run, window, messages, end_us, add)
+local function add_window(run, window, messages, end_us, add)
   local nodes = lists.matches(window.text, "[^%s,]+")
   add(window.from_us, "fault", ("%s: %s%s"):format(window.fault, window.text,
     trigger_of(window, messages, nodes)))
@@ -90,17 +90,17 @@ local function tell_window(run, window, messages, end_us, add)
     add(window.to_us, "fault", ("the %s fault ends, and %s %s again"):format(window.fault,
       format.join(back, " and "), back[2] and "run" or "runs"))
   end
-  tell_absences(window, end_us, add)
+  add_absences(window, end_us, add)
 end
 
 --- Adds the faults up to `end_us`. Faults that affected a single message are returned instead, so
 --- that the caller can show them together with that message.
 ---@param run sim.Run
----@param told {journal: sim.Journal, between_servers: sim.Message[]}
+---@param listed {journal: sim.Journal, between_servers: sim.Message[]}
 ---@param end_us number
 ---@param add sim.Add
 ---@return sim.Window[]
-function fault_events.tell(run, told, end_us, add)
+function fault_events.add_events(run, listed, end_us, add)
   local windows = lists.filter(run.faults, function(window)
     return not run.fault_origins[window.number].is_idle and window.from_us <= end_us
   end)
@@ -112,10 +112,10 @@ function fault_events.tell(run, told, end_us, add)
   for _, window in ipairs(shown) do
     local origin = run.fault_origins[window.number]
     local is_one_link = origin.others and #origin.nodes == 1 and #origin.others == 1
-    if is_one_link and told.journal.by_id[origin.caught] then
+    if is_one_link and listed.journal.by_id[origin.caught] then
       single[#single + 1] = window
     else
-      tell_window(run, window, told.between_servers, end_us, add)
+      add_window(run, window, listed.between_servers, end_us, add)
     end
   end
   return single

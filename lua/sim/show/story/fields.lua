@@ -122,7 +122,7 @@ end
 ---@param messages sim.Message[]
 ---@param kind string
 ---@return {total: integer, counts: table<string, integer>}
-local function census(messages, kind)
+local function count_values(messages, kind)
   local total, counts = 0, {}
   for _, message in ipairs(messages) do
     if message.kind == kind and total < SAMPLE then
@@ -148,7 +148,7 @@ function fields.describer(messages, columns)
     if message.words then
       return message.words
     end
-    by_kind[message.kind] = by_kind[message.kind] or census(messages, message.kind)
+    by_kind[message.kind] = by_kind[message.kind] or count_values(messages, message.kind)
     local seen, parts, has_more = by_kind[message.kind], {}, false
     local body, other = flat(message.body), twin and flat(twin.body)
     for _, name in ipairs(sorted.keys(body)) do

@@ -46,7 +46,7 @@ local steps = require "sim.diagnosis.steps"
 ---@field condition string how it differs, such as "Without the partition at 1.000 s"
 
 --- The state of a story while it is being built.
----@class sim.Telling
+---@class sim.StoryState
 ---@field run sim.Run
 ---@field is_open boolean
 ---@field passing sim.Passing?
@@ -92,10 +92,10 @@ local function anchors_of(run, operations)
   return anchors
 end
 
----@param self sim.Telling
----@param teller sim.MessageTeller
+---@param self sim.StoryState
+---@param writer sim.MessageWriter
 ---@param passing sim.Passing?
-local function tell_messages(self, teller, passing)
+local function add_messages(self, writer, passing)
   local run, proof, anchors = self.run, self.proof, anchors_of(self.run, self.operations)
   local problem, reached, end_us = proofs.problem(run), anchors, -math.huge
   local is_stuck = problem and problem.rule == "stuck"
@@ -110,17 +110,17 @@ local function tell_messages(self, teller, passing)
   end
   if passing then
     local last = lists.filter(run.history, function(op) return op.complete_us == end_us end)[1]
-    teller:differences(reached, run,
+    writer:differences(reached, run,
       last and run.rules.operations[last.f].is_read and last.invoke_us or math.huge)
   end
   if is_stuck then
-    teller:stuck(assert(problem).node, run.duration_us)
+    writer:stuck(assert(problem).node, run.duration_us)
   else
-    teller:services(proof.case.key, end_us, run)
-    teller:causes(anchors, run)
+    writer:services(proof.case.key, end_us, run)
+    writer:causes(anchors, run)
   end
-  fates.tell_lost(teller, end_us)
-  fates.tell_late(teller, run, end_us)
+  fates.add_lost(writer, end_us)
+  fates.add_late(writer, run, end_us)
 end
 
 ---@param run sim.Run
@@ -172,82 +172,83 @@ function story.failure_us(run)
 end
 
 -- Adds the faults and the operations.
----@param self sim.Telling
----@param teller sim.MessageTeller
----@return table<sim.Operation, sim.ToldOperation>
-local function tell_outline(self, teller)
-  local run, read = self.run, teller.journal
+---@param self sim.StoryState
+---@param writer sim.MessageWriter
+---@return table<sim.Operation, sim.ListedOperation>
+local function add_outline(self, writer)
+  local run, read = self.run, writer.journal
   for _, sentence in ipairs(mixed.sentences(run.layout.groups)) do
     self.add(0, "mix", sentence)
   end
-  local windows = fault_events.tell(run, { journal = read,
+  local windows = fault_events.add_events(run, { journal = read,
     between_servers = lists.filter(read.messages, function(m) return not m.is_clients end) },
     self.problem_us or self.proof.end_us or math.huge, self.add)
-  local told
-  self.operations, told = operation_events.tell(run, self.proof, self.add)
+  local listed
+  self.operations, listed = operation_events.add_events(run, self.proof, self.add)
   for _, window in ipairs(windows) do
-    teller:struck(window, read.by_id[run.fault_origins[window.number].caught],
+    writer:single_fault(window, read.by_id[run.fault_origins[window.number].caught],
       faults.get(window.fault).adversary)
   end
-  operation_events.tell_recovery(run, self.add)
-  return told
+  operation_events.add_recovery(run, self.add)
+  return listed
 end
 
 -- Adds the requests that nodes sent repeatedly. Returns the requests that were answered late.
----@param self sim.Telling
----@param teller sim.MessageTeller
+---@param self sim.StoryState
+---@param writer sim.MessageWriter
 ---@return sim.Message[]
-local function tell_retries(self, teller)
+local function add_retries(self, writer)
   local has = self.proof.has
   local failed = lists.last(lists.filter(self.run.history, function(op) return has[op] end),
     operation_events.MAX)
   lists.append(failed, lists.filter(lists.last(self.operations, MAX_ANCHORS), function(op)
     return not has[op]
   end))
-  return retries.tell(teller, failed, self.run)
+  return retries.add_events(writer, failed, self.run)
 end
 
 -- Adds the nodes' claims, and the rule that was broken.
----@param self sim.Telling
-local function tell_outcome(self)
+---@param self sim.StoryState
+local function add_outcome(self)
   local run, end_us = self.run, self.proof.end_us
-  claim_events.tell(run, self.is_open and run.world:facts("claim") or {}, self.add)
-  claim_events.tell_reloads(run, end_us or math.huge, self.fails_without_reloads, self.add)
-  conclusion.tell(run, self.evidence, end_us or run.duration_us, self.add)
+  claim_events.add_events(run, self.is_open and run.world:facts("claim") or {}, self.add)
+  claim_events.add_reloads(run, end_us or math.huge, self.fails_without_reloads, self.add)
+  conclusion.add_events(run, self.evidence, end_us or run.duration_us, self.add)
 end
 
 -- Adds the logs near the events so far, and folds the library's messages.
----@param self sim.Telling
-local function tell_background(self)
-  logs.tell(self.is_open and logs.read(self.run) or {}, self.events, self.add)
+---@param self sim.StoryState
+local function add_background(self)
+  logs.add_events(self.is_open and logs.read(self.run) or {}, self.events, self.add)
   library.fold(self.run, self.events, self.journal,
     self.problem_us or self.proof.end_us or math.huge, self.add)
 end
 
----@param self sim.Telling
----@return sim.MessageTeller
-local function comparing_teller(self)
+---@param self sim.StoryState
+---@return sim.MessageWriter
+local function comparing_writer(self)
   return messages_of.new(self.journal, self.add,
     self.passing and difference.find(self.journal, journal.read(self.passing.run)))
 end
 
 -- Builds the story of a script. The recorded steps show the messages that the script itself sent,
 -- so only the messages of the library or of other programs get their own lines.
----@param self sim.Telling
+---@param self sim.StoryState
 ---@param record sim.Steps
-local function tell_script(self, record)
-  local run, teller, places = self.run, comparing_teller(self), {}
+local function build_for_script(self, record)
+  local run, writer, places = self.run, comparing_writer(self), {}
   for _, message in ipairs(self.journal.messages) do
     if script.covers(record, message, run) then
-      teller:leave_out(message)
+      writer:leave_out(message)
     end
   end
-  local told = tell_outline(self, teller)
-  tell_messages(self, teller, self.passing)
-  local closing = script.tell({ record = record, focus = focus_of(run, self.proof), told = told,
+  local listed = add_outline(self, writer)
+  add_messages(self, writer, self.passing)
+  local closing = script.add_events({ record = record, focus = focus_of(run, self.proof),
+    listed = listed,
     source = sources.new(run, record), add = self.add, places = places })
-  tell_outcome(self)
-  tell_background(self)
+  add_outcome(self)
+  add_background(self)
   sort(self.events, RANKS_WITH_STEPS, places)
   for _, event in ipairs(closing) do
     event.time = self.events[#self.events].time
@@ -256,35 +257,35 @@ local function tell_script(self, record)
 end
 
 -- Builds the story of a program without recorded steps, from its messages.
----@param self sim.Telling
-local function tell_program(self)
-  local teller = comparing_teller(self)
-  tell_outline(self, teller)
-  local answered_late = tell_retries(self, teller)
+---@param self sim.StoryState
+local function build_for_program(self)
+  local writer = comparing_writer(self)
+  add_outline(self, writer)
+  local answered_late = add_retries(self, writer)
   if self.passing then
-    teller:first_difference(self.passing, self.run)
+    writer:first_difference(self.passing, self.run)
   end
-  tell_messages(self, teller, self.passing)
+  add_messages(self, writer, self.passing)
   for _, message in ipairs(answered_late) do
-    teller:exchange(message, self.run)
+    writer:exchange(message, self.run)
   end
-  tell_outcome(self)
-  tell_background(self)
+  add_outcome(self)
+  add_background(self)
   sort(self.events, RANKS, {})
 end
 
 -- Builds the story of real servers. Only their logs are compared with the passing run.
----@param self sim.Telling
-local function tell_servers(self)
+---@param self sim.StoryState
+local function build_for_servers(self)
   local run, has, problem = self.run, self.proof.has, proofs.problem(self.run)
-  local teller = messages_of.new(sockets.condense(self.journal), self.add)
-  tell_outline(self, teller)
+  local writer = messages_of.new(sockets.condense(self.journal), self.add)
+  add_outline(self, writer)
   if not run.opts.roles then -- with roles, servers.add_events shows the requests, which say more
-    tell_messages(self, teller)
+    add_messages(self, writer)
   end
-  tell_outcome(self)
-  servers.tell({ run = run, is_open = self.is_open, segments = self.journal,
-    condensed = teller.journal, operations = self.operations, passing = self.passing,
+  add_outcome(self)
+  servers.add_events({ run = run, is_open = self.is_open, segments = self.journal,
+    condensed = writer.journal, operations = self.operations, passing = self.passing,
     stuck = problem and problem.rule == "stuck" and problem.node or nil,
     witness = lists.filter(run.history, function(op)
       return has[op] or not next(has) and #self.operations <= MAX_ANCHORS
@@ -302,17 +303,17 @@ end
 ---@return sim.Event[] events in the order of time
 function story.build(run, is_open, passing, fails_without_reloads)
   local evidence, problem = proofs.evidence(run), proofs.problem(run)
-  local proof, events, is_told = proofs.witness(run, evidence), {}, {}
+  local proof, events, is_added = proofs.witness(run, evidence), {}, {}
   local function add(time_us, kind, text, node, arrows)
     text = kind == "fault" and roles.in_text(text, run.opts.roles) or text
     -- the key for dropping duplicate lines; operations and steps are exempt, since two clients may
     -- do the same at once
     local line = time_us .. " " .. text
     if time_us <= (proof.end_us or math.huge)
-      and (kind == "operation" or kind == "step" or not is_told[line]) then
+      and (kind == "operation" or kind == "step" or not is_added[line]) then
       events[#events + 1] = { time = time_us * 1000, kind = kind, text = format.clean(text),
         node = node, arrows = arrows }
-      is_told[line] = true
+      is_added[line] = true
       return events[#events]
     end
   end
@@ -321,11 +322,11 @@ function story.build(run, is_open, passing, fails_without_reloads)
     problem_us = problem and problem.time // 1000, events = events, add = add, operations = {} }
   local record = is_open and steps.read(run, self.journal)
   if run.opts.engine.server then
-    tell_servers(self)
+    build_for_servers(self)
   elseif record and record.list[1] then
-    tell_script(self, record)
+    build_for_script(self, record)
   else
-    tell_program(self)
+    build_for_program(self)
   end
   return events
 end

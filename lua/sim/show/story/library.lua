@@ -18,7 +18,7 @@ local MAX_STEPS = 8 -- only the last few summaries of each protocol are shown
 ---@return boolean
 local function is_part_of(event, protocol, journal)
   local arrows = (event.kind == "message" or event.kind == "difference") and event.arrows
-  if not arrows or protocol.tells_losses
+  if not arrows or protocol.keeps_losses
     and lists.find(arrows, function(arrow) return arrow.drop end) then
     return false
   end

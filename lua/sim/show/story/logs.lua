@@ -95,8 +95,8 @@ end
 ---@param lines sim.LogLine[]
 ---@param events sim.Event[] the story so far
 ---@param add sim.Add
-function logs.tell(lines, events, add)
-  local from_us, to_us, counts, told, chosen = math.huge, -math.huge, {}, {}, {}
+function logs.add_events(lines, events, add)
+  local from_us, to_us, counts, listed, chosen = math.huge, -math.huge, {}, {}, {}
   for _, event in ipairs(events) do
     from_us, to_us = math.min(from_us, event.time // 1000), math.max(to_us, event.time // 1000)
   end
@@ -110,9 +110,9 @@ function logs.tell(lines, events, add)
     end)[1]
     if line.time_us < from_us or #chosen == MOST then
       break
-    elseif line.time_us <= to_us and (told[pattern] or 0) < 2 and not is_quoted
+    elseif line.time_us <= to_us and (listed[pattern] or 0) < 2 and not is_quoted
       and (counts[pattern] <= RARE or is_near(line, events)) then
-      told[pattern] = (told[pattern] or 0) + 1
+      listed[pattern] = (listed[pattern] or 0) + 1
       table.insert(chosen, 1, line)
     end
   end

@@ -25,16 +25,16 @@ local value = require "sim.base.value"
 ---@alias sim.Add fun(time_us: integer, kind: string, text: string, node: string?,
 ---  arrows: sim.Arrow[]?): sim.Event?
 
----@class sim.MessageTeller
+---@class sim.MessageWriter
 ---@field journal sim.Journal
 ---@field add sim.Add
 ---@field private describe fun(message: sim.Message, twin: sim.Message?): string
 ---@field private difference sim.Difference? how this run differs from the passing run
----@field is_told table<sim.Message, true> the messages that need no further line
----@field is_struck table<sim.Message, true> messages shown with their own fault, or left to the
+---@field is_added table<sim.Message, true> the messages that need no further line
+---@field is_affected table<sim.Message, true> messages shown with their own fault, or left to the
 ---   steps
-local Teller = {}
-Teller.__index = Teller
+local Writer = {}
+Writer.__index = Writer
 
 local messages = {}
 
@@ -100,29 +100,29 @@ end
 ---@param journal sim.Journal
 ---@param add sim.Add
 ---@param difference sim.Difference?
----@return sim.MessageTeller
+---@return sim.MessageWriter
 function messages.new(journal, add, difference)
-  return setmetatable({ journal = journal, add = add, is_told = {}, is_struck = {},
-    difference = difference, describe = fields.describer(journal.messages) }, Teller)
+  return setmetatable({ journal = journal, add = add, is_added = {}, is_affected = {},
+    difference = difference, describe = fields.describer(journal.messages) }, Writer)
 end
 
 --- Excludes a message and its duplicates, because another part of the story shows them.
 ---@param message sim.Message
-function Teller:leave_out(message)
-  self.is_told[message], self.is_struck[message] = true, true
+function Writer:leave_out(message)
+  self.is_added[message], self.is_affected[message] = true, true
 end
 
 --- Whether the passing run has no equal message.
 ---@param message sim.Message
 ---@return boolean
-function Teller:differs(message)
+function Writer:differs(message)
   return self.difference ~= nil and self.difference.differs[message] == true
 end
 
 --- Describes a message by its kind and fields, including all fields that differ in the passing run.
 ---@param message sim.Message
 ---@return string
-function Teller:words(message)
+function Writer:words(message)
   return self.describe(message, self:differs(message) and self.difference.twin_of(message) or nil)
 end
 
@@ -132,12 +132,12 @@ end
 ---@param message sim.Message
 ---@param lead string
 ---@return string
-function Teller:answer_to(message, lead)
+function Writer:answer_to(message, lead)
   local reply = message.reply
-  if not reply or self.is_told[reply] then
+  if not reply or self.is_added[reply] then
     return ""
   end
-  self.is_told[reply] = true
+  self.is_added[reply] = true
   return (", %s answers %s"):format(lead, self:words(reply))
 end
 
@@ -145,10 +145,10 @@ end
 ---@param window sim.Window
 ---@param message sim.Message
 ---@param role sim.Role? what the fault does to the message, such as "lost" or "copied"
-function Teller:struck(window, message, role)
+function Writer:single_fault(window, message, role)
   local what, sent = self:words(message), format.seconds(message.sent_us * 1000)
   local fates = { lost = "is lost", copied = "will come again" }
-  self.is_told[message], self.is_struck[message] = true, true
+  self.is_added[message], self.is_affected[message] = true, true
   self.add(message.sent_us, "fault", ("%s: %s's %s to %s %s"):format(window.fault, message.src,
     what, message.dest, fates[role] or "waits"), message.src, { arrow_of(message) })
   if message.received_us and message.received_us >= window.to_us then
@@ -175,11 +175,11 @@ end
 ---@param message sim.Message
 ---@param run sim.Run
 ---@return boolean
-function Teller:broadcast(message, run)
+function Writer:broadcast(message, run)
   local parts, has_dest = {}, {}
   for id = message.id - #run.opts.nodes, message.id + #run.opts.nodes do
     local part = self.journal.by_id[id]
-    if part and not self.is_told[part] and part.src ~= part.dest and part.received_us
+    if part and not self.is_added[part] and part.src ~= part.dest and part.received_us
       and not messages.is_late(part.received_us - part.sent_us, run)
       and not has_dest[part.dest] and are_one_broadcast(message, part) then
       parts[#parts + 1], has_dest[part.dest] = part, true
@@ -189,7 +189,7 @@ function Teller:broadcast(message, run)
     return false
   end
   for _, part in ipairs(parts) do
-    self.is_told[part] = true
+    self.is_added[part] = true
   end
   self.add(message.sent_us, "message", ("%s sends %s to %s"):format(message.src,
     self:words(message), format.join(lists.map(parts, function(part) return part.dest end),
@@ -216,17 +216,17 @@ end
 ---@param found sim.Message
 ---@param run sim.Run
 ---@return boolean is_new
-function Teller:exchange(found, run)
+function Writer:exchange(found, run)
   local request = found.request
-  local message = request and not self.is_told[request] and request.reply == found and request
+  local message = request and not self.is_added[request] and request.reply == found and request
     or found
   -- The last two conditions skip the unreadable bytes and the handshakes of real servers.
-  if self.is_told[found] or found.quoted == false or found.is_handshake then
+  if self.is_added[found] or found.quoted == false or found.is_handshake then
     return false
   elseif self:broadcast(message, run) then
     return true
   end
-  self.is_told[message] = true
+  self.is_added[message] = true
   local answer = self:answer_to(message, "which")
   local ending = fate_of(message, answer ~= "" and message.reply or message, run)
   self.add(message.sent_us, "message", ("%s sends %s to %s%s%s"):format(message.src,
@@ -238,7 +238,7 @@ end
 --- Adds the first message that differs from the passing run, and the messages that triggered it.
 ---@param passing sim.Passing
 ---@param run sim.Run
-function Teller:first_difference(passing, run)
+function Writer:first_difference(passing, run)
   local first = lists.find(self.difference.messages, function(one) return not one.is_clients end)
   if not first then
     return
@@ -262,7 +262,7 @@ function Teller:first_difference(passing, run)
     what, passing.condition,
     twin and "it sends " .. self.describe(twin, first) or "it sends no such message"),
     first.src, arrows)
-  self.is_told[first] = true
+  self.is_added[first] = true
   for _, cause in ipairs(lineage.triggers(self.journal, first, run)) do
     if not cause.is_clients then
       self:exchange(cause, run)
@@ -275,7 +275,7 @@ end
 ---@private
 ---@param list sim.Message[]
 ---@param run sim.Run
-function Teller:left_out(list, run)
+function Writer:left_out(list, run)
   local event = self.add(list[1].sent_us, "message",
     ("%d messages that differ from a run that passes, not shown"):format(#list))
   if event and not lists.find(list, function(message) return not library.folds(run, message) end)
@@ -290,10 +290,10 @@ end
 ---@param anchors sim.Anchor[]
 ---@param run sim.Run
 ---@param until_us number later messages only show the damage
-function Teller:differences(anchors, run, until_us)
+function Writer:differences(anchors, run, until_us)
   local is_before, lines = lineage.past(self.journal, anchors), {}
   for _, message in ipairs(self.difference.messages) do
-    local is_new = not (self.is_told[message] or message.is_clients
+    local is_new = not (self.is_added[message] or message.is_clients
       or lineage.is_own_share(self.journal, message)
       or message.request and self:differs(message.request) and is_before[message.request])
     if is_new and is_before[message] and (message.sent_us < until_us or #lines < FIRST_DIFFERENCES)
@@ -321,7 +321,7 @@ end
 ---@param key any the key of the operations that show the failure
 ---@param end_us number
 ---@param run sim.Run
-function Teller:services(key, end_us, run)
+function Writer:services(key, end_us, run)
   local all = lists.filter(self.journal.messages, function(message)
     return lists.contains(services.names, message.dest) and message.sent_us <= end_us
   end)
@@ -351,7 +351,7 @@ end
 --- Adds the last messages before the anchors, as a guess at what caused the failure.
 ---@param anchors sim.Anchor[]
 ---@param run sim.Run
-function Teller:causes(anchors, run)
+function Writer:causes(anchors, run)
   local left = self.difference and self.difference.messages[1] and MAX_EXCHANGES // 2
     or MAX_EXCHANGES
   for _, found in ipairs(lineage.trace(self.journal, anchors, run)) do
@@ -382,7 +382,7 @@ end
 --- receiver promptly sent back.
 ---@param message sim.Message
 ---@return sim.Message?
-function Teller:sent_back(message)
+function Writer:sent_back(message)
   if message.reply or not message.received_us then
     return message.reply
   end
@@ -402,7 +402,7 @@ end
 --- Adds the messages that keep repeating while a node is stuck, and says if the node is silent.
 ---@param node string
 ---@param from_us integer
-function Teller:stuck(node, from_us)
+function Writer:stuck(node, from_us)
   local describe = fields.describer({}) -- with no sample, no repeated field is hidden as usual
   local found = repeats.find(self.journal, node, from_us)
   for i = 1, math.min(#found, MAX_REPEATS) do

@@ -39,8 +39,8 @@ end
 ---@param proof sim.Witness
 ---@param add sim.Add
 ---@return sim.Operation[]
----@return table<sim.Operation, sim.ToldOperation>
-function operation_events.tell(run, proof, add)
+---@return table<sim.Operation, sim.ListedOperation>
+function operation_events.add_events(run, proof, add)
   local key = proof.case.key
   local load = lists.filter(run.history, function(op)
     return proof.has[op] or not op.final and op.invoke_us <= (proof.end_us or math.huge)
@@ -58,21 +58,21 @@ function operation_events.tell(run, proof, add)
     add(load[1].invoke_us, "operation", format.count(#load - #shown, "other operation")
       .. ", not shown")
   end
-  local told = {}
+  local listed = {}
   for _, op in ipairs(shown) do
     local operation = run.rules.operations[op.f]
     local name = operation.is_local and not operation.is_local(op) and operation.message or op.f
     local request, outcome = name .. quote(op.value), outcome_of(op)
     local event = add(op.invoke_us, "operation", ("%s gets %s: %s"):format(
       roles.name(run.opts.roles, op.node), request, outcome), op.node)
-    told[op] = event and { event = event, request = request, outcome = outcome }
+    listed[op] = event and { event = event, request = request, outcome = outcome }
   end
-  return about, told
+  return about, listed
 end
 
 ---@param run sim.Run
 ---@param add sim.Add
-function operation_events.tell_recovery(run, add)
+function operation_events.add_recovery(run, add)
   local problem = proofs.problem(run)
   if run.opts.recovery and problem and problem.time // 1000 > run.duration_us then
     add(run.duration_us, "operation", (run.faults[1] and "the faults are" or "the load is")

@@ -9,7 +9,7 @@ local roles = require "sim.server.roles"
 
 local requests = {}
 
-local MAX_OF_OPERATION, MAX_OF_FAULT, MAX_STRUCK, MAX_CARRIERS = 6, 4, 12, 10
+local MAX_OF_OPERATION, MAX_OF_FAULT, MAX_AFFECTED, MAX_CARRIERS = 6, 4, 12, 10
 local MAX_BETWEEN_ROLES, MIN_OTHERS = 12, 4
 local MAX_ABANDONED = 4 -- how many leaked connections are shown
 local MAX_EQUAL = 3 -- how often a node's identical request and answer are shown
@@ -87,7 +87,7 @@ end
 ---@param sender {id: string, name: string, roles: sim.RoleNodes[]?} the client, and what the story
 --- calls it
 ---@param add sim.Add
-function requests.tell_of_client(exchanges, op, sender, add)
+function requests.add_for_client(exchanges, op, sender, add)
   local own = lists.filter(exchanges, function(exchange)
     return exchange.sent.src == sender.id and exchange.sent.quoted and is_during(op, exchange.sent)
   end)
@@ -103,7 +103,7 @@ end
 ---@param window sim.Window
 ---@param run sim.Run
 ---@return boolean
-local function is_struck(exchange, window, run)
+local function is_affected(exchange, window, run)
   local sent, answer = exchange.sent, exchange.answer
   local function overlaps(from_us, to_us)
     return from_us <= faults.end_us(window) and (to_us or math.huge) >= window.from_us
@@ -130,13 +130,13 @@ end
 ---@param list sim.Exchange[]
 ---@param run sim.Run
 ---@return sim.Exchange[]
-local function struck(list, run)
+local function affected(list, run)
   local all = {}
   for _, window in ipairs(run.faults) do
-    local own = lists.filter(list, function(exchange) return is_struck(exchange, window, run) end)
+    local own = lists.filter(list, function(exchange) return is_affected(exchange, window, run) end)
     table.move(own, 1, math.min(#own, MAX_OF_FAULT), #all + 1, all)
   end
-  return lists.last(all, MAX_STRUCK)
+  return lists.last(all, MAX_AFFECTED)
 end
 
 -- Returns the last request on each connection that the stuck node neither uses again nor closes.
@@ -180,7 +180,7 @@ local function choose(all, story)
   end
   local list = lists.filter(all, function(exchange) return exchange.sent.sent_us >= 0 end)
   -- A worker's request may have been waiting since before the load began.
-  lists.map(struck(lists.filter(all, function(exchange)
+  lists.map(affected(lists.filter(all, function(exchange)
     return exchange.sent.sent_us >= 0 or cut_us(exchange)
   end), story.run), take)
   local carrying = without_rounds(carriers.find(all, story.witness, story.run.history))
@@ -229,7 +229,7 @@ end
 ---@param exchanges sim.Exchange[]
 ---@param story sim.ServerStory
 ---@param add sim.Add
-function requests.tell_between_roles(exchanges, story, add)
+function requests.add_between_roles(exchanges, story, add)
   local list = story.run.opts.roles
   local all = lists.filter(exchanges, function(exchange)
     local sent = exchange.sent
@@ -240,11 +240,11 @@ function requests.tell_between_roles(exchanges, story, add)
   local chosen = lists.filter(all, function(exchange)
     return is_chosen[exchange] or lists.contains(last_ones, exchange)
   end)
-  local numbers, is_told = number_pools(chosen), {}
+  local numbers, is_added = number_pools(chosen), {}
   for _, exchange in ipairs(chosen) do
     local sent, number = exchange.sent, numbers[exchange.connection]
     local link = sent.src .. " " .. sent.dest
-    if sent.quoted or not is_told[link] then -- one line says enough about unreadable bytes
+    if sent.quoted or not is_added[link] then -- one line says enough about unreadable bytes
       local text = ("%s %s %s to %s%s%s"):format(roles.name(list, sent.src),
         sent.sent_us < 0 and "has sent" or "sends", sent.words, roles.name(list, sent.dest),
         number and " on connection " .. number or "", outcome_of(exchange))
@@ -253,7 +253,7 @@ function requests.tell_between_roles(exchanges, story, add)
       end
       add(math.max(0, sent.sent_us), "message", text, sent.src)
     end
-    is_told[link] = not sent.quoted
+    is_added[link] = not sent.quoted
   end
 end
 

@@ -13,7 +13,7 @@ local BURST_US, MAX_OF_BURST = 20000, 2 -- A node gets at most MAX_OF_BURST line
 local STARTING_US, MIN_WEIGHT_AT_START = 1000000, 2
 
 -- Patterns that suggest an important line. A line's weight is the sum over the patterns it matches.
-local TELLING = {
+local KEYWORDS = {
   { "became", 3 }, { "elected", 3 }, { "switch", 3 }, { "promot", 3 }, { "convert", 3 },
   { "stepp", 3 }, { "truncat", 3 }, { "corrupt", 3 }, { "panic", 3 }, { "fatal", 3 },
   { "flush", 2 }, { "leader", 2 }, { "failover", 1 }, { "master", 1 }, { "primary", 1 },
@@ -33,7 +33,7 @@ end
 ---@return integer
 local function weight_of(text)
   local weight, lower = 0, text:lower()
-  for _, entry in ipairs(TELLING) do
+  for _, entry in ipairs(KEYWORDS) do
     weight = weight + (lower:find(entry[1]) and entry[2] or 0)
   end
   return weight
@@ -105,7 +105,7 @@ end
 ---@param add sim.Add
 ---@param passing sim.LogLine[]? the log lines of a nearly identical run that passes
 ---@param list sim.RoleNodes[]?
-function server_logs.tell(lines, to_us, add, passing, list)
+function server_logs.add_events(lines, to_us, add, passing, list)
   local chosen = {}
   for _, line in ipairs(ranked(without_starts(lines), to_us, patterns_of(passing or {}))) do
     local burst = lists.filter(chosen, function(other)

@@ -67,19 +67,19 @@ end
 ---@param story sim.ServerStory
 ---@param exchanges sim.Exchange[]
 ---@param add sim.Add
-local function tell_clients(story, exchanges, add)
+local function add_clients(story, exchanges, add)
   local host = story.run.cluster.servers.client_host
   for _, op in ipairs(detailed_operations(story)) do
     local sender = host and { id = host, name = "the client program" }
       or { id = story.run.client_of[op.invoke_index], name = client_name(op, story.operations) }
     sender.roles = story.run.opts.roles
-    requests.tell_of_client(exchanges, op, sender, add)
+    requests.add_for_client(exchanges, op, sender, add)
   end
 end
 
 ---@param story sim.ServerStory
 ---@param add sim.Add
-local function tell_swallowed(story, add)
+local function add_swallowed(story, add)
   local run = story.run
   local found = lists.filter(run.cluster.servers.swallowed, function(swallowed)
     return lists.find(story.operations, function(op)
@@ -95,7 +95,7 @@ end
 
 ---@param run sim.Run
 ---@param add sim.Add
-local function tell_exits(run, add)
+local function add_exits(run, add)
   local by_node = {}
   for _, group in ipairs(exits.groups(run)) do
     for _, exit in ipairs(group.list) do
@@ -119,18 +119,18 @@ end
 
 ---@param story sim.ServerStory
 ---@param add sim.Add
-function servers.tell(story, add)
+function servers.add_events(story, add)
   local run, exchanges = story.run, exchanges_of.read(story.condensed, story.segments)
-  sockets.tell_connections(story.segments, story.end_us, add, run.opts.roles)
-  tell_clients(story, exchanges, add)
+  sockets.add_connections(story.segments, story.end_us, add, run.opts.roles)
+  add_clients(story, exchanges, add)
   if run.opts.roles then
     add(0, "mix", table.concat(roles.describe(run.opts.roles), "; "))
-    requests.tell_between_roles(exchanges, story, add)
+    requests.add_between_roles(exchanges, story, add)
   end
-  tell_swallowed(story, add)
-  tell_exits(run, add)
+  add_swallowed(story, add)
+  add_exits(run, add)
   if story.is_open then
-    server_logs.tell(logs.read(run), story.end_us, add, story.passing and story.passing.log,
+    server_logs.add_events(logs.read(run), story.end_us, add, story.passing and story.passing.log,
       run.opts.roles)
   end
 end

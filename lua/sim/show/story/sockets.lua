@@ -94,7 +94,7 @@ end
 ---@param end_us number
 ---@param add sim.Add
 ---@param list sim.RoleNodes[]? the roles; if given, normal opens and closes are left out
-function sockets.tell_connections(journal, end_us, add, list)
+function sockets.add_connections(journal, end_us, add, list)
   local groups, by_key, is_ending = {}, {}, {}
   for _, message in ipairs(journal.messages) do
     local body, news = message.body, news_of(message)

@@ -60,7 +60,8 @@ describe("the log lines of a story", function()
 
   it("are errors, and those that the passing run lacks", function()
     local told = {}
-    server_logs.tell(lines_of({ "served in 9 ms", "second try", "an error", "  at f (a.js:1)" }),
+    server_logs.add_events(lines_of({ "served in 9 ms", "second try", "an error",
+      "  at f (a.js:1)" }),
       math.huge, function(_, _, text) table.insert(told, text) end,
       lines_of({ "served in 3 ms", "an error" }))
     assert.same({ "n0 logs: second try", "n0 logs: an error" }, told)

@@ -8,12 +8,12 @@ describe("what a node sends back without in_reply_to", function()
       return at <= 10000 and { src = "n" .. at % 2, dest = "n" .. (at + 1) % 2, sent_at = at,
         sent_us = at * SECOND, received_us = (at + 1) * SECOND } or nil
     end })
-    local teller = messages.new({ messages = all }, error)
+    local writer = messages.new({ messages = all }, error)
     reads = 0
-    assert.equal(5001, teller:sent_back(all[5000]).sent_at)
+    assert.equal(5001, writer:sent_back(all[5000]).sent_at)
     local unanswered = all[20]
     unanswered.received_us = unanswered.sent_us + 1
-    assert.is_nil(teller:sent_back(unanswered))
+    assert.is_nil(writer:sent_back(unanswered))
     assert.is_true(reads < 100)
   end)
 end)

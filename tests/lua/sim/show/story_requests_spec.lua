@@ -5,7 +5,7 @@ describe("a request without an answer in a story", function()
     local sent = { src = "c1", dest = "n0", sent_us = 5000000, received_us = 5000000,
       quoted = true, words = "PING", body = { port = 1 } }
     local line
-    requests.tell_of_client({ { sent = sent, connection = { ended_us = ended_us } } },
+    requests.add_for_client({ { sent = sent, connection = { ended_us = ended_us } } },
       { invoke_us = 0 }, { id = "c1", name = "the client" }, function(_, _, text) line = text end)
     return line
   end

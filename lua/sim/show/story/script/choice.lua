@@ -75,10 +75,10 @@ local function mishaps_of(step, run)
 end
 
 ---@param step sim.ScriptStep
----@param telling sim.ScriptTelling
+---@param context sim.ScriptContext
 ---@return sim.ChosenStep
-local function candidate(step, telling)
-  local rows, shape, has = rows_of(step, telling.source), mishaps_of(step, telling.focus.run), {}
+local function candidate(step, context)
+  local rows, shape, has = rows_of(step, context.source), mishaps_of(step, context.focus.run), {}
   for _, row in ipairs(rows) do
     local part = (row.line or 0) .. (has_change(row.actions) and "!" or "")
       .. (has_kind(row.actions, "send") and ">" or "")
@@ -159,33 +159,35 @@ end
 -- before the load are visited last, so that an idle firing of a timer is not the one that is
 -- quoted.
 ---@param all sim.ChosenStep[]
----@param telling sim.ScriptTelling
+---@param context sim.ScriptContext
 ---@param is_brief boolean
-local function show_firsts(all, telling, is_brief)
-  local is_seen, early, ways, focus = {}, {}, {}, telling.focus
+local function show_firsts(all, context, is_brief)
+  local is_seen, early, branches, focus = {}, {}, {}, context.focus
   local function is_first(one, key)
     local is_new = not is_seen[key]
     is_seen[key], one.is_shown = true, one.is_shown or is_new
     return is_new
   end
   -- Whether this is the first time that a node switches from its previous branch to this one.
-  local function is_first_turn(one, row)
+  local function is_first_switch(one, row)
     local key = one.step.node .. key_of(row)
-    local before = ways[key] or { to = row.to }
+    local before = branches[key] or { to = row.to }
     if not row.to or before.step == one.step then
       return false
     end
-    ways[key] = { to = row.to, step = one.step }
+    branches[key] = { to = row.to, step = one.step }
     return before.to ~= row.to
       and is_first(one, ("%s %d>%d"):format(key_of(row), before.to, row.to))
   end
-  local function visit(one, tells_ways)
+  local function visit(one, shows_branches)
     for _, row in ipairs(one.rows) do
       if row.line and not row.is_next_round and (not is_brief or has_change(row.actions)) then
         local is_new_line = is_first(one, key_of(row))
-        local way = row.to or row.is_resumed and not one.step.next and 0
-        local is_new_way = tells_ways and way and is_first(one, branch_of(row, way, telling.source))
-        one.is_quoted[row] = tells_ways and is_first_turn(one, row) or is_new_way or is_new_line
+        local branch = row.to or row.is_resumed and not one.step.next and 0
+        local is_new_branch = shows_branches and branch
+          and is_first(one, branch_of(row, branch, context.source))
+        one.is_quoted[row] = shows_branches and is_first_switch(one, row) or is_new_branch
+          or is_new_line
       end
       if has_kind(row.actions, "raise") and is_first(one, "error at " .. key_of(row)) then
         one.is_quoted[row] = true -- a quoted line also shows the locals that it uses
@@ -213,17 +215,17 @@ end
 -- Shows the steps that change state or serve a shown operation, and shortens long series of them.
 -- An operation starts a new series on its node, since the same lines then see different values.
 ---@param all sim.ChosenStep[]
----@param telling sim.ScriptTelling
+---@param context sim.ScriptContext
 ---@param is_brief boolean
-local function show_changes(all, telling, is_brief)
+local function show_changes(all, context, is_brief)
   local series, operations = {}, {}
   for _, one in ipairs(all) do
     local step = one.step
-    if telling.told[step.op] and not step.previous and not is_brief then
+    if context.listed[step.op] and not step.previous and not is_brief then
       operations[step.node] = step.number
     end
-    local sender = telling.record.sender[step.id]
-    local serves = telling.told[step.op] or sender and telling.told[sender.op]
+    local sender = context.record.sender[step.id]
+    local serves = context.listed[step.op] or sender and context.listed[sender.op]
     if has_change(step.events) or step.previous and is_write(step.previous.request)
       or serves and not is_brief then
       lists.add(series, one.shape .. " " .. (operations[step.node] or 0), one)
@@ -261,24 +263,24 @@ end
 -- stop. Only steps after the last shown operation of the load count, since earlier steps have older
 -- values.
 ---@param all sim.ChosenStep[]
----@param telling sim.ScriptTelling
-local function show_hidden_series(all, telling)
-  local has_operation, series, from_us = {}, {}, telling.focus.from_us
-  for op in pairs(telling.told) do
+---@param context sim.ScriptContext
+local function show_hidden_series(all, context)
+  local has_operation, series, from_us = {}, {}, context.focus.from_us
+  for op in pairs(context.listed) do
     has_operation[op.node] = true
     if not (op.final or op.probe) then
       from_us = math.max(from_us, op.invoke_us)
     end
   end
-  local is_told = {} -- the timers and loops that have a shown step
+  local is_added = {} -- the timers and loops that have a shown step
   for _, one in ipairs(all) do
     local step = one.step
     local has_message = step.cause == "message" or has_kind(step.events, "send")
     local timer = (step.cause == "timer" or step.cause == "resume") and step.node .. key_of(step)
     if timer and one.is_shown then
-      is_told[timer] = true
+      is_added[timer] = true
     end
-    if one.is_shown or (has_message or is_told[timer]) and not step.op and has_operation[step.node]
+    if one.is_shown or (has_message or is_added[timer]) and not step.op and has_operation[step.node]
       and step.time_us >= from_us then
       lists.add(series, one.shape, one)
     end
@@ -308,27 +310,27 @@ local function show_failing(one, source)
 end
 
 ---@param steps sim.ScriptStep[] up to the failure
----@param telling sim.ScriptTelling
+---@param context sim.ScriptContext
 ---@param failing sim.ScriptStep?
 ---@param is_brief boolean whether to leave out the lines and steps that change no state
 ---@return sim.ChosenStep[] in their true order
-function choice.take(steps, telling, failing, is_brief)
+function choice.take(steps, context, failing, is_brief)
   local all, by_step, latest = {}, {}, {}
   for at, step in ipairs(steps) do
-    all[at] = candidate(step, telling)
+    all[at] = candidate(step, context)
     by_step[step], all[at].is_brief = all[at], is_brief
   end
-  if telling.record.coarse_us then
-    continue_shapes(all, telling.record.coarse_us, telling.focus.run)
+  if context.record.coarse_us then
+    continue_shapes(all, context.record.coarse_us, context.focus.run)
   end
-  show_firsts(all, telling, is_brief)
-  show_changes(all, telling, is_brief)
+  show_firsts(all, context, is_brief)
+  show_changes(all, context, is_brief)
   show_longest_sleeps(all)
   if not is_brief then
-    show_hidden_series(all, telling)
+    show_hidden_series(all, context)
   end
   if by_step[failing] then
-    show_failing(by_step[failing], telling.source)
+    show_failing(by_step[failing], context.source)
   end
   for _, one in ipairs(all) do -- a shown answer or time-out also needs its request shown
     local asking = by_step[one.step.asker or one.step.previous]

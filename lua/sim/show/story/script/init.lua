@@ -12,7 +12,7 @@ local messages = require "sim.show.story.messages"
 local words_of = require "sim.show.story.script.words"
 
 --- An operation that appears in the story.
----@class sim.ToldOperation
+---@class sim.ListedOperation
 ---@field event sim.Event
 ---@field request string
 ---@field outcome string
@@ -26,11 +26,11 @@ local words_of = require "sim.show.story.script.words"
 ---@field from_us number when the first operation began
 ---@field end_us number
 
----@class sim.ScriptTelling
+---@class sim.ScriptContext
 ---@field source sim.Source
 ---@field record sim.Steps
 ---@field focus sim.Focus
----@field told table<sim.Operation, sim.ToldOperation>
+---@field listed table<sim.Operation, sim.ListedOperation>
 ---@field add sim.Add
 ---@field places table<sim.Event, number> orders the events of an instant, by the ids of messages
 
@@ -53,21 +53,21 @@ function script.covers(record, message, run)
 end
 
 -- Whether a step starts handling a shown operation at once, so that both can share a heading.
----@param self sim.ScriptTelling
+---@param self sim.ScriptContext
 ---@param step sim.ScriptStep
 ---@return boolean
 local function begins_operation(self, step)
-  return self.told[step.op] ~= nil and not step.previous
+  return self.listed[step.op] ~= nil and not step.previous
     and step.time_us - step.op.invoke_us < 1000
 end
 
 -- Names a node, and the client that it serves if it has other operations at the same time.
----@param self sim.ScriptTelling
+---@param self sim.ScriptContext
 ---@param id string
 ---@param op sim.Operation?
 ---@return string
 local function name_of(self, id, op)
-  for other in pairs(self.told) do
+  for other in pairs(self.listed) do
     if op and other ~= op and other.node == op.node
       and other.invoke_us < (op.complete_us or math.huge)
       and op.invoke_us < (other.complete_us or math.huge) then
@@ -77,7 +77,7 @@ local function name_of(self, id, op)
   return id
 end
 
----@param self sim.ScriptTelling
+---@param self sim.ScriptContext
 ---@param op sim.Operation?
 ---@return sim.ScriptStep?
 local function replying_step(self, op)
@@ -86,7 +86,7 @@ local function replying_step(self, op)
 end
 
 -- The step at which the failure shows.
----@param self sim.ScriptTelling
+---@param self sim.ScriptContext
 ---@param steps sim.ScriptStep[]
 ---@return sim.ScriptStep?
 local function failing_step(self, steps)
@@ -100,7 +100,7 @@ local function failing_step(self, steps)
 end
 
 -- Returns a draft event for each chosen step, with its heading and its lines.
----@param self sim.ScriptTelling
+---@param self sim.ScriptContext
 ---@param chosen sim.ChosenStep[]
 ---@param words sim.StepWords
 ---@return sim.Event[]
@@ -136,7 +136,7 @@ local function draft(self, chosen, words)
 end
 
 -- Returns the distinct source lines that a step ran.
----@param self sim.ScriptTelling
+---@param self sim.ScriptContext
 ---@param rows sim.StepRow[]
 ---@return sim.Place[]?
 local function places_of(self, rows)
@@ -168,7 +168,7 @@ local function arrows_of(step, run, is_drawn)
 end
 
 -- Rewrites the operations' headings. A heading omits the outcome if a step shows the reply.
----@param self sim.ScriptTelling
+---@param self sim.ScriptContext
 ---@param is_shown table<sim.ScriptStep, true>
 local function reword_operations(self, is_shown)
   local is_delayed = {} -- the operations whose arrival a later step reports
@@ -177,26 +177,26 @@ local function reword_operations(self, is_shown)
       is_delayed[step.op] = true
     end
   end
-  for op, told in pairs(self.told) do
+  for op, listed in pairs(self.listed) do
     local replying = replying_step(self, op)
     local has_reply = replying and is_shown[replying] and replying.op == op
       and (not op.complete_us or op.outcome ~= "info" and op.complete_us >= replying.time_us)
       and not (begins_operation(self, replying) and op.result == true)
     local text = is_delayed[op]
-      and ("client %d sends %s to %s"):format(op.process, told.request, op.node)
-      or ("%s gets %s"):format(name_of(self, op.node, op), told.request)
+      and ("client %d sends %s to %s"):format(op.process, listed.request, op.node)
+      or ("%s gets %s"):format(name_of(self, op.node, op), listed.request)
     if not has_reply then
-      text = text .. ": " .. told.outcome
+      text = text .. ": " .. listed.outcome
     elseif op.commit and not op.error then
       text = text .. "; its client then commits " .. format.short(op.commit)
     end
-    told.event.text = format.clean(text)
+    listed.event.text = format.clean(text)
   end
 end
 
 -- Returns the nodes involved in the failure. If there are fewer than two, it adds nodes from the
 -- chosen steps.
----@param self sim.ScriptTelling
+---@param self sim.ScriptContext
 ---@param chosen sim.ChosenStep[]
 ---@return string[]
 local function involved(self, chosen)
@@ -216,7 +216,7 @@ local function involved(self, chosen)
   return ids
 end
 
----@param self sim.ScriptTelling
+---@param self sim.ScriptContext
 ---@param chosen sim.ChosenStep[]
 ---@param left_out string
 ---@return sim.Event[]
@@ -233,7 +233,7 @@ local function closing(self, chosen, left_out)
 end
 
 -- Chooses the steps, and fewer of them if they take too many rows.
----@param self sim.ScriptTelling
+---@param self sim.ScriptContext
 ---@param steps sim.ScriptStep[]
 ---@param words sim.StepWords
 ---@return sim.ChosenStep[]
@@ -259,9 +259,9 @@ local function choose(self, steps, words)
 end
 
 --- Adds the scripts' steps to the story.
----@param self sim.ScriptTelling
+---@param self sim.ScriptContext
 ---@return sim.Event[] closing the events that follow all others; they have no time yet
-function script.tell(self)
+function script.add_events(self)
   local run, record = self.focus.run, self.record
   local steps = lists.filter(record.list, function(step)
     local is_late_reply = step.asker and script.covers(record, step.message.request, run)
@@ -271,17 +271,17 @@ function script.tell(self)
   local words = words_of.new(run, record, self.source, VALUE_COLUMNS)
   local chosen, left_out = choose(self, steps, words)
   local drafts = draft(self, chosen, words)
-  for op, told in pairs(self.told) do
+  for op, listed in pairs(self.listed) do
     local request = record.request_of[op]
-    self.places[told.event] = request and request.id
+    self.places[listed.event] = request and request.id
     if request and op.value == nil then -- the client chose the request's fields, as for a poll
-      told.request = words.describe(request)
+      listed.request = words.describe(request)
     end
   end
   local is_shown, is_drawn = {}, {}
   for at, one in ipairs(chosen) do
     local step, drafted = one.step, drafts[at]
-    local event = begins_operation(self, step) and self.told[step.op].event
+    local event = begins_operation(self, step) and self.listed[step.op].event
       or assert(self.add(step.time_us, "step", drafted.text, step.node))
     event.time, event.arrows = drafted.time, arrows_of(step, run, is_drawn)
     event.lines, event.ran = drafted.lines, places_of(self, one.rows)
