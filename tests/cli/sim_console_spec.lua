@@ -132,7 +132,7 @@ math.random(1 << 40)
   it("says in a spec why a step has no assertion", function()
     local text = saved(odd, 'print\nnodes:describe("n0")\nroll = math.random\n1\nroll(9)\n2')
     assert.matches("No assertion: its value is too large, or cannot be written.*several lines.*"
-      .. "assert.same%(1, 1%).*have used math.random.*roll%(9%).*have used math.random", text)
+      .. "assert.same%(1, 1%).*steps used math.random.*roll%(9%).*steps used math.random", text)
   end)
 
   it("asserts no clock that a step has read through _G", function()

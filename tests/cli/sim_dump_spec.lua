@@ -80,7 +80,8 @@ describe("./sim replay --dump", function()
     sh:write("forgets.lua", [[local node = require "hearsay"
       node.on("write", function() return { type = "write_ok" } end)
       node.on("read", function() return { type = "read_ok", value = 9 } end)]])
-    assert.matches("until 2.000 s, when it fails", sim([[replay forgets.lua -w lin-kv --dump read ]]
+    assert.matches("run at 2.000 s, when it fails",
+      sim([[replay forgets.lua -w lin-kv --dump read ]]
       .. [[--node-count 1 --time-limit 5 --load '[ [1,0,"write",{"key":1,"value":2}], ]]
       .. [[ [2,0,"read",{"key":1}], [4,0,"write",{"key":1,"value":3}] ]']]).out)
   end)

@@ -99,7 +99,7 @@ describe("the dump", function()
 
     with("gdb", "shows the stack of a crash, and keeps its core", function()
       local out = replay(RUN .. "--dump crashed")
-      assert.matches("until 2.00%d s, when it fails.*n0 has crashed:\n  #0 [^\n]* store [^\n]*"
+      assert.matches("run at 2.00%d s, when it fails.*n0 has crashed:\n  #0 [^\n]* store [^\n]*"
         .. "crash.c:%d+\n  #1 [^\n]* main ", out)
       assert.matches("SIGSEGV.*\n%$1 = 2\n", gdb(out, "-ex 'print value'"))
     end)

@@ -45,7 +45,8 @@ describe("the story of an application", function()
 
   it("says which answer a reset has replaced, and not that of earlier ones", function()
     local text = story("--faults reset:worker@1-1.6")
-    assert.matches('are reset\nworker sends [^\n]*"200 OK none"; the reply is lost in a connection reset', text)
+    assert.matches('are reset\nworker sends [^\n]*"200 OK none"; '
+      .. 'the reply is lost in a connection reset', text)
     assert.matches('"200 OK job 7"\n', text)
     assert.matches('"200 OK job 7"\n', story("--faults power:worker@1-1.6,kill:api@3-3.1"))
   end)
@@ -103,7 +104,7 @@ describe("the story of an application", function()
       .. [=[--load '[[0.1,0,"add"]]' --faults reset:api@1-1.6]=]).out
     assert.matches("! WARNING", out)
     assert.matches("a program of worker exited", sh:read("store/latest/run.json"))
-    assert.matches("until 1.%d+ s, when it fails", sh.sim(out:match("sim (replay .*)\n$")).out)
+    assert.matches("run at 1.%d+ s, when it fails", sh.sim(out:match("sim (replay .*)\n$")).out)
   end)
 
   it("has no run of unreadable messages between equal servers", function()
