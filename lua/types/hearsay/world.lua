@@ -200,9 +200,9 @@ function a_world:pipe_time(mean) end
 ---@return integer # the messages that this fault has struck so far
 function a_world:fault(name, amount) end
 
----Messages so far. `longest` is there when servers have sent any between them.
----`journal_full_us` is the time when the journal reached its limit of 40 MiB; nil before that.
----If scripts have sent a chain of 32 messages or more, each while handling the one before,
+---Counts the messages so far. `longest` describes the longest message between servers, if there
+---was any. `journal_full_us` is the time when the journal reached its limit of 40 MiB; nil before
+---that. If scripts have sent a chain of 32 messages or more, each while handling the one before,
 ---`chain_hops` is the length of the latest such chain, and `chain_us` the time of its last message.
 ---@return table # {clients = {sent, received}, servers = {sent, received}, longest = {bytes, src, dest}, journal_full_us, chain_hops, chain_us}
 function a_world:counts() end
@@ -221,30 +221,31 @@ function a_world:journal() end
 ---@return string
 function a_world:drops() end
 
----The diagnostics of a node so far.
+---Returns what a node has logged so far.
 ---@param id string
----@param skipped? integer (default 0) bytes at the beginning to leave out
+---@param skipped? integer (default 0) how many bytes to leave out at the beginning
 ---@return string
 function a_world:log(id, skipped) end
 
----The lines that a node has logged while there was a journal.
+---Returns the lines that a node has logged while the journal was on, each with its time.
 ---@param id string
 ---@return table # array of `{time_us, text}`
 function a_world:timed_log(id) end
 
----The first fault of a node, if it did not end the run.
+---Returns the warning about a node: its first mistake that did not end the run. A mistake that
+---makes the world ignore the node replaces an earlier warning.
 ---@param id string
----@return string|nil # when there is none
----@return integer|nil # when, as `now_us` has it
----@return boolean|nil # whether the world stopped reading the node for it
----@return boolean|nil # whether it is about a message to a node that had not had its init
----@return boolean|nil # whether it is about a client that had left
+---@return string|nil # the text of the warning; or if there is no warning
+---@return integer|nil # its time, on the clock of `now_us`
+---@return boolean|nil # whether the world stopped reading the node's output because of the mistake
+---@return boolean|nil # whether the node sent a message to a node that had not yet received its init
+---@return boolean|nil # whether the mistake concerns a client that had disconnected
 function a_world:warning(id) end
 
----What the engine of a program has noted about it, newest first.
+---Returns the notes of one kind that an engine has made about its program, newest first.
 ---@param id string
----@param kind string "refusal", of a call; "unreachable", an address; "exit", how a program ended; "crash", of a child; "disk failed"; "daemon"; "shut down"; "reset"; "core"; "dump failed"; "survived", a refusal at its start; "busy", for the last second; "timer", the seconds of a long wait; "listens" or "listens locally", a port; "input", of `prepare`; or for the paths of files "program", "wrote", "sought", "locked", "bytecode" or "read back", and after a power failure "lost writes", "lost name" or "lost removal"
----@return table # array of `{text, time_us, log_bytes}`; the last is the size of its log then
+---@param kind string "refusal" (a refused call), "survived" (a refusal while the program started), "unreachable" (an address), "exit" (how the program ended), "crash" (of a child process), "busy" (in the last second), "timer" (the seconds of a long wait), "listens" or "listens locally" (a port), "input" (of `prepare`), "disk failed", "daemon", "shut down", "reset", "core" or "dump failed". These kinds have the path of a file: "program", "wrote", "sought", "locked", "bytecode", "read back", and after a power failure "lost writes", "lost name" and "lost removal"
+---@return table # array of `{text, time_us, log_bytes}`; `log_bytes` is the size of the node's log at that time
 function a_world:notes(id, kind) end
 
 ---Counts what a node has done so far.
@@ -252,48 +253,50 @@ function a_world:notes(id, kind) end
 ---@return table # `syncs` of its disk, `stalls` of its threads, `turns` of its program, and the `timeouts` of a script's requests since its start
 function a_world:activity(id) end
 
----The work so far, in events and bytes. It is the same on every machine.
+---Returns the simulator's work so far, as a cost computed from its events and message bytes.
+---Unlike CPU time, it is the same on every machine.
 ---@return integer
 function a_world:work() end
 
----Interrupts the run once it has done more work than that.
----@param max integer
+---Interrupts the run once `work` exceeds a limit.
+---@param max integer the limit; 0 for none
 function a_world:limit_work(max) end
 
----The pending timers of a script.
+---Returns the pending timers and waiting tasks of a script.
 ---@param id string
----@return number[] # the seconds of each one's period, or else until it fires
----@return number[] # the seconds of its long timers, sleeps and time-outs since its start
----@return table[] # for each timer and waiting task, its `kind` ("timer", "handler" or "task"), `file` and `line`, and if it has them `left_us`, `period_us` and a handler's `age_us`
+---@return number[] # for each timer, its period in seconds; or the seconds until it fires, if it does not repeat
+---@return number[] # the durations in seconds of the long timers, sleeps and time-outs that the script has used since it started
+---@return table[] # for each timer and waiting task, its `kind` ("timer", "handler" or "task"), `file` and `line`, and where they apply `left_us`, `period_us` and a handler's `age_us`
 function a_world:timers(id) end
 
----The memory that a script needs: its Lua state with its sets and logs, and its messages that have
----not arrived yet. This collects its garbage, which a script that looks at addresses can notice.
+---Returns the memory that a script uses: its Lua state with its sets and logs, and its messages
+---that have not arrived yet. This runs the garbage collector, which a script that looks at
+---addresses can notice.
 ---@param id string
----@return integer? # bytes; nil if the node is no script, or does not run
+---@return integer? # bytes; nil if the node is not a script, or is not running
 function a_world:memory(id) end
 
----Evidence for why a node does not reply. Each field may be missing.
+---Returns evidence for why a node does not reply. Each field may be missing.
 ---@param id string
----@return table # `wrote_us`, when it last sent a message; `unfinished`, the first bytes of output that no newline has ended; `to_itself`, the first message that it addressed to itself; `unread_bytes` of the input of a process, and its `pid`; `early_to`, the first node that it wrote to before that one had its init
+---@return table # `wrote_us`: when the node last sent a message. `unfinished`: the beginning of output that still lacks its newline. `to_itself`: the first message that the node addressed to itself. `unread_bytes` and `pid`: the unread input and the id of a process. `early_to`: the first node to which it wrote before that node had received its init
 function a_world:output(id) end
 
 ---A sample of the latest few thousand messages that nodes have sent to servers.
 ---@return string[] # the beginnings of their lines
 function a_world:samples() end
 
----Who ended the run and why, after world:run has failed.
----@return string? # the id of the node at fault, if there is one
+---Returns who ended the run and why. Call it after world:run has failed.
+---@return string? # the id of the node that caused the end, if a node did
 ---@return boolean # whether it was an interrupt (^C)
----@return table # empty while the run goes on. `code` is "interrupted"; for a fault of the program "exited", "endless loop", "long line", "broken fact", "storm" or "standstill"; and for a limit of the simulator or the machine "not started", "blocked call", "busy thread", "engine" or "no memory". `reason` is the sentence that follows the id. `example` is a message of a storm
+---@return table # empty while the run goes on. `code` is "interrupted"; for a bug in the program "exited", "endless loop", "long line", "broken fact", "storm" or "standstill"; and for a limit of the simulator or the machine "not started", "blocked call", "busy thread", "engine" or "no memory". `reason` is the explanation, worded to follow the node's id. `example` is one message of a storm
 function a_world:ending() end
 
----Lets a run go on that an interrupt has ended.
+---Clears an interrupt that has ended the run, so that world:run can continue.
 function a_world:forget_interrupt() end
 
 ---Ends the run with a message storm that the simulator's Lua code has noticed.
----@param sign string what shows the storm, such as "n0 resends a message without a pause"
----@param line string one of its messages
+---@param sign string the evidence for the storm, such as "n0 resends a message without a pause"
+---@param line string one message of the storm, as an example
 function a_world:end_in_storm(sign, line) end
 
 ---The message types that a node handles, in byte order.
@@ -305,22 +308,22 @@ function a_world:types(id) end
 ---@return string[] # paths
 function a_world:sources() end
 
----The numbers that nodes have recorded with node.measure.
----@return table # array of `{name, count, sum, min, max, values, times, nodes}`. The lists have a sample of 100,000 if there are more; times are as `now_us` has them. In a mixed world each name comes again for each `group`
----@return table? # `{count, node, text}` if some were not recorded: how many, and the first
+---Returns the numbers that nodes have recorded with node.measure.
+---@return table # array of `{name, count, sum, min, max, values, times, nodes}`. Beyond 100,000 numbers, the three lists hold a random sample of that size. Times are on the clock of `now_us`. If the cluster mixes programs, each name appears once more for each `group`
+---@return table? # `{count, node, text}` if some numbers were refused: how many, and the node and the reason of the first
 function a_world:measures() end
 
 ---Sets the latencies between regions, and the jitter and loss of all messages between servers.
 ---@param latencies table for each region a list of the seconds that a message takes to each region
 ---@param jitter number each message takes from 0 to this many seconds longer
----@param loss number a probability
+---@param loss number the probability that a message is lost
 function a_world:regions(latencies, jitter, loss) end
 
 ---Puts a node into a region, and limits how fast it sends and receives.
 ---@param id string
----@param region integer its place in the latencies of `regions`; 0 for none
----@param bandwidth number bytes a second; 0 for no limit. A new limit also holds for the messages that wait under an earlier one
----@param download? number (default 0) the same for what it receives
+---@param region integer the region's index in the latencies of `regions`; 0 for none
+---@param bandwidth number the bytes per second that the node can send; 0 for no limit. A new limit also applies to messages that are already queued
+---@param download? number (default 0) the bytes per second that it can receive; 0 for no limit
 function a_world:uplink(id, region, bandwidth, download) end
 
 ---Sets the latency of messages from one node to another.
@@ -329,41 +332,44 @@ function a_world:uplink(id, region, bandwidth, download) end
 ---@param latency number seconds
 function a_world:link_latency(sender, receiver, latency) end
 
----Gives the scripts of a large world the ids or the topology, before any of them has got it.
----Messages then need only a few bytes for it, however many nodes there are.
+---Stores one copy of the node ids or the topology for all scripts of a large world. A message
+---then needs only a short reference to the value, however many nodes there are. Call it before any
+---script has received the value.
 ---@param field string "node_ids" or "topology"
----@param text? string the value as JSON. Without it, the topology links all shared ids
----@return string? # JSON that stands for the value in that field; nil if it cannot be shared
+---@param text? string the value as JSON. Without it, the topology links every pair of the shared ids
+---@return string? # the JSON to send in that field in place of the value; nil if the value cannot be shared
 function a_world:share(field, text) end
 
----Cuts all links from some nodes to others at once, in memory that grows only with the nodes.
+---Adds a wall, which cuts every link from a set of senders to a set of receivers. Its memory
+---grows with the number of nodes, not of links.
 ---@param receivers string[]
 ---@param senders string[]
----@return integer # the number of this wall
+---@return integer # the wall's number, for `remove_wall`
 function a_world:wall(receivers, senders) end
 
----Sets a fault only for the messages from some servers to some others.
+---Injects a fault only into the messages from a set of senders to a set of receivers.
 ---@param name string loss or spike
----@param amount number as for `fault`; it also holds for the other links that have this fault
+---@param amount number as for `fault`. It also replaces the amount of earlier `weaken` calls with this name
 ---@param receivers string[]
 ---@param senders string[]
 ---@return integer # a number for `restore`
 function a_world:weaken(name, amount, receivers, senders) end
 
----Ends what `weaken` has begun.
----@param name string of the fault
----@param number integer
----@return integer # the messages that it has struck
+---Ends a fault that `weaken` has injected.
+---@param name string loss or spike
+---@param number integer the result of `weaken`
+---@return integer # how many messages the fault has affected
 function a_world:restore(name, number) end
 
 ---Removes a wall.
----@param number integer
----@return integer # the messages that it has lost
+---@param number integer the result of `wall`
+---@return integer # how many messages the wall has dropped
 function a_world:remove_wall(number) end
 
----Begins to measure the traffic, and to follow the values of clients. Call it once.
----@param ids string[] of all nodes. The results name nodes by their places in this list
----@param giving_type string the type of the requests that give a node a value, an integer
+---Starts to measure the traffic, and to trace the values that clients give to nodes. Call it
+---once.
+---@param ids string[] the ids of all nodes. The results identify a node by its index in this list
+---@param giving_type string the type of the client requests that give a node a value. Values are integers
 ---@param payload integer bytes that each value adds to a message between servers
 function a_world:measure(ids, giving_type, payload) end
 
@@ -381,22 +387,24 @@ function a_world:measure(ids, giving_type, payload) end
 ---@return table
 function a_world:traffic() end
 
----How some fields of messages brought a value to the nodes.
+---Traces how a value reached the nodes, assuming that the message fields in `mask` carry the
+---values.
 ---@param value integer one of `values`, see `traffic`
 ---@param mask integer the sum of the fields' bits
----@param by_node? boolean (default false) also return `times`, `senders` and `network_us`: for each node when the value first came, from which node, and how long that message was in the network; or false
----@return table|nil # `took`, the microseconds until each node that it reached, in order; `hops`, the most that it took to a node; `copies`, how often it arrived; `teachers`, the mask of the fields that were first at some node; or if a node sent the value before these fields brought it there
+---@param by_node? boolean (default false) also return the lists `times`, `senders` and `network_us`: for each node, when the value first arrived, from which node, and how long that message was in the network. A node that the value did not reach has false
+---@return table|nil # `took`: the microseconds until the value reached each node, in ascending order. `hops`: the largest number of hops to a node. `copies`: how often the value arrived. `teachers`: the mask of the fields that were the first to bring it to some node; or if a node sent the value before these fields had brought it to that node
 function a_world:trace(value, mask, by_node) end
 
----When some fields of messages first brought each value to a node, in order.
----@param place integer of the node
+---Returns the times at which the message fields in `mask` first brought each value to a node, in
+---ascending order.
+---@param place integer the node's index, see `measure`
 ---@param mask integer the sum of the fields' bits
 ---@return integer[]
 function a_world:arrivals(place, mask) end
 
----How long a value stayed in a node after messages were dropped that can have held it up.
----@param from integer the place of the node
----@param to integer the place of the next node that got the value from it
+---Returns how long a value waited in a node after a dropped message that may have delayed it.
+---@param from integer the node's index, see `measure`
+---@param to integer the index of the next node, which got the value from `from`
 ---@param got_us integer when the value reached `from`
 ---@param sent_us integer when `from` sent the copy that reached `to`
 ---@return integer # microseconds, at most `sent_us - got_us`
@@ -416,108 +424,115 @@ function a_world:stalled_us(from, to, got_us, sent_us) end
 ---@return table[]? # nil if memory ran out
 function a_world:message_types(mask) end
 
----Begins to hold messages back, including those that are under way.
+---Starts to hold back the messages from one node to another, including those already in flight.
 ---@param src string
 ---@param dest string
----@param which string "all"; "first", which later ones overtake; "copy", a copy of the first; or "drop", the first, which is lost
----@param kind? string only messages with this field `kind`, or else `type`
+---@param which string "all" holds every message. "first" holds the first message, so later ones overtake it. "copy" delivers the first message, and holds a copy. "drop" drops the first message
+---@param kind? string limits the hold to messages whose field `kind` has this value; without that field, `type` is used
 ---@return integer # the number of the hold, for world:release
 function a_world:hold(src, dest, which, kind) end
 
----Names the kind of each message that a program sends to a node, as if it had the field `kind`.
----@param fn fun(body:string):string? gets the body as JSON. It returns nil, or a word that needs no escapes
+---Sets a function that labels each message from a program to a node. The label is added to the
+---body as the field `kind`.
+---@param fn fun(body:string):string? gets the body as JSON. It returns nil, or a word that needs no JSON escapes
 function a_world:label(fn) end
 
----Ends a hold. Its messages arrive at once.
----@param number integer
----@return integer? # the id in the journal of the first message that it has caught
----@return integer # how many it has caught
+---Ends a hold. The held messages arrive at once.
+---@param number integer the result of world:hold
+---@return integer? # the journal id of the first message that the hold has caught
+---@return integer # how many messages it has caught
 function a_world:release(number) end
 
----Calls a function once, right after a node has sent a message that is unusual for it. The
----function finds the message in world:sightings, and may watch again.
----@param gap number seconds. A shape of message that a node has not sent for so long is sighted for sure, and steady traffic once in that time on average
+---Calls a function once, right after a node has sent a message that is unusual for that node. The
+---function finds the message in world:sightings, and may call world:watch again.
+---@param gap number seconds. A message is always unusual if its sender has sent none of the same shape for this long. Of steady traffic, one message in this time is picked on average
 ---@param fn function
 function a_world:watch(gap, fn) end
 
----The messages that were sighted since the last call, at most eight.
+---Returns the unusual messages that world:watch has noticed since the last call, at most eight.
 ---@return table # array of `{src, dest, shape}`; messages with the same type and fields have the same shape, an integer
 function a_world:sightings() end
 
----Calls a function once, right after a node has sent any message. The function finds the
----messages in world:tapped, and must tap again or end the tap.
----@param fn? function nil ends the tap
+---Calls a function once, right after a node has sent any message. The function finds the messages
+---in world:tapped. It must call world:tap again, either to continue or to stop recording messages.
+---@param fn? function nil stops the recording
 function a_world:tap(fn) end
 
----The messages that nodes have sent since the last call, while there was a tap.
+---Returns the messages that world:tap has recorded since the last call.
 ---@return table # array of `{src, dest, shape, kind}`, see world:sightings and world:hold
 function a_world:tapped() end
 
 ---Sets how long the disk of a node takes for a sync.
 ---@param id string
----@param seconds? number default: as long as the world's options say
+---@param seconds? number by default, the sync time in the world's options
 function a_world:sync_time(id, seconds) end
 
----Ends the mean latency of the network, the batches of busy nodes, and the slowness of disks.
+---Removes the configured delays: the network's mean latency becomes 0, busy nodes no longer batch
+---their messages, and a disk sync takes at most 1 ms.
 function a_world:calm() end
 
----Lets some allocations of a script fail, until the next call or its next start.
+---Makes some allocations of a script fail, until the next call of this method or until the node
+---restarts.
 ---@param id string
----@param one_in integer so many fails; 0 for none
----@return integer # those that have failed since the node started; 0 if it is no running script
+---@param one_in integer one in this many allocations fails; 0 for none
+---@return integer # how many allocations have failed since the node started; 0 if the node is not a running script
 function a_world:low_memory(id, one_in) end
 
----The first statement of the nodes about each subject, oldest first.
+---Returns, for each subject, the first statement of one kind that a node has made about it,
+---oldest first.
 ---@param kind string "claim", "sometimes", "try" or "has"
 ---@return table # array of `{kind, subject, value, file, line, node, time_us, count, has_held}`
 function a_world:facts(kind) end
 
----Whether the nodes have broken their own rules.
----@return table # `count`, how often; `first`, the first such statement, as in world:facts; `earlier`, the claim that it contradicts; `full_us`, since when new subjects are not checked
+---Reports the statements in which nodes have broken their own invariants.
+---@return table # `count`: the number of such statements. `first`: the first of them, as in world:facts. `earlier`: the claim that `first` contradicts. `full_us`: the time from which new subjects were not checked, for lack of room
 function a_world:broken() end
 
----From now on a statement that breaks a rule ends the run.
+---From now on, a statement that breaks an invariant ends the run.
 function a_world:be_strict() end
 
----Gives the supervisor of a server an order. That is no message, so it is neither in the journal
----nor in the fingerprint.
+---Sends a control command to the supervisor of a server. The command is not a network message, so
+---it is in neither the journal nor the fingerprint.
 ---@param id string
----@param order string one line of JSON, see core/supervisor/main/orders.h
+---@param order string the command as one line of JSON, see core/supervisor/main/orders.h
 function a_world:instruct(id, order) end
 
----Makes a server a client of the others: its messages have no latency, and no fault strikes them.
+---Treats a server as a client of the other servers: its messages have no latency, and no fault
+---affects them.
 ---@param id string
 function a_world:make_client(id) end
 
----Delays what a client sends to nodes, by times with an exponential distribution. The order stays.
----@param id string of the client
----@param mean number seconds
+---Delays a client's messages to nodes by exponentially distributed times. The messages keep their
+---order.
+---@param id string the client's id
+---@param mean number the mean delay in seconds
 function a_world:client_latency(id, mean) end
 
----Keeps all faults away from the messages between a server and other spared ones.
+---Marks a server as spared. No fault affects a message between two spared servers.
 ---@param id string
 function a_world:spare(id) end
 
----Suspends the latency, the bandwidth and the loss of all links, or brings them back.
----@param is_fast boolean
+---Turns off the latency, the bandwidth limits and the loss of all links, or turns them back on.
+---@param is_fast boolean true turns them off
 function a_world:fast_network(is_fast) end
 
 ---Sets the outcome of one kind of call to a node's disk.
 ---@param id string
 ---@param call string "overwrite", "append", "truncate", "sync" or "rename"
----@param outcome string "works" or "watched"; for the first two also "fails" or "full", and for a sync "fails" or "hangs". With "full" the whole disk is full
----@param file? string only for paths that end so. A star stands for any part of a name. Each pattern has its own rule, and the worst outcome wins
+---@param outcome string "works" or "watched". An overwrite or append also allows "fails" or "full", and a sync "fails" or "hangs". With "full", the whole disk is full
+---@param file? string limits the rule to paths that end with this pattern. A star matches any part of a name. Each pattern has its own rule; if several match, the worst outcome wins
 function a_world:disk_rule(id, call, outcome, file) end
 
----Counts the calls to a node's disk that have had an outcome so far.
+---Counts the calls of one kind to a node's disk that have had the given outcome so far.
 ---@param id string
 ---@param call string as for `disk_rule`
----@param outcome string "works" is counted only for syncs
+---@param outcome string as for `disk_rule`; "works" is counted only for syncs
 ---@param file? string as for `disk_rule`
 ---@return integer
 function a_world:disk_count(id, call, outcome, file) end
 
----The same for each file, in the order of their first such calls.
+---Counts calls as `disk_count` does, but for each file separately. Files are listed in the order
+---of their first matching call.
 ---@param id string
 ---@param call string
 ---@param outcome string
@@ -525,82 +540,86 @@ function a_world:disk_count(id, call, outcome, file) end
 ---@return table # array of `{path, count, last_us}`. The path is empty for a sync of the whole disk, and for a file without a name
 function a_world:disk_files(id, call, outcome, file) end
 
----What the faults of its disk have done to a node.
+---Returns how disk faults have affected a node.
 ---@param id string
----@return table # `has_failed`: a call has failed since the node started. `has_given_up`: after that, or after damage, the program has exited or the script has raised an error. `zero_tails`: how many files power failures have left with zeros at the end
+---@return table # `has_failed`: a disk call has failed since the node started. `has_given_up`: after a failed call or a damaged file, the program has exited or the script has raised an error. `zero_tails`: how many files power failures have left with zeros at the end
 function a_world:disk_status(id) end
 
----Calls a function once, right after a watched call to a node's disk, or when the node gives up.
+---Calls a function once, right after the node makes a disk call whose rule is "watched", or when
+---the node gives up (see `disk_status`).
 ---@param id string
 ---@param fn function
 function a_world:watch_disk(id, fn) end
 
----Damages a file on the disk of a node, or repairs the latest damage. If that changes a file, the node
----is killed.
+---Damages a file on the disk of a node, or repairs the latest damage. If that changes a file, the
+---node is killed.
 ---@param id string
 ---@param kind string "flip", "cut" or "repair"
----@param file? integer (default 0) chooses the file
----@param bit? integer (default 0) chooses the place in it
----@param pattern? string of the files to choose from, as for `disk_rule`
----@return string? # the name of the file; nil if none has changed
+---@param file? integer (default 0) a number that selects one of the files
+---@param bit? integer (default 0) a number that selects the position in that file
+---@param pattern? string limits the choice to matching files, as for `disk_rule`
+---@return string? # the name of the changed file; nil if no file has changed
 function a_world:damage_disk(id, kind, file, bit, pattern) end
 
----The diagnostics of a node, without those that followed an error or damage of its disk.
+---Returns the log of a node, without the parts that followed a disk error or a damaged file.
 ---@param id string
 ---@return string
 function a_world:unexcused_log(id) end
 
----Makes the world keep more from now on: the calls to disks, the latest crash of each node, and
----whole segments in the journal.
+---Makes the world record more details from now on: the calls to disks, the latest crash of each
+---node, and whole network segments in the journal.
 function a_world:inspect() end
 
----The calls to a node's disk since `inspect`.
+---Returns the calls to a node's disk since `inspect` was called.
 ---@param id string
----@return string # for each its time, a space, the text of core/disk/disk_trace.h and a zero byte
+---@return string # an entry for each call: its time, a space, the text that core/disk/disk_trace.h describes, and a zero byte
 function a_world:disk_trace(id) end
 
----The stacks and variables of a script's tasks.
+---Returns the stack traces of a script's tasks, with their variables.
 ---@param id string
----@return string|nil # of the tasks that wait; empty if the node does not run; or if the node is no script
----@return string|nil # of the latest task that has raised an error since `inspect`, or empty
+---@return string|nil # the traces of the waiting tasks; empty if the node is not running; or if the node is not a script
+---@return string|nil # the trace of the latest task that has raised an error since `inspect`, or empty
 function a_world:stacks(id) end
 
----What a script's node says about itself, as `hearsay node` does at SIGUSR1, and its variables.
+---Returns the status that a script's node prints at SIGUSR1 under `hearsay node`, followed by the
+---script's variables.
 ---@param id string
----@return string? # lines; nil if the node is no script, or does not run
+---@return string? # lines of text; nil if the node is not a script, or is not running
 function a_world:describe(id) end
 
----Writes the files of a program in virtual time into a folder, and the core files of a native
----one: see core/supervisor/main/dump.h. Call it before any other event of an instant, or after
----the run. It adds the notes "core" and "dump failed".
+---Copies the files of a program in virtual time into a folder. For a native program it also
+---writes core files; see core/supervisor/main/dump.h. Call it before any other event of an instant,
+---or after the run. It reports through the notes "core" and "dump failed".
 ---@param id string
----@param folder string it must exist
+---@param folder string an existing folder
 ---@return boolean|nil # true
----@return string|nil # why its engine does not answer
+---@return string|nil # why the program's engine did not answer
 function a_world:dump(id, folder) end
 
----The modules that scripts have required, without those of Hearsay.
+---Returns the modules that scripts have required, except Hearsay's own.
 ---@return string[] # the files that were loaded
 ---@return string[] # the names that were not found
 function a_world:modules() end
 
----The Lua instructions that scripts have run since the first call, which turns the profile on.
----@return table # by stack, a count. A stack is the name of a task and the lines of its calls, with zero bytes between them
+---Returns how many Lua instructions scripts have run, by call stack. The first call turns the
+---profiler on.
+---@return table # maps each stack to its count. A stack is the name of a task and the source lines of its calls, separated by zero bytes
 function a_world:profile() end
 
----Records the steps of all scripts from now on: see core/sim/recorder/steps.h.
----@param has_lines boolean whether it finds the line of each change
----@param effort integer multiplies the limits of the record; from 1 to 100
+---Records the steps of all scripts from now on; see core/sim/recorder/steps.h.
+---@param has_lines boolean whether to also record the lines that run, and so the line of each change
+---@param effort integer a factor from 1 to 100 for the recorder's limits on size and work
 function a_world:record_steps(has_lines, effort) end
 
----The steps since `record_steps`.
----@return string # a line of JSON for each
----@return table # the limits that the record has met
----@return string # the lines that have code: see core/sim/recorder/code_lines.h
+---Returns the steps that were recorded since `record_steps`.
+---@return string # a line of JSON for each step
+---@return table # which limits the recorder has reached, and when
+---@return string # the source lines that have code; see core/sim/recorder/code_lines.h
 function a_world:steps() end
 
----The first lines at which tasks of scripts have died of an error such as a time-out.
----@return table[] # each has `place` and `count`, and the first `node`, `time_us` and `text`
+---Returns the first few source lines at which a script's task has died of an error, such as a
+---time-out.
+---@return table[] # for each line, its `place`, the `count` of tasks that died there, and the `node`, `time_us` and error `text` of the first such task
 function a_world:dead_tasks() end
 
 return world
