@@ -5,7 +5,7 @@ local format = require "sim.base.format"
 
 local NAMED = 3
 
----@param kinds string[] such as "3 values lost"
+---@param kinds string[] a phrase for each kind of anomaly, such as "3 values lost"
 ---@param beside integer? the number of other findings in the same headline
 ---@return string
 return function(kinds, beside)

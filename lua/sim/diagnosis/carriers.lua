@@ -1,6 +1,7 @@
---- Guesses from the journal which messages carried a value: a message counts if it contains the
---- number of the value, and its sender already had the value. The journal is read once, and a body
---- is decoded only if its receiver still lacks the value.
+--- Guesses from the journal which messages carried a client's value, such as the 7 of a broadcast.
+--- A message is taken to carry the value if its body contains that number, and its sender already
+--- had the value. To save time, a search decodes a body only if the receiver may still lack the
+--- value.
 
 local drops = require "sim.record.drops"
 local json = require "hearsay.json"
@@ -16,7 +17,7 @@ local lists = require "sim.base.lists"
 ---@field drop sim.Drop? why the network dropped the message; nil if any copy of it arrived
 ---@field quote string the body, or the part of the body around the number
 ---@field certainty integer
----@field is_sure boolean? the message certainly contains the value, and its sender had the value
+---@field is_sure boolean? true if the message certainly contains the value, and its sender had it
 
 ---@class sim.JournalLine
 ---@field id string the id of the message
@@ -51,9 +52,9 @@ local SURE = 2 -- the highest result of `certainty`
 local VALUE_NAMES = { "mes", "msg", "val", "ele", "item", "data", "payload" }
 local IS_ENVELOPE = { msg_id = true, in_reply_to = true }
 
--- Returns whether a list of numbers is something other than values, such as a digest. That is so if
--- the list has a number that no client sent, or mostly repeats one number. A short list never
--- counts, since it may be a tuple of a value and a counter.
+-- Returns whether a list of numbers holds something other than the clients' values, such as a
+-- digest. That is assumed if the list has a number that no client sent, or mostly repeats one
+-- number. The result is false for a short list, since it may be a tuple of a value and a counter.
 ---@param list table
 ---@param is_sent table<any, true>
 ---@return boolean
@@ -93,7 +94,7 @@ local function certainty(part, value, is_sent, is_value_field)
   return best
 end
 
----@param run sim.Run with a journal
+---@param run sim.Run a run that has a journal
 ---@return sim.Carriers
 function carriers.read(run)
   local journal, lines, senders, is_node, is_sent = assert(run.journal), {}, {}, {}, {}
@@ -121,7 +122,8 @@ function carriers.read(run)
     is_sent = is_sent, dropped = drops.read(run) }, Carriers)
 end
 
--- Quotes the part of a line's body around a number. Returns nil if the body lacks the number.
+-- Quotes the part of a message body that surrounds the number `digits`. Returns nil if the body
+-- lacks that number.
 ---@private
 ---@param line sim.JournalLine
 ---@param digits string
@@ -139,7 +141,7 @@ end
 
 ---@private
 ---@param line sim.JournalLine
----@return integer microseconds since the load began
+---@return integer # the time of the line's event, in microseconds since the load began
 function Carriers:time_of(line)
   return math.tointeger(self.run.journal:match("%d+", line.from)) - self.run.start_us
 end
@@ -157,8 +159,8 @@ function Carriers:decode(line, value, quote)
     kind = tostring(fields.type or "a message"), drop = self.dropped[tonumber(line.id)] }
 end
 
--- Returns the send and receive events of the messages that contain a value. Returns nil if no
--- client sent the value, or if there are too many messages to follow them to the end.
+-- Returns the send and receive events of the messages that most likely carry a value. Returns nil
+-- if no client sent the value, or if there are too many messages to follow them to the end.
 ---@private
 ---@param value integer
 ---@param origin string
@@ -194,9 +196,9 @@ end
 --- Finds the messages that carried a value from its origin to nodes that lacked the value.
 ---@param value integer
 ---@param origin string
----@return sim.Carrier[]? messages nil if the journal cannot show them
----@return table<string, sim.Carrier|true> got maps each node to the first such message that it
----   received, and the origin to true
+---@return sim.Carrier[]? messages # nil if no client sent the value, or too many messages have it
+---@return table<string, sim.Carrier|true> got # for each node, the first message that brought it
+---   the value; true for the origin
 function Carriers:find(value, origin)
   local events, found, is_found = self:events_with(value, origin), {}, {}
   local got = { [origin] = true } ---@type table<string, sim.Carrier|true>
@@ -213,9 +215,9 @@ function Carriers:find(value, origin)
   return events and found, got
 end
 
---- Finds the first dropped message that mentions a value and continues the exchange which `arrival`
---- began: it is between the same two nodes, and has another type. In gossip that announces a value
---- and then fetches it, that message is the request or its answer.
+--- Finds the first dropped message about a value that two nodes exchanged after `arrival`, and
+--- whose type differs from that of `arrival`. For example, if `arrival` only announced the value,
+--- the dropped message may be the request that fetches the value, or the reply to that request.
 ---@param value integer
 ---@param arrival sim.Carrier a message that mentions the value, and that was delivered
 ---@return sim.Carrier?

@@ -1,12 +1,13 @@
---- Records that the graph which a script has built for itself has several separate parts.
+--- Reports a script whose own gossip graph is disconnected, so that some nodes cannot reach others.
 
 local checks = require "hearsay.internal.graph.checks"
 local declared = require "sim.graph.declared"
 local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 
--- Returns the links of the script's graph. Returns nil if the values may have other routes: the
--- script has a second graph, or a node has not built its part, or the values took other links.
+-- Returns the links of the graph that the script has built. Returns nil unless that graph is known
+-- to be the only route for values. For example, the script may have a second graph, or values may
+-- have been seen on other links.
 ---@param run sim.Run
 ---@return sim.graph.Neighbours?
 local function only_graph(run)

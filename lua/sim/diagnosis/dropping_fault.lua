@@ -11,8 +11,8 @@ local function loses_messages(window, src, dest)
     or lists.contains(window.struck, src) or lists.contains(window.struck, dest))
 end
 
--- For each reason of a drop, a function that says whether a fault can drop messages on a link for
--- that reason.
+-- Maps the recorded reason for a dropped message to a test. The test says whether a given fault
+-- could have dropped a message from `src` to `dest` for that reason.
 ---@type table<sim.DropReason, sim.DropTest>
 local CAN_DROP = {
   partition = function(window, src, dest)

@@ -70,10 +70,10 @@ function ending.has_majority(run)
   return true
 end
 
---- Finds the live nodes about which the final operations of a run prove nothing.
+--- Finds the live nodes that the final operations of a run, such as its final reads, did not check.
 ---@param run sim.Run
----@return sim.Operation[] failed the last operation of each node at which all clients gave up
----@return string[] unasked the nodes without a client
+---@return sim.Operation[] failed # a failed final operation for each node whose clients all gave up
+---@return string[] unasked # the nodes to which no client sent a final operation
 function ending.unchecked(run)
   local last_of_worker, best_of_node, failed, unasked = {}, {}, {}, {}
   for _, op in ipairs(frozen.original(run.history)) do
@@ -96,7 +96,7 @@ function ending.unchecked(run)
   return failed, unasked
 end
 
---- The nodes that faults kept down for more than half of the load.
+--- Returns the nodes that faults kept down for more than half of the load phase.
 ---@param run sim.Run
 ---@return string[]
 function ending.mostly_down(run)

@@ -1,13 +1,14 @@
---- Turns a violation of the invariants that nodes state with node.claim and node.always into an
---- incident of the run, or under --strict into a problem.
+--- Reports a violation of an invariant that a node has stated with node.claim or node.always. The
+--- violation is recorded as an incident of the run. Under --strict it ends the run, and so is
+--- recorded as a problem.
 
 local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
 local replicas = require "sim.diagnosis.replicas"
 local warnings = require "sim.base.warnings"
 
----@class sim.Statement
----@field kind string see core/node/statement.h
+---@class sim.Statement something that a node has told the simulator, for example with node.claim
+---@field kind string a word such as "claim" or "always"; core/node/statement.h lists the kinds
 ---@field subject string
 ---@field value string
 ---@field file string the source file that made the statement; "" if it is unknown
@@ -39,7 +40,8 @@ function facts.is_librarys(statement)
   return statement.file:find("lua/hearsay/", 1, true) ~= nil
 end
 
--- Returns the details that follow "false" in a failed node.always, in parentheses.
+-- Returns the details of a failed node.always in parentheses, or "" if it has none. The details
+-- follow the word "false" in the statement's value.
 local function details_of(statement)
   local details = statement.value:match("^%S+%s+(.+)")
   return details and " (" .. details .. ")" or ""
@@ -73,8 +75,9 @@ function facts.describe(statement, conflicting)
   return format.clean(text) .. (place and ", at " .. place or "")
 end
 
---- Describes the first violation of a run, without naming its node and time.
----@param broken table see world:broken
+--- Describes the first violation of an invariant in a run. The caller adds the node and the time.
+---@param broken table the result of world:broken. `first` is the violating statement, and `earlier`
+---   is the claim that it contradicts, if any
 ---@param start_us integer the start of the load, by the clock of the world
 ---@return string
 function facts.describe_broken(broken, start_us)
@@ -95,7 +98,7 @@ local function summarize(first, earlier)
     return ("%s counts an entry that is not on a disk"):format(first.node)
   elseif not earlier then
     return ('%s breaks the rule "%s"'):format(first.node, first.subject)
-  -- the values look equal since only their beginnings were kept
+  -- the two values differ, but look equal here because only their beginnings were kept
   elseif first.value == earlier.value then
     return ("%s differs for %s and %s, after its first %s"):format(first.subject, earlier.node,
       first.node, format.count(#first.value, "byte"))
@@ -118,8 +121,8 @@ local function collect_broken(run, broken)
   end
 end
 
---- Records the first violation of a run that has ended, as an incident or with --strict as a
---- problem.
+--- Records the first violation of an invariant, after the run has ended. The violation becomes an
+--- incident, or a problem if --strict is set.
 ---@param run table see sim.run.runner
 function facts.collect(run)
   local broken = run.world:broken()

@@ -1,5 +1,6 @@
 --- Finds the reasons why a simulated run may not show how the user's script behaves on real nodes.
---- Each reason becomes an incident, and later a finding with the same name.
+--- For example, real nodes might each build a different graph. Each reason is recorded as an
+--- incident, from which the verdict makes a finding with the same name.
 
 local find_graph_mistake = require "sim.diagnosis.graphs"
 local incidents = require "sim.record.incidents"
@@ -11,13 +12,13 @@ local fidelity = {
   KINDS = { "other program", "different graphs", "graph fails" },
 }
 
----@param cluster table see sim.run.cluster
+---@param cluster table the simulated cluster (sim.run.cluster)
 ---@return sim.Incident[]
 function fidelity.find(cluster)
   return lists.append(old_programs.find(cluster.world, false), { find_graph_mistake(cluster) })
 end
 
---- Adds the incidents to a run that has ended.
+--- Adds an incident to a finished run for each reason why real nodes may behave differently.
 ---@param run sim.Run
 function fidelity.collect(run)
   for _, incident in ipairs(fidelity.find(run.cluster)) do
@@ -25,8 +26,8 @@ function fidelity.collect(run)
   end
 end
 
---- Returns a sentence for each of these incidents, for commands that do not show the warnings of a
---- run.
+--- Returns a warning line for each kind of incident in fidelity.KINDS that a run has. Commands that
+--- do not show all warnings of a run print these lines.
 ---@param run sim.Run
 ---@return string[]
 function fidelity.warnings(run)

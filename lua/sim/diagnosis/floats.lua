@@ -17,7 +17,8 @@ local function requires_cjson(run, script)
   end) ~= nil
 end
 
---- Appends the explanation to the run's warning about malformed replies.
+--- If a script replied with floats in place of integers, appends their likely source to the warning
+--- about malformed replies. That source is either lua-cjson or Lua's arithmetic.
 ---@param run sim.Run a run whose world has not been closed yet
 return function(run)
   local warning = warnings.find(run.warnings, "malformed replies")

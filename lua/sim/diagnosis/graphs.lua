@@ -1,6 +1,6 @@
---- Finds graph code that would not give all real nodes the same graph. The evidence has two
---- sources: nodes report the graphs that they have built (hearsay.gossip.own_graph), and
---- sim.graph.rehearsal has run their graph files.
+--- Finds mistakes in a script's graph code that would make real nodes fail, or build different
+--- graphs. It uses two kinds of evidence: the graphs that the nodes report having built
+--- (hearsay.gossip.own_graph), and trial runs of their graph files (sim.graph.rehearsal).
 
 local declared = require "sim.graph.declared"
 local disagreement = require "sim.graph.disagreement"
@@ -11,7 +11,7 @@ local topology = require "hearsay.topology"
 
 local BY_DESIGN = " If they should differ, see `hearsay help graphs`."
 
----@param title string the name of the graph in the message
+---@param title string the name by which the incident's text refers to the graph
 ---@param found sim.graph.Disagreement
 ---@return sim.Incident
 local function different(title, found)
@@ -34,8 +34,8 @@ local function of_file(file)
   return found.disagreement and different("topology " .. file.name, found.disagreement)
 end
 
--- Groups the nodes' reports by the graph that they describe. Under --mix, only the nodes of one
--- group must agree, so each group gets its own list.
+-- Groups the nodes' reports by the graph that they describe. Under --mix, only nodes that run the
+-- same program must agree, so each program's reports get a separate list.
 ---@param cluster table
 ---@return table[][]
 local function statements_by_graph(cluster)
@@ -86,9 +86,9 @@ local function of_statements(cluster, statements)
   return found and different(named[2] and "the topology" or statements[1].title, found)
 end
 
---- Returns the first mistake in the graph code, if any. Call this after the nodes have had their
---- init.
----@param cluster table see sim.run.cluster
+--- Returns the first mistake in a script's graph code, if any. Call this after the nodes have
+--- received their `init` message.
+---@param cluster table the simulated cluster (sim.run.cluster)
 ---@return sim.Incident?
 return function(cluster)
   local found = lists.append(lists.map(cluster.graph_files, of_file),

@@ -1,6 +1,6 @@
---- Reports the nodes whose output the simulator has stopped reading, as Maelstrom does after a line
---- that it cannot deliver. Every later request to such a node times out, so this explains
---- time-outs.
+--- Reports the nodes whose output the simulator has stopped reading. Like Maelstrom, it stops
+--- reading a node after a line that cannot be delivered, such as a reply to a client that has left.
+--- The node's replies are then lost until it restarts, which explains why requests to it time out.
 
 local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
@@ -13,9 +13,9 @@ local LATE = "A client leaves when its request times out, here after %g s. Does 
 
 ---@class sim.Ignored
 ---@field node string
----@field time_us integer when the simulator stopped reading, since the load began
+---@field time_us integer when the simulator stopped reading, in microseconds since the load began
 ---@field text string the reason, which quotes the offending line
----@field is_late boolean the offending line answered a request that had timed out
+---@field is_late boolean true if the offending line answered a request that had timed out
 
 ---@param run sim.Run
 ---@param node string
@@ -29,7 +29,7 @@ local function has_timed_out(run, node, until_us)
 end
 
 ---@param run sim.Run
----@return sim.Ignored[] found in the order of the nodes
+---@return sim.Ignored[] # an entry for each ignored node, in the order of the run's nodes
 local function find(run)
   return lists.map(run.opts.nodes, function(id)
     local text, world_us, is_ignored, _, has_left = run.world:warning(id)

@@ -48,8 +48,8 @@ local warnings = require "sim.base.warnings"
 
 local diagnosis = {}
 
--- A run counts as a message storm if it exceeds both numbers: the total of messages between nodes,
--- and the messages per operation and pair of nodes.
+-- A run is a message storm if its nodes sent each other more than STORM messages in total, and also
+-- more than STORM_ON_LINK messages per operation and ordered pair of nodes.
 local STORM, STORM_ON_LINK = 50000, 20
 
 local OWN_WARNING = "hearsay: warning " -- precedes the text of a warning in a node's log
@@ -58,9 +58,9 @@ local EARLY = "it sent a message to %s, which had not had its init yet. Here the
   .. "Maelstrom may deliver it first, and aborts if the answer has no src. Wait for the first "
   .. "message of a client"
 
--- Warns of a program that sends messages to its peers before they have had their init. Lua scripts
--- are exempt: a script holds back messages that come before its init, and the world itself warns of
--- a message to the first node.
+-- Warns if a program sends a message to a peer that has not received its `init` yet, because
+-- Maelstrom may then abort. Lua scripts are exempt, since their runtime holds back messages that
+-- arrive before `init`. A node that the world has already warned about gets no second warning.
 ---@param run sim.Run
 local function warn_of_early_messages(run)
   local words = run.opts.program.words
@@ -94,8 +94,8 @@ local function collect_race(run, id, log)
   end
 end
 
--- Collects the warnings and incidents that the world of a run has recorded: nodes that are no
--- longer read, errors in logs, a message storm that did not end the run, and a full journal.
+-- Adds the warnings and incidents that come from the nodes' logs and the world's records. Examples
+-- are errors in a log, a message storm that did not end the run, and a full journal.
 ---@param run sim.Run
 local function collect_warnings(run)
   local list, world, start_us = run.warnings, run.world, run.start_us
@@ -109,7 +109,7 @@ local function collect_warnings(run)
   for _, id in ipairs(run.opts.nodes) do
     local log = world:log(id)
     local count, first = crashes.find(world:unexcused_log(id))
-    -- a real server also logs the errors that it has handled
+    -- a real server also logs errors that it has handled, so its errors only get a warning
     if count > 0 and run.opts.engine.server then
       warnings.add(list, "logged errors", id, nil, first, count)
     elseif count > 0 then

@@ -14,10 +14,11 @@ local lists = require "sim.base.lists"
 ---@field received_us integer? when it arrived; if it arrived twice, the later time
 ---@field drop sim.Drop? why the network dropped the message; nil if any copy of it arrived
 ---@field sent_at integer the index of its send event among all events of the journal
----@field words string? a description that a story shows in place of the message's fields
----@field quoted string|false|nil for a server's bytes: `words`, unless that only counts the bytes
----@field is_handshake boolean? for a server's bytes: they only set up a connection
----@field is_clients boolean the message is from or to a client
+---@field words string? a description that a failure's story shows in place of the message's fields
+---@field quoted string|false|nil for socket data, its protocol's message type or a quotation of its
+---   bytes; false if neither is available
+---@field is_handshake boolean? true for socket data that only sets up a connection
+---@field is_clients boolean true if the message is from or to a client
 ---@field request sim.Message? the request that this message answers with `in_reply_to`
 ---@field reply sim.Message? the first message that answers this message with `in_reply_to`
 
@@ -27,7 +28,7 @@ local lists = require "sim.base.lists"
 ---@field at integer the index of the arrival among all events of the journal
 
 ---@class sim.Journal
----@field messages sim.Message[] in the order of sending
+---@field messages sim.Message[] all messages, in the order in which they were sent
 ---@field by_id table<integer, sim.Message>
 ---@field arrivals table<string, sim.Arrival[]> maps each receiver to its arrivals, in order
 
@@ -36,7 +37,7 @@ local journal = {}
 local EVENT = '{"time":(%d+),"event":"(%l+)","id":(%d+),[^{]-"message":([^\n]*)}\n'
 
 ---@param text string the JSON text of a message
----@return table? message a sim.Message that still lacks its id and its times
+---@return table? # a sim.Message without its id and its times; nil if the text is malformed
 local function decode(text)
   local found = json.decode(text)
   local body = type(found) == "table" and found.body

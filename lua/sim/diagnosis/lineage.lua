@@ -2,18 +2,19 @@
 --- to choose the messages that they show.
 ---
 --- By Lamport's happened-before relation, nearly every earlier message is a possible cause. So this
---- module keeps only the closest causes: a reply is caused by its request, and any other event by
---- the last message that its node received, if that message arrived shortly before. The replies to
---- one broadcast count together, as a quorum does.
+--- module keeps only the closest causes. The cause of a reply is its request. The cause of any
+--- other event is the last message that its node received, if that message arrived shortly before.
+--- If that message is one of several replies to a broadcast, the other replies are causes too,
+--- since the node may have waited for a quorum.
 
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 
---- Something that happened at a node, such as a claim or a reply to a client.
+--- An event at a node whose causes are wanted, such as a claim or a reply to a client.
 ---@class sim.Anchor
 ---@field node string
----@field time_us integer since the load began
----@field before integer? only events of the journal up to this index can have caused it
+---@field time_us integer when the event happened, in microseconds since the load began
+---@field before integer? the index of the last journal event that can have caused this event
 
 local lineage = {}
 
@@ -21,9 +22,10 @@ local REACTION_US = 10000 -- time to react to a message, not counting a busy nod
 local SLOW_DISK_US = 200000
 local KINDS = 3
 local DEPTH = 6 -- the longest chain of messages that is followed back
-local QUORUM = 4 -- at most this many replies to one broadcast count together
+local QUORUM = 4 -- the most replies to one broadcast that are kept as causes of an event
 
--- Returns the index of the last arrival on which an anchor can depend, or 0 if there is none.
+-- Returns the index of the last message that arrived early enough to have caused the event
+-- `anchor`, or 0 if there is none.
 ---@param arrivals sim.Arrival[]
 ---@param anchor sim.Anchor
 ---@return integer
@@ -54,7 +56,8 @@ local function are_siblings(a, b)
     and a.time_us == b.time_us
 end
 
--- Returns the messages that directly triggered an event.
+-- Returns the messages that most likely triggered an event: the last message that its node received
+-- shortly before, and other replies to the same broadcast.
 ---@param journal sim.Journal
 ---@param anchor sim.Anchor
 ---@param reaction_us number
@@ -75,8 +78,9 @@ local function triggers(journal, anchor, reaction_us)
   return found
 end
 
--- Returns the last message of each kind that a node may still have been processing at the time of
--- an event, because it was busy or waited for its disk.
+-- Returns the messages that a node may still have been processing at the time of an event, because
+-- it was busy or waited for its disk. It returns the latest message of each kind, for up to KINDS
+-- kinds.
 ---@param journal sim.Journal
 ---@param anchor sim.Anchor
 ---@param reaction_us number
@@ -98,7 +102,7 @@ end
 
 -- Returns how long a node may take to act on a message.
 ---@param run sim.Run
----@return number microseconds
+---@return number # the time in microseconds
 local function reaction_time(run)
   local has_slow_disk = lists.filter(run.faults, function(window)
     return faults.traits(window.fault).strikes == "disks"
@@ -108,8 +112,9 @@ local function reaction_time(run)
 end
 
 --- Returns whether a message is the copy of a broadcast that a node sends to itself, or the reply
---- to that copy. A story can omit it, since the other copies show the same. Other messages of a
---- node to itself matter, because they take time and may be overtaken.
+--- to that copy. A failure's story can omit such a message, because the copies to other nodes show
+--- the same. Any other message from a node to itself is kept, because it takes time to arrive and
+--- may be overtaken.
 ---@param journal sim.Journal
 ---@param message sim.Message
 ---@return boolean
@@ -125,7 +130,8 @@ function lineage.is_own_share(journal, message)
   return false
 end
 
---- Returns the messages that triggered the sending of a message.
+--- Returns the messages that most likely caused `message` to be sent, such as the request of a
+--- reply.
 ---@param journal sim.Journal
 ---@param message sim.Message
 ---@param run sim.Run
@@ -135,7 +141,8 @@ function lineage.triggers(journal, message, run)
     { node = message.src, time_us = message.sent_us, before = message.sent_at }, reaction_time(run))
 end
 
---- Returns the set of all messages that happened before any of the anchors, by Lamport's relation.
+--- Returns the set of all messages that happened before any of the events in `anchors`, by
+--- Lamport's happened-before relation.
 ---@param journal sim.Journal
 ---@param anchors sim.Anchor[]
 ---@return table<sim.Message, true>
@@ -158,7 +165,8 @@ function lineage.past(journal, anchors)
   return past
 end
 
---- Returns the messages between servers that led to the anchors, the closest causes first.
+--- Returns the messages between servers that led to the events in `anchors`, the closest causes
+--- first.
 ---@param journal sim.Journal
 ---@param anchors sim.Anchor[]
 ---@param run sim.Run

@@ -9,10 +9,11 @@ local system = require "sim.base.system"
 local warnings = require "sim.base.warnings"
 
 local misreads = {
-  --- The kind of the warning about a field of `node`, the parameters, a graph or an envelope.
+  --- The kind of warning for a likely typo in a field of `node`, of the parameters, of a graph, or
+  --- of a message's envelope.
   NAMES = "unknown names",
-  --- The kind of the warning about a field of a message body. Such a field may be optional, so a
-  --- run with the mark VALID does not show this warning.
+  --- The kind of warning for a likely typo in a field of a message body. Such a field may be
+  --- optional, so the verdict of a clean pass omits this warning.
   FIELDS = "absent fields",
 }
 
@@ -23,7 +24,8 @@ local ASSIGNMENTS = { "%.NAME%s*=[^=]", "\n[%w_., \t]*%.NAME *,[%w_., ]*=[^=]",
 local MAX_QUOTED_BYTES = 200
 local SHOWN = 3 -- the maximum number of reads that a warning lists
 
----@param read any untrusted, since any program can write such a statement
+---@param read any a node's decoded report of a nil field. Any program can write such a report, so
+---   its shape must be checked
 ---@return boolean
 local function is_read(read)
   return type(read) == "table" and OWNERS[read.owner] ~= nil and type(read.file) == "string"
@@ -31,8 +33,8 @@ local function is_read(read)
     and math.type(read.line) == "integer"
 end
 
--- Returns whether the script assigns a field with that name somewhere. This searches the source,
--- since the run may not have reached the assignment.
+-- Returns whether the script assigns the field `read.name` anywhere, in which case the name is no
+-- typo. This searches the source, since the run may not have reached the assignment.
 ---@param run sim.Run
 ---@param read table
 ---@return boolean
@@ -47,7 +49,7 @@ local function is_assigned(run, read)
 end
 
 ---@param read table
----@return string[]? # a single row that quotes the source line of the read
+---@return string[]? # a list with one string: the source line at which the nil field was read
 local function excerpt_of(read)
   local source = read.file:find("%.lua$") and system.is_file(read.file) and system.read(read.file)
   local number = 0
@@ -60,7 +62,7 @@ local function excerpt_of(read)
   end
 end
 
---- Adds the warnings to a run that has ended.
+--- Adds warnings about likely typos in field names to a run that has ended.
 ---@param run sim.Run
 function misreads.collect(run)
   local texts, firsts = { [misreads.NAMES] = {}, [misreads.FIELDS] = {} }, {}

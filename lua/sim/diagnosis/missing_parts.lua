@@ -17,7 +17,7 @@ function missing_parts.find(run)
     or not lists.contains(run.opts.nodes, id) or run.layout:engine_of(id).is_script then
     return nil
   elseif incidents.first(run, "limit") then
-    return nil -- our limit may be the cause: in real time, a runtime may download the package
+    return nil -- a simulator limit may be the cause, for example by blocking a download
   end
   local last = crashes.last_error(run.world:log(id)) or ""
   local patterns = require("sim.program.languages").collect("lacks")

@@ -1,7 +1,6 @@
---- Finds scripts that were replaced by another program because the user passed a parameter of an
---- earlier release; see hearsay.compat.parameters. If the script is one that we shipped, the user
---- asked for that replacement. If the user has edited the script, the run says nothing about the
---- edits.
+--- Finds scripts in whose place another program ran, because the user passed a parameter of an
+--- earlier release (see hearsay.compat.parameters). That is harmless if the script is an unchanged
+--- copy of one that we shipped. If the user has edited the script, the run did not test the edits.
 
 local assets = require "sim.base.assets"
 local digest = require "hearsay.digest"
@@ -10,7 +9,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local source = require "sim.server.source"
 
---- The hashes of the affected scripts as earlier releases shipped them.
+--- The hashes of the scripts that an old parameter can replace, as earlier releases shipped them.
 local RELEASED = {
   ["broadcast_3c.lua"] = {
     0xca5b14a93bdf5e22, 0x222a11c6fde9a9bb, 0x2573041c1e58867e,
@@ -24,8 +23,8 @@ local RELEASED = {
 
 local old_programs = {}
 
--- Hashes a script without its shebang line and its carriage returns, since `new` writes another
--- first line, and git may change the line ends.
+-- Hashes a script without its shebang line and its carriage returns, because the `new` command
+-- writes a different shebang line, and git may change the line ends.
 ---@param text string
 ---@return integer
 local function hash_of(text)
@@ -42,10 +41,9 @@ function old_programs.is_shipped(file, text)
   return lists.contains(RELEASED[file], hash) or today ~= nil and hash == hash_of(today), hash
 end
 
---- Returns an incident for each replaced script. `is_shipped` selects either the scripts that we
---- shipped, or the scripts that the user has edited.
+--- Returns an incident for each script in whose place an old parameter ran another program.
 ---@param world table
----@param is_shipped boolean
+---@param is_shipped boolean true to report only unchanged scripts of ours, false only edited ones
 ---@return sim.Incident[]
 function old_programs.find(world, is_shipped)
   return lists.map(world:facts("has"), function(statement)

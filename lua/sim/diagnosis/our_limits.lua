@@ -1,6 +1,6 @@
---- Finds out whether a run hit a limit of the simulator or of this machine. That is never the fault
---- of the program, so every command mentions it before the verdict. If the limit ended the run, the
---- verdict is "cannot judge".
+--- Finds out whether a run hit a limit of the simulator or of this machine, such as an unsupported
+--- system call. The program is not to blame for that, so commands mention the limit before the
+--- verdict. If the limit ended the run, the verdict is usually "cannot judge".
 ---
 --- To add a kind of limit, add an entry to KINDS. If an engine ends the run at that limit, the
 --- entry needs only a `code` (see world:ending). Otherwise give it a `find` function. A limit is
@@ -14,20 +14,21 @@ local starvation = require "sim.diagnosis.starvation"
 
 ---@class sim.LimitEvidence
 ---@field node string
----@field text string the words after "n1: ", which also say what would help
+---@field text string what happened and what would help. The screen shows it after the node's id
 ---@field time_us integer? when the limit was hit, by the clock of the world
----@field is_the_end boolean? the text says why the run ended, so the screen need not repeat that
+---@field is_the_end boolean? true if `text` says why the run ended, so the screen need not repeat
+---   the reason
 ---@field excuses sim.Excuses? the failures that the limit may have caused; default: "node"
 
 ---@class sim.LimitKind
----@field name string a few words in lower case; the label on the screen
+---@field name string the limit's label on the screen, a few words in lower case
 ---@field code string? the code with which an engine ends a run at this limit
----@field find? fun(run: sim.Run, suspects: string[]): sim.LimitEvidence? looks for the limit before
----   the world is closed. `suspects` are the nodes that run as processes, with the failed nodes
----   first
+---@field find? fun(run: sim.Run, suspects: string[]): sim.LimitEvidence? a function that looks for
+---   the limit while the world is still open. `suspects` lists the nodes with the failed ones
+---   first, and is empty unless the nodes run as processes
 
--- Returns the calls of a node that the supervisor refused, newest first. It leaves out the refusals
--- that the node survived at its start.
+-- Returns the system calls of a node that the supervisor refused, newest first. Calls that were
+-- refused while the program started are left out if the program survived them.
 ---@param world table
 ---@param id string
 ---@return {text: string, time_us: integer}[]
@@ -44,8 +45,9 @@ local function refusals_of(world, id)
   return notes
 end
 
--- Finds a refused call. If the run has a problem, this reports the node's latest refusal, which
--- most likely caused it; otherwise it reports the first refusal.
+-- Finds a system call that the supervisor refused. If the run has a problem such as a crash, this
+-- reports the node's latest refusal, which is the most likely cause. Otherwise it reports the
+-- node's first refusal.
 ---@param run sim.Run
 ---@param suspects string[]
 ---@return sim.LimitEvidence?

@@ -1,5 +1,5 @@
---- Lists the timers and the waiting tasks of scripts at one instant, grouped by source line. A run
---- that lacks values or replies shows this list as a hint, without blaming any entry.
+--- Lists the timers and the waiting tasks of scripts at one instant, grouped by source line. When
+--- values or replies are missing, the verdict shows this list as a hint, without blaming any entry.
 
 local facts = require "sim.diagnosis.facts"
 local format = require "sim.base.format"
@@ -7,7 +7,7 @@ local schema = require "sim.base.schema"
 
 ---@class sim.Pending all timers, all handlers or all tasks that wait at one source line
 ---@field kind "timer"|"handler"|"task"
----@field place string file and line
+---@field place string the file and line, such as "mine.lua:8"
 ---@field is_library boolean
 ---@field count integer
 ---@field node string the first node that has such a timer, handler or task
@@ -15,7 +15,7 @@ local schema = require "sim.base.schema"
 ---@field time integer when they were counted, in nanoseconds since the load began
 ---@field period_us integer? the longest period of the repeating timers
 ---@field min_period_us integer? the shortest period of the repeating timers
----@field left_us integer? the time until the last of them is due; nil if they have no time-out
+---@field left_us integer? the time until the last of these waits ends; nil if none has a time-out
 ---@field age_us integer? the age of the youngest handler
 
 local pending = {}
@@ -38,7 +38,7 @@ local function comes_first(a, b)
 end
 
 ---@param run sim.Driver
----@return sim.Pending[]? all sorted with the user's files first; nil if nothing is waiting
+---@return sim.Pending[]? # the waits, with those in the user's files first; nil if nothing waits
 function pending.read(run)
   local all, by_line, last_node = {}, {}, {}
   for _, id in ipairs(run.opts.nodes) do

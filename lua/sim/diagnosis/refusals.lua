@@ -1,6 +1,6 @@
 --- Reports the messages that a script refused because it had no handler for them, or because a
---- declared field was missing or wrong. This covers messages from other nodes, and messages whose
---- sender never learns of the refusal. See hearsay.internal.refusals.
+--- declared field was missing or wrong. Such refusals are easy to miss if the sender is another
+--- node, or expects no reply. hearsay.internal.refusals tells the simulator about them.
 
 local command_line = require "hearsay.command_line"
 local format = require "sim.base.format"
@@ -13,10 +13,11 @@ local lists = require "sim.base.lists"
 ---@field field string? the declared field that was missing or wrong; nil if there is no handler
 ---@field kind string? the declared type of that field
 ---@field got string? the start of the field's value, if the value has the wrong type
----@field names string[] the types that the node handles, or the fields that the first message has
+---@field names string[] the message types that the node handles; or, if `field` is set, the fields
+---   that the first message has
 ---@field src string the sender of the first message
 ---@field node string the node that refused the first message
----@field time_us integer by the clock of the world
+---@field time_us integer when the first message was refused, by the clock of the world
 ---@field count integer
 
 local refusals = {
@@ -29,7 +30,8 @@ local NAMES = 12 -- the maximum number of known names that a warning lists
 
 local ENVELOPE = { "type", "msg_id" }
 
----@param found any untrusted, since any program can write such a statement
+---@param found any a node's decoded report of a refusal. Any program can write such a report, so
+---   its shape must be checked
 ---@return boolean
 local function is_refusal(found)
   return type(found) == "table" and type(found.type) == "string" and type(found.src) == "string"
@@ -37,7 +39,7 @@ local function is_refusal(found)
     and not lists.find(found.names, function(name) return type(name) ~= "string" end)
 end
 
---- Returns the refusals so far, oldest first.
+--- Returns the messages that scripts have refused so far, grouped by type and reason, oldest first.
 ---@param world table
 ---@return sim.Refusal[]
 function refusals.find(world)
@@ -74,7 +76,8 @@ function refusals.summarize(of)
     messages, of.field))
 end
 
---- Describes a refusal in full, with the nearest known name, or else with all known names.
+--- Describes a refusal in full. For a wrong value, it gives the expected type. For an unknown
+--- message type or a missing field, it suggests a similar name, or else lists the known names.
 ---@param of sim.Refusal
 ---@return string
 function refusals.describe(of)

@@ -4,9 +4,9 @@
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 
----@class sim.Reload
+---@class sim.Reload one test of a Raft script's `save` and `load`
 ---@field node string
----@field time_us integer by the clock of the world
+---@field time_us integer when the test happened, by the clock of the world
 ---@field entry integer
 ---@field saved string the beginning of the saved state, as text
 ---@field missing? string[] the fields that `load` has read, and that the saved state lacked
@@ -15,10 +15,11 @@ local reloads = {}
 
 local QUOTED = 60 -- columns that the quoted state may take
 
---- Names the feature that Maelstrom lacks, for a run that fails only because of a reload.
+--- The name of these tests in the list of things that Maelstrom lacks. `shrink` adds it to that
+--- list if a failure needs the tests.
 reloads.NAME = "early trial of `save` and `load`"
 
---- Returns the reloads of a run, oldest first.
+--- Returns the simulator's tests of `save` and `load` in a run, oldest first.
 ---@param world table
 ---@return sim.Reload[]
 function reloads.read(world)

@@ -3,7 +3,8 @@
 local lists = require "sim.base.lists"
 
 ---@class sim.Repeat the messages of one kind on one link
----@field last sim.Message the last message that was answered; if none was, the last that arrived
+---@field last sim.Message the last message that was answered, or else the last that arrived, or
+---   else the first that was sent
 ---@field first_us integer
 ---@field count integer
 
@@ -12,8 +13,8 @@ local repeats = {}
 local MIN_COUNT = 3 -- fewer messages than this do not count as a repetition
 
 --- Returns the kinds of messages that were sent over a link again and again since `from_us`, the
---- most frequent first. Replies count with their requests. If some repetitions involve `node`, only
---- those are returned.
+--- most frequent first. Replies and the messages of clients are not counted. If some repetitions
+--- involve `node`, only those repetitions are returned.
 ---@param journal sim.Journal
 ---@param node string
 ---@param from_us integer

@@ -12,7 +12,7 @@ local json = require "hearsay.json"
 ---@field input string? the last nondeterministic input that the script read, such as "the clock"
 ---@field reader ("apply"|"save")? the function that read this input
 ---@field place string? the file and line of that read
----@field has_loaded boolean? whether its state has been through `save` and `load`
+---@field has_loaded boolean? whether the replica's state has been through `save` and `load`
 
 local replicas = {}
 
@@ -29,7 +29,8 @@ local function note_of(statement)
       text = "?" }
 end
 
---- Returns a sentence that names the likely causes of a difference in the script.
+--- Returns a sentence with the likely reasons why two replicas differ, for example that `apply`
+--- reads the clock.
 ---@param later sim.Statement
 ---@param earlier sim.Statement
 ---@return string
@@ -57,7 +58,7 @@ function replicas.cause(later, earlier)
   return format.clean("Likely cause: " .. table.concat(causes, ", or "))
 end
 
---- Describes what one replica has, such as "has the result 7 at entry 5".
+--- Describes one replica's side of a disagreement, such as "has the result 7 at entry 5".
 ---@param statement sim.Statement
 ---@param other_side sim.Statement?
 ---@return string
@@ -67,14 +68,15 @@ function replicas.describe(statement, other_side)
     format.excerpt(note.text, other_side and note_of(other_side).text, QUOTED), note.entry)
 end
 
---- Summarizes a difference for the headline.
+--- Returns a headline for two replicas that disagree, such as "replicas differ at entry 5".
 ---@param statement sim.Statement
 ---@return string
 function replicas.summarize(statement)
   return ("replicas differ at entry %d"):format(note_of(statement).entry)
 end
 
---- Describes a difference in full. The text is meant to follow the name of the later replica.
+--- Describes in full how two replicas differ, as in "differs from n1 at entry 5, ..". The caller
+--- puts the name of the later replica in front.
 ---@param later sim.Statement
 ---@param earlier sim.Statement
 ---@return string

@@ -1,5 +1,5 @@
 -- Works out why a node did not answer a request, from its output and from the faults that affected
--- it. Each explanation quotes its evidence.
+-- it. If the node wrote a faulty reply, the explanation quotes it.
 
 local crashes = require "sim.program.crashes"
 local ending = require "sim.diagnosis.ending"
@@ -18,16 +18,17 @@ local HEADLINE = 300 -- columns that a headline may take
 
 --- The reason why a request timed out. The history keeps it, so a stored run gives the same reason.
 ---@class sim.Cause
----@field kind "reply"|"ignored"|"silent"|"unanswered" reply: the client cannot match the reply.
----   ignored: the simulator no longer reads the node. silent: the node wrote nothing since the
----   request. unanswered: it wrote other messages, but no reply
+---@field kind "reply"|"ignored"|"silent"|"unanswered" the category. "reply" means that the node's
+---   reply was malformed or misaddressed, "ignored" that the simulator no longer reads the node,
+---   "silent" that the node wrote nothing after the request, and "unanswered" that it wrote other
+---   messages but no reply
 ---@field text string
 
----@class sim.Asked
+---@class sim.Asked a request that a client has sent
 ---@field src string
 ---@field dest string
 ---@field body table
----@field sent_us integer by the world's clock
+---@field sent_us integer when the request was sent, by the clock of the world
 
 local replies = {}
 
@@ -35,7 +36,7 @@ local function quote(text)
   return format.cut(format.clean(text), QUOTED)
 end
 
--- Returns the key of a body that looks like a misspelling of in_reply_to.
+-- Returns a key in the message body that looks like a misspelling of in_reply_to, or nil.
 local function misspelt_key(body)
   return lists.filter(sorted.keys(body), function(key)
     return key:lower():gsub("[^%l]", ""):find("repl[yi]")
@@ -59,8 +60,8 @@ local function unmatched(request, body)
     wanted, shown)
 end
 
--- Describes a reply that a node sent to itself instead of to a client. This uses patterns, since
--- the recorded line may be truncated.
+-- Describes a reply that a node sent to itself instead of to a client. The recorded line may be
+-- truncated, so this matches patterns instead of decoding the JSON.
 local function misaddressed(output, request_type)
   local line = output.to_itself
   if not line or not line:find(('"%s_ok"'):format(request_type), 1, true) then
@@ -77,7 +78,7 @@ local function unfinished(output)
     .. quote(output.unfinished)
 end
 
--- Finds the reply to init in the log of a node that wrote nothing to stdout.
+-- Looks for the reply to `init` on a node's stderr. If it is there, returns advice to use stdout.
 local function on_stderr(world, request)
   local line = world:log(request.dest):match('{[^\n]*"init_ok"[^\n]*')
   return line and "it wrote nothing to stdout, and its reply is on stderr: " .. quote(line)
@@ -110,10 +111,10 @@ end
 
 --- Finds the cause of a time-out from the node's output. The client calls this at the moment when
 --- its request times out. Faults are considered later, by replies.why_timed_out.
----@param world table see hearsay.world
+---@param world table the simulated world (hearsay.world)
 ---@param request sim.Asked
 ---@param stray table? the body of a message that the client got in place of its reply
----@return sim.Cause? cause nil if the request did not go to a node
+---@return sim.Cause? # the cause; nil if the request went to something other than a node
 function replies.observe(world, request, stray)
   local is_node, output = pcall(world.output, world, request.dest)
   if not is_node then
@@ -126,7 +127,8 @@ function replies.observe(world, request, stray)
     return { kind = "reply", text = mistake }
   elseif is_ignored then
     return { kind = "ignored", text = format.clean(warning) }
-  -- a node that has written lines since may be in the middle of a line
+  -- blame a missing newline only if the node wrote no complete line after the request; an active
+  -- node may just be in the middle of a line
   elseif output.unfinished and is_silent then
     return { kind = "reply", text = unfinished(output) }
   elseif is_silent then
@@ -172,11 +174,11 @@ local function describe_fault(windows, op)
   return cut
 end
 
---- Says why a failed operation got no reply. It prefers a mistake in the node's output, then a
---- fault, and only then the node's silence.
----@param run table see sim.run.runner
+--- Says why an operation timed out. If there are several explanations, a mistake in the node's
+--- output is preferred, then an injected fault, and then the node's silence.
+---@param run table the run (sim.run.runner)
 ---@param op sim.Operation
----@return string? cause nil if it did not time out
+---@return string? # the explanation; nil if there is none, or if the error was not a time-out
 function replies.why_timed_out(run, op)
   if op.error.name ~= "timeout" then
     return nil
@@ -189,9 +191,9 @@ function replies.why_timed_out(run, op)
 end
 
 --- Says which node ended a run early, and why.
----@param run table see sim.run.runner
+---@param run table the run (sim.run.runner)
 ---@param message string the error that ended the run
----@return string node the id of the node, or "the cluster"
+---@return string node # the id of the node, or "the cluster"
 ---@return string text
 function replies.of_end(run, message)
   local world, failed = run.world, run.cluster.failed or {}
@@ -217,7 +219,7 @@ end
 
 --- Adds the `headline` to the problem that ended a run early. For a node that runs as a program, it
 --- also adds the crash message and the path of the log.
----@param run table see sim.run.runner
+---@param run table the run (sim.run.runner)
 ---@param problem sim.Problem
 ---@param message string the error that ended the run
 function replies.add_headline(run, problem, message)
@@ -237,8 +239,8 @@ function replies.add_headline(run, problem, message)
   problem.log = log ~= "" and ("node-logs/%s.log"):format(id) or nil
 end
 
--- Finds the operations for which describe(op) returns a text. Returns a record with the first
--- operation, its text and their count, or nil if there is none.
+-- Calls describe(op) for each operation. Returns the first operation that got a text, with that
+-- text and the number of operations that got one. Returns nil if no operation got a text.
 local function first_of(history, describe)
   local found
   for _, op in ipairs(history) do
@@ -251,9 +253,11 @@ local function first_of(history, describe)
   return found
 end
 
---- Finds the replies that have the right form and yet do not fit their requests.
----@param run table see sim.run.runner
----@return {count: integer, op: table, text: string}? first
+--- Finds well-formed replies that do not match their requests, such as a transaction's reply that
+--- lists other operations than the request did.
+---@param run table the run (sim.run.runner)
+---@return {count: integer, op: table, text: string}? # the number of such replies, and the first
+---   one's operation and description
 function replies.misfit(run)
   local operations = workloads.get(run.workload).operations
   return first_of(frozen.original(run.history), function(op)
@@ -262,8 +266,9 @@ function replies.misfit(run)
   end)
 end
 
---- Lists the mistakes in replies that no other row reports, because the run continued after them.
----@param run table see sim.run.runner
+--- Lists the mistakes in replies that did not end the run, such as a wrong in_reply_to. The verdict
+--- would not mention them otherwise.
+---@param run table the run (sim.run.runner)
 ---@return {label: string, text: string, case: table}[]
 function replies.mistakes(run)
   local by_f, mistakes = run.results.stats["by-f"], {}

@@ -1,17 +1,18 @@
 --- Defines the rows of evidence in a verdict, and the page on which a workload writes its own rows.
 
---- The severity of a row. error: the row shows what is wrong. warning: the program may be wrong, or
---- Maelstrom overlooks the mistake. remark: the behaviour is legal, or the row is about the
---- conditions of the run. figure: a measurement. limit: see sim.diagnosis.our_limits.
+--- The severity of a row in a verdict. An "error" shows what is wrong. A "warning" shows that the
+--- program may be wrong, or a mistake that Maelstrom overlooks. A "remark" is about legal behaviour
+--- or the conditions of the run. A "figure" is a measurement. A "limit" is a limit of the simulator
+--- or of this machine that the run has hit.
 ---@alias sim.Severity "error"|"warning"|"remark"|"figure"|"limit"
 
 ---@class sim.Row
----@field label string empty if the row continues the previous row
+---@field label string the row's heading; empty if the row continues the previous row
 ---@field text string
 ---@field severity sim.Severity
----@field quote string? an error message within `text` that the headline or an earlier row may have
----   too
----@field brief string? a shorter `text` that does not repeat this error message
+---@field quote string? an error message that `text` quotes, and that the headline or an earlier row
+---   may already show
+---@field brief string? a version of `text` without `quote`, for use if that was already shown
 ---@field about "nodes"|"history"|"scripts"|"simulator"|"options"
 ---@field kind string? the kind of the underlying warning, or a word such as "problem" or "no
 ---   success"
@@ -22,12 +23,13 @@
 local losses = require "sim.diagnosis.losses"
 local records = require "sim.record"
 
---- The page that the functions in a workload's `words` fill with rows.
+--- Collects the rows with which a workload explains its checker's result. The functions in the
+--- workload's `words` table receive this page and call page:row.
 ---@class sim.EvidencePage
 ---@field run sim.Run
----@field why_lost fun(lost: table): string? see sim.diagnosis.losses
+---@field why_lost fun(lost: table): string? a function that explains why a value was lost
 ---@field rows sim.Row[]
----@field is_late boolean? the missing values arrive if the run waits longer
+---@field is_late boolean? true if the missing values would arrive in a run that waits longer
 ---@field usual sim.Severity the severity of a row that is added without a severity
 local Page = {}
 Page.__index = Page
@@ -36,8 +38,8 @@ local rows = {}
 
 local IS_SEVERITY = { error = true, warning = true, remark = true, figure = true }
 
---- Adds a row about the history. Workloads of earlier releases name a colour in place of the
---- severity: "yellow" with a case is a warning, and any other colour a remark.
+--- Adds a row about the history. For compatibility with workloads of earlier releases, `severity`
+--- may be a colour. "yellow" then means a warning if `case` is given, and everything else a remark.
 ---@param label string
 ---@param text string
 ---@param severity sim.Severity|string?

@@ -8,11 +8,12 @@ local script_errors = {}
 
 local SOURCE_LINE = "[%w_.-]+%.%a+:%d+"
 
---- Splits the text of an error into its located message and its origin. There is an origin if a
---- graph's function raised the error, since hearsay.gossip then puts the name of the graph first.
+--- Splits an error such as "the topology function: mine.lua:3: oops" into the error itself and its
+--- prefix. hearsay.gossip adds such a prefix to the errors of a graph function; other errors have
+--- no prefix.
 ---@param text string
----@return string? located the error as "file:line: message"; nil if it names no line
----@return string? origin such as "the topology function"
+---@return string? located # the error as "file:line: message"; nil if the text has another form
+---@return string? origin # the prefix, such as "the topology function"
 function script_errors.split(text)
   if text:find("^%S+:%d+: ") then
     return text
@@ -24,9 +25,10 @@ function script_errors.split(text)
   return nil
 end
 
--- Quotes the source line of an error that the library has caught and raised again, so that the
--- traceback lacks that line. This reads only files that the nodes have loaded. It matches the end
--- of the path, since Lua shortens a long path with "...".
+-- Quotes the source line that an error message names. This is needed if the library has caught the
+-- error and raised it again, because the traceback then lacks that line. Only files that the nodes
+-- have loaded are read. They are matched by the end of their path, since Lua shortens a long path
+-- with "...".
 ---@param run sim.Run
 ---@param text string
 ---@return string[]?

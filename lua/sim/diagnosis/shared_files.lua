@@ -13,15 +13,15 @@ local OF_SERVERS = "it wrote its own copy of %s, as %s did: nodes share no files
   .. "{dir}. Keep shared data in a role of its own, or run the programs that share it on one node"
 
 ---@class sim.Sharing a pattern in which two nodes use the same path
----@field own string what one node does with the path, as a kind of world:notes
+---@field own string what one node does with the path: "locked", "sought" or "wrote"
 ---@field other string what another node does with the path
 ---@field verb string
----@field rest string the end of the sentence, with %s for the other node
+---@field rest string the end of the warning's first sentence, with %s for the other node
 ---@field excuses sim.Excuses
 
--- The pattern with the strongest evidence comes first. Nodes that lock a file share it on purpose,
--- so that excuses any failure. A file that no node looks for cannot have ended the run, so writing
--- alone excuses nothing.
+-- The pattern with the strongest evidence comes first. Nodes that lock the same file mean to share
+-- it, so their separate copies may explain any failure. If nodes only write the file and never look
+-- for it, the copies cannot have caused a failure.
 ---@type sim.Sharing[]
 local PATTERNS = {
   { own = "locked", other = "locked", verb = "locked", rest = "as %s did", excuses = "all" },
@@ -30,14 +30,15 @@ local PATTERNS = {
   { own = "wrote", other = "wrote", verb = "wrote", rest = "as %s did", excuses = "nothing" },
 }
 
--- Many programs log to one path on all nodes, and that does no harm.
+-- Returns whether a path looks like a log file. Many programs log to the same path on all nodes,
+-- and that does no harm.
 ---@param path string
 ---@return boolean
 local function is_log(path)
   return path:lower():find("log[^/]*$") ~= nil
 end
 
--- Maps each path to the first and the last node that have a note of the given kind about the path.
+-- Maps each path to the first and the last node that used it in the way `kind`, such as "wrote".
 ---@param run sim.Run
 ---@param kind string
 ---@return table<string, string[]>
@@ -72,8 +73,8 @@ local function evidence_of(run, sharing, ids)
   end
 end
 
--- Finds a data file that several servers wrote in the folder of the server file. That folder looks
--- shared, but each server has a machine of its own.
+-- Finds a data file that several servers wrote in the folder that holds the user's server
+-- definition. The user may expect them to share that file, but each server has its own copy.
 ---@param run sim.Run
 ---@return sim.LimitEvidence?
 local function find_in_folder(run)
@@ -90,7 +91,8 @@ local function find_in_folder(run)
   end
 end
 
---- Looks for a shared file. sim.diagnosis.our_limits calls this for the limit "shared file".
+--- Looks for a file that several nodes try to share, although each has its own copy in virtual
+--- time. sim.diagnosis.our_limits reports it as the limit "shared file".
 ---@param run sim.Run
 ---@param suspects string[] all nodes, with the failed nodes first
 ---@return sim.LimitEvidence?

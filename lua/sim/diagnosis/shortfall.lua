@@ -1,5 +1,5 @@
---- Warns when a run did less than its options asked for: a fault without an effect, or a lower
--- rate. Such a run may be valid only because it was too gentle.
+--- Warns when a run did less than its options asked for: a fault had no effect, or the clients fell
+--- short of --rate. Such a run may have passed only because it was too gentle.
 
 local effects = require "sim.nemesis.effects"
 local faults = require "sim.nemesis.faults"
@@ -11,8 +11,9 @@ local sources = require "sim.nemesis.sources"
 local timeline = require "sim.record.timeline"
 local warnings = require "sim.base.warnings"
 
--- A run gets the warning "lower rate" if it completes less than SHARE of its planned operations. A
--- run that plans fewer than PLANNED operations is exempt, since chance alone could cause that.
+-- When the rate is checked, the clients must have begun at least SHARE of the planned operations,
+-- or the run gets the warning "lower rate". A run that plans fewer than PLANNED operations is not
+-- checked, since it could fall that short by chance.
 local SHARE, PLANNED = 0.8, 1000
 
 local shortfall = {}
@@ -75,8 +76,9 @@ local function check_rate(run)
   end
 end
 
---- Adds the warnings to a run that has reached its end.
----@param run table see sim.run.runner
+--- Adds warnings about faults that had no effect or come too late, and about a low rate. Does
+--- nothing if the run had a problem, was interrupted, or has explicit --fault-windows.
+---@param run table the run (sim.run.runner)
 function shortfall.collect(run)
   if run.problems[1] or run.interrupted or run.opts.fault_windows then
     return
@@ -88,7 +90,7 @@ function shortfall.collect(run)
   if run.opts.engine.is_simulated then
     check_faults(run)
   end
-  if not timeline.effective(run)[1] then -- faults are meant to slow the clients down
+  if not timeline.effective(run)[1] then -- a low rate is expected once a fault has taken effect
     check_rate(run)
   end
 end

@@ -1,6 +1,6 @@
---- Finds the nodes that have stopped answering: such a node answered at first, and then never
---- again, not even long after the last fault. That is a better explanation of its time-outs than
---- the fault that was active when they began.
+--- Finds the nodes that have stopped answering. Such a node answered at first and then never again,
+--- not even long after the last fault. The verdict then blames the node for its time-outs, instead
+--- of the fault that was active when the time-outs began.
 
 local ending = require "sim.diagnosis.ending"
 local faults = require "sim.nemesis.faults"
@@ -11,8 +11,8 @@ local workloads = require "sim.workloads"
 
 ---@class sim.Silence
 ---@field node string
----@field last_us integer when the node last answered, since the load began
----@field first sim.Operation the first request after that, which timed out
+---@field last_us integer when the node last answered, in microseconds since the load began
+---@field first sim.Operation the first request after that answer, which timed out
 ---@field count integer the number of requests that timed out since then
 
 local silence = {}
@@ -25,7 +25,7 @@ local found_in = setmetatable({}, { __mode = "k" })
 
 -- Returns the time from which no fault can explain a time-out.
 ---@param run sim.Run
----@return number microseconds
+---@return number # the time in microseconds since the load began
 local function fault_free_from(run)
   local from_us = -math.huge
   for _, window in ipairs(timeline.effective(run)) do
@@ -66,8 +66,8 @@ local function search(run)
 end
 
 --- Returns the nodes that have stopped answering, in the order of the run's nodes. The list is
---- empty if all nodes answered under --recovery, or if --loss is set, which can explain any
---- time-out.
+--- empty if the time-outs prove nothing, for example under --loss or after a majority has crashed.
+--- It is also empty if the cluster has recovered under --recovery.
 ---@param run sim.Run
 ---@return sim.Silence[]
 function silence.find(run)
@@ -79,7 +79,7 @@ function silence.find(run)
   return found_in[run.history]
 end
 
---- Returns the record of one node if that node has stopped answering.
+--- Returns when and how `node` stopped answering, or nil if it has not stopped.
 ---@param run sim.Run
 ---@param node string
 ---@return sim.Silence?

@@ -1,8 +1,8 @@
---- Finds out whether a process missed its start because the machine was too busy to run it.
+--- Finds out whether a process failed to start in time because the machine was too busy to run it.
 ---
---- A node is starved if it is still runnable when its time is over, and has had little CPU time. A
---- node that sleeps or waits for input is not starved, and neither is a node that spins on an idle
---- machine.
+--- A node is starved if it is still runnable when its start times out, and has had little CPU time.
+--- A node that sleeps or waits for input is not starved, and neither is a node that spins on an
+--- idle machine.
 
 local lists = require "sim.base.lists"
 local system = require "sim.base.system"
@@ -14,7 +14,7 @@ local TICKS = 100 -- clock ticks per second in /proc
 local starvation = {}
 
 ---@class sim.Usage the CPU usage of all processes of a node
----@field is_runnable boolean a thread wants a processor, or waits for the disk
+---@field is_runnable boolean true if some thread wants a processor, or waits for the disk
 ---@field seconds number the CPU time so far
 
 ---@param group integer the id of a process group

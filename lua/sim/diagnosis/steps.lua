@@ -7,45 +7,47 @@ local lists = require "sim.base.lists"
 ---@class sim.Place a position in one of the user's files; its fields are nil inside the library
 ---@field file string?
 ---@field line integer?
----@field call integer? distinguishes the active calls of a task; 0 if it is unknown
+---@field call integer? a number that identifies the function call within its task; 0 if unknown
 
 ---@alias sim.ActionKind "load"|"call"|"line"|"return"|"set"|"add"|"send"|"raise"|"cut"
 ---  |"update"|"request"|"sleep"|"wait"|"end"
 
---- One action within a step. The last action of a step is a request, a sleep, a wait or the end of
---- the task. "load" is a line of the script's top level. After "cut", lines are not recorded until
---- a new line runs. "update" only gives the new text of a variable whose timer has fired or was
---- cancelled.
+--- One action within a step of a script, such as running a line or sending a message. The last
+--- action of a step is a request, a sleep, a wait or the end of the task. Three kinds need
+--- explaining. "load" is a line of the script's top level. "cut" means that the following lines
+--- were not recorded, until a new line ran. "update" gives the new text of a variable that holds a
+--- timer, after the timer has fired or was cancelled.
 ---@class sim.Action: sim.Place
 ---@field kind sim.ActionKind
----@field name string? the name of the variable
----@field path string? the indexes that follow the name
+---@field name string? the name of the variable that the action changes
+---@field path string? the table indexes that follow the variable's name
 ---@field value string? the value as text; for "raise", the error message
 ---@field whole string? the text of the whole top-level variable after the change
----@field is_state boolean? the change outlives the call
+---@field is_state boolean? true if the change outlives the current function call
 ---@field id integer? the id of the message that the action sends
----@field message sim.Message? that message, unless the journal was full
+---@field message sim.Message? the message that the action sends, unless the journal was full
 ---@field duration_us integer?
 
 --- One step of a task: everything that it does from waking up until it waits again or ends. The
---- place of a step is the line at which the task had waited, or at which its function begins.
+--- step's file and line are those at which the task had waited, or at which its function begins.
 ---@class sim.ScriptStep: sim.Place
 ---@field cause "start"|"message"|"reply"|"timeout"|"resume"|"timer"|"spawn"
 ---@field node string
----@field time_us integer since the load began
+---@field time_us integer when the step ran, in microseconds since the load began
 ---@field next_id integer the id that the next message in the cluster gets
 ---@field task integer?
 ---@field id integer? the id of the message that woke the task
 ---@field events sim.Action[]
 ---@field number integer the index of this step among all steps
 ---@field message sim.Message? the message that woke the task
----@field is_copy boolean that message is a duplicate, and has arrived before
----@field is_last_firing true? no timer with the same function fires later or is still pending
+---@field is_copy boolean true if `message` is a duplicate of a message that has arrived before
+---@field is_last_firing true? true if a timer began this step, and no timer of that node and source
+---   line fires later or is still pending
 ---@field request sim.Message? the request whose reply the task waits for after this step
 ---@field previous sim.ScriptStep? the previous step of the same task
 ---@field next sim.ScriptStep?
----@field asker sim.ScriptStep? if `message` is a reply that nobody waits for any more, the step
----   that sent the request
+---@field asker sim.ScriptStep? the step that sent the request, if `message` is a reply that nobody
+---   waits for any more
 ---@field op sim.Operation? the client's operation that the task handles
 ---@field is_scripts boolean whether the step involves any line or variable of the user's script
 
@@ -55,9 +57,9 @@ local lists = require "sim.base.lists"
 ---@field request_of table<sim.Operation, sim.Message>
 ---@field code table<string, table<integer, true>> maps each file to the set of its executable
 ---   lines, as far as they are known
----@field coarse_us integer? from then on, lines were not recorded
----@field blind_us integer? from then on, variables were not watched
----@field full_us integer? from then on, nothing was recorded
+---@field coarse_us integer? the time from which executed lines were no longer recorded
+---@field blind_us integer? the time from which variables were no longer watched
+---@field full_us integer? the time from which nothing was recorded
 ---@field has_large_tables boolean
 ---@field has_lines boolean
 
@@ -99,8 +101,9 @@ local function link_actions(self, step, journal)
   end
 end
 
--- Copies the line at which a task waited from its previous step, if this step has no line. After a
--- tail call such as `return node.rpc(..)`, the stack no longer has that line.
+-- If a step has no source line, gives it the line at which the task's previous step began to wait.
+-- This is needed after a tail call such as `return node.rpc(..)`, which removes that line from the
+-- stack.
 ---@param step sim.ScriptStep
 local function inherit_place(step)
   local wait = step.previous.events[#step.previous.events]

@@ -1,19 +1,20 @@
---- Explains a message storm by the most frequent types of messages.
+--- Explains a message storm, in which nodes flood the network, by naming the most frequent types of
+--- messages.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 
 local SHOWN = 3 -- the number of message types that the explanation names
 local MAJORITY = 0.5 -- the share of the messages that a pattern must exceed to be the cause
-local STANDSTILL = 100000 -- with this many messages, they are probably why time stands still
+local STANDSTILL = 100000 -- if time stands still, blame messages only if this many were sent
 local LONG_AFTER_US = 5000000 -- this long after the load, no value should still be in transit
 local RECENT_US = 2000000 -- a chain of messages is still active if it grew this recently
 local ROUNDS = 2 -- no value needs more hops than this many times the number of nodes
 
 local storms = {}
 
----@param lines string[] see world:samples
----@return {name: string, count: integer, line: string}[] types the most frequent first
+---@param lines string[] a sample of the latest messages between servers, as JSON text
+---@return {name: string, count: integer, line: string}[] # the message types, most frequent first
 local function count_types(lines)
   local types, by_name = {}, {}
   for _, line in ipairs(lines) do
@@ -70,9 +71,10 @@ local function detail(lines, commonest, timeouts)
   return nil
 end
 
---- Says what the latest messages between servers were.
+--- Describes the latest messages between servers, as in "The latest are 90% gossip and 10% read.",
+--- and adds a hint at the cause if there is one.
 ---@param run sim.Run a run whose world has not been closed yet
----@return string sentences empty if there were no messages
+---@return string # the description; empty if there were no messages
 function storms.explain(run)
   local lines = run.world:samples()
   local types = count_types(lines)
@@ -83,11 +85,11 @@ function storms.explain(run)
     detail(lines, types[1], timed_out_requests(run)) }, " ") or ""
 end
 
---- Describes values that nodes were still forwarding when a run ended, long after its load, or
---- returns nil. Only a message that a script sends while it handles another message counts, so
---- gossip on a timer does not.
+--- Describes messages that nodes were still forwarding in a long chain when a run ended, long after
+--- its load. A chain grows only when a script sends a message while it handles another, so gossip
+--- on a timer is not reported.
 ---@param run sim.Run
----@return string? sentences
+---@return string? # the description; nil if there is no such chain
 function storms.circling(run)
   local hops, last_us = run.counts.chain_hops, (run.counts.chain_us or 0) - run.start_us
   local after_us = last_us - run.opts.time_limit * 1e6

@@ -10,16 +10,18 @@ local sorted = require "hearsay.sorted"
 
 local witness = {}
 
---- Returns a case that names a single operation.
+--- Returns a table that refers to one operation, in the form in which checkers describe a failure.
 ---@param op sim.Operation
 ---@return table
 function witness.case(op)
   return { op = { process = op.process, time = op.invoke_us * 1000 } }
 end
 
----@class sim.WitnessIndex the places of operations in the history
----@field by_event table<integer, integer> by the index of the operation's start or end
----@field by_process table<integer, table<integer, integer>> by process, then by start or end time
+---@class sim.WitnessIndex lookup tables that give the position of an operation in the history
+---@field by_event table<integer, integer> the positions, keyed by the event index of the
+---   operation's start or end
+---@field by_process table<integer, table<integer, integer>> the positions, keyed by process and
+---   then by the operation's start or end time
 
 ---@param history sim.Operation[]
 ---@return sim.WitnessIndex
@@ -34,8 +36,8 @@ local function index_of(history)
   return { by_event = by_event, by_process = by_process }
 end
 
---- Returns a function that takes a part of a case, and returns the index in the history of the
---- operation that this part names, or nil.
+--- Returns a lookup function for a history. It takes a checker's reference to an operation, such as
+--- {process = 1, index = 8}, and returns that operation's position in the history, or nil.
 ---@param history sim.Operation[]
 ---@return fun(event: table): integer?
 function witness.finder(history)
@@ -51,9 +53,9 @@ function witness.finder(history)
   end
 end
 
---- Returns the indexes in the history of the operations that prove a case, in ascending order.
----@param case any
----@param find fun(event: table): integer? see witness.finder
+--- Returns the positions in the history of the operations that prove a failure, in ascending order.
+---@param case any the part of a checker's result that describes the failure
+---@param find fun(event: table): integer? the lookup function that witness.finder returns
 ---@return integer[]
 function witness.places(case, find)
   local places = {}
