@@ -1,4 +1,4 @@
---- Decides the mark of many seeds, for `explore`, `challenge` and `compare`.
+--- Combines the verdicts of many seeds into one, for `explore`, `challenge` and `compare`.
 
 local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
@@ -18,12 +18,12 @@ local marks = require "sim.verdict.marks"
 ---@field failed integer
 ---@field unknown integer
 ---@field is_interrupted boolean?
----@field is_limited boolean? a simulator limit kept some seed from being judged
----@field is_empty boolean? the seeds had no operations
+---@field is_limited boolean? true if a simulator limit kept some seed from being judged
+---@field is_empty boolean? true if the seeds had no operations
 ---@field has_doubt boolean?
----@field has_checker_failed boolean? a checker raised an error
----@field needs_all boolean? one unknown seed makes the result unknown, as in a challenge
----@field is_incomplete boolean? the search has not tried everything that it had to try
+---@field has_checker_failed boolean? true if a checker raised an error
+---@field needs_all boolean? true if one unknown seed makes the result unknown, as in a challenge
+---@field is_incomplete boolean? true if the search has not tried everything that it had to try
 
 ---@class sim.AggregateModule
 local aggregate = {}
@@ -52,7 +52,8 @@ function aggregate.decide(tally)
   return "VALID", "valid"
 end
 
---- Combines validities that must all be valid, such as the seeds of a row or the rows of a table.
+--- Combines results that must all be valid. Returns false if any is invalid, true if all are valid,
+--- and otherwise "unknown". An empty list gives "unknown".
 ---@param parts sim.Validity[]
 ---@return sim.Validity
 function aggregate.all(parts)
@@ -63,7 +64,8 @@ function aggregate.all(parts)
     unknown = count("unknown"), needs_all = true })))
 end
 
---- Combines validities of which a single valid one is enough.
+--- Combines results of which one valid result is enough. Returns true if any is valid, or else
+--- "unknown" if any is unknown, or else false.
 ---@param parts sim.Validity[]
 ---@return sim.Validity
 function aggregate.any(parts)

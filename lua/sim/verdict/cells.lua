@@ -1,6 +1,6 @@
---- Keeps the results of a search's checklist (sim.explore.checklist), which has a cell for each
---- role and fault. A cell has passed only if its fault took effect, and enough operations were
---- judged afterwards.
+--- Keeps the results of the checklist, the table of faults that `explore` must try
+--- (sim.explore.checklist). The table has a cell for each role and fault, such as "kill of db". A
+--- cell has passed only if its fault took effect, and enough operations were judged afterwards.
 
 local faults = require "sim.nemesis.faults"
 local finding = require "sim.verdict.finding"
@@ -12,19 +12,21 @@ local schema = require "sim.base.schema"
 local strikes = require "sim.nemesis.strikes"
 local timeline = require "sim.record.timeline"
 
---- unknown: too few operations were judged after the fault. idle: the fault had no effect. partial:
---- some runs of the cell have passed, and the others were idle.
+--- The result of trying one fault on one role. "unknown" means that the runs prove nothing about
+--- the fault, for example because too few operations followed it. "idle" means that the fault had
+--- no effect. "partial" means that some variants passed, and the others had no effect.
 ---@alias sim.CellMark "untried"|"unknown"|"idle"|"partial"|"passed"|"doubt"|"failed"
 
---- One variant of the runs of a cell. Its mark is the most informative mark of its seeds (see
---- MARKS).
+--- One way of trying a fault on a role, such as a short or a long pause. Several seeds may run the
+--- same variant; it then keeps the most informative of their marks, in the order of MARKS.
 ---@class sim.CellRun
 ---@field fault string
 ---@field file string? the pattern of the files that the fault affects
----@field variation string? see sim.explore.checklist.dimensions; nil for a plain run
+---@field variation string? how this variant differs from a plain run, for example in its target or
+---   its timing; nil for a plain run
 ---@field is-long boolean
 ---@field mark sim.CellMark
----@field seed integer? the first seed with that mark
+---@field seed integer? the lowest seed that gave this mark
 ---@field needs-time-limit integer? the --time-limit that the variant needs, if the given limit is
 ---   too short
 
@@ -34,18 +36,20 @@ local timeline = require "sim.record.timeline"
 ---@field mark sim.CellMark
 ---@field runs sim.CellRun[]
 
---- A summary of the faults of a run and of the operations after them, from which a cell gets its
---- mark.
+--- A summary of the faults of a run and of the operations after them. cells.mark_of uses it to
+--- decide whether the run has really tested its fault.
 ---@class sim.Aftermath
 ---@field struck string[] the faults that took effect
----@field is_cut_short boolean? the first fault ended before it had reached all its nodes
----@field needs_no_fault boolean? the run also fails without its faults, or no fault took effect
----@field is_degraded_anyway boolean? its nodes are degraded without any fault too
+---@field is_cut_short boolean? true if the first fault ended before it had reached all its nodes
+---@field needs_no_fault boolean? true if the run also fails without its faults, or if no fault took
+---   effect
+---@field is_degraded_anyway boolean? true if the nodes also degrade in a run without faults
 ---@field load integer the number of operations of the load that began after the last fault
 ---@field successes integer the number of successful operations after the last fault, including
----   final operations and judged probes
+---   final operations and the recovery probes that were judged
 
---- A fault that has caused a failure, with the fields that identify its cell in the checklist.
+--- A fault that has caused a failure, and the role that it hit. The checklist must not show that
+--- combination as passed.
 ---@class sim.Suspect
 ---@field fault string
 ---@field role string
@@ -60,7 +64,7 @@ local cells = {}
 cells.ONLY_ROLE = "nodes"
 
 local ENOUGH = 3 -- a cell needs this many operations and successes after its fault
-local LONG_US = 5000000 -- a fault is long if it outlasts the time-out of an operation
+local LONG_US = 5000000 -- a fault is long if it lasts longer than an operation's usual time-out
 
 ---@type sim.CellMark[]
 -- from least to most informative
@@ -129,10 +133,10 @@ local function targets_of(run, window)
   return ids
 end
 
---- Returns the faults that have caused the failure of a run.
+--- Returns the faults that are blamed for the failure of a run, each with the role that it hit.
 ---@param run sim.Run
----@param causes string[]? the kinds of faults that the failure needs. If they are unknown, faults
----   are blamed only if all that took effect are of one kind
+---@param causes string[]? the kinds of faults without which the run does not fail. If this is nil,
+---   faults are blamed only if just one kind took effect
 ---@return sim.Suspect[]
 function cells.suspects(run, causes)
   local struck, suspects, is_listed = timeline.effective(run), json.array(), {}
@@ -158,10 +162,11 @@ function cells.suspects(run, causes)
   return suspects
 end
 
---- Returns the mark that the run of one seed gives to a cell.
+--- Returns what one run shows about the fault that it was meant to test, such as "passed" or
+--- "idle".
 ---@param verdict sim.Verdict
 ---@param aftermath sim.Aftermath? nil if the run was abandoned
----@param fault string the fault of the cell; other faults of the run only prepare it or follow it
+---@param fault string the fault under test; other faults of the run only prepare it or follow it
 ---@return sim.CellMark
 function cells.mark_of(verdict, aftermath, fault)
   if aftermath and (aftermath.needs_no_fault and verdict.mark ~= "VALID"
@@ -203,7 +208,8 @@ local function add_run(cell, more)
   end
 end
 
---- Merges the cells of one seed, or of a search on another machine, into `sum`.
+--- Merges checklist results into `sum`. They come from one seed, or from a search on another
+--- machine.
 ---@param sum sim.Cell[]
 ---@param more {role: string, column: string, runs: sim.CellRun[]}[]
 function cells.add(sum, more)
@@ -221,8 +227,9 @@ function cells.add(sum, more)
   end
 end
 
---- Returns the cells that keep a search from getting ✔. A clock fault without effect is not among
---- them: the program did not read the clock, so there is nothing more to try.
+--- Returns the combinations of role and fault that are still untested, and so keep a search from
+--- getting ✔. A clock fault that had no effect is not returned, because the program did not read
+--- the clock and there is nothing more to try.
 ---@param list sim.Cell[]
 ---@return sim.Cell[]
 function cells.open(list)

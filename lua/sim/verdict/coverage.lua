@@ -1,6 +1,5 @@
---- Compares what a search planned to try with what it actually tried. The result depends only on
---- the argument, so the merged searches of several machines give the same result as a single
---- search.
+--- Compares what a search planned to try with what it actually tried. The comparison reads only a
+--- summary of the search (sim.Search), so it also works for merged searches of several machines.
 
 local cells_of = require "sim.verdict.cells"
 local effects = require "sim.nemesis.effects"
@@ -11,7 +10,7 @@ local lists = require "sim.base.lists"
 ---@alias sim.SurveyGap "failed"|"unfinished"
 
 ---@class sim.Search
----@field cells sim.Cell[] all cells of the checklist, with the marks from their seeds
+---@field cells sim.Cell[] the result for each combination of role and fault in the checklist
 ---@field requested string[] the faults that the user has named
 ---@field effects sim.Effects[] the effects of each fault, summed over all seeds
 ---@field suspects sim.Suspect[] the faults that caused the failures of the search
@@ -19,16 +18,16 @@ local lists = require "sim.base.lists"
 ---@field survey sim.SurveyGap?
 
 ---@class sim.Coverage
----@field cells sim.Cell[] the cells, corrected so that a fault which caused a failure has not
----   passed
+---@field cells sim.Cell[] the result for each role and fault. A fault that caused a failure in any
+---   seed is marked as failed, even if its own seeds passed
 ---@field idle string[] the requested faults that never had an effect
 ---@field survey sim.SurveyGap?
----@field is_complete boolean the search has tried everything that it planned
+---@field is_complete boolean true if the search has tried everything that it planned
 
 local coverage = {}
 
--- Returns the cell and its variant for a fault. If two cells have that fault, the duration of the
--- fault decides.
+-- Finds the checklist entry, and its variant, for a fault that caused a failure. If several
+-- variants have that fault and role, it prefers a plain variant of the same length (long or short).
 ---@param cells sim.Cell[]
 ---@param suspect sim.Suspect
 ---@return sim.Cell?
@@ -47,10 +46,10 @@ local function cell_of(cells, suspect)
   return found, found_run
 end
 
--- Returns a copy of a cell in which a failure that also occurs without faults counts as "unknown",
--- since it says nothing about the cell's fault.
+-- Returns a copy of a checklist entry, with "unknown" in place of each failure that also occurs
+-- without faults. Such a failure says nothing about the entry's fault.
 ---@param cell sim.Cell
----@param faultless integer[] seeds
+---@param faultless integer[] the seeds whose failures also occur without faults
 ---@return sim.Cell
 local function without_blame(cell, faultless)
   local copies = {}

@@ -7,8 +7,8 @@ local lists = require "sim.base.lists"
 ---@class (exact) sim.Decision
 ---@field mark sim.Mark
 ---@field valid sim.Validity
----@field cause sim.Finding? the first finding with that mark; nil if the mark is VALID
----@field findings sim.Finding[] the findings that count, in order of precedence
+---@field cause sim.Finding? the first finding that gives the run its mark; nil if the mark is VALID
+---@field findings sim.Finding[] the findings that were considered, in order of precedence
 ---@field policy sim.Policy
 
 -- The first of these marks that any finding has decides the run. A proven defect comes before
@@ -30,8 +30,8 @@ local function excuses(limit, found)
 end
 
 -- Returns the simulator limit that keeps a run from being judged, if any. If a crash or a hang
--- would fail the run, the limit must excuse the first of them. For any other failure, the limit
--- must excuse all findings.
+-- would fail the run, this is a limit that may have caused the first such crash or hang. For any
+-- other failure, it is a limit that may have caused every kind of finding (`excuses` is "all").
 ---@param findings sim.Finding[]
 ---@param policy sim.Policy
 ---@return sim.Finding?
@@ -49,10 +49,11 @@ local function obstacle_in(findings, policy)
     and lists.find(limits, function(limit) return limit.evidence.excuses == "all" end)
 end
 
--- Returns the findings that count. After an interrupt only the interrupt counts, since the nodes
--- might have recovered. After a crash or hang that a limit excuses, only that limit and the
--- violations count, since everything else may be a consequence. A limit that excuses all findings
--- counts alone.
+-- Returns the findings on which the verdict is based. After an interrupt, that is only the
+-- interrupt, since the nodes might have recovered. If a simulator limit may have caused a crash or
+-- hang, only that limit and the violations are kept, since the rest may be consequences. If the
+-- limit may have caused any finding, only the limit is kept. Limits that explain no failure are
+-- dropped.
 ---@param findings sim.Finding[]
 ---@param policy sim.Policy
 ---@return sim.Finding[]
@@ -70,9 +71,9 @@ local function counted(findings, policy)
   end)
 end
 
--- Handles a finding that explains others, as "late" explains lost values. If its policy is SAME, it
--- gets the mark of the findings that it explains. Otherwise its own mark applies, and the explained
--- findings are removed.
+-- Handles a finding that explains others; for example, "late" explains lost values. If the policy
+-- maps that finding to SAME, it gets the mark of the findings that it explains. Otherwise it keeps
+-- its own mark, and the findings that it explains are removed.
 ---@param findings sim.Finding[]
 ---@param policy sim.Policy
 ---@return sim.Finding[]

@@ -10,16 +10,17 @@ local timeline = require "sim.record.timeline"
 
 --- The circumstances of an exit. A rule lists only the circumstances that it tests.
 ---@class sim.Circumstances
----@field is_restarted boolean? the program was started again, because of `restart`
----@field is_child boolean? the process is a child of one of the node's programs
----@field is_clean boolean? the exit status is 0
----@field is_stopping boolean? the node has had SIGTERM
----@field is_set_up boolean? the first start of the servers is over
----@field has_bad_disk boolean? a disk operation has failed, or a file is damaged
----@field is_memory_fault boolean? SIGSEGV or the like has ended the program
----@field is_abort boolean? another signal that dumps core has ended the program
----@field is_fault_free boolean? no fault has taken effect yet
----@field is_late boolean? the exit is after the recovery time, in the wait of --outlast-timers
+---@field is_restarted boolean? whether the program was started again, because of `restart`
+---@field is_child boolean? whether the process is a child of one of the node's programs
+---@field is_clean boolean? whether the exit status is 0
+---@field is_stopping boolean? whether the node was shutting down after a SIGTERM
+---@field is_set_up boolean? whether the servers had finished their first start
+---@field has_bad_disk boolean? whether a disk operation had failed, or a file was damaged
+---@field is_memory_fault boolean? whether SIGSEGV, SIGBUS or SIGILL ended the program
+---@field is_abort boolean? whether SIGABRT, SIGTRAP, SIGFPE or SIGSYS ended the program
+---@field is_fault_free boolean? whether the exit came before any fault took effect
+---@field is_late boolean? whether the exit came after the recovery time, while --outlast-timers
+---   kept the run going
 
 ---@class sim.ExitRule
 ---@field when sim.Circumstances
@@ -30,7 +31,7 @@ local timeline = require "sim.record.timeline"
 ---@field event sim.NodeEvent
 ---@field cause sim.ExitCause
 ---@field code sim.Code?
----@field is_fatal boolean the exit ends the run
+---@field is_fatal boolean true if the exit ends the run
 
 local exits = {}
 
@@ -38,7 +39,7 @@ local MEMORY_FAULTS = { 4, 7, 11 } -- SIGILL, SIGBUS, SIGSEGV
 local ABORTS = { 5, 6, 8, 31 } -- SIGTRAP, SIGABRT, SIGFPE, SIGSYS
 local PASSED_ON_US = 100000 -- a shell or a launcher exits within this time after its child
 
--- The first rule that fits decides.
+-- The first rule whose `when` matches an exit decides what that exit means.
 ---@type sim.ExitRule[]
 local RULES = {
   { when = { is_child = true, has_bad_disk = true, is_abort = true }, cause = "disk" },
@@ -50,7 +51,8 @@ local RULES = {
   { when = { is_late = true, is_clean = true }, cause = "finished" }, -- as after `sleep 1000`
   { when = { is_restarted = false }, cause = "no restart", code = "exited" },
   { when = { is_set_up = false }, cause = "start" },
-  { when = { is_clean = true }, cause = "finished" }, -- sim.run.recovery.steady looks for a loop
+  -- sim.run.recovery.steady separately detects a program that keeps exiting
+  { when = { is_clean = true }, cause = "finished" },
   { when = { has_bad_disk = true }, cause = "disk" },
   { when = { is_fault_free = false }, cause = "fault", code = "restarted" },
   { when = {}, cause = "none", code = "exited" },
@@ -72,15 +74,16 @@ local function fits(rule, seen)
   return true
 end
 
---- Whether a signal that dumps core has caused an exit.
+--- Returns whether a program died of a crash signal, such as SIGSEGV or SIGABRT.
 ---@param event sim.NodeEvent
 ---@return boolean
 function exits.is_crash(event)
   return lists.contains(MEMORY_FAULTS, event.signal) or lists.contains(ABORTS, event.signal)
 end
 
--- Returns the exits with the state of their nodes. The exit of a child process is included only if
--- the child crashed, and its program did not then exit with the same signal.
+-- Returns each exit together with the state of its node at that time. The exit of a child process
+-- is included only if the child crashed. It is left out if its parent program then exited with the
+-- same signal, so that one crash is not reported twice.
 ---@param events sim.NodeEvent[]
 ---@return {event: sim.NodeEvent, state: sim.NodeState}[]
 local function moments_of(events)

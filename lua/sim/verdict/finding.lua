@@ -1,5 +1,5 @@
---- A finding is one thing that a run shows. It has the same code under every policy and command;
---- sim.verdict.policy says what the code means for the mark.
+--- A finding is one thing that a run shows, such as lost values or a crashed node. Its code is the
+--- same under every policy and command. sim.verdict.policy maps the code to a verdict.
 
 local lists = require "sim.base.lists"
 
@@ -62,31 +62,31 @@ local lists = require "sim.base.lists"
 
 --- The evidence for a finding. Each code uses only a few of these fields.
 ---@class (exact) sim.Evidence
----@field summary string? a few words for the headline, from the record of the run or from a
----   workload
+---@field summary string? a few words for the headline
 ---@field problem sim.Problem?
 ---@field incident sim.Incident?
 ---@field exit sim.Exit?
----@field group string? the kind of the exit's group, see sim.ExitGroup
+---@field group string? the kind of warning that lists `exit`: "restarts", "exits" or "crashes"
 ---@field defect sim.Defect?
 ---@field result table? the result of a checker
----@field symptoms string[]? the kinds of errors in that result
----@field effects sim.Finding[]? the findings that this finding explains: they vanish with more time
----@field missed table[]? the limits that the run missed, see sim.options.challenges
+---@field symptoms string[]? the kinds of errors in the checker's result
+---@field effects sim.Finding[]? the findings that this finding explains, because they disappear if
+---   the run gets more time
+---@field missed table[]? the limits of the challenge that the run missed
 ---@field silences sim.Silence[]?
----@field excuses sim.Excuses? for a simulator limit: the findings that it may have caused
+---@field excuses sim.Excuses? the findings that a simulator limit may have caused
 ---@field first sim.Operation? the first operation that failed
 ---@field failed integer? the number of failed operations
 ---@field total integer? the number of operations that were considered
----@field is_decline boolean? `failed` and `total` count from `first` on; earlier operations mostly
----   succeeded
+---@field is_decline boolean? true if operations mostly succeeded before `first`; `failed` and
+---   `total` then count from `first` on
 
 ---@class (exact) sim.Detected the fields of a finding that a detector supplies
----@field class sim.Class? overrides the usual class of the code
+---@field class sim.Class? a class that overrides the usual class of the code
 ---@field node string?
----@field time integer? nanoseconds since the load began
----@field location string? distinguishes findings with one code: a source line, a rule or an
----   operation
+---@field time integer? when it happened, in nanoseconds since the load began
+---@field location string? a source line, rule or operation that distinguishes findings with the
+---   same code
 ---@field evidence sim.Evidence?
 
 ---@class (exact) sim.Finding: sim.Detected
@@ -100,7 +100,7 @@ local lists = require "sim.base.lists"
 ---@field meaning string the description of the code in the manual
 
 ---@class sim.FindingModule
----@field CODES sim.CodeEntry[] in order of precedence
+---@field CODES sim.CodeEntry[] all codes, in order of precedence
 local finding = {}
 
 ---@param code sim.Code
@@ -208,7 +208,8 @@ function finding.all(findings, ...)
   return chosen
 end
 
---- Returns the first finding that finding.all would return for the given codes, or nil.
+--- Returns a finding with one of the given codes, or nil. An earlier code is preferred to a later
+--- one.
 ---@param findings sim.Finding[]
 ---@param ... sim.Code
 ---@return sim.Finding?
@@ -231,8 +232,8 @@ function finding.fatal(findings)
   return lists.find(findings, function(found) return found.evidence.problem end)
 end
 
---- Returns the visible symptom of a finding: the first finding that it explains, or else the
---- finding itself.
+--- Returns the visible symptom of a finding. For a finding that explains others, such as "late",
+--- that is the first finding that it explains. Any other finding is its own symptom.
 ---@param found sim.Finding?
 ---@return sim.Finding?
 function finding.symptom(found)
@@ -250,7 +251,8 @@ function finding.unexplained(findings)
   return lists.filter(findings, function(found) return not lists.contains(effects, found) end)
 end
 
---- Whether a finding breaks the checker's own rule, even if the checker has overlooked it.
+--- Returns whether a finding shows that the history breaks the workload's guarantee, whether or not
+--- the checker itself has noticed that.
 ---@param found sim.Finding
 ---@return boolean
 function finding.refutes_history(found)

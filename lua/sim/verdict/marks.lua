@@ -4,7 +4,7 @@
 --- run proves a bug, and DOUBT that there is a reason to doubt its verdict.
 ---@alias sim.Mark "VALID"|"DOUBT"|"DEFECT"|"UNKNOWN"|"INVALID"
 
----@alias sim.Validity true|false|"unknown" it decides the exit status
+---@alias sim.Validity true|false|"unknown" whether a run is valid, which decides the exit status
 
 ---@class sim.MarksModule
 ---@field all sim.Mark[]
@@ -30,8 +30,8 @@ function marks.status(valid)
   return STATUSES[valid]
 end
 
---- Returns the validity that a mark implies. DEFECT gives true here, although a run with that mark
---- may also be unknown.
+--- Returns the validity that a mark usually implies. DEFECT gives true, although a run with a
+--- defect can also have the validity "unknown".
 ---@param mark sim.Mark
 ---@return sim.Validity
 function marks.validity(mark)

@@ -3,27 +3,32 @@
 
 local workloads = require "sim.workloads"
 
---- The base policies. maelstrom: for nodes in one of Maelstrom's workloads. hearsay: for real
---- servers and all other workloads. jepsen: for a history that Maelstrom did not write.
+--- The names of the base policies. "maelstrom" judges nodes in one of Maelstrom's workloads.
+--- "hearsay" judges real servers and all other workloads. "jepsen" judges an imported history that
+--- Maelstrom did not write.
 ---@alias sim.PolicyName "maelstrom"|"hearsay"|"jepsen"
 
---- An amendment changes a policy under some condition. strict: --strict is set. short: --load or
---- --operations is set. search: the run is a seed of `explore`. challenge: the run is part of a
---- challenge. compared: the search has added --converge. latency: latency was added to a challenge
---- that has none. slowed: the search has chosen a latency or a size. deadline: the user has said
---- how long nodes may take. hopeless: a challenge has stopped the run for sending too many
---- messages.
+--- An amendment changes a few entries of a policy under some condition.
+---
+--- "strict" applies with --strict, and "short" with --load or --operations. "search" applies to
+--- every seed of `explore`. If the search itself has added --converge, "challenge" applies in a
+--- challenge and "compared" elsewhere. "latency" applies if latency was added to a challenge that
+--- has none, and "slowed" if the search has chosen a latency or a size. "deadline" applies if the
+--- user has said how long nodes may take. "hopeless" applies if a challenge has stopped the run for
+--- sending too many messages.
 ---@alias sim.Amendment "strict"|"short"|"search"|"challenge"|"compared"|"latency"
 ---| "slowed"
 ---| "deadline"
 ---| "hopeless"
 
---- With SAME, a finding gets the mark of the findings that it explains, and only names their cause.
+--- Maps each finding code to a mark. "SAME" is for a finding that only explains other findings, as
+--- "late" explains lost values; it gets the mark of those findings.
 ---@alias sim.Policy table<sim.Code, sim.Mark|"SAME">
 
 ---@class sim.PolicyModule
 ---@field NAMES sim.PolicyName[]
----@field CHANGES table<sim.PolicyName|sim.Amendment, sim.Policy> how each differs from Maelstrom's
+---@field CHANGES table<sim.PolicyName|sim.Amendment, sim.Policy> the entries in which each policy
+---   or amendment differs from Maelstrom's policy
 local policy = {}
 
 policy.NAMES = { "maelstrom", "hearsay", "jepsen" }
@@ -91,7 +96,7 @@ policy.CHANGES = {
   },
   jepsen = { ["no success"] = "VALID" },
   strict = { ["broken fact"] = "INVALID", ["script error"] = "INVALID", ["defect"] = "INVALID" },
-  -- A shrunk command must pass once its bug is fixed, although it has very few operations.
+  -- A shrunk run has very few operations. Its command must still pass once the bug is repaired.
   short = { ["nothing to judge"] = "VALID", ["too little"] = "VALID" },
   -- The faults, the latency and the load that a search generates can cause these findings in a
   -- correct program.
@@ -112,8 +117,8 @@ policy.CHANGES = {
   challenge = { ["diverged"] = "DOUBT", ["other program"] = "UNKNOWN" },
   -- A weak consistency model allows replicas to differ.
   compared = { ["diverged"] = "DOUBT" },
-  -- The challenge itself has no latency. So a run with added latency is never INVALID for these
-  -- findings, and its nodes may be slow.
+  -- These marks apply if we add latency to a challenge that has none. The challenge does not
+  -- require the nodes to cope with that, so a bug is only a DEFECT, and slowness is accepted.
   latency = {
     ["broken fact"] = "DEFECT",
     ["endless loop"] = "DEFECT",

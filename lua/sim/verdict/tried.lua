@@ -16,19 +16,20 @@ local schema = require "sim.base.schema"
 
 --- The seeds that were unknown for one kind of reason.
 ---@class sim.Unknowns
----@field kind string see sim.Verdict
+---@field kind string the code of the reason, such as "too little"
 ---@field seeds integer
 ---@field seed integer the lowest of these seeds
----@field headline string the headline of that seed
----@field command string? the command that repeats that seed
----@field invalid-in-test true? that command says INVALID, since `test` keeps Maelstrom's verdict
+---@field headline string the headline of the lowest seed's verdict
+---@field command string? the command that repeats the lowest seed
+---@field invalid-in-test true? true if `command` reports INVALID instead of UNKNOWN, because `test`
+---   keeps Maelstrom's verdict
 
 ---@class sim.Tried
 ---@field faults sim.Effects[]
 ---@field left-out sim.Omission[]
 ---@field checks-off sim.Omission[]
 ---@field unknown sim.Unknowns[]
----@field is-partial true? some seeds ran with a release that did not record this
+---@field is-partial true? true if some seeds ran with a release that did not keep this record
 
 local tried = {}
 
@@ -48,8 +49,8 @@ tried.schema = schema.object({
 }, nil, schema.any)
 
 --- Returns an empty record, to which runs can be added.
----@param planned? {faults: string[]?, left_out: sim.Omission[]?, checks_off: sim.Omission[]?} what
----   is known before the first run; `faults` are the faults that a seed may choose
+---@param planned? {faults: string[]?, left_out: sim.Omission[]?, checks_off: sim.Omission[]?} the
+---   plan before the first run; `faults` are the faults that a seed may choose
 ---@return sim.Tried
 function tried.new(planned)
   planned = planned or {}
@@ -104,12 +105,13 @@ function tried.add(self, more)
   self["is-partial"] = self["is-partial"] or more["is-partial"]
 end
 
---- Adds a run.
+--- Adds one run's fault effects and disabled checks to the record, and its reason if it was
+--- unknown.
 ---@param self sim.Tried
 ---@param verdict sim.Verdict
 ---@param seed integer
 ---@param command string? the command that repeats the run, if its options were generated
----@param is_invalid_in_test true? see sim.Unknowns
+---@param is_invalid_in_test true? true if `command` reports INVALID although this run is unknown
 function tried.add_run(self, verdict, seed, command, is_invalid_in_test)
   effects.add(self.faults, verdict.faults)
   add_omissions(self["checks-off"], lists.map(verdict["checks-off"], function(off)
@@ -146,8 +148,8 @@ local function fault_lines(self)
   return lines
 end
 
--- Returns a line for each reason why faults were left out. It skips a fault that some seeds had
--- after all.
+-- Returns a line for each reason why faults were left out. A fault that was left out of some seeds
+-- but is in `self.faults` is not listed.
 ---@param self sim.Tried
 ---@return string[]
 local function left_out_lines(self)

@@ -5,8 +5,9 @@ local incidents = require "sim.record.incidents"
 
 local SOURCE_LINE = "[%w_.-]+%.%a+:%d+" -- matches the file and line in an error message
 
--- Returns the code of a problem. Releases up to 0.4.0 stored no code, so the rule decides then. Any
--- other problem, such as a node that a simulator limit ended, counts as "no answer".
+-- Returns the finding code for a problem. Releases up to 0.4.0 stored no code, so for their runs it
+-- is derived from `problem.rule`. A problem with neither a finding code nor a rule, such as a node
+-- that a simulator limit ended, gets "no answer".
 ---@param problem sim.Problem
 ---@return sim.Code
 local function code_of(problem)

@@ -1,5 +1,6 @@
---- Finds the defects that a run proves and that its checker overlooks. A mere suspicion is no
---- defect; it stays a warning. A workload finds its own with `defects(result, proof)`.
+--- Finds the bugs that a run proves although its checker overlooks them, such as malformed replies.
+--- A mere suspicion stays a warning. A workload can report further bugs from its function
+--- `defects(result, proof)`.
 
 local anomalies = require "sim.diagnosis.anomalies"
 local ending = require "sim.diagnosis.ending"
@@ -19,13 +20,14 @@ local workloads = require "sim.workloads"
 ---@class sim.Defect
 ---@field kind string the rule that is broken; the shrinker keeps only runs that break the same rule
 ---@field summary string a few words for the headline
----@field evidence {label: string, text: string, case: table?}[]? nil if a warning has the evidence
+---@field evidence {label: string, text: string, case: table?}[]? the rows that show the defect; nil
+---   if a warning already shows it
 
 --- The object through which a workload's `defects` function reports defects.
 ---@class sim.Proof
 ---@field run sim.Run
 ---@field details table the second result of the checker
----@field why_lost fun(lost: table): string? see sim.diagnosis.losses
+---@field why_lost fun(lost: table): string? a function that explains why a value was lost
 ---@field found sim.Defect[]
 local Proof = {}
 Proof.__index = Proof
@@ -37,8 +39,8 @@ function Proof:defect(kind, summary)
   table.insert(self.found, { kind = kind, summary = format.clean(summary) })
 end
 
---- Adds a row of evidence to the last defect. It takes the same arguments as the `row` of a page in
---- sim.diagnosis.words.
+--- Adds a row of evidence to the defect that was reported last. The arguments are those of Page:row
+--- in sim.diagnosis.rows.
 ---@param label string
 ---@param text string
 ---@param _ string? an ignored severity; the evidence of a defect is always an error
@@ -95,7 +97,7 @@ local function find_in_history(proof, result, report)
     end
   end
   local prove = workloads.get(name).defects
-  -- a user's copy of our workload may have another checker
+  -- a custom workload may copy our `defects` but use another checker, so the call may raise
   if prove and extension.is_file(name) then
     local is_done, why = pcall(prove, result, proof)
     if not is_done then

@@ -9,7 +9,7 @@ local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 local workloads = require "sim.workloads"
 
--- Returns whether a result is not valid only because the history has too few operations to judge.
+-- Returns whether the checker withheld a pass merely because the history has too few operations.
 ---@param workload table
 ---@param result table
 ---@return boolean
@@ -20,7 +20,8 @@ local function has_too_little(workload, result)
   return result["valid?"] == "unknown"
 end
 
--- Returns the name of the field in which a valid result also reports a failure, or nil.
+-- Looks for a field that contradicts a checker's "valid?" = true, such as a non-empty `errors`.
+-- Returns the name of that field, or nil.
 ---@param result table
 ---@return string?
 local function contradicting_field(result)
@@ -30,7 +31,7 @@ local function contradicting_field(result)
   return lists.find({ "errors", "error" }, function(name)
     local field = result[name]
     for _, entry in pairs(type(field) == "table" and field or { field }) do
-      -- 0 may be a count of errors
+      -- 0 is no failure, since the field may be a count of errors
       if entry and entry ~= 0 and entry ~= "" and entry ~= json.null then
         return true
       end
@@ -78,8 +79,8 @@ local function lacks_final_read(run, result)
     or is_needed and not lists.find(finals, function(op) return op.outcome == "ok" end)
 end
 
--- Reports each node that has completed other operations, but never a read. A follower may refuse
--- reads, but it then refuses all other operations too, so it is not reported.
+-- Reports each node whose final read failed, and that has completed other operations but never a
+-- read. A follower that refuses every operation has completed none, so it is not reported.
 ---@param run sim.Run
 ---@param report sim.Report
 local function find_unread(run, report)

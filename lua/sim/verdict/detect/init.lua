@@ -31,7 +31,7 @@ local DETECTORS = {
 
 ---@param run sim.Run
 ---@param checked sim.Checked
----@return sim.Finding[] findings in order of precedence
+---@return sim.Finding[] # the findings, in order of precedence
 return function(run, checked)
   local findings = {}
   ---@type sim.Report

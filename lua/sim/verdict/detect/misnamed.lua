@@ -1,4 +1,4 @@
---- Finds a user's workload that reuses one of our checkers, but has other names for the operations
+--- Finds a custom workload that reuses one of our checkers, but has other names for the operations
 --- or their fields. The checker skips operations that it does not know, so it may accept any
 --- history.
 
@@ -10,7 +10,7 @@ local workloads = require "sim.workloads"
 
 ---@alias sim.CheckerName "counter"|"echo"|"kafka"|"linearizable"|"set_full"|"txn"|"unique_ids"
 
---- Maps each checker to the operations that it needs. An inner list has alternative names.
+--- Maps each checker to the operations that it needs. One name from each inner list is enough.
 ---@type table<sim.CheckerName, string[][]>
 local NEEDS = {
   counter = { { "add" }, { "read" } },
@@ -55,8 +55,9 @@ end
 ---@type table<sim.RegisterChange, string>
 local NEW_VALUE = { write = "value", cas = "to" }
 
---- Says which field the writes lack, if no write or cas has a new value. The checker takes such an
---- operation for a delete, so it would never see a value.
+--- If the history has writes or cas operations but none has a new value, returns a phrase that
+--- names the missing fields. The checker treats such operations as deletes, so it would never see a
+--- value.
 ---@param history table[]
 ---@return string? need
 local function missing_field(history)
@@ -81,7 +82,7 @@ local function find_need(run, checked)
     or checker == "linearizable" and missing_field(run.history)
   if need then
     return checker, need
-  elseif type(field) == "string" then -- this also covers a user's checker that calls ours
+  elseif type(field) == "string" then -- this also covers a custom checker that calls ours
     return "linearizable", ('the field "key" to tell registers apart. The reads have "%s" instead, '
       .. "so they were not judged"):format(field)
   end

@@ -1,5 +1,5 @@
---- Finds servers that work after the faults, but have not fully recovered. A stuck server is a
---- problem of the run, which sim.verdict.detect.crashes reports.
+--- Finds servers that work after the faults, but have not fully recovered. A server that stays
+--- stuck is reported by sim.verdict.detect.crashes instead.
 
 local incidents = require "sim.record.incidents"
 

@@ -12,9 +12,10 @@ local sorted = require "hearsay.sorted"
 local timeline = require "sim.record.timeline"
 local workloads = require "sim.workloads"
 
-local MIN_OPERATIONS = 10 -- a share of fewer operations is not meaningful
--- A decline must cover at least MIN_DECLINE of the operations, and at most FEW of the operations
--- before it may have failed.
+local MIN_OPERATIONS = 10 -- a failure rate over fewer operations is not meaningful
+-- A decline is a run that works at first, and mostly fails from some point on. At least the share
+-- MIN_DECLINE of the operations must follow that point, and at most the share FEW of the earlier
+-- operations may have failed.
 local MIN_DECLINE, FEW = 0.1, 0.1
 local MANY_PLANNED = 200 -- only a run that planned this many operations can have "few answers"
 
@@ -47,8 +48,9 @@ local function expected(run)
   end)
 end
 
--- Returns the suffix of the operations in which failures outnumber the others by the most. Returns
--- an empty list if that suffix is short, or if many operations failed before it.
+-- Finds the point from which a run that worked at first mostly fails, and returns the operations
+-- from there on. It picks the point that maximizes failures minus non-failures after it. Returns an
+-- empty list if few operations follow that point, or if the run had not worked before it.
 ---@param run sim.Run
 ---@param ops sim.Operation[]
 ---@return sim.Operation[]
@@ -67,11 +69,12 @@ local function declining_end(run, ops)
   return is_long and has_worked and table.move(ops, from, #ops, 1, {}) or {}
 end
 
--- Checks whether most operations failed. Most of the last quarter must have failed too, since a
--- cluster may need a while to elect its first leader.
+-- Checks whether most operations failed. Failures at the start alone are not enough, since a
+-- cluster may need a while to elect its first leader. So most of the last quarter must have failed
+-- too.
 ---@param run sim.Run
 ---@param ops sim.Operation[]
----@return sim.Evidence? evidence nil unless most of the operations failed
+---@return sim.Evidence? # the counts and the first failure; nil unless most operations failed
 local function find_failures(run, ops)
   local failed, late, quarter = {}, 0, #ops // 4
   for at, op in ipairs(ops) do

@@ -1,5 +1,5 @@
---- Finds a storm of retries after which the run continued. A storm that ends the run is a problem,
---- which sim.verdict.detect.crashes reports.
+--- Finds a storm of retries after which the run continued. A storm that ends the run is reported by
+--- sim.verdict.detect.crashes instead.
 
 local incidents = require "sim.record.incidents"
 

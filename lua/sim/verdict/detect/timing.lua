@@ -6,8 +6,9 @@ local finding = require "sim.verdict.finding"
 local lists = require "sim.base.lists"
 local timing = require "sim.record.timing"
 
--- Returns the findings that match `cured`, the outlines of the findings that an extended run no
--- longer had. Returns nil if none matches, which can happen in a stored run that was edited.
+-- Returns the findings that disappeared when the run was repeated with more time. `cured` lists
+-- their codes and locations. Returns nil if `cured` has entries but none matches a finding, which
+-- can happen in a stored run that was edited.
 ---@param findings sim.Finding[]
 ---@param cured sim.Finding[]
 ---@return sim.Finding[]?
@@ -47,8 +48,8 @@ end
 
 ---@param run sim.Run
 ---@param findings sim.Finding[] the findings of the other detectors
----@param figures table see sim.run.results
----@return sim.Finding[] all in order of precedence
+---@param figures table the run's latencies and message counts (sim.run.results)
+---@return sim.Finding[] # the given findings and the new ones, in order of precedence
 return function(run, findings, figures)
   local all = lists.append({ find_slow_reply(run, findings) or find_delay(run, findings) },
     findings)
