@@ -1,6 +1,7 @@
---- Renders where the time of a broadcast went, and where its messages went, as two small tables.
---- The figures are `time-breakdown` and `message-types` of sim.spread. The terminal gets lines, and
---- the report gets the same cells, so each quantity has one name and one value in both.
+--- Renders two small tables for a broadcast run: why values took as long as they did, and which
+--- messages were useful or wasted. The figures are `time-breakdown` and `message-types` of
+--- sim.spread. The terminal and the report use the same cells, so they show the same names and
+--- values.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -16,14 +17,14 @@ local breakdown = {}
 
 ---@class sim.BreakdownRow
 ---@field label string
----@field cells string[] one for each column, or fewer if `remark` replaces the remaining cells
+---@field cells string[] a text for each column, or fewer if `remark` replaces the remaining cells
 ---@field remark string?
 
 ---@class sim.BreakdownTable
 ---@field title string
 ---@field short string the title for a narrow table
 ---@field columns sim.BreakdownColumn[]
----@field rows sim.BreakdownRow[] empty if the table has only notes
+---@field rows sim.BreakdownRow[] the rows; empty if the table has only notes
 ---@field notes string[]
 
 ---@class sim.BreakdownStyle
@@ -109,8 +110,8 @@ local function time_row(label, delay, columns)
   return { label = label, cells = lists.map(columns, function(of) return texts[of.key] end) }
 end
 
---- Builds the table of where the time goes. Returns nil if the run has no such figures, or only one
---- node.
+--- Builds the table that splits a value's delivery time into time in the network and time in nodes.
+--- Returns nil if the run has no such figures, or only one node.
 ---@param spread table? the `spread` of a run's results
 ---@return sim.BreakdownTable?
 function breakdown.time_table(spread)
@@ -151,7 +152,7 @@ local WASTES = {
   { key = "sent-back", heading = "sent back", short = "sent back",
     meaning = "Sent back: these values went back to the node that they came from." },
 }
--- Each of these columns appears only if some message type has a share above 0% in it.
+-- Each of these columns appears only if it would show more than 0% for some message type.
 local RARER_WASTES = {
   { key = "duplicate", heading = "duplicate", short = "duplicate",
     meaning = "Duplicate: the receiver already had these values from another node." },
@@ -183,7 +184,8 @@ local function remark_on(row)
   return nil
 end
 
--- Shortens the name of a type in its middle, since a request and its reply differ only at the end.
+-- Shortens the name of a message type by cutting out its middle. The end is kept because it
+-- distinguishes a request from its reply, as in "gossip" and "gossip_ok".
 ---@param name string printable text
 ---@param width integer the columns that the name may take
 ---@return string
@@ -210,7 +212,7 @@ local function label_of(row)
   return row.type == "" and "(no type)" or shorten_type(format.clean(row.type), LABEL)
 end
 
----@param types table[] the entries of `message-types` that have shares
+---@param types table[] the entries of `message-types` that are shown with percentages
 ---@param column sim.BreakdownColumn
 ---@return boolean
 local function is_needed(types, column)
@@ -229,8 +231,9 @@ local function sum_of(types, key)
 end
 
 -- Returns a note that explains the largest group of wasted messages, unless that group is small.
--- The group is either a column, or a whole type that never brought a new value.
----@param types table[] the entries of `message-types` that have shares
+-- The group is either one kind of waste, such as "resent", or a message type that never brought a
+-- new value.
+---@param types table[] the entries of `message-types` that are shown with percentages
 ---@param columns sim.BreakdownColumn[]
 ---@param total number the number of all messages
 ---@return string?
@@ -249,8 +252,8 @@ local function largest_waste(types, columns, total)
   return meaning
 end
 
---- Builds the table of where the messages go. Returns nil if the run has no such figures, or no
---- messages.
+--- Builds the table that shows, for each message type, how many messages were useful or wasted.
+--- Returns nil if the run has no such figures, or no messages.
 ---@param spread table? the `spread` of a run's results
 ---@param max_types integer the maximum number of rows; the rarest types share the last row
 ---@return sim.BreakdownTable?
@@ -336,7 +339,7 @@ end
 
 ---@param built sim.BreakdownTable?
 ---@param style sim.BreakdownStyle
----@param shorten fun(label: string, width: integer): string cuts a label that is too wide
+---@param shorten fun(label: string, width: integer): string a function that cuts a wide label
 ---@return string[]
 local function lines_of(built, style, shorten)
   local lines, width = {}, math.min(style.width or WIDTH, WIDTH) - MARGINS
@@ -368,8 +371,8 @@ local function lines_of(built, style, shorten)
   return lines
 end
 
---- Returns the lines that show where the time goes, or why values could not be traced. The list may
---- be empty.
+--- Returns the lines of the table of delivery times, or a note on why values could not be traced.
+--- The list may be empty.
 ---@param spread table? the `spread` of a run's results
 ---@param style sim.BreakdownStyle
 ---@return string[]
@@ -377,10 +380,10 @@ function breakdown.time(spread, style)
   return lines_of(breakdown.time_table(spread), style, format.cut)
 end
 
---- Returns the lines that show where the messages go. The list may be empty.
+--- Returns the lines of the table of useful and wasted messages. The list may be empty.
 ---@param spread table? the `spread` of a run's results
 ---@param style sim.BreakdownStyle
----@param max_rows integer? rare types share a row to stay within this many lines; default 8
+---@param max_rows integer? the number of lines to aim for, by merging rare types; default 8
 ---@return string[]
 function breakdown.messages(spread, style, max_rows)
   max_rows = max_rows or MAX_ROWS

@@ -14,26 +14,28 @@ local terminal = require "cli.terminal"
 local verdicts = require "sim.show.verdict"
 
 ---@class sim.WatchedFigure
----@field label string identifies the figure, and is its name when the output is not a terminal
+---@field label string the figure's identifier, also shown as its name outside a terminal
 ---@field name string the name of the figure in a terminal
 ---@field value number
----@field kind "ratio"|"ms"|"count"|"part"|"own" a higher value is better only for "part", which is
----   a fraction. "own" is a user's metric
----@field is_minor boolean? a terminal may omit the figure to make room for a breakdown or evidence
+---@field kind "ratio"|"ms"|"count"|"part"|"own" the format. "part" is a fraction, for which higher
+---   is better. "own" is a custom metric, which is not rated. For the others, lower is better
+---@field is_minor boolean? true if a terminal may omit the figure to make room for other output
 ---@field limit string? the challenge's limit for the figure, with its unit
----@field remark string? says how the figure misses that limit, such as "too slow"
+---@field remark string? how the figure misses its limit, such as "too slow"
 
----@class sim.Watched what `watch` keeps of a run
+---@class sim.Watched the data that `watch` keeps of a run, to show it and to compare it with the
+---   next
 ---@field verdict sim.Verdict
 ---@field explanation sim.Explanation
----@field figures sim.WatchedFigure[] empty if no operation succeeded
----@field spread table? see sim.spread
+---@field figures sim.WatchedFigure[] the figures; empty if no operation succeeded
+---@field spread table? the measurements of how values spread (sim.spread)
 ---@field graph {name: string, links: integer}?
 ---@field policy sim.graph.Policy?
----@field policy_note string? see header.policy
+---@field policy_note string? why the nodes do not use the gossip policy or options that the script
+---   names
 ---@field fingerprint string?
----@field standing string? see headline.standing
----@field additions string? says which further checks `challenge` would make
+---@field standing string? a sentence on whether the run meets the limits of its challenge
+---@field additions string? a sentence on the further checks that `challenge` would make
 ---@field note string? a note about the watched files
 ---@field hides_log boolean?
 ---@field step sim.NextStep?
@@ -52,7 +54,7 @@ local SHOW = {
   part = function(x) return ("%.2f %%"):format(x * 100) end,
 }
 
---- Returns the figures of a run, with its metrics.
+--- Returns the figures that `watch` shows for a run, followed by the script's custom metrics.
 ---@param run sim.Run
 ---@return sim.WatchedFigure[]
 function changes.figures(run)
@@ -101,7 +103,7 @@ function changes.baseline(before, now)
     policy = before.policy or false }, { __index = now })
 end
 
---- Breaks the lines that are too long for the terminal at spaces.
+--- Wraps each line of `text` that is too long for the terminal, breaking it at spaces.
 ---@param text string
 ---@param style table see cli.terminal
 ---@param taken integer? the number of columns that precede the text on its first line
@@ -194,8 +196,8 @@ local function table_lines(before, figures, style)
   return lines
 end
 
--- Returns the lines that name the graph which the values took. They also name the gossip policy if
--- it has changed since the last run, or if it is not the policy that the script asked for.
+-- Returns the lines that name the graph over which the values travelled. They also name the gossip
+-- policy if it has changed since the last run, or if the script asked for another policy.
 ---@param before sim.Watched?
 ---@param now sim.Watched
 ---@param style table
@@ -217,14 +219,14 @@ local function setup_lines(before, now, style)
   return lists.append(lines, { now.policy_note and wrapped(now.policy_note, style) })
 end
 
--- Returns the lines with the mark, its cause, and the notes that belong to it.
+-- Returns the lines with the verdict, its cause, and any notes about the run.
 ---@param before sim.Watched?
 ---@param now sim.Watched
 ---@param style table
 ---@return string[]
 local function mark_lines(before, now, style)
   local verdict, explained = now.verdict, now.explanation
-  -- whether the table shows limits
+  -- if the table shows the limits, the headline need not repeat their figures
   local has_limits = style.is_terminal and (style.width or WIDTH) >= WIDTH
   local word, text = verdicts.words(verdict, has_limits and explained.headline or nil)
   local was = before and verdicts.words(before.verdict)
@@ -264,7 +266,7 @@ end
 ---@param before sim.Watched?
 ---@param now sim.Watched
 ---@param style table? see cli.terminal
----@return string # lines; each ends with a line feed
+---@return string # the text of the screen, which ends with a line feed
 function changes.render(before, now, style)
   style = style or {}
   local lines, explained = setup_lines(before, now, style), now.explanation

@@ -1,5 +1,5 @@
---- Shows the checklist of a search as a table of roles and faults, and says which cells have
---- neither passed nor failed.
+--- Shows the checklist of a search: a table with the result of trying each fault on each role. It
+--- also names the combinations that have neither passed nor failed.
 
 local cells_of = require "sim.verdict.cells"
 local format = require "sim.base.format"
@@ -62,8 +62,8 @@ local function cell_text(cell, width, look)
     .. (" "):rep(room - room // 2)
 end
 
---- The lines of the table: its title, a row for each role, and a column for each fault. A cell that
---- does not apply is blank. No lines without cells.
+--- Returns the lines of the "Faults tried" table, with a row for each role and a column for each
+--- fault. A combination that does not apply is blank. The list is empty if `cells` is empty.
 ---@param cells sim.Cell[]
 ---@param look table see cli.terminal
 ---@return string[]
@@ -96,7 +96,7 @@ function checklist.lines(cells, look)
   return lists.append(lines, { legend[1] and (" "):rep(margin + 3) .. table.concat(legend, "   ") })
 end
 
--- Returns the name of a cell, such as "long pause of db".
+-- Returns a name for a combination of fault and role, such as "long pause of db".
 ---@param cell sim.Cell
 ---@param has_roles boolean
 ---@return string
@@ -111,7 +111,8 @@ local function name_of(cell, has_roles)
     .. (has_roles and " of " .. cell.role or "") .. (variation and " (" .. variation .. ")" or ""))
 end
 
---- Says which cells have neither passed nor failed, as in "not tried: power of db"; nil if none.
+--- Names the combinations of fault and role that are still untested, as in "not tried: power of
+--- db". Returns nil if there is nothing to report.
 ---@param cells sim.Cell[]
 ---@return string?
 function checklist.open(cells)

@@ -1,16 +1,16 @@
---- Lays out the end of a command's output: the mark with its cause, the evidence, and the next
---- command. These lines fit a terminal of 24 rows, together with the prompt. Evidence that does not
---- fit is printed before the mark.
+--- Lays out the end of a command's output: the verdict with its cause, the evidence, and the
+--- suggested next command. These lines and the prompt should fit a terminal of 24 rows. Evidence
+--- that does not fit is printed above the verdict, so that the verdict stays visible.
 
 local clone = require "sim.program.clone"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 
 ---@class sim.Closing
----@field mark string[] the lines with the mark and its cause
+---@field mark string[] the lines with the verdict and its cause
 ---@field evidence string[][]? blocks of lines, the most important first
----@field step string[] lines of the next command
----@field width integer? columns of the terminal
+---@field step string[] the lines of the suggested next command
+---@field width integer? the number of columns of the terminal
 ---@field spare integer? the number of rows to keep free for lines that the caller adds
 
 local closing = {}
@@ -18,7 +18,7 @@ local closing = {}
 local ROWS, COLUMNS = 23, 80
 
 --- Returns the number of terminal rows that the lines take.
----@param lines string[] may contain colour codes, and may be wider than the terminal
+---@param lines string[] the lines, which may have colour codes and be wider than the terminal
 ---@param width integer?
 ---@return integer
 function closing.rows(lines, width)
@@ -32,7 +32,7 @@ function closing.rows(lines, width)
 end
 
 --- Returns how many rows of one screen are left after the lines; negative if the lines do not fit.
----@param lines string[] may contain colour codes, and may be wider than the terminal
+---@param lines string[] the lines, which may have colour codes and be wider than the terminal
 ---@param width integer?
 ---@return integer
 function closing.room(lines, width)

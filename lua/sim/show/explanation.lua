@@ -1,6 +1,7 @@
---- Explains the verdict of a run in the same way for `test`, `watch` and `challenge`: the known
---- cause, the timeline of a lost value, the other evidence, and a breakdown for each missed limit.
---- An explanation is plain data, so it outlasts its run and can cross threads.
+--- Explains the verdict of a run in the same way for `test`, `watch` and `challenge`. An
+--- explanation has the known cause, the timeline of a lost value, the other evidence, and the kinds
+--- of challenge limits that were missed. It is plain data, so it can be kept after the run and sent
+--- to another thread.
 
 local breakdown = require "sim.show.breakdown"
 local causes = require "sim.show.verdict.causes"
@@ -16,7 +17,7 @@ local verdicts = require "sim.show.verdict"
 
 ---@class sim.EvidenceBlock the rows of a verdict that share a label
 ---@field label string
----@field texts string[] one for each row
+---@field texts string[] the text of each row
 ---@field severity sim.Severity the severity of the first row
 ---@field kind string? the kind of the first row
 
@@ -26,8 +27,9 @@ local verdicts = require "sim.show.verdict"
 ---@field cause string? a sentence about the known cause
 ---@field timeline sim.LossTimeline?
 ---@field blocks sim.EvidenceBlock[] the evidence that the cause and the timeline do not cover
----@field is_too_slow boolean? a breakdown can explain a missed latency limit
----@field sends_too_much boolean? a breakdown can explain a missed limit on messages
+---@field is_too_slow boolean? true if a latency limit was missed, so the time table should be shown
+---@field sends_too_much boolean? true if the limit on messages was missed, so the message table
+---   should be shown
 
 local explanation = {}
 
@@ -36,7 +38,7 @@ local SOURCE_ROWS = 3 -- the maximum number of rows for one quoted source line
 -- the colour of a label, by the severity of its block
 local COLORS = { limit = "UNKNOWN", warning = "UNKNOWN", error = "INVALID" }
 
--- Whether a row is about a value that a read lacks, see sim.checkers.set_full.
+-- Returns whether a row describes a lost value, as reported by sim.checkers.set_full.
 ---@param row sim.Row
 ---@return boolean
 local function is_lost_value(row)
@@ -44,8 +46,9 @@ local function is_lost_value(row)
     and type(row.case["last-absent"]) == "table" and type(row.case.known) == "table"
 end
 
--- Whether a block only repeats a known cause, or shows its symptoms.
----@param row sim.Row the first of the block
+-- Returns whether a block of evidence can be hidden, because it only repeats the known cause of the
+-- failure or shows its symptoms.
+---@param row sim.Row the first row of the block
 ---@param known sim.KnownCause
 ---@return boolean
 local function follows_from(row, known)
@@ -105,8 +108,9 @@ function explanation.of(run, decision)
   return built
 end
 
---- Returns the breakdowns of the limits that a run has missed, each as a list of lines.
----@param wanted {is_too_slow: boolean?, sends_too_much: boolean?} such as an explanation
+--- Returns the tables that explain why a run was too slow or sent too many messages, each as a list
+--- of lines.
+---@param wanted {is_too_slow: boolean?, sends_too_much: boolean?} which tables to build
 ---@param spread table? the `spread` of the run's results
 ---@param style sim.BreakdownStyle
 ---@param max_rows integer? the maximum number of rows for the message table
@@ -118,7 +122,8 @@ function explanation.breakdowns(wanted, spread, style, max_rows)
   return lists.filter({ time, messages }, function(lines) return lines[1] end)
 end
 
---- Returns the lines that follow the headline if it names a known cause.
+--- Returns the lines below the headline that describe a known cause: the script's source line, and
+--- a sentence with details. The list is empty if no cause is known.
 ---@param explained sim.Explanation
 ---@param width integer the columns that a line may take
 ---@param indent integer the column at which the headline begins

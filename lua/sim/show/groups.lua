@@ -18,7 +18,7 @@ local COLUMNS = {
   { "answer ms", "answer-ms", format.number },
 }
 
---- Returns a sentence for each part of --mix that says which nodes run it: "n1, n4 run slow.lua".
+--- Returns a sentence for each program that --mix adds, such as "n1, n4 run slow.lua".
 ---@param groups {number: integer, name: string, nodes: string[]}[]?
 ---@return string[]
 function shown.sentences(groups)
@@ -30,7 +30,7 @@ function shown.sentences(groups)
 end
 
 --- Adds the figures of each group to a page of the screen.
----@param page table see sim.show.screen
+---@param page table the page (sim.show.page)
 ---@param groups table[]?
 function shown.add(page, groups)
   if not groups then

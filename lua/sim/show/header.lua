@@ -12,8 +12,8 @@ local header = {}
 
 local SHAPES = { "ring", "star", "line", "grid" } -- graphs whose names are ordinary nouns
 
--- Returns the name of the graph that the values took, or else of the graph that the nodes were
--- given.
+-- Returns the name of the graph over which the values travelled. If that is unknown, returns the
+-- name of the graph that was chosen for the nodes.
 ---@param opts sim.Description
 ---@param figures table?
 ---@return string
@@ -72,7 +72,8 @@ function header.facts(opts, workload, figures)
 end
 
 --- Explains why the nodes do not use the gossip policy or the options that the script names.
---- Returns nil if they do, or if the run ended before its load, when nodes may have no graph yet.
+--- Returns nil if they do use them. It also returns nil if the run had no operations, because the
+--- nodes may not have had their graph yet.
 ---@param run sim.Run
 ---@return string?
 function header.policy(run)
@@ -90,7 +91,8 @@ function header.policy(run)
   return sentences[1] and format.clean(table.concat(sentences, " "))
 end
 
--- Breaks the line of facts between two facts, unless that takes too many rows.
+-- Joins the phrases that describe a run into lines, breaking lines between phrases. If that takes
+-- more than `max_rows` rows, it breaks at any space and cuts the rest.
 ---@param facts string[]
 ---@param page sim.ScreenPage
 ---@param max_rows integer?
@@ -108,7 +110,7 @@ local function fact_lines(facts, page, max_rows)
     or pages.wrap(table.concat(facts, dot), width, max_rows)
 end
 
---- Adds the header to a page, and the rule below it.
+--- Adds the header to a page, with a horizontal line below it.
 ---@param page sim.ScreenPage
 ---@param run sim.Run
 ---@param max_rows integer? the maximum number of rows for the conditions; the rest is cut

@@ -10,7 +10,7 @@ local NAME, CELL = 28, 13 -- the widths of the name column and of a value column
 local NARROW_CELL = 9 -- the width of a value column in a terminal of under 70 columns
 
 --- Says how a figure misses its limit. Returns nil if it meets the limit, or has none.
----@param row table see challenges.judge
+---@param row table a figure with its limit, as challenges.judge returns it
 ---@return string?
 function key_figures.remark(row)
   if row.is_met == false then
@@ -33,7 +33,7 @@ local function line_of(page, name, value, limit)
 end
 
 ---@param page sim.ScreenPage
----@param row table see challenges.judge
+---@param row table a figure with its limit, as challenges.judge returns it
 local function add_row(page, row)
   local line = line_of(page, "  " .. row.name, row.value .. row.unit,
     row.limit and row.limit .. row.unit)
@@ -44,8 +44,8 @@ local function add_row(page, row)
   page:line(page:paint(remark and "UNKNOWN", line))
 end
 
--- Returns the row with the median time in which a value reached every node. Stable latency can be
--- far below that time.
+-- Returns the row with the median time in which a value reached every node. It is shown because
+-- Maelstrom's stable latency can be far lower than that time.
 ---@param run sim.Run
 ---@return table?
 local function delivery_row(run)
@@ -55,7 +55,7 @@ local function delivery_row(run)
     unit = " ms" } or nil
 end
 
---- Adds the table to a page. Adds nothing if no operation succeeded.
+--- Adds the table of key figures to a page. Adds nothing if no operation succeeded.
 ---@param page sim.ScreenPage
 ---@param run sim.Run
 function key_figures.add(page, run)

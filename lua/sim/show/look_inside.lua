@@ -22,7 +22,8 @@ function look_inside.is_worth(run)
       and finding.first(run.findings or {}, "restarted", "unclean shutdown", "crashed child") ~= nil
 end
 
---- Returns the command, or nil for a run that is not in virtual time and so cannot be replayed.
+--- Returns the command that replays a run and dumps its nodes. Returns nil for a run in real time,
+--- which cannot be replayed.
 ---@param opts sim.Description
 ---@param stored string? the folder of the stored run; the dump is written there too
 ---@return string?

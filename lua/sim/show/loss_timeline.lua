@@ -11,7 +11,7 @@ local silence = require "sim.diagnosis.silence"
 local terminal = require "cli.terminal"
 
 ---@class sim.LossEvent
----@field time_us integer since the load began
+---@field time_us integer when the event happened, in microseconds since the load began
 ---@field text string
 
 ---@class sim.LossTimeline
@@ -46,7 +46,8 @@ local function describe_arrival(message)
     format.cut(format.clean(message.kind), TYPE), message.src)
 end
 
--- Says what became of the messages that one node sent. None of them arrived.
+-- Says what happened to one node's attempts to send a value, none of which arrived. An example is
+-- "the partition drops both".
 ---@param tries sim.Carrier[]
 ---@return string
 local function fate_of(tries)
@@ -82,11 +83,12 @@ local function add_fault(run, message, add)
   end
 end
 
--- Adds the attempts of the node that was the last to send the value to a node that lacks it.
+-- Adds the failed attempts to send the value to a node that lacks it. It shows the attempts of the
+-- last sender, and at most one attempt of another sender.
 ---@param run sim.Run
 ---@param way sim.LossWay
 ---@param all sim.Carrier[] the messages with the value that did not arrive
----@param is_late boolean? the value arrives if the run waits longer
+---@param is_late boolean? true if the value would arrive in a run that waits longer
 ---@param add sim.AddLossEvent
 local function add_tries(run, way, all, is_late, add)
   local last, comes_again = all[#all], way.arrival or is_late
@@ -114,7 +116,8 @@ local function add_tries(run, way, all, is_late, add)
   end
 end
 
--- Adds the dropped message, if any, with which two nodes continued their exchange about the value.
+-- Adds the dropped message, if any, that followed `arrival` between the same two nodes. An example
+-- is a request for a value that `arrival` only announced.
 ---@param run sim.Run
 ---@param lost table an entry of `worst-lost`, see sim.checkers.set_full
 ---@param arrival sim.Carrier the first message to a node that mentions the value
@@ -143,18 +146,18 @@ local function add_stops(run, node, from_us, add)
   end
 end
 
--- Adds the messages and faults on the path of the value. Returns the end of the timeline's title,
--- or nil for the default.
+-- Adds the messages and faults on the path of the value. Returns the words that end the timeline's
+-- title, such as "never reached n3", or nil for the default title.
 ---@param run sim.Run
 ---@param lost table
 ---@param way sim.LossWay
----@param is_late boolean? the value arrives if the run waits longer
+---@param is_late boolean? true if the value would arrive in a run that waits longer
 ---@param add sim.AddLossEvent
 ---@return string?
 local function add_path(run, lost, way, is_late, add)
   local read, known_us = lost["last-absent"], lost.known.time // 1000
   local arrival, tries = way.arrival, way.tries
-  -- maps each node whose kill matters to the time from which it does
+  -- maps each node that could have lost the value in a kill to the time from which kills are shown
   local holders = { [way.origin] = known_us }
   if tries[1] then
     add_tries(run, way, tries, is_late, add)
@@ -187,8 +190,8 @@ local function add_path(run, lost, way, is_late, add)
     :format(read.node)
 end
 
--- Merges the acknowledgement and the first message into one event, if one node sent both in the
--- same millisecond.
+-- Merges a node's acknowledgement of a value and its sending of that value into one event, if both
+-- happened in the same millisecond.
 ---@param events sim.LossEvent[]
 ---@param known sim.LossEvent
 ---@param node string
@@ -206,7 +209,7 @@ end
 --- Returns the timeline of a lost value. It is plain data, so it can cross threads.
 ---@param run sim.Run
 ---@param lost table an entry of `worst-lost`, see sim.checkers.set_full
----@param is_late boolean? the value arrives if the run waits longer
+---@param is_late boolean? true if the value would arrive in a run that waits longer
 ---@return sim.LossTimeline
 function loss_timeline.of(run, lost, is_late)
   local known, seen, read = lost.known, lost["last-present"], lost["last-absent"]
@@ -224,7 +227,8 @@ function loss_timeline.of(run, lost, is_late)
   local way = losses.way(run, lost)
   local ending
   if (run.results.spread or {}).untraced and (way.arrival or way.tries[1] or way.dead_end) then
-    add_stops(run, read.node, known.time // 1000, add) -- a number in a message may match by chance
+    -- values could not be traced, so omit the messages: their numbers may match by chance
+    add_stops(run, read.node, known.time // 1000, add)
   else
     ending = add_path(run, lost, way, is_late, add)
   end

@@ -9,7 +9,7 @@ local shown = {}
 
 local KEYS = { "count", "mean", "median", "p95", "p99", "max" }
 local ROLES = { [0] = "no leader", "follower", "leader" }
-local NAMED = 4 -- the maximum number of nodes per value, and of values per gauge, to name
+local NAMED = 4 -- the most values of a gauge, and the most nodes per value, that are listed
 
 --- Describes the last value of a gauge: "3", or "3 (n0, n2), 1 (n1)" if the nodes differ.
 ---@param name string
@@ -25,7 +25,8 @@ function shown.last(name, measure)
   end
   local values = sorted.keys(by_value)
   table.sort(values, function(a, b) return a > b end)
-  -- A new leader counts its whole log as a follower's lag, until that follower answers.
+  -- A lag may mean only a missing acknowledgement: a new leader counts its whole log as a
+  -- follower's lag until that follower answers.
   local is_behind = gauges.is_lag(name) and (values[1] or 0) > 0
   return format.list(values, NAMED, function(value)
     local text, ids = name == "raft role" and ROLES[value] or format.number(value), by_value[value]

@@ -10,9 +10,9 @@ local printer = require "sim.options.printer"
 local program = require "cli.program"
 local verdicts = require "sim.show.verdict"
 
---- The kind of the suggested command. story: shrink the run. inside: dump its nodes. report: open
---- its report. pass: run the program under the race detector if that is possible, or else open the
---- report.
+--- The kind of command to suggest next. "story" shrinks the run to show the steps that led to its
+--- failure. "inside" dumps the state of its nodes. "report" opens its report. "pass" runs the
+--- program under Go's race detector if that is possible, and otherwise opens the report.
 ---@alias sim.StepKind "story"|"inside"|"report"|"pass"
 
 ---@class sim.NextStep
@@ -47,9 +47,10 @@ function next_step.kind(run, decision)
   return lists.contains(HAS_STORY, cause.code) and "story" or "report"
 end
 
---- Suggests the race detector after Go source has passed. Returns nil for any other program.
+--- Suggests a run with the race detector after a program given as Go source has passed. Returns nil
+--- for any other program.
 ---@param opts sim.Description
----@param form sim.CommandForm the form of the command that has passed
+---@param form sim.CommandForm the subcommand and challenge with which to print the suggestion
 ---@return sim.NextStep?
 function next_step.race_detector(opts, form)
   local source = opts.program and not opts.wasm and opts.program.source

@@ -24,11 +24,11 @@ local verdicts = require "sim.show.verdict"
 
 ---@class sim.ScreenPart
 ---@field lines string[]
----@field rank integer parts with a lower rank get their rows first
----@field name string? names the part in the hint if it does not fit; a part without a name is
----   omitted silently
----@field is_spaced boolean? an empty line precedes the part, if rows are left over
----@field may_be_cut boolean? the first lines of the part are shown if the whole does not fit
+---@field rank integer the priority; parts with a lower rank get their rows first
+---@field name string? the name by which the hint about --verbose mentions the part if it does not
+---   fit; a part without a name is omitted silently
+---@field is_spaced boolean? true if an empty line should precede the part when rows are left over
+---@field may_be_cut boolean? true if the first lines may be shown when the whole part does not fit
 
 local one_screen = {}
 
@@ -118,7 +118,7 @@ local function figure_parts(page, run, explained)
 end
 
 ---@param block sim.EvidenceBlock
----@param is_first boolean the block is the first evidence of a run that has not passed
+---@param is_first boolean true if the block is the first evidence of a run that has not passed
 ---@return integer
 local function rank_of(block, is_first)
   if block.severity == "figure" then
@@ -189,7 +189,7 @@ local function add_verdict(page, run, explained)
     page:line((i == 1 and mark or indent) .. page:paint("bold", line))
   end
   page:add(explanation.cause(explained, page.width - 2, WORD))
-  -- the table shows a missed limit
+  -- a missed limit is not repeated here, since the table of figures shows it
   local standing = not misses_limit(run) and headline.standing(run)
   for _, line in ipairs(pages.wrap(standing or "", page.width - 2 - WORD)) do
     page:line(indent .. line)
@@ -214,8 +214,8 @@ end
 ---@param parts sim.ScreenPart[]
 ---@param room integer
 ---@param width integer
----@return table<sim.ScreenPart, string[]> shown
----@return string[] omitted the names of the parts that are missing, or cut
+---@return table<sim.ScreenPart, string[]> shown # the lines to show of each part
+---@return string[] omitted # the names of the parts that are missing or cut
 local function fit(parts, room, width)
   local shown, omitted = {}, {}
   for rank = CAUSE, EXTRA do
@@ -261,7 +261,7 @@ end
 ---@param parts sim.ScreenPart[]
 ---@param shown table<sim.ScreenPart, string[]>
 ---@param spare {rows: integer}
----@param follows_text boolean whether the first part follows text, and not a rule
+---@param follows_text boolean true if the first part follows text, false if a horizontal line
 ---@return string[]
 local function lines_of(parts, shown, spare, follows_text)
   local lines = {}

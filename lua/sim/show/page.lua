@@ -7,9 +7,9 @@ local terminal = require "cli.terminal"
 
 ---@class sim.ScreenPage: sim.BreakdownStyle
 ---@field lines string[]
----@field width integer columns, from 40 to 80
----@field signs table see cli.terminal
----@field color boolean? whether it has colours
+---@field width integer the number of columns, from 40 to 80
+---@field signs table the symbols to use, such as ✔, or their ASCII forms (cli.terminal)
+---@field color boolean? whether the page uses colours
 ---@field paint fun(self: sim.ScreenPage, color: string?, text: string): string
 local Page = { paint = terminal.paint }
 Page.__index = Page
@@ -52,7 +52,7 @@ function pages.wrap(text, width, max_rows)
   return lines
 end
 
----@param text string? nil adds an empty line
+---@param text string? the text of the line; nil for an empty line
 function Page:line(text)
   table.insert(self.lines, text and " " .. text or "")
 end

@@ -4,7 +4,8 @@ local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 
----@alias sim.Profile table<string, integer> see world:profile
+---@alias sim.Profile table<string, integer> the instruction count of each stack; \0 separates
+---   frames
 
 local profile = {}
 

@@ -58,8 +58,8 @@ local function reach_of(found)
     format.join(found.needs, " or "))
 end
 
---- Returns the last lines for a failure: its timers and waiting tasks, its mark and cause, and a
---- command.
+--- Returns the lines that end the output for a failure: the timers and tasks that were still
+--- waiting, the verdict with its cause, and the command in `step`.
 ---@param found sim.Shrunk|sim.Failure
 ---@param style table see cli.terminal
 ---@param step string[] the lines of the command
@@ -69,7 +69,7 @@ function shrunk.closing(found, style, step)
     return table.concat(format.wrap(format.clean(text), (style.width or math.huge) - 2), "\n  ")
   end
   local record = type(found[verdicts.KEY]) == "table" and found[verdicts.KEY] or {}
-  -- after an interrupt, the command for a defect may lack --strict
+  -- the mark can be DEFECT, if an interrupt came before --strict was added to the command
   local mark = record.mark or "INVALID"
   local sign = terminal.paint(style, mark, terminal.signs(style)[mark])
   return lists.append(lists.map(verdicts.pending(record), wrapped), closing.lines({
@@ -79,7 +79,7 @@ end
 --- Returns the text for a shrunk finding.
 ---@param found sim.Shrunk
 ---@param style table see cli.terminal
----@param shows_all boolean? also shows the library's events, which are hidden by default
+---@param shows_all boolean? true to show the library's events too, which are hidden by default
 ---@return string
 function shrunk.render(found, style, shows_all)
   local width = math.max(style.width or COLUMNS, 40)
@@ -118,7 +118,7 @@ function shrunk.render(found, style, shows_all)
   if found["look-inside"] and not (found.parting or has_steps) then
     lists.append(lines, { look_inside.HEADING .. ":", "  " .. format.clean(found["look-inside"]) })
   end
-  -- separates the command from a wrapped cause
+  -- in a terminal the cause may wrap, so a heading separates it from the command
   local step = { style.width and "Run it again after a fix:" }
   table.insert(step, "  " .. format.clean(found.command))
   lists.append(lines, shrunk.closing(found, style, step))

@@ -45,7 +45,7 @@ local function quantile_row(label, quantiles)
   return row
 end
 
----@param page table see sim.show.screen
+---@param page table the page (sim.show.page)
 ---@param spread table
 local function add_times(page, spread)
   local rows = { { "Delivery ms to", "min", "median", "p95", "p99", "max" } }
@@ -62,7 +62,7 @@ local function add_times(page, spread)
 end
 
 --- Adds the figures to a page of the screen. Adds nothing if the nodes sent each other nothing.
----@param page table see sim.show.screen
+---@param page table the page (sim.show.page)
 ---@param spread? table
 function shown.add(page, spread)
   if not spread or spread["node-messages"].busiest == 0 or spread["value-count"] == 0 then

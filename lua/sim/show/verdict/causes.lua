@@ -1,6 +1,6 @@
---- Finds the mistake with which the headline of an invalid run begins, such as an error in the
---- script or a graph that is not connected. The user should fix that mistake first, so the headline
---- names its symptoms after it.
+--- Finds the root cause of an invalid run, such as an error in the script or a graph that is not
+--- connected. The user should repair that cause first, so the headline names it before its
+--- symptoms.
 
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
@@ -70,9 +70,9 @@ function causes.find(run, decision)
   return script_error(run, decision) or disconnected_graph(run, decision)
 end
 
---- Returns the start of the headline if a run has lost or wrong data, and its nodes have refused
---- each other's messages for lack of a handler or a field. Such a refusal may also be harmless, so
---- unlike a known cause it hides no other evidence.
+--- Returns a phrase about refused messages with which to begin the headline. It applies if a run
+--- has lost or wrong data, and a script refused messages for lack of a handler or a field. Such a
+--- refusal may be harmless, so the screen still shows all other evidence.
 ---@param decision sim.Decision
 ---@return string?
 function causes.refused_messages(decision)

@@ -49,8 +49,8 @@ local function unknown(found, run)
   return type(text) == "function" and text(found.evidence.result) or text
 end
 
--- For each code, the function that describes a finding. A finding whose code has no entry here has
--- a summary in its evidence.
+-- Maps a finding's code to the function that describes it. For other codes, headline.phrase uses
+-- the summary in the finding's evidence.
 ---@type table<sim.Code, fun(found: sim.Finding, run: sim.Run): string>
 local PHRASES = {
   ["history"] = refuted, ["inconclusive"] = refuted, ["nothing to judge"] = refuted,
@@ -123,7 +123,8 @@ local function phrases(findings, run, separator)
   end), separator or ", ")
 end
 
--- Returns the findings that explain time-outs. An ignored node counts only if nothing else does.
+-- Returns the findings that explain time-outs. A node whose output was ignored is returned only if
+-- no node hung or retried endlessly, and no problem ended the run.
 ---@param findings sim.Finding[]
 ---@return sim.Finding[]
 local function stalls_in(findings)
@@ -158,8 +159,8 @@ local function symptoms(run, decision, known)
   if finding.fatal(findings) and ending.is_early(run) then -- the other findings are consequences
     return phrases(named, run)
   end
-  -- In a short load, some kind of operation often never succeeds. So mention that only if it
-  -- decides the verdict.
+  -- In a short load, it is common that some kind of operation never succeeds. So for such a load,
+  -- mention that only if it decides the verdict.
   if not (run.opts.load or run.opts.operations) or cause.code == "no success" then
     lists.append(named, finding.all(failing, "no success"))
   end
@@ -226,7 +227,8 @@ local function good(run, decision)
     ids[2] and "were" or "was") or text
 end
 
--- Adds the findings that may explain a failure, though they fail no run by themselves.
+-- Appends to a headline the findings that may explain a failure but cannot fail a run by
+-- themselves, such as nodes that build different graphs.
 ---@param text string
 ---@param run sim.Run
 ---@param decision sim.Decision
@@ -256,8 +258,8 @@ function headline.reservation(run, decision)
     or phrases(named, run, ", and ")
 end
 
---- Says whether a run meets the limits of its challenge. Returns nil if the headline already says
---- so, or if there is nothing to compare.
+--- Says whether a run meets the limits of its challenge, such as "within the limits of 3d". Returns
+--- nil if the headline already reports a missed limit, or if there is nothing to compare.
 ---@param run sim.Run
 ---@return string?
 function headline.standing(run)
@@ -279,7 +281,7 @@ end
 --- Returns the headline, which is the text that follows the word VALID, INVALID or UNKNOWN.
 ---@param run sim.Run
 ---@param decision sim.Decision
----@param is_brief boolean? leaves out the figures of missed limits, since a table shows them
+---@param is_brief boolean? true to omit the figures of missed limits, because a table shows them
 ---@return string
 function headline.of(run, decision, is_brief)
   local reservation = headline.reservation(run, decision)

@@ -1,6 +1,6 @@
 --- Builds the verdict of a run as one record, with its mark, its headline and its evidence.
---- Commands, pages and files only render such records. None of them parses a sentence or a colour
---- to learn what happened.
+--- Commands, reports and files all render this record, so none of them has to parse a sentence or a
+--- colour to learn what happened.
 
 local effects = require "sim.nemesis.effects"
 local extension = require "sim.base.extension"
@@ -19,11 +19,12 @@ local sources = require "sim.nemesis.sources"
 ---@field mark sim.Mark
 ---@field valid sim.Validity
 ---@field kind string a code for the reason; lua/docs/results.md lists them
----@field policy sim.PolicyName? set only in the verdict of a single run
----@field findings sim.Detected[]? set only for a single run; each has its `code`, but no evidence
+---@field policy sim.PolicyName? the policy that judged the run; nil unless there was a single run
+---@field findings sim.Detected[]? the findings with their codes but without their evidence; nil
+---   unless there was a single run
 ---@field headline string the reason, in one line
----@field seed integer? the seed of this run, if its verdict represents several runs
----@field limit string? describes the simulator limit that kept the run from being judged
+---@field seed integer? the seed of the run whose verdict was chosen to represent several runs
+---@field limit string? a description of the simulator limit that kept the run from being judged
 ---@field rows sim.Row[] the evidence
 ---@field faults sim.Effects[] the effects of each fault that the options asked for
 ---@field checks-off sim.Omission[]
@@ -37,12 +38,13 @@ local function any_mark(v, path)
   return not lists.contains(marks.all, v) and path .. " is not a mark" or nil
 end
 
---- The schema of a verdict record in a file. It covers only the fields that a merge reads.
+--- The schema of a verdict record in a file. It covers only the fields that are read when the
+--- results of several searches are merged.
 verdicts.schema = schema.object({ mark = any_mark, headline = schema.text, seed = schema.integer },
   nil, schema.any)
 
--- Maps newer codes to the `kind` that earlier releases reported for them, so that the key keeps its
--- values.
+-- Maps newer finding codes to the `kind` that earlier releases reported for them, so that programs
+-- which read `kind` keep working.
 ---@type table<sim.Code, sim.Code>
 local KINDS = { ["nothing to judge"] = "too little", ["undecided"] = "too little",
   ["late recovery"] = "late" }
@@ -50,7 +52,8 @@ local KINDS = { ["nothing to judge"] = "too little", ["undecided"] = "too little
 ---@type table<sim.Decision, sim.Verdict>
 local built = setmetatable({}, { __mode = "k" })
 
--- Gives a shorter text to each row that repeats an error of the headline, or of an earlier row.
+-- Sets `brief` in each row that quotes an error which the headline or an earlier row already shows.
+-- `brief` is the row's text with "the error above" in place of the quotation.
 ---@param rows sim.Row[]
 ---@param headline string
 ---@return sim.Row[]
@@ -154,7 +157,7 @@ end
 --- Returns the word that follows the sign of a verdict, and the text after that word. A valid run
 --- with the sign "!" gets the word WARNING, since "! VALID" reads as "not valid".
 ---@param verdict sim.Verdict
----@param headline string? replaces the verdict's own headline
+---@param headline string? a text to use in place of the verdict's own headline
 ---@return sim.Word word
 ---@return string text
 function verdicts.words(verdict, headline)
@@ -175,8 +178,8 @@ function verdicts.limits(verdict)
   end)
 end
 
---- Returns sentences that name the options and fields with which a user can declare the behaviour
---- to be intended.
+--- Returns the verdict's hints on how to accept the behaviour if it is intended, such as "If the
+--- nodes may take longer to recover, raise --recovery."
 ---@param verdict sim.Verdict
 ---@return string[]
 function verdicts.remedies(verdict)
@@ -185,8 +188,8 @@ function verdicts.remedies(verdict)
   end)
 end
 
---- Returns the text of a row, without an error message that already appears above it. If `store`,
---- the folder of the run, is given, the text also names the log that has more details.
+--- Returns the text of a row, without an error message that already appears above it. If the run's
+--- folder `store` is given, the text ends with the path of the log that has more details.
 ---@param row sim.Row
 ---@param store string?
 ---@return string
@@ -195,11 +198,11 @@ function verdicts.text(row, store)
   return store and row.log and ("%s (%s/%s)"):format(text, store, row.log) or text
 end
 
---- Groups the rows for a screen into blocks, each of which begins with a label. If one of our
---- checkers found several cases of one kind, only the first case is kept. Remarks on the conditions
---- of the run come last.
+--- Groups the rows of a verdict into blocks, each of which begins with a label. If a built-in
+--- checker found several examples of one kind of failure, only the first example is kept. Remarks
+--- on the conditions of the run come last.
 ---@param run sim.Run
----@param decision sim.Decision? default: the run's own
+---@param decision sim.Decision? the decision to show; default: the run's own decision
 ---@return sim.Row[][]
 function verdicts.blocks(run, decision)
   local blocks, is_further = {}, false

@@ -1,5 +1,5 @@
---- Suggests the options and fields with which a user can declare that a finding is intended
---- behaviour.
+--- Suggests how a user can declare that a finding is intended behaviour, for example with
+--- --may-refuse or with `restart = true`.
 
 local exits = require "sim.verdict.exits"
 local faults = require "sim.nemesis.faults"
@@ -10,7 +10,8 @@ local timeline = require "sim.record.timeline"
 
 local MAY_REFUSE = "If only some nodes, such as a leader, accept requests, add --may-refuse."
 
--- Returns whether a run tested real servers. A stored run has no engine, so its journal decides.
+-- Returns whether a run tested real servers. A stored run does not record its engine, so this also
+-- looks for socket traffic in the journal.
 ---@param run sim.Run
 ---@return boolean
 local function has_servers(run)
@@ -71,8 +72,8 @@ local function has_vanished(run)
   end) ~= nil
 end
 
--- Returns suggestions for a run of real servers whose final reads were repeated, which means that
--- values are missing.
+-- Returns suggestions for real servers that lost values. They apply only if the final reads were
+-- repeated, which happens while values are missing.
 ---@param run sim.Run
 ---@return string[]
 local function of_losses(run)

@@ -27,7 +27,7 @@ local workloads = require "sim.workloads"
 local QUOTED = 600 -- the maximum number of characters of a node's output in a row
 local SILENCES, PENDING = 4, 10 -- the maximum rows for silent nodes, and for waiting tasks
 
--- Kinds of warnings that say nothing against the program.
+-- The kinds of warnings that do not indicate a bug, and so are shown as remarks.
 local REMARKS = { "idle faults", "lower rate", "checks off", "logged errors", "late values",
   "slow start" }
 local FROM_LOGS = { "script errors", "logged errors", "restarts", "exits", "crashes",
@@ -109,7 +109,8 @@ local function add_warnings(run, decision, add)
   local is_quoted = {}
   for _, warning in ipairs(run.warnings) do
     local is_harmless = warning.kind == misreads.FIELDS and decision.mark == "VALID"
-      or warning.kind == incidents.LABELS["disconnected graph"] -- see of_nodes
+      -- of_nodes adds its own row if the graph is the cause
+      or warning.kind == incidents.LABELS["disconnected graph"]
     if warning.text ~= crash and not warning["our-limit"] and not is_harmless then
       local log = lists.contains(FROM_LOGS, warning.kind) and "node-logs/" .. warning.node .. ".log"
       add((warning.kind:gsub("^%l", string.upper)),
@@ -171,7 +172,7 @@ local function of_nodes(run, decision)
   return rows
 end
 
--- Warns of a live node whose final operations failed. The verdict says nothing about its data.
+-- Warns of a live node whose final operations failed, because the checker could not see its data.
 ---@param page sim.EvidencePage
 ---@param run sim.Run
 local function note_unchecked(page, run)
@@ -207,7 +208,7 @@ local function of_history(run, decision)
   if diverged and decision.policy[diverged.code] == "INVALID" then
     convergence.explain(diverged.evidence.result, page)
   end
-  -- such a history only shows the limit's effects
+  -- skip these notes if a simulator limit may have distorted the history
   if not finding.first(findings, "cannot judge") then
     note_unchecked(page, run)
     if phrases.note and not finding.first(run.findings, "checker failed") then
@@ -218,8 +219,8 @@ local function of_history(run, decision)
   return page.rows
 end
 
--- Returns whether values or replies are missing. Time-outs in a run with faults count only if the
--- run shows too little to judge, since the faults explain them.
+-- Returns whether values or replies are missing without a good reason. Faults explain time-outs, so
+-- in a run with faults this considers time-outs only if the run shows too little to judge.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return any

@@ -88,8 +88,8 @@ local function waited_in_vain(run, options)
   return ("The run also fails with %s."):format(options)
 end
 
---- Returns the rows that say which options would allow a delay, or that a longer wait did not help
---- or was not tried.
+--- Returns the rows about waiting longer for late values or slow recovery. They name the options
+--- that would allow the delay, or say that a longer wait did not help or was not tried.
 ---@param run sim.Run
 ---@return sim.Row[]
 function words.rows(run)
