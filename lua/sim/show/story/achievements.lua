@@ -8,18 +8,19 @@ local lists = require "sim.base.lists"
 ---@field text string
 
 ---@class sim.Protocol
----@field types string[] of its messages
+---@field types string[] the types of the protocol's messages
 ---@field keeps_losses boolean? whether lost messages stay visible, since they explain what follows
 ---@field read fun(messages: sim.Message[]): sim.Achievement[] summarises this protocol's messages
 
 ---@param message sim.Message
----@param text string follows the name of its sender
+---@param text string the words after the sender's name, such as "becomes leader"
 ---@return sim.Achievement
 local function by_sender(message, text)
   return { time_us = message.sent_us, node = message.src, text = message.src .. " " .. text }
 end
 
--- A leader's appends show its term, and how far it has committed.
+-- Reports each new leader and each advance of the commit index. Both can be read from the leader's
+-- `raft_append` messages.
 ---@param messages sim.Message[]
 ---@return sim.Achievement[]
 local function read_raft(messages)
@@ -52,8 +53,9 @@ local function news_in(message)
   end)
 end
 
--- Reports each rumour that a node is suspect, dead or has left once, when it is first sent. Also
--- reports its refutation, when that reaches the node that first sent the rumour.
+-- Reports SWIM's rumours that a node is suspect, is dead or has left. Each rumour is reported once,
+-- when it is first sent. If the rumour's first sender later hears that the node is alive, that is
+-- reported too.
 ---@param messages sim.Message[]
 ---@return sim.Achievement[]
 local function read_swim(messages)
@@ -79,8 +81,9 @@ local function read_swim(messages)
   return steps
 end
 
--- Reports only the last delivered message of each type on each link, since a repair takes many
--- comparisons, and an acknowledgement supersedes the earlier ones.
+-- Summarises how neighbours acknowledge, compare and repair their values. For each type and link it
+-- reports only the last delivered message, because one repair takes many comparisons, and an
+-- acknowledgement supersedes the earlier ones.
 ---@param messages sim.Message[]
 ---@return sim.Achievement[]
 local function read_links(messages)

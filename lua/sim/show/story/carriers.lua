@@ -1,7 +1,9 @@
---- Finds the exchanges that carry the values of some operations, whichever roles they are between.
+--- Finds the requests and answers of real servers that contain the values of given operations, such
+--- as the 17 of "write 17".
 ---
---- A small number also occurs by chance, as a counter or a time-out. So a number counts only if the
---- text before it is always followed by the value of an operation that has already begun.
+--- A small number also occurs by chance, for example as a counter. So a number is matched only in a
+--- context, such as "value=", in which every number is the value of an operation that has already
+--- begun.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -14,10 +16,12 @@ local carriers = {}
 local CONTEXT = 10 -- the bytes before a number that form its context
 local MIN_TEXT = 4 -- a shorter string would match by chance
 local WHOLE = 4000 -- the columns of a message that are searched
--- in bytes: a value beyond VISIBLE is quoted as the first HEAD bytes and those AROUND the value
+-- A value may lie beyond the first VISIBLE bytes of a message. The story then quotes the first HEAD
+-- bytes, and AROUND bytes on each side of the value's start.
 local VISIBLE, HEAD, AROUND = 90, 40, 25
 
--- Adds the numbers and strings in a value to a list.
+-- Appends the integers and strings inside a value to a list, as text without a sign. It skips short
+-- strings, which would match by chance.
 ---@param v any
 ---@param list string[]
 ---@return string[]
@@ -55,7 +59,8 @@ local function text_of(message)
   return message and wording.quote(segments.unescape(message.body.data), WHOLE) or ""
 end
 
--- Calls a function for each number in an exchange, with the words before it.
+-- Calls `visit` for each number in a request and its answer. `context` is the text just before the
+-- number; in an answer, it is prefixed with the request's first word.
 ---@param exchange sim.Exchange
 ---@param visit fun(number: string, context: string, message: sim.Message, at: integer)
 local function each_number(exchange, visit)

@@ -39,7 +39,8 @@ end
 ---@param add sim.Add
 function claim_events.add_events(run, claims, add)
   local by_place, earlier = {}, run.broken.earlier
-  if earlier and earlier.kind == "replica" then -- the logs agree, so Raft's claims say nothing
+  -- the replicas' logs agree, so Raft's own claims cannot explain the failure
+  if earlier and earlier.kind == "replica" then
     claims = lists.filter(claims, function(claim) return not facts.is_librarys(claim) end)
   end
   for _, claim in ipairs(claims) do
@@ -63,7 +64,8 @@ end
 --- Adds the simulator's last few checks of a script's `save` and `load`, up to `end_us`.
 ---@param run sim.Run
 ---@param end_us number
----@param are_harmless boolean?
+---@param are_harmless boolean? true if the run also fails without these checks; the story then
+---   hides them by default
 ---@param add sim.Add
 function claim_events.add_reloads(run, end_us, are_harmless, add)
   local before = lists.filter(run.reloads or {}, function(reload)

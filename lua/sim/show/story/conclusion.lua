@@ -11,8 +11,9 @@ local conclusion = {}
 
 local MAX_EXPLANATIONS = 4
 
--- Prefixes a problem's text with the node's name, unless the text begins with the node already. The
--- rest is not changed, since it may quote the node's log.
+-- Returns a problem's text with the node's name and role in front. If the text begins with the
+-- node's id, the name replaces that id. Later ids stay as they are, since the text may quote the
+-- node's log.
 ---@param problem sim.Problem
 ---@param list sim.RoleNodes[]?
 ---@return string

@@ -8,8 +8,8 @@ local services = require "sim.services"
 ---@class sim.Difference
 ---@field messages sim.Message[] the messages that differ, without repeats, in the order of sending
 ---@field differs table<sim.Message, true> the set of the messages that differ, including repeats
----@field twin_of fun(message: sim.Message): sim.Message? the message of the other run that has the
---- same ends and kind, and is closest in time
+---@field twin_of fun(message: sim.Message): sim.Message? finds the passing run's message that has
+---   the same sender, receiver and kind, and is closest in time
 
 local difference = {}
 

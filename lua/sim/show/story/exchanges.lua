@@ -1,4 +1,5 @@
---- Pairs the requests of servers and their clients with the answers.
+--- Pairs each request to a real server with its answer. A request may come from a client or from
+--- another server.
 
 local sockets = require "sim.show.story.sockets"
 
@@ -10,8 +11,9 @@ local sockets = require "sim.show.story.sockets"
 ---@field is_given_up boolean? whether the caller closed it with a FIN
 ---@field reset sim.Message? the first reset that the caller's side sent
 
---- A request to a listening port, and the response on that connection. Bytes that the server pushes
---- later, for example to a subscriber, form a separate exchange, in which they are `sent`.
+--- A request to a listening port, and the response on that connection. A server may also push bytes
+--- unasked, for example to a subscriber. Such a push is an exchange of its own, with the bytes in
+--- `sent`.
 ---@class sim.Exchange
 ---@field sent sim.Message
 ---@field answer sim.Message?
@@ -32,7 +34,8 @@ local function key_of(message)
     or ("%s %s %s"):format(message.src, body.src_id, message.dest)
 end
 
--- Adds a message to the latest exchange of its connection. Returns whether it belongs there.
+-- Adds a message to the latest exchange of its connection, if it is the answer or continues the
+-- request or the answer. Returns whether it did.
 ---@param latest sim.Exchange
 ---@param message sim.Message
 ---@return boolean
@@ -54,7 +57,7 @@ local function continues(latest, message)
 end
 
 ---@param connection sim.Connection
----@param message sim.Message that closes or resets it
+---@param message sim.Message the FIN or the reset
 local function note_end(connection, message)
   local body = message.body
   connection.is_closed = true
@@ -68,8 +71,9 @@ local function note_end(connection, message)
   end
 end
 
---- Returns the exchanges in the order of their beginnings, without handshakes.
----@param condensed sim.Journal see sim.show.story.sockets
+--- Returns a run's requests, each with its answer, in the order of sending. Handshakes are left
+--- out.
+---@param condensed sim.Journal the journal with only the messages that carry new bytes
 ---@param segments sim.Journal the full journal, which also has the FINs and resets
 ---@return sim.Exchange[]
 function exchanges.read(condensed, segments)

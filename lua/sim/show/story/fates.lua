@@ -7,8 +7,8 @@ local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local messages_of = require "sim.show.story.messages"
 
----@class sim.Fate messages that share a line
----@field first sim.Message
+---@class sim.Fate a line of the story that stands for similar lost, late or duplicated messages
+---@field first sim.Message the message that the line quotes
 ---@field time_us integer
 ---@field count integer
 ---@field weight integer higher if these messages more likely contributed to the failure
@@ -19,8 +19,8 @@ local fates = {}
 local MAX_LOST, MAX_LATE, MAX_COPIED = 8, 5, 4 -- the maximum lines of each kind
 local REACTION_US = 10000 -- a message sent this soon after an arrival may be a reaction to it
 
--- Adds a message to the line for its link and kind. A line quotes its message with the highest
--- weight.
+-- Counts a message in the story's line for its sender, receiver and kind. The line quotes whichever
+-- of its messages has the highest weight.
 ---@param lines sim.Fate[]|table<string, sim.Fate>
 ---@param message sim.Message
 ---@param time_us integer
@@ -76,10 +76,11 @@ local function more(line)
   return line.count > 1 and (" (%d more like it)"):format(line.count - 1) or ""
 end
 
---- Adds lines for lost messages. It prefers a message if no equal message reached the receiver, and
---- if it was sent at most twice, unlike a heartbeat.
+--- Adds a few lines about lost messages. It prefers messages whose content did not reach the
+--- receiver in another copy. Next it prefers those sent at most twice, since the others are
+--- probably heartbeats.
 ---@param writer sim.MessageWriter
----@param end_us number later messages cannot have mattered
+---@param end_us number the time of the failure; later messages cannot have caused it
 function fates.add_lost(writer, end_us)
   local lines, sent, arrived = {}, {}, {}
   local function key_of(message)

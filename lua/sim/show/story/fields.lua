@@ -7,11 +7,12 @@ local value = require "sim.base.value"
 local fields = {}
 
 local ENVELOPE = { type = true, kind = true, msg_id = true, in_reply_to = true }
--- A value is usual if this share of a kind's messages have it, given at least MIN_SAMPLE messages.
+-- A field's value is "usual", and so is not shown, if the fraction USUAL of the messages of that
+-- kind have it. The rule applies only to kinds with at least MIN_SAMPLE messages.
 local USUAL, MIN_SAMPLE = 0.75, 8
 local SAMPLE = 2000 -- how many messages of a kind are examined
--- These limit the fields of a message and the width of a value, unless the passing run differs
--- there.
+-- The maximum number of fields shown for a message, and the maximum width of a value. Neither
+-- applies to a field that differs from the passing run.
 local MAX_FIELDS, COLUMNS = 10, 60
 local MIN_COLUMNS = 12 -- the least room in which the start of an entry is worth showing
 local WIDE = 400 -- the width of a value that differs from the passing run
@@ -95,9 +96,9 @@ local function flat(body)
   return all
 end
 
--- Whether to point out that a body lacks a flattened field that its counterpart in the passing run
--- has. That would mislead if the body has the field as an object, or if the nested object is empty
--- or is a message of another type.
+-- Whether to print "no NAME" for a field that the passing run's message `twin` has and `body` seems
+-- to lack. That would mislead if `body` has the field as a nested object. For a name like
+-- "payload.key", it would also mislead if `payload` is empty or has another `type`.
 ---@param name string
 ---@param body table
 ---@param twin table
@@ -139,7 +140,8 @@ end
 --- Returns a function that describes a message, as in "vote {granted=true, term=3}". If that
 --- function also gets a `twin`, the counterpart in the passing run, it shows every field that
 --- differs, with much more room for the value.
----@param messages sim.Message[] the sample that decides which values are usual, and so left out
+---@param messages sim.Message[] a sample of messages; a field is left out if most messages of its
+---   kind have the same value
 ---@param columns integer? the maximum width of a value
 ---@return fun(message: sim.Message, twin: sim.Message?): string
 function fields.describer(messages, columns)

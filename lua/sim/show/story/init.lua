@@ -37,24 +37,26 @@ local steps = require "sim.diagnosis.steps"
 ---@field lines sim.StoryLine[]? the script's lines that are shown below this event
 ---@field ran sim.Place[]? all lines that the script ran in this step, shown or not
 ---@field files sim.StoryFile[]? the user's source files; only a script's closing note has them
----@field is-folded true? it is a message or a claim of the library, see sim.show.story.library
+---@field is-folded true? true if only --all-messages shows the event, such as one of Raft's
+---   messages
 
 --- A nearly identical run that does not show the bug. The story compares the failing run with it.
 ---@class sim.Passing
----@field run sim.Run with a journal
+---@field run sim.Run the passing run, with its message journal
 ---@field log sim.LogLine[]? the log lines of its nodes, if they are real servers
 ---@field condition string how it differs, such as "Without the partition at 1.000 s"
 
 --- The state of a story while it is being built.
 ---@class sim.StoryState
 ---@field run sim.Run
----@field is_open boolean
+---@field is_open boolean whether the run's world is still open, so that logs and steps can be read
 ---@field passing sim.Passing?
----@field fails_without_reloads boolean?
+---@field fails_without_reloads boolean? whether the bug also shows without the simulator's checks
+---   of `save` and `load`
 ---@field journal sim.Journal
 ---@field evidence sim.Row[]
 ---@field proof sim.Witness
----@field problem_us integer? when a problem has ended the run
+---@field problem_us integer? the time of the problem that ended the run, such as a crash
 ---@field events sim.Event[]
 ---@field add sim.Add
 ---@field operations sim.Operation[] the load's operations that concern the failure; set by
@@ -63,7 +65,7 @@ local steps = require "sim.diagnosis.steps"
 local story = {}
 
 local MAX_ANCHORS = 4 -- how many of the last operations have their messages shown
--- The order of events at one time.
+-- Events with the same time are sorted by these ranks of their kinds, lowest first.
 local RANKS = { mix = 0, fault = 1, operation = 1, claim = 2, log = 2, difference = 3,
   message = 3, broken = 4 }
 local RANKS_WITH_STEPS = { mix = 0, fault = 1, operation = 2, step = 2, message = 2,
@@ -99,7 +101,8 @@ local function add_messages(self, writer, passing)
   local run, proof, anchors = self.run, self.proof, anchors_of(self.run, self.operations)
   local problem, reached, end_us = proofs.problem(run), anchors, -math.huge
   local is_stuck = problem and problem.rule == "stuck"
-  -- In these cases the failure shows only at the end of the run, so every node counts.
+  -- In these cases the failure cannot be tied to one node and moment. So the messages to any node
+  -- may have caused it.
   if is_stuck or not anchors[1] or not problem and run.rules.final then
     reached = lists.map(run.opts.nodes, function(id)
       return { node = id, time_us = proof.end_us or proof.final_us or run.duration_us }
@@ -160,7 +163,8 @@ end
 
 --- Returns the time at which a run's failure became evident.
 ---@param run sim.Run
----@return integer? time_us since the load began; nil if it passes, or only its end shows that
+---@return integer? # microseconds since the load began; nil if the run passes, or if the failure
+---   shows only at its end
 function story.failure_us(run)
   local problem, cause = proofs.problem(run), finding.symptom(run.decision.cause)
   if problem then
@@ -216,7 +220,8 @@ local function add_outcome(self)
   conclusion.add_events(run, self.evidence, end_us or run.duration_us, self.add)
 end
 
--- Adds the logs near the events so far, and folds the library's messages.
+-- Adds the nodes' log lines that relate to the events so far. Then it replaces the messages of the
+-- library's protocols with summaries.
 ---@param self sim.StoryState
 local function add_background(self)
   logs.add_events(self.is_open and logs.read(self.run) or {}, self.events, self.add)
@@ -296,18 +301,19 @@ local function build_for_servers(self)
 end
 
 --- Returns the story of a failing run.
----@param run sim.Run from sim.run.recording; any other run may lack steps or messages
----@param is_open boolean whether its world is open
+---@param run sim.Run a run from sim.run.recording; any other run may lack steps or messages
+---@param is_open boolean whether the run's world is still open, so that logs and steps can be read
 ---@param passing sim.Passing? a similar run without the bug, for comparison
----@param fails_without_reloads boolean? see sim.diagnosis.reloads
----@return sim.Event[] events in the order of time
+---@param fails_without_reloads boolean? whether the bug also shows without the simulator's checks
+---   of `save` and `load`
+---@return sim.Event[] # the events in time order
 function story.build(run, is_open, passing, fails_without_reloads)
   local evidence, problem = proofs.evidence(run), proofs.problem(run)
   local proof, events, is_added = proofs.witness(run, evidence), {}, {}
   local function add(time_us, kind, text, node, arrows)
     text = kind == "fault" and roles.in_text(text, run.opts.roles) or text
-    -- the key for dropping duplicate lines; operations and steps are exempt, since two clients may
-    -- do the same at once
+    -- `line` is the key that detects duplicate events. Operations and steps are never dropped as
+    -- duplicates, since two clients may do the same thing at once.
     local line = time_us .. " " .. text
     if time_us <= (proof.end_us or math.huge)
       and (kind == "operation" or kind == "step" or not is_added[line]) then
@@ -333,7 +339,7 @@ end
 
 --- Returns the story of a run whose steps were not recorded. If the run has scripts, this repeats
 --- it to record them.
----@param run sim.Run with a journal; its world may be closed
+---@param run sim.Run a run with a message journal; its world may be closed
 ---@return sim.Event[]
 function story.rebuild(run)
   local again = recording.has_scripts(run.opts) and not run.interrupted

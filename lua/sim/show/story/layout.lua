@@ -11,7 +11,7 @@ local COLORS = { fault = "yellow", operation = "bold", difference = "yellow", br
 -- the width of the time, the width of a line number, and the column where values begin
 local TIME, NUMBER, VALUES = 10, 6, 48
 
--- Breaks a text at spaces, but not before a unit or around the sign of an assignment.
+-- Wraps a text at spaces, but keeps "1.5 s" and "x = 1" together.
 ---@param text string without control characters
 ---@param width integer
 ---@return string[]
@@ -36,12 +36,13 @@ local function fold(text, width)
   return rows
 end
 
---- Formats one line of a step. Its values go in a column beside the source, or below the source if
---- there is no room. If a line only sends a message and both do not fit, the source is dropped.
+--- Formats one source line of a step, with the values that it produced. The values go beside the
+--- source, or below it if there is no room. For a line that only sends a message, a lack of room
+--- first shortens the values, and then drops the source.
 ---@param line sim.StoryLine
----@param file string? how the margin names its file
+---@param file string? the file's label in the margin
 ---@param width integer
----@param style table see cli.terminal
+---@param style table the terminal's colours, from cli.terminal
 ---@return string[]
 function layout.line(line, file, width, style)
   local margin = format.pad_left((file and file .. ":" or "") .. (line.line or ""), NUMBER) .. "  "
@@ -85,7 +86,7 @@ end
 
 ---@param event sim.Event
 ---@param width integer
----@param style table see cli.terminal
+---@param style table the terminal's colours, from cli.terminal
 ---@param letters table<string|integer, string> the files named so far, and each file's short label
 ---@return string[]
 local function event_rows(event, width, style, letters)
@@ -117,7 +118,7 @@ end
 
 ---@param events sim.Event[]
 ---@param width integer
----@param style table see cli.terminal
+---@param style table the terminal's colours, from cli.terminal
 ---@return string[]
 function layout.story(events, width, style)
   local lines, letters = {}, {}

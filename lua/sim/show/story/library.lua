@@ -9,9 +9,9 @@ local library = {}
 
 local MAX_STEPS = 8 -- only the last few summaries of each protocol are shown
 
--- Whether an event is about a protocol's messages. This looks them up in the journal, because an
--- arrow's kind is not enough: a link's acknowledgement has the same kind as the values that it
--- confirms.
+-- Whether an event shows a message of the given protocol. The event's arrow is not enough to tell,
+-- because a `link_ack` has the same `kind` as the message that it acknowledges. So this looks up
+-- the message's type in the journal.
 ---@param event sim.Event
 ---@param protocol sim.Protocol
 ---@param journal sim.Journal
@@ -32,8 +32,8 @@ local function is_part_of(event, protocol, journal)
   end)
 end
 
---- Whether the library's events are folded. They are not if one of the library's own invariants is
---- broken, since they then explain the failure.
+--- Whether the story hides the library's messages and claims. It shows them if one of the library's
+--- own invariants is broken, because they then explain the failure.
 ---@param run sim.Run
 ---@return boolean
 function library.is_folded(run)

@@ -22,7 +22,7 @@ local STAMPS = { "^%[?%d%d%d%d[-/]%d%d[-/]%d%d[T ]%d%d:%d%d:%d%d[.,]?%d*Z?[+-]?[
   "^%[?%d%d:%d%d:%d%d[.,]?%d*%]?%s+", "^%[%s*%d+%.%d+ ?s?%]%s+" }
 
 ---@param text string
----@param id string of the node that has written it
+---@param id string the node that logged the text
 ---@return string
 local function without_stamp(text, id)
   local writer, logged = text:match("^ *%d+%.%d%d%d (%S+) (.*)") -- as node.log writes it
@@ -38,7 +38,8 @@ local function without_stamp(text, id)
   return text
 end
 
--- Whether a node wrote a line as it crashed. The story has the crash's place, not its stack trace.
+-- Whether a node logged a line at the moment of its crash. Such lines are probably a stack trace,
+-- which the story leaves out because it already says where the node crashed.
 ---@param run sim.Run
 ---@param id string
 ---@param time_us integer since the load began
@@ -90,8 +91,9 @@ local function is_near(line, events)
   end)[1] ~= nil
 end
 
---- Adds the last few log lines that are rare, or that a node wrote at the time of one of its events
---- in the story. Lines that differ only in their numbers are added at most twice.
+--- Adds the last few relevant log lines. A line is relevant if it is rare, or if the story has an
+--- event of the same node at that moment. Lines that differ only in their numbers count as the same
+--- line, which is added at most twice.
 ---@param lines sim.LogLine[]
 ---@param events sim.Event[] the story so far
 ---@param add sim.Add

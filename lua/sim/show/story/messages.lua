@@ -1,6 +1,6 @@
---- Adds messages to a story: messages that differ from a passing run, lead to the broken rule or
---- were singled out by a fault, requests to services, and messages that repeat while a node is
---- stuck.
+--- Adds messages to a story. It shows those that differ from a passing run, those that led to the
+--- failure, and those that a fault targeted. It also shows requests to services, and the messages
+--- that repeat while a node is stuck.
 
 local faults = require "sim.nemesis.faults"
 local fields = require "sim.show.story.fields"
@@ -12,9 +12,9 @@ local repeats = require "sim.diagnosis.repeats"
 local services = require "sim.services"
 local value = require "sim.base.value"
 
---- A message as the page draws it. Times are nanoseconds since the load began.
+--- A message as the HTML report draws it. Times are nanoseconds since the load began.
 ---@class sim.Arrow
----@field id integer? in the journal
+---@field id integer? the message's id in the journal
 ---@field src string
 ---@field dest string
 ---@field kind string
@@ -31,8 +31,8 @@ local value = require "sim.base.value"
 ---@field private describe fun(message: sim.Message, twin: sim.Message?): string
 ---@field private difference sim.Difference? how this run differs from the passing run
 ---@field is_added table<sim.Message, true> the messages that need no further line
----@field is_affected table<sim.Message, true> messages shown with their own fault, or left to the
----   steps
+---@field is_affected table<sim.Message, true> the messages whose duplicates need no line either,
+---   because a fault's line or a script's step already shows them
 local Writer = {}
 Writer.__index = Writer
 
@@ -83,7 +83,7 @@ end
 --- Says why a message between servers, or the parts of a broadcast, did not arrive.
 ---@param sent sim.Message[]
 ---@param run sim.Run
----@return string clause such as ", which is lost"; empty if the run has recorded no reason
+---@return string # a clause such as ", which is lost"; empty if the run has recorded no reason
 function messages.fate(sent, run)
   local lost, paused, clause = {}, {}, ""
   for _, message in ipairs(sent) do
@@ -119,15 +119,16 @@ function Writer:differs(message)
   return self.difference ~= nil and self.difference.differs[message] == true
 end
 
---- Describes a message by its kind and fields, including all fields that differ in the passing run.
+--- Describes a message by its kind and fields. Fields that differ from the passing run are always
+--- included.
 ---@param message sim.Message
 ---@return string
 function Writer:words(message)
   return self.describe(message, self:differs(message) and self.difference.twin_of(message) or nil)
 end
 
--- Returns a clause such as ", which answers ok", or "" if there is no reply or it is shown already.
--- The reply then counts as shown.
+-- Returns a clause such as ", which answers ok", and marks the reply as shown. Returns "" if there
+-- is no reply, or if the story already shows it.
 ---@private
 ---@param message sim.Message
 ---@param lead string
@@ -211,11 +212,11 @@ local function fate_of(message, last, run)
   return last ~= message and last.drop and "; the reply never arrives" or ""
 end
 
---- Adds a line for a message and its reply, unless it is shown already. Given a reply, it starts
---- from the request.
+--- Adds one line for a message and its reply, unless the story already shows the message. If
+--- `found` is itself a reply, the line begins with its request.
 ---@param found sim.Message
 ---@param run sim.Run
----@return boolean is_new
+---@return boolean # whether a line was added
 function Writer:exchange(found, run)
   local request = found.request
   local message = request and not self.is_added[request] and request.reply == found and request
@@ -270,8 +271,8 @@ function Writer:first_difference(passing, run)
   end
 end
 
--- Adds a line that counts the omitted differences. If all are the library's messages, the line is
--- folded too.
+-- Adds a line that says how many differing messages are not shown. If they all belong to the
+-- library's protocols, this line is hidden by default, as those messages are.
 ---@private
 ---@param list sim.Message[]
 ---@param run sim.Run
@@ -284,12 +285,13 @@ function Writer:left_out(list, run)
   end
 end
 
---- Adds the messages that differ from the passing run and can have influenced the anchors. If such
---- a message was triggered by a message that both runs share, the trigger is added too, since the
---- node handled it differently.
----@param anchors sim.Anchor[]
+--- Adds the messages that differ from the passing run and may have led to the failure. If a message
+--- that both runs share triggered one of them, that trigger is added too, since the node handled it
+--- differently.
+---@param anchors sim.Anchor[] the nodes and times at which the failure showed
 ---@param run sim.Run
----@param until_us number later messages only show the damage
+---@param until_us number the time after which differences are mere consequences; those are added
+---   only if there are few others
 function Writer:differences(anchors, run, until_us)
   local is_before, lines = lineage.past(self.journal, anchors), {}
   for _, message in ipairs(self.difference.messages) do
@@ -317,7 +319,8 @@ function Writer:differences(anchors, run, until_us)
   end
 end
 
---- Adds the requests to services. If there are many, it keeps those whose key contains `key`.
+--- Adds the last few distinct requests to services such as lin-kv. If there are many requests and
+--- some mention `key`, it considers only those.
 ---@param key any the key of the operations that show the failure
 ---@param end_us number
 ---@param run sim.Run
@@ -348,8 +351,8 @@ function Writer:services(key, end_us, run)
   end
 end
 
---- Adds the last messages before the anchors, as a guess at what caused the failure.
----@param anchors sim.Anchor[]
+--- Adds the last messages that reached the nodes before the failure, as a guess at its cause.
+---@param anchors sim.Anchor[] the nodes and times at which the failure showed
 ---@param run sim.Run
 function Writer:causes(anchors, run)
   local left = self.difference and self.difference.messages[1] and MAX_EXCHANGES // 2
@@ -362,7 +365,7 @@ function Writer:causes(anchors, run)
 end
 
 -- Returns the index of the first message that was sent at `time_us` or later.
----@param all sim.Message[] in the order in which they were sent
+---@param all sim.Message[] the messages in the order of sending
 ---@param time_us integer
 ---@return integer
 local function first_sent_from(all, time_us)
@@ -403,7 +406,8 @@ end
 ---@param node string
 ---@param from_us integer
 function Writer:stuck(node, from_us)
-  local describe = fields.describer({}) -- with no sample, no repeated field is hidden as usual
+  -- an empty sample, so that no field is hidden for having a common value
+  local describe = fields.describer({})
   local found = repeats.find(self.journal, node, from_us)
   for i = 1, math.min(#found, MAX_REPEATS) do
     local last = found[i].last

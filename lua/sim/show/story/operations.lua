@@ -32,14 +32,14 @@ local function outcome_of(op)
   return outcome .. (is_late and " at " .. format.seconds(op.complete_us * 1000) or "")
 end
 
---- Adds the operations that prove the failure, and the latest others on the same key. Returns the
---- load's operations on that key (all operations if there are none), and the event of each added
---- one.
+--- Adds the operations that prove the failure, and the latest other operations on the same key.
 ---@param run sim.Run
 ---@param proof sim.Witness
 ---@param add sim.Add
----@return sim.Operation[]
----@return table<sim.Operation, sim.ListedOperation>
+---@return sim.Operation[] about # the load's operations on that key, or the whole load if none uses
+---   the key
+---@return table<sim.Operation, sim.ListedOperation> listed # the story's entry for each added
+---   operation
 function operation_events.add_events(run, proof, add)
   local key = proof.case.key
   local load = lists.filter(run.history, function(op)

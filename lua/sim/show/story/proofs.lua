@@ -1,4 +1,5 @@
---- Finds what proves the failure of a run: a problem, rows of the verdict, and operations.
+--- Finds the evidence for a run's failure: the problem that ended it, such as a crash, or else the
+--- rows of the verdict and the operations that they name.
 
 local ending = require "sim.diagnosis.ending"
 local finding = require "sim.verdict.finding"
@@ -10,13 +11,13 @@ local witness = require "sim.diagnosis.witness"
 --- The operations that prove a failure.
 ---@class sim.Witness
 ---@field case table the checker's description of the anomaly; empty if there is none
----@field has table<sim.Operation, true>
----@field end_us integer? when the proof was complete
+---@field has table<sim.Operation, true> the set of those operations
+---@field end_us integer? when the last of them ended; nil if later operations may matter too
 ---@field final_us integer? the time just before the final operations, if none is in `has`
 
 local proofs = {}
 
---- The problem that has ended the run, if that decides its verdict.
+--- Returns the problem that ended the run, such as a crash, if the run fails because of it.
 ---@param run sim.Run
 ---@return sim.Problem?
 function proofs.problem(run)
@@ -24,7 +25,8 @@ function proofs.problem(run)
   return cause and cause.evidence.problem
 end
 
---- The kind of the warning that describes a finding, if one does.
+--- Returns the `kind` of the warning that reports a finding, such as "script errors"; nil if no
+--- warning reports it.
 ---@param found sim.Finding
 ---@return string?
 function proofs.warning_kind(found)
@@ -32,7 +34,8 @@ function proofs.warning_kind(found)
     or found.evidence.group
 end
 
---- The rows that say what is wrong with a history; none if a problem has ended the run.
+--- Returns the rows of the verdict that say why the run fails. Returns none if a problem, such as a
+--- crash, ended the run.
 ---@param run sim.Run
 ---@return sim.Row[]
 function proofs.evidence(run)
@@ -61,7 +64,8 @@ function proofs.evidence(run)
   return rows
 end
 
--- The operations that show a failure for which the checker names none.
+-- Picks at most one operation to illustrate a failure for which the checker names no operation.
+-- That is usually the first one that ended with an error.
 ---@param run sim.Run
 ---@return sim.Operation[]
 local function failed_operations(run)
@@ -97,8 +101,8 @@ function proofs.witness(run, evidence)
   for _, op in ipairs(places[1] and {} or failed_operations(run)) do
     found.has[op] = true
   end
-  -- A case without a `witness` list may name only a write, and not the final read that lacks it.
-  -- The story must then not end at that write.
+  -- Without a `witness` list, the checker may name only a lost write, and not the final read that
+  -- lacks it. The story must then go on past that write, so `end_us` is cleared.
   local is_whole = found.case.witness
     or places[2] and (not run.rules.final or run.history[places[#places]].final)
   if not is_whole then

@@ -29,7 +29,7 @@ local function cut_us(exchange)
   return is_open and exchange.connection.ended_us or nil
 end
 
--- Whether the caller's connection was reset before it took the answer.
+-- Whether the caller's side reset the connection before it had received the answer.
 ---@param exchange sim.Exchange
 ---@return boolean
 local function is_reset(exchange)
@@ -167,10 +167,11 @@ local function without_rounds(list)
   end)
 end
 
--- Returns the set of exchanges to show: those that a fault affected, and those that carry a value
--- from the failure's proof. It fills up with the latest others; if there are many, only with
--- requests that nodes sent during operations.
----@param all sim.Exchange[] also those before the load
+-- Returns the set of exchanges to show. It first takes those that a fault affected, and those that
+-- contain a value of the operations that prove the failure. The remaining room goes to the latest
+-- other exchanges. If there are many of those, it takes only requests that a node sent while it
+-- handled an operation.
+---@param all sim.Exchange[] the candidates, including those from before the load
 ---@param story sim.ServerStory
 ---@return table<sim.Exchange, true>
 local function choose(all, story)
@@ -179,7 +180,8 @@ local function choose(all, story)
     count, is_chosen[exchange] = count + (is_chosen[exchange] and 0 or 1), true
   end
   local list = lists.filter(all, function(exchange) return exchange.sent.sent_us >= 0 end)
-  -- A worker's request may have been waiting since before the load began.
+  -- A request from before the load is included if its connection ended unanswered, since a worker
+  -- may have been waiting on it all along.
   lists.map(affected(lists.filter(all, function(exchange)
     return exchange.sent.sent_us >= 0 or cut_us(exchange)
   end), story.run), take)

@@ -80,12 +80,12 @@ local function add_repeated(writer, copies, run)
   end
 end
 
---- Adds the retries of each node that handled one of `ops`, from that node's first such operation
---- on.
+--- Adds the requests that nodes sent again for lack of an answer. It looks only at the nodes that
+--- handled one of `ops`, and only from the start of each node's first such operation.
 ---@param writer sim.MessageWriter
 ---@param ops sim.Operation[]
 ---@param run sim.Run
----@return sim.Message[] late requests whose answers came late; the caller adds them to the story
+---@return sim.Message[] # the first few requests whose answers came late, for the caller to add
 function retries.add_events(writer, ops, run)
   local from_us = {}
   for _, op in ipairs(ops) do

@@ -1,5 +1,5 @@
---- The lines of real servers' logs that belong to a story. They log far more than a script does, so
---- this prefers lines that the passing run lacks, and words that report errors or a new leader.
+--- Chooses the lines of real servers' logs for a story. Servers log far more than scripts do. So
+--- this prefers lines that the passing run lacks, and lines that mention errors or a new leader.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -72,8 +72,8 @@ local function without_starts(lines)
   end)
 end
 
--- Returns the lines with the highest weight first. Lines that differ only in their numbers count
--- once.
+-- Returns the noteworthy log lines from the start of the load up to `to_us`, the most important
+-- first. If lines differ only in their numbers, it keeps the first.
 ---@param lines sim.LogLine[]
 ---@param to_us number
 ---@param is_usual table<string, true> the line patterns that the passing run has too
@@ -99,7 +99,7 @@ local function ranked(lines, to_us, is_usual)
   return list
 end
 
---- Adds a few lines from the beginning of the load up to a time.
+--- Adds the few most important log lines between the start of the load and `to_us`.
 ---@param lines sim.LogLine[]
 ---@param to_us number
 ---@param add sim.Add

@@ -1,5 +1,5 @@
---- What real servers add to a story: roles, connections, requests, restarts, the errors that
---- clients have swallowed, and lines of the logs.
+--- Adds the parts of a story that only real servers have: their roles, connections, requests,
+--- restarts and log lines, and the errors that their clients swallowed.
 
 local exchanges_of = require "sim.show.story.exchanges"
 local exit_warnings = require "sim.run.exit_warnings"
@@ -15,17 +15,18 @@ local sockets = require "sim.show.story.sockets"
 ---@class sim.ServerStory
 ---@field run sim.Run
 ---@field is_open boolean whether the run's world is still open, so that logs can be read
----@field segments sim.Journal the journal with all segments
----@field condensed sim.Journal
+---@field segments sim.Journal the full journal, with every TCP segment
+---@field condensed sim.Journal the journal with only the messages that carry new bytes
 ---@field operations sim.Operation[] the operations that relate to the failure
----@field witness sim.Operation[] that prove the failure
+---@field witness sim.Operation[] the operations that prove the failure
 ---@field end_us number when the proof of the failure was complete
 ---@field stuck string? the node that never recovers, if that is the failure
 ---@field passing sim.Passing?
 
 local servers = {}
 
--- Requests are shown for the LAST operations, and for at most MAX_DETAILED in all.
+-- The story shows the clients' requests for the final LAST operations. With earlier operations that
+-- overlap them, it does so for at most MAX_DETAILED operations.
 local LAST, MAX_DETAILED = 2, 5
 local MAX_RESTARTS, MAX_SWALLOWED = 3, 4
 

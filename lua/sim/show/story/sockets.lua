@@ -27,7 +27,7 @@ local LAZY_WORDS = { __index = function(message, name)
   return message[name]
 end }
 
---- Returns one message for two whose bytes follow each other.
+--- Joins two messages that carry consecutive bytes of one connection into a new message.
 ---@param first sim.Message
 ---@param second sim.Message
 ---@return sim.Message
@@ -42,7 +42,8 @@ function sockets.join(first, second)
     LAZY_WORDS)
 end
 
---- The journal of a run with only the messages that carry new bytes. Each has `words`.
+--- Returns a journal with only the messages that carry new bytes, so without acknowledgements and
+--- retransmissions. Each message gets `words`, its description for the story.
 ---@param journal sim.Journal
 ---@return sim.Journal
 function sockets.condense(journal)
@@ -90,7 +91,7 @@ local function news_of(message)
 end
 
 --- Adds the first few connections that nodes open, fail to open or lose after the load has begun.
----@param journal sim.Journal with all segments
+---@param journal sim.Journal the full journal, with every TCP segment
 ---@param end_us number
 ---@param add sim.Add
 ---@param list sim.RoleNodes[]? the roles; if given, normal opens and closes are left out

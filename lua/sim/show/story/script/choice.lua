@@ -1,5 +1,6 @@
---- Chooses the steps of a story, and the lines to quote. It ranks nothing. A step is shown if it is
---- the first to do something, if it changes state, or if it serves an operation of the story.
+--- Chooses which steps of a script a story shows, and which source lines it quotes. It uses rules
+--- rather than scores: a step is shown if it is the first to do something, changes state, or serves
+--- an operation that the story shows.
 
 local lists = require "sim.base.lists"
 local messages = require "sim.show.story.messages"
@@ -12,17 +13,21 @@ local words = require "sim.show.story.script.words"
 ---@field step sim.ScriptStep
 ---@field rows sim.StepRow[]
 ---@field is_quoted table<sim.StepRow, boolean>
----@field shape string is equal for a node's steps that take the same path through the code
----@field is_brief boolean?
----@field is_racing boolean? its task then waits, while the node also serves another client
----@field is_end boolean? its timer never fires again, or its task ends without another line
+---@field shape string a key that is equal for a node's steps that take the same path through the
+---   code
+---@field is_brief boolean? whether the story shows only changes of state
+---@field is_racing boolean? whether the task waits after this step, while its node also serves
+---   another client
+---@field is_end boolean? whether this is a timer's last firing, or the task ends without running
+---   another line
 ---@field is_shown boolean?
 ---@field count integer 1, plus the hidden steps of the same shape that follow this step
 ---@field last_us integer the time of the last step that `count` includes
 
 local choice = {}
 
--- A series of LONG_SERIES or more similar steps shows only its first SERIES_START and its last.
+-- If a series has at least LONG_SERIES similar steps, the story shows only the first SERIES_START
+-- steps and the last one.
 local LONG_SERIES, SERIES_START = 6, 2
 
 ---@param message sim.Message?
@@ -112,8 +117,9 @@ local function outline_of(step, run)
   return table.concat(parts, " ")
 end
 
--- Gives each step without recorded lines the shape of an earlier step with the same outline, so
--- that a series continues after the recorder has stopped following lines.
+-- The recorder stops following lines at `coarse_us`, so later steps would not look like repeats of
+-- earlier ones. This gives each later step the `shape` of an earlier step with the same cause and
+-- effects.
 ---@param all sim.ChosenStep[]
 ---@param coarse_us integer
 ---@param run sim.Run
@@ -142,8 +148,9 @@ local function is_early(step, focus)
   return true
 end
 
--- Names the branch that a row takes. `if not old or new >= old` takes one branch with and without
--- `old`, but for different reasons. So the name includes the locals of the condition that are nil.
+-- Returns a key for the branch that a row takes. The key includes the condition's locals that are
+-- nil. For example, `if not old or new >= old` may take the same branch with and without `old`, but
+-- for different reasons, and the story should show both.
 ---@param row sim.StepRow
 ---@param to integer
 ---@param source sim.Source
@@ -212,8 +219,9 @@ local function show_firsts(all, context, is_brief)
   end
 end
 
--- Shows the steps that change state or serve a shown operation, and shortens long series of them.
--- An operation starts a new series on its node, since the same lines then see different values.
+-- Shows the steps that change state or serve a shown operation. A long series of similar steps is
+-- cut to the first few and the last. Each operation starts a new series on its node, since the same
+-- lines then see different values.
 ---@param all sim.ChosenStep[]
 ---@param context sim.ScriptContext
 ---@param is_brief boolean
@@ -238,8 +246,8 @@ local function show_changes(all, context, is_brief)
   end
 end
 
--- Shows the step with the longest sleep of each line whose sleeps grow. A back-off runs the same
--- lines each time, so that step would otherwise be hidden as a repeat.
+-- For each source line whose sleeps get longer, shows the step with the longest sleep. A back-off
+-- runs the same lines each time, so that step would otherwise be hidden as a repeat.
 ---@param all sim.ChosenStep[]
 local function show_longest_sleeps(all)
   local longest = {} -- by line
@@ -258,10 +266,10 @@ local function show_longest_sleeps(all)
   end
 end
 
--- Shows the first step of each series that is still completely hidden. Otherwise a node of the
--- failure would seem not to send or receive those messages, or its timer or loop would seem to
--- stop. Only steps after the last shown operation of the load count, since earlier steps have older
--- values.
+-- Shows the first of a series of similar steps if all of them are still hidden. Otherwise a node
+-- would seem not to send or receive their messages, or its timer or loop would seem to stop. It
+-- considers only steps after the last shown operation of the load, since earlier steps have
+-- outdated values.
 ---@param all sim.ChosenStep[]
 ---@param context sim.ScriptContext
 local function show_hidden_series(all, context)
@@ -292,9 +300,9 @@ local function show_hidden_series(all, context)
   end
 end
 
--- Shows the step at which the failure appears, with its locals, since a repeated value may be the
--- failure. A brief story has quoted no condition so far, so this also quotes the step's conditions,
--- which decided its answer.
+-- Shows the step at which the failure appears. It quotes the lines that set locals even if earlier
+-- steps ran them, because one of those values may be the failure. If the story shows only changes
+-- of state, it also quotes the step's conditions, since they decided the answer.
 ---@param one sim.ChosenStep
 ---@param source sim.Source
 local function show_failing(one, source)
@@ -309,11 +317,11 @@ local function show_failing(one, source)
   end
 end
 
----@param steps sim.ScriptStep[] up to the failure
+---@param steps sim.ScriptStep[] the steps up to the failure
 ---@param context sim.ScriptContext
 ---@param failing sim.ScriptStep?
 ---@param is_brief boolean whether to leave out the lines and steps that change no state
----@return sim.ChosenStep[] in their true order
+---@return sim.ChosenStep[] # the steps to show, in the order in which they ran
 function choice.take(steps, context, failing, is_brief)
   local all, by_step, latest = {}, {}, {}
   for at, step in ipairs(steps) do

@@ -8,8 +8,8 @@ local ending = {}
 
 local MAX_NODES, COLUMNS = 3, 190
 
---- Formats a node's variables. If they do not all fit, it prefers those that changed most recently
---- on any node.
+--- Formats a node's variables as "a = 1, b = 2". If the text would be too long, it keeps the
+--- variables that changed most recently on any node.
 ---@param steps sim.ScriptStep[]
 ---@param id string
 ---@return string?

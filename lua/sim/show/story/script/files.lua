@@ -6,7 +6,7 @@ local sorted = require "hearsay.sorted"
 
 ---@class sim.StoryFile
 ---@field title string
----@field file string? as in the lines of the story
+---@field file string? the file's short name; nil for the node's script
 ---@field text string[] its lines
 ---@field unrun integer[]? the lines that never ran; nil if the recording is incomplete
 

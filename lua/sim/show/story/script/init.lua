@@ -22,7 +22,8 @@ local words_of = require "sim.show.story.script.words"
 ---@field run sim.Run
 ---@field witness table<sim.Operation, true> the operations that prove the failure
 ---@field last sim.Operation? the last operation of `witness`
----@field anchors sim.Anchor[] where a rule broke or a problem arose, apart from operations
+---@field anchors sim.Anchor[] the nodes and times of a problem that ended the run, such as a crash;
+---   empty if there was none
 ---@field from_us number when the first operation began
 ---@field end_us number
 
@@ -32,17 +33,20 @@ local words_of = require "sim.show.story.script.words"
 ---@field focus sim.Focus
 ---@field listed table<sim.Operation, sim.ListedOperation>
 ---@field add sim.Add
----@field places table<sim.Event, number> orders the events of an instant, by the ids of messages
+---@field places table<sim.Event, number> the sort keys of events with the same time, derived from
+---   message ids
 
 local script = {}
 
 local MAX_ROWS = 120 -- if the steps take more rows, only their changes of state are shown
--- If the changes take more rows than this, only the last LAST_STEPS steps are shown.
+-- If even the changes of state take more than MAX_BRIEF_ROWS rows, only the last LAST_STEPS steps
+-- of the nodes involved are shown.
 local MAX_BRIEF_ROWS, LAST_STEPS = 240, 30
 local MAX_ARROWS = 20 -- for each step
 local VALUE_COLUMNS = 56 -- the maximum width of a value in a message
 
---- Whether the steps already show a message, because the script's own code sent or requested it.
+--- Whether the script's steps already show a message. They do if the script's own code sent the
+--- message, or sent the request that it answers.
 ---@param record sim.Steps
 ---@param message sim.Message
 ---@param run sim.Run
@@ -61,7 +65,8 @@ local function begins_operation(self, step)
     and step.time_us - step.op.invoke_us < 1000
 end
 
--- Names a node, and the client that it serves if it has other operations at the same time.
+-- Returns a node's name for a heading. If the node handles another shown operation at the same time
+-- as `op`, the name includes the client, as in "n1 (client 3)".
 ---@param self sim.ScriptContext
 ---@param id string
 ---@param op sim.Operation?
@@ -237,7 +242,7 @@ end
 ---@param steps sim.ScriptStep[]
 ---@param words sim.StepWords
 ---@return sim.ChosenStep[]
----@return string left_out
+---@return string # a clause that tells the reader what was left out
 local function choose(self, steps, words)
   local function rows_of(chosen)
     return #layout.story(draft(self, chosen, words), layout.COLUMNS, {})
@@ -260,7 +265,8 @@ end
 
 --- Adds the scripts' steps to the story.
 ---@param self sim.ScriptContext
----@return sim.Event[] closing the events that follow all others; they have no time yet
+---@return sim.Event[] # the closing events, such as the nodes' final state; the caller sets their
+---   time and appends them
 function script.add_events(self)
   local run, record = self.focus.run, self.record
   local steps = lists.filter(record.list, function(step)

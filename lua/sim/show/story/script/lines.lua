@@ -6,10 +6,12 @@ local words_of = require "sim.show.story.script.words"
 
 local MAX_REPEATS = 4 -- how many rows one source line gets in a step, apart from its last iteration
 
--- Returns the latest assignments to the locals that quoted lines use, and to the variables of the
--- enclosing loops. Without them, a reader would assume the values from the first time that those
--- assignments ran. A racing task also shows the locals that it holds while it waits, since they may
--- be stale when it resumes.
+-- Returns the assignments that a reader needs in order to follow the quoted lines: the latest ones
+-- to the locals that those lines use, and to the enclosing loops' variables. Without them, a reader
+-- would assume the values that an earlier step showed.
+--
+-- If the task waits while its node serves another client, the locals that it holds are included
+-- too, since they may be stale when it resumes.
 ---@param chosen sim.ChosenStep
 ---@return table<sim.Action, true>
 local function inputs_of(chosen)
@@ -38,13 +40,14 @@ end
 
 ---@alias sim.ShownRow {row: sim.StepRow, actions: sim.Action[], is_quoted: boolean?}
 
--- Returns the rows to show. An unquoted row keeps only its effects outside the task, and the
--- assignments that quoted rows depend on. A broadcast takes one row.
+-- Returns the rows of a step that the story shows. A row whose source is not quoted keeps only its
+-- visible effects, such as sends and changes of state, and the assignments that quoted rows depend
+-- on. The sends of a broadcast are merged into one row.
 ---@param chosen sim.ChosenStep
 ---@param source sim.Source
 ---@param hides fun(message: sim.Message): boolean
 ---@return sim.ShownRow[]
----@return table<integer, sim.ShownRow[]> by_line
+---@return table<integer, sim.ShownRow[]> # the same rows, by line number
 local function shown_rows(chosen, source, hides)
   local shown, by_line, is_input = {}, {}, chosen.is_brief and {} or inputs_of(chosen)
   for _, row in ipairs(chosen.rows) do
@@ -71,8 +74,7 @@ local function shown_rows(chosen, source, hides)
   return shown, by_line
 end
 
--- Returns one line with the first and last iteration of a long loop that an earlier step has
--- quoted.
+-- Condenses a long loop into one line, which shows the effects of the first and the last iteration.
 ---@param rounds sim.ShownRow[] the iterations of one source line
 ---@param step sim.ScriptStep
 ---@param words sim.StepWords

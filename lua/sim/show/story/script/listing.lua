@@ -13,18 +13,19 @@ local words_of = require "sim.show.story.script.words"
 
 ---@class sim.ListedStep
 ---@field time_us integer
----@field lines string[] the first is its heading
+---@field lines string[] the step's heading, and then its source lines
 
 local VALUE_COLUMNS = 2000
 
----@param run sim.Run from sim.run.recording
+---@param run sim.Run a run from sim.run.recording
 ---@param until_us number
----@param width integer? at which lines are wrapped
+---@param width integer? the column at which lines wrap
 ---@return sim.ListedStep[]
----@return string[] gaps sentences about what the record lacks
+---@return string[] gaps # sentences that say what was not recorded
 return function(run, until_us, width)
   local record = steps.read(run, journal.read(run))
-  -- if no problem ended the run, the journal lacks the probes that follow the load
+  -- The list ends with the load, or with a later problem that ended the run. Without such a
+  -- problem, the journal lacks the messages that follow the load.
   local problem = proofs.problem(run)
   until_us = math.min(until_us, math.max(run.duration_us, problem and problem.time // 1000 or 0))
   local source = sources.new(run, record)

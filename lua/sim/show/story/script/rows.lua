@@ -1,7 +1,9 @@
 --- Arranges a step in rows: one row for each execution of a line, with everything that the line
---- does. The rows of a called function follow the caller's row, which also gets what happens after
---- the return. The caller's row moves behind them only if it then sends, or changes the same
---- variable.
+--- does.
+---
+--- For `x = f()`, the rows of `f` follow the calling row, although that row shows the later
+--- assignment to `x`. The calling row moves after them only where that order would mislead: if it
+--- then sends a message, or changes a variable that `f` also changed.
 
 local lists = require "sim.base.lists"
 
@@ -20,13 +22,13 @@ local lists = require "sim.base.lists"
 ---@field source sim.Source
 ---@field rows sim.StepRow[]
 ---@field calls table<integer, sim.StepRow[]> the rows of each function call in progress
----@field count integer of the actions so far
+---@field count integer the number of actions processed so far
 ---@field changers table<string, sim.StepRow> by variable, the row that has changed it last
 
 local SILENT = { load = true, update = true, request = true, ["end"] = true }
 
--- Returns the existing row if Lua has only come back to an earlier line of a statement that spans
--- several lines, as it often does.
+-- While Lua evaluates a statement of several lines, it often returns to an earlier line. This
+-- returns that line's existing row in such a case, and nil if the line really runs again.
 ---@param call sim.StepRow[]
 ---@param line integer
 ---@param source sim.Source
@@ -77,7 +79,8 @@ local function enter_line(self, action)
   add(self, action).is_next_round = is_next_round
 end
 
--- The row of an action's line, or of the statement that ends there.
+-- Returns the row that an action belongs to: that of its line, or of a multi-line statement that
+-- ends on its line. If there is none, it adds a row.
 ---@param self sim.RowBuilder
 ---@param action sim.Action
 ---@return sim.StepRow
@@ -123,7 +126,8 @@ local function take(self, action)
   end
 end
 
--- Gives each row its `inputs` and its `loops`.
+-- Sets each row's `inputs`, the latest assignments to the names that its line uses, and its
+-- `loops`, the `for` loops that enclose it.
 ---@param rows sim.StepRow[]
 ---@param source sim.Source
 local function link_inputs(rows, source)

@@ -6,17 +6,19 @@ local lists = require "sim.base.lists"
 local system = require "sim.base.system"
 
 ---@class sim.SourceLine
----@field text string with its indentation
+---@field text string the line with its indentation
 ---@field quote string the text without its indentation
----@field is_empty boolean it has only words such as `end` and `else`, which are not worth a row
----@field is_code boolean it has instructions, and is not empty
----@field keyword string? the word with which it begins
+---@field is_empty boolean whether the line has only words such as `end` and `else`, which are not
+---   worth showing
+---@field is_code boolean whether the line has Lua instructions, and `is_empty` is false
+---@field keyword string? the line's first word
 ---@field names string[] the identifiers that the line uses
 ---@field is_branch boolean
----@field shape "block"|"guard"|nil a guard is a whole `if .. then return .. end`; a block opens a
----   body
----@field is_send boolean it only sends or returns a body, whose fields it does not compute
----@field opens integer the brackets that it leaves open
+---@field shape "block"|"guard"|nil "guard" for a whole `if .. then return .. end`; "block" for a
+---   line that ends in `then` or `do`
+---@field is_send boolean whether the line only sends or returns a body, without computing its
+---   fields
+---@field opens integer the number of opening brackets minus the number of closing ones
 
 ---@class sim.Source
 ---@field private script string
@@ -32,7 +34,7 @@ local SENDS = { "^return%s*{", "^node%.send", "^node%.reply",
   '^node%.on%("", function%b() return {' }
 local FILLERS = { ["end"] = "", ["else"] = "", ["do"] = "", ["then"] = "", ["repeat"] = "" }
 
----@param body string? nil if it is not on one line
+---@param body string? the table constructor of a message; nil if it spans several lines
 ---@return boolean
 local function computes(body)
   return not body or (body:find("[-+*/%%#([]") or body:find("%.%.") or body:find(" or ")) ~= nil
@@ -105,7 +107,8 @@ function Source:name(file)
   end
 end
 
---- The last line of the statement that begins at a place, by its brackets.
+--- Returns the last line of the statement that begins at `place`, which it finds by counting
+--- brackets.
 ---@param place sim.Place
 ---@return integer
 function Source:statement_end(place)

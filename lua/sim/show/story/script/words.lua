@@ -9,9 +9,9 @@ local messages = require "sim.show.story.messages"
 ---@class sim.StoryLine
 ---@field text string the source of the line, or else what it did
 ---@field line integer?
----@field file string? its name, unless it is the node's script
----@field is-change true? the line changed the node's state
----@field is-source true? the text quotes the line
+---@field file string? the file's short name; nil for the node's script
+---@field is-change true? true if the line changed the node's state
+---@field is-source true? true if `text` is the line's source
 ---@field values string? what a quoted line did
 ---@field brief string? a shorter `values` that omits what the source shows, if the line only sends
 
@@ -35,7 +35,8 @@ function words.new(run, record, source, columns)
     describe = fields.describer({}, columns) }, Words)
 end
 
--- Leaves out a reply's id, and all of an error but its name. The step's heading has the message.
+-- Shortens a recorded value: a reply loses its `in_reply_to`, and an error keeps only its name. The
+-- step's heading already shows the message.
 ---@param value string
 ---@return string
 local function without_noise(value)
@@ -81,7 +82,7 @@ end
 
 --- Returns a step's heading, which says what woke the task.
 ---@param step sim.ScriptStep
----@param who string? in place of the node's id
+---@param who string? the name to use in place of the node's id
 ---@return string
 function Words:heading(step, who)
   local cause, previous = step.cause, step.previous
@@ -108,7 +109,7 @@ end
 ---@private
 ---@param sent sim.Message[]
 ---@return string
----@return string brief
+---@return string # a shorter text, for use beside the source line
 function Words:sending(sent)
   local first = sent[1]
   local receivers = format.nodes(lists.map(sent, function(message) return message.dest end))
@@ -171,7 +172,8 @@ function Words:effects(actions, step)
   return texts, not texts[2] and brief or nil
 end
 
--- Whether the source of a row, or its message, already says what an action does.
+-- Whether a returned value need not be shown, because the row already shows a message, or its
+-- source is a literal such as `return true`.
 ---@private
 ---@param action sim.Action
 ---@param row sim.StepRow
@@ -185,8 +187,9 @@ function Words:is_obvious(action, row)
       == "return" .. action.value:gsub(" ", "")
 end
 
--- Says which branch a condition took, unless the next row shows that. The record has only the line
--- that ran next, so this names that line where it does not prove the value of the condition.
+-- Returns a note on the branch that a condition took, such as "true" or "the loop ends"; nil if the
+-- next row makes it obvious. The recording has only the line that ran next. If that does not prove
+-- the condition's value, the note is "continues at line N".
 ---@private
 ---@param row sim.StepRow
 ---@param has_gap boolean?
