@@ -11,7 +11,7 @@ local scenario = require "sim.shrink.scenario"
 ---@field causes string[] the kinds of faults without which the run passes
 ---@field beyond string[] the features of the run that Maelstrom lacks
 ---@field seeds integer how many seeds were tried, and passed, without each cause
----@field failing integer? how many of these seeds fail with all faults
+---@field failing integer? how many of those seeds show the bug when no fault is removed
 ---@field is_complete boolean? whether the budget sufficed to try removing each fault and operation
 
 local ablation = {}
@@ -19,9 +19,9 @@ local ablation = {}
 local SEEDS, FEW_SEEDS = 12, 4
 local DELAYED_US = 100000
 
--- Returns the best scenario with the times at which its requests were really sent, if they were
--- delayed. A fault may matter only because it delays a client, and that delay should survive its
--- removal.
+-- Returns the best scenario with the times at which its requests were really sent, if any was more
+-- than DELAYED_US late. A fault may matter only because it delays a client. With these times, the
+-- delay remains when the fault is removed.
 ---@param trials sim.Trials
 ---@return sim.Scenario
 local function with_true_times(trials)
@@ -34,8 +34,9 @@ local function with_true_times(trials)
   return trials.best
 end
 
---- Runs the best scenario without each kind of its faults. If it still fails, that smaller run
---- becomes the best scenario, and this returns nil.
+--- Finds the kinds of faults that the failure needs, by running the best scenario without each kind
+--- in turn. If such a run still fails, it becomes the best scenario and this returns nil, so that
+--- the caller shrinks further.
 ---@param trials sim.Trials
 ---@return sim.Causes?
 function ablation.find(trials)

@@ -9,7 +9,7 @@ local sources = require "sim.nemesis.sources"
 local trial = require "sim.shrink.trial"
 
 ---@class sim.ChallengeFailure
----@field name string of the challenge
+---@field name string the challenge's name
 ---@field has-faults boolean whether that run has the challenge's faults
 ---@field command string
 
@@ -20,7 +20,8 @@ local MAX_OPERATIONS = 5000 -- limits the load, unless Maelstrom cannot produce 
 -- load.
 local KEPT = { "workload", "consistency-models", "strict", "converge", "no-sandbox", "bin" }
 
--- The workload's last challenge with faults, or else its last one.
+-- Returns the challenge to try for a workload: its last one with faults, or else its last one. A
+-- single-node script gets the workload's single-node challenge, if there is one.
 ---@param workload string
 ---@param is_alone boolean whether the script is meant for one node
 ---@return table? task
@@ -45,7 +46,8 @@ local function with_conditions(task, opts)
     ["time-limit"] = asked.time_limit, nemesis = asked.nemesis[1] and asked.nemesis })
 end
 
---- Returns the challenge's run if it shows the same bug. Only scripts are quick enough for that.
+--- Runs the program under its challenge's load, and returns that run if it shows the same bug. It
+--- does so only for scripts, since other programs are too slow.
 ---@param trials sim.Trials
 ---@param is_beyond_maelstrom boolean
 ---@param given table<string, string|boolean> the user's options

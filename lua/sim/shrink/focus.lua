@@ -13,7 +13,7 @@ local MARGIN_US = 500000 -- operations this close to a fault are kept with it
 local SEEDS = 3
 
 -- A scenario whose load ends soon after its last fault or operation.
----@param candidate sim.Scenario with explicit faults and operations
+---@param candidate sim.Scenario a scenario with explicit faults and operations
 ---@return sim.Scenario
 local function ending_early(candidate)
   local last_us = 0
@@ -26,7 +26,8 @@ local function ending_early(candidate)
   return scenario.with_options(candidate, { ["time-limit"] = last_us // 1000000 + 1 })
 end
 
---- Keeps one fault, and the operations around it.
+--- Tries each of the last few faults alone, with only the operations during it or just before or
+--- after it.
 ---@param trials sim.Trials
 function focus.on_fault(trials)
   local all, load = trials.best.faults or {}, scenario.written_load_of(trials.run)

@@ -30,7 +30,7 @@ local verdicts = require "sim.show.verdict"
 
 ---@class sim.Shrunk
 ---@field command string
----@field look-inside string? the command that dumps its nodes
+---@field look-inside string? the command that dumps the state of the run's nodes
 ---@field provenance sim.Provenance?
 ---@field verdict string
 ---@field nodes integer
@@ -39,26 +39,27 @@ local verdicts = require "sim.show.verdict"
 ---@field runs integer how many runs the shrinking took
 ---@field story sim.Event[]
 ---@field swallowed string? an error after which a server's client reported success
----@field causes string[] see sim.shrink.ablation
----@field suspects sim.Suspect[] the causes, in the terms of explore's checklist
----@field cause-seeds integer
----@field failing-seeds integer?
+---@field causes string[] the kinds of faults without which the run passes
+---@field suspects sim.Suspect[] the suspected causes, for the list of tested faults that `explore`
+---   prints
+---@field cause-seeds integer how many seeds passed without each cause
+---@field failing-seeds integer? how many of those seeds fail with all faults
 ---@field maelstrom boolean whether Maelstrom could produce it
 ---@field needs string[] the features of the run that Maelstrom lacks
 ---@field in-challenge sim.ChallengeFailure? a run of the challenge that shows the same bug
----@field our-limits string[]? that the run met, see sim.diagnosis.our_limits
----@field parting sim.Parting? where two runs of its command differed
----@field minimal boolean no single fault, operation or part of an operation can be removed
----@field from-seed integer? set if a later failing seed shrank further, see sim.explore.smallest
----@field go-on string? the command that shrinks it further, if the time or the budget has ended
----@field unfinished boolean? an interrupt or the clock ended the shrinking
----@field out-of-time boolean? the deadline ended the shrinking, not an interrupt
+---@field our-limits string[]? notices about the simulator's limits that the run reached
+---@field parting sim.Parting? where two runs of the command diverged, if they did
+---@field minimal boolean true if no single fault, operation or part of an operation can be removed
+---@field from-seed integer? a later failing seed, if `explore` shrank that one to a smaller run
+---@field go-on string? the command that resumes shrinking, if the time or the budget ran out
+---@field unfinished boolean? true if an interrupt or the deadline ended the shrinking
+---@field out-of-time boolean? true if it was the deadline
 
 ---@class sim.Limits
----@field given table<string, string|boolean> options that stay as they are
----@field args string[] the first arguments of the script, which stay
----@field faults string[] the kinds that a smaller run may have
----@field deadline number? by machine.now
+---@field given table<string, string|boolean> the user's options, which the shrinker must not change
+---@field args string[] the first arguments of the script, which the shrinker must keep
+---@field faults string[] the kinds of faults that a smaller run may have
+---@field deadline number? when to stop, on the clock of machine.now
 ---@field gives_up boolean? whether to stop after the cheap passes if very many faults remain
 
 local shrinker = {}
@@ -94,7 +95,8 @@ local function harmless_variant(trials)
   end
 end
 
--- Returns a run like the best one that passes, if it finds one.
+-- Runs a slightly changed variant of the best scenario, for the story to compare with. Returns it
+-- only if it does not show the bug.
 local function passing_run(trials)
   local variant, condition = harmless_variant(trials)
   local run = variant and not interrupts.is_pending()
@@ -144,7 +146,8 @@ local function begin(trials, opts)
   return true
 end
 
--- In a smaller run, Maelstrom's checker may overlook a loss. Then only --strict fails the command.
+-- In the shrunk run, Maelstrom's checker may overlook the lost data, so that the printed command
+-- would pass. In that case this adds --strict, which makes the command fail again.
 local function keep_failing(trials)
   if trials.run.decision.mark == "DEFECT" then
     trials:try(scenario.with_options(trials.best, { strict = true }))
@@ -175,9 +178,9 @@ end
 --- Shrinks a run. Raises a failure if it cannot run, or is interrupted before the first run ends.
 ---@param opts sim.Description
 ---@param limits sim.Limits
----@param shown table see sim.base.progress
----@return sim.Shrunk? shrunk nil if the run does not fail
----@return sim.Description? opts of the shrunk run
+---@param shown table the progress display, from sim.base.progress
+---@return sim.Shrunk? shrunk # the result; nil if the run does not fail
+---@return sim.Description? opts # the options of the shrunk run
 function shrinker.run(opts, limits, shown)
   local trials = trials_of.new(function(self)
     shown:step(self.runs, self.run and ("shrunk to %s and %s"):format(
@@ -190,7 +193,7 @@ function shrinker.run(opts, limits, shown)
   end)
   if opts.engine.is_script and limits.deadline then -- building the story takes a few short runs
     machine.deadline(math.max(limits.deadline, machine.now() + STORY_SECONDS))
-  -- without a repeat, the story would have no logs
+  -- A server's story needs time to repeat the run, since only the repeat provides the logs.
   elseif opts.engine.server and limits.deadline then
     machine.deadline(math.max(limits.deadline, machine.now() + SERVER_STORY_SECONDS))
   end

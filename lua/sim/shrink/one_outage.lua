@@ -1,5 +1,6 @@
---- Shrinks a run whose faults target the `leader` to a single outage. This must come before the
---- faults name specific nodes: after that, removing an early fault changes which node leads later.
+--- Shrinks a run whose faults target the current `leader` to a single outage. This step must run
+--- before the shrinker replaces `leader` with node ids. After that, removing an early fault would
+--- change who leads, and the later faults would hit the wrong node.
 
 local leader = require "sim.nemesis.leader"
 local lists = require "sim.base.lists"

@@ -40,8 +40,9 @@ end
 
 -- Ways to build a pass ---------------------------------------------------------
 
----@param reduction function of sim.shrink.reduce
----@param ... number its arguments: attempts, and the share of the budget
+---@param reduction function a step of the shrinker, such as reduce.faults
+---@param ... number the step's further arguments, such as its attempts and its fraction of the
+---   budget
 ---@return sim.Pass
 local function step(reduction, ...)
   local arguments = { ... }
@@ -69,7 +70,7 @@ local function when(condition, passes)
   end
 end
 
----@param share number of the budget
+---@param share number the fraction of the budget after which the passes are not repeated
 ---@param passes sim.Pass[]
 ---@return sim.Pass
 local function while_gaining(share, passes)
@@ -89,8 +90,8 @@ local IF = {
   servers = function(state) return state.first.engine.server end,
   -- For real servers, retries with other seeds hardly ever help, and each trial takes seconds.
   retries_pay = function(state) return not state.first.engine.server end,
-  -- For the same reason, a server's run that was minimal is not rechecked until the end, unless its
-  -- size changes.
+  -- Trials of real servers are slow. So once nothing could be removed from such a run, it is not
+  -- tried again until the final pass, unless its size changes.
   parts_may_go = function(state)
     return not state.first.engine.server or state.minimal_size ~= size_of(state.trials)
   end,
@@ -132,8 +133,9 @@ local function without_faults(state)
   state.trials:try_seeds(scenario.with(state.trials.best, { faults = {} }), seeds)
 end
 
--- Keeps at least two nodes if the run has faults, and a single node fails even without them. That
--- failure is another bug, such as a leader that waits for votes although it has no peers.
+-- Sets a minimum of two nodes if the run has faults, but a single node fails alike without any
+-- fault. That failure would be a different bug, such as a leader that waits for votes although it
+-- has no peers.
 ---@param trials sim.Trials
 local function rule_out_one_node(trials)
   local alone = scenario.with_options(scenario.with(trials.best, { faults = {} }),
@@ -149,16 +151,18 @@ local function rule_out_one_node(trials)
 end
 
 ---@param state sim.Shrinking
----@param name string of an option
+---@param name string the option's name
 ---@return boolean
 local function may_go(state, name)
-  -- A census with a settling time needs --recovery, or a node that is merely slow would fail too.
+  -- Some workloads wait for the nodes to agree at the end (`census.settling`). They need
+  -- --recovery, or a node that is merely slow would fail too.
   local census = state.trials.run.rules.census
   return state.limits.given[name] == nil and not (name == "recovery" and census and census.settling)
 end
 
--- Tries to drop the recovery phase, whose operations could otherwise trigger the bug in place of
--- the load's operations, which the story shows.
+-- Tries to drop the recovery phase that follows the load. Otherwise its operations could trigger
+-- the bug, and the shrinker would remove the load's operations, which are the ones that the story
+-- shows.
 ---@type sim.Pass
 local function without_recovery(state)
   for _, name in ipairs({ "outlast-timers", "recovery" }) do
@@ -173,7 +177,8 @@ local function without_options(state)
   local trials = state.trials
   reduce.options(trials, lists.filter(OPTIONAL, function(name) return may_go(state, name) end),
     state.limits.args)
-  -- With --recovery, a follower that refuses would count as stuck without --may-refuse.
+  -- --may-refuse must stay as long as --recovery does. Otherwise a follower that refuses requests
+  -- would be reported as stuck.
   if not trials.best.opts.recovery and may_go(state, "may-refuse") then
     reduce.options(trials, { "may-refuse" }, trials.best.opts.args)
   end
@@ -217,9 +222,9 @@ local STRETCHES = all {
   }),
 }
 
--- Returns a pass that generates new faults for a short load, while many faults or operations
--- remain.
----@param few integer a load of at most this many operations is small enough
+-- Returns a pass that starts afresh with a short load and newly generated faults. The pass does
+-- nothing if the run already has few faults and operations.
+---@param few integer the number of operations that is small enough
 ---@return sim.Pass
 local function resample(few)
   return function(state)
@@ -253,8 +258,8 @@ local CHEAP = all {
   when(IF.faults, { without_faults }),
   when(IF.nodes_may_go, { step(rule_out_one_node), step(reduce.node_count) }),
   without_recovery,
-  -- The load must become explicit first: once faults name a node instead of the leader, they add no
-  -- operations.
+  -- A fault that targets the leader adds operations to the load, but a fault that names a node does
+  -- not. So the load must become explicit before the faults do.
   when(IF.leader, { step(reduce.explicit_load) }),
   step(reduce.explicit_faults),
   when(IF.servers, { step(focus.on_witness), step(focus.on_fault), renew_budget }),

@@ -18,7 +18,8 @@ local START_US = 100000
 local MAX_CHANGES, READ_GAP_US = 4, 50000
 local MAX_ATTEMPTS = 5000
 
--- Picks some of the last requests, always including the very last, and moves them to the start.
+-- Returns a short load: a random choice of the last requests, which always includes the very last.
+-- The requests are moved to the start of the run, and often to other nodes.
 ---@param random hearsay.random.random
 ---@param load sim.Request[]
 ---@param size integer
@@ -45,11 +46,13 @@ local function draw_load(random, load, size, opts)
   return drawn
 end
 
--- Picks the last few writes, close together. After a pause, every node reads each of them back.
+-- Returns a short load: the last few writes in quick succession, then a pause, and then a read of
+-- each write on every node.
 ---@param random hearsay.random.random
 ---@param changes sim.Request[]
 ---@param opts sim.Description
----@param read_back fun(request: sim.Request): string?, any see sim.workloads
+---@param read_back fun(request: sim.Request): string?, any the workload's function that returns the
+---   name and value of the read for a write
 ---@return sim.Request[]
 local function draw_read_back(random, changes, opts, read_back)
   local nodes, time_us, drawn = #opts.client_nodes, START_US, {}
@@ -79,7 +82,7 @@ end
 --- caller still has to make its faults explicit.
 ---@param trials sim.Trials
 ---@param first sim.Description the original run, whose options generate the faults
----@param share number of the budget
+---@param share number the fraction of the budget at which to stop
 ---@return boolean
 function redraw.try(trials, first, share)
   local load, read_back = scenario.written_load_of(trials.run), trials.run.rules.read_back

@@ -37,7 +37,8 @@ local function each_part(trials, share, current, try)
   end
 end
 
---- Replaces the generated faults with an explicit list. Returns whether the run still fails.
+--- Tries to replace the generated faults with an explicit list. Returns whether the run still fails
+--- with one of a few seeds.
 ---@param trials sim.Trials
 ---@return boolean
 function reduce.explicit_faults(trials)
@@ -45,7 +46,8 @@ function reduce.explicit_faults(trials)
   return (trials:try_seeds(written, 4))
 end
 
---- Replaces the generated operations with an explicit list. Returns whether the run still fails.
+--- Tries to replace the generated operations with an explicit list. Returns whether the run still
+--- fails with one of a few seeds.
 ---@param trials sim.Trials
 ---@return boolean
 function reduce.explicit_load(trials)
@@ -59,11 +61,12 @@ function reduce.explicit_load(trials)
   return (trials:try_seeds(written, 4))
 end
 
---- Removes faults. Without an early fault, a different node may take the role that later faults
---- target, such as leader. So further attempts swap two nodes, or use another seed.
+--- Tries to remove faults. Removing an early fault may change which node has a role, such as
+--- leader, so that later faults hit the wrong node. Further attempts therefore swap two nodes, or
+--- use another seed.
 ---@param trials sim.Trials
----@param attempts integer for each part
----@param share number of the budget
+---@param attempts integer the number of attempts for each removal
+---@param share number the fraction of the budget at which to stop
 function reduce.faults(trials, attempts, share)
   if not trials.best.faults then
     reduce.windows(trials, share)
@@ -86,9 +89,10 @@ function reduce.faults(trials, attempts, share)
   end)
 end
 
---- Removes faults by their window numbers, for a run that passes when its faults are made explicit.
+--- Tries to remove generated faults by their numbers, with --fault-windows. This is the fallback
+--- for a run that stops failing when its faults are listed explicitly.
 ---@param trials sim.Trials
----@param share number of the budget
+---@param share number the fraction of the budget at which to stop
 function reduce.windows(trials, share)
   each_part(trials, share, function() return trials.run.faults end, function(rest)
     local kept = {}
@@ -99,8 +103,8 @@ function reduce.windows(trials, share)
   end)
 end
 
---- Lowers the rate of a generated load, as long as the run still fails. Ending the load early does
---- not help if the bug needs time to show.
+--- Lowers the rate of a generated load until the load is small or the run stops failing. This helps
+--- with a bug that needs time to show, where ending the load early would hide it.
 ---@param trials sim.Trials
 function reduce.rate(trials)
   local is_kept = true
@@ -127,8 +131,8 @@ end
 
 --- Removes operations from an explicit load.
 ---@param trials sim.Trials
----@param attempts integer seeds for each part
----@param share number of the budget
+---@param attempts integer the number of seeds to try for each removal
+---@param share number the fraction of the budget at which to stop
 function reduce.load(trials, attempts, share)
   each_part(trials, share, function() return trials.best.load or {} end, function(rest)
     trials:try_seeds(scenario.with(trials.best, { load = rest }), attempts)
@@ -152,7 +156,7 @@ end
 
 -- Tries the simpler values of an operation, such as a transaction without one of its steps.
 ---@param trials sim.Trials
----@param at integer its place in the load
+---@param at integer the operation's index in the load
 ---@return boolean is_kept
 local function simplify_operation(trials, at)
   local request, smaller = trials.best.load[at], trials.run.rules.smaller
@@ -166,7 +170,8 @@ local function simplify_operation(trials, at)
   return false
 end
 
--- Tries to remove each item of a list alone. It simplifies the operations that must stay.
+-- Tries to remove the faults or the operations, one at a time. If an operation cannot be removed,
+-- it tries to simplify it.
 ---@param trials sim.Trials
 ---@param field "faults"|"load"
 local function remove_each(trials, field)
@@ -187,8 +192,8 @@ end
 --- own seed, until nothing more can be removed. It has its own budget, since bisection may have
 --- used up the shared one.
 ---@param trials sim.Trials
----@param share number of the budget
----@return boolean is_minimal false if the budget has ended first
+---@param share number the size of that budget, as a multiple of the standard budget
+---@return boolean # true if the run is minimal; false if the budget ran out first
 function reduce.singles(trials, share)
   return trials:with_budget(share, function()
     repeat
@@ -224,7 +229,7 @@ end
 --- Removes operations together with the faults on their messages. Otherwise those faults would hit
 --- the messages of later operations.
 ---@param trials sim.Trials
----@param share number of the budget
+---@param share number the fraction of the budget at which to stop
 function reduce.stretches(trials, share)
   each_part(trials, share, function() return trials.best.load end, function(rest, first)
     local load, to_us = trials.best.load or {}, math.huge
@@ -263,8 +268,8 @@ function reduce.clients(trials)
   end
 end
 
--- Whether one node gets all operations and no server sends a message. The other nodes then only
--- affect its random numbers, so some seed fails without them.
+-- Whether one node gets all operations and no node sends a message to another. The other nodes then
+-- affect only the busy node's random numbers, so some seed should fail without them.
 ---@param run sim.Run
 ---@return boolean
 local function has_one_busy_node(run)
@@ -291,8 +296,8 @@ local function on_busy_node(self, run)
   return self
 end
 
---- Removes the faults that had no effect. A fault's random numbers depend on its position in the
---- list, so an idle fault may seem necessary. This tries other seeds until one fails without it.
+--- Tries to remove the faults that had no effect. Such a fault may seem necessary, because removing
+--- it changes the random numbers of the faults after it. So this tries many other seeds.
 ---@param trials sim.Trials
 ---@param may_remove_nodes boolean whether idle nodes may be removed too
 function reduce.placeholders(trials, may_remove_nodes)
@@ -354,10 +359,10 @@ function reduce.node_count(trials)
   end
 end
 
---- Leaves out options, and arguments of the script.
+--- Tries to remove options, and arguments of the script, one at a time.
 ---@param trials sim.Trials
----@param names string[] of the options that may go
----@param fixed string[] the arguments that stay
+---@param names string[] the options that may be removed
+---@param fixed string[] the script's first arguments, which must stay
 function reduce.options(trials, names, fixed)
   local seeds = trials.run.opts.engine.server and 1 or 2
   for _, name in ipairs(names) do
@@ -373,7 +378,8 @@ function reduce.options(trials, names, fixed)
   end
 end
 
---- Replaces each fault with the simpler kind that its `shrink.simpler` names.
+--- Tries to replace each fault with a simpler kind of fault. A fault's definition names that kind
+--- in `shrink.simpler`.
 ---@param trials sim.Trials
 ---@param allowed string[] the faults that a run may have
 function reduce.to_simpler(trials, allowed)
@@ -457,7 +463,7 @@ function reduce.durations(trials)
 end
 
 -- Delays each operation to a multiple of `unit`, and shifts all later events by the same amount.
----@param self sim.Scenario with a load
+---@param self sim.Scenario a scenario with an explicit load
 ---@param unit integer microseconds
 ---@return sim.Scenario
 local function on_grid(self, unit)
@@ -472,7 +478,8 @@ local function on_grid(self, unit)
   end)
 end
 
--- Rounds times with less disturbance, for a fault that must hit one particular message.
+-- Rounds times while nearly keeping each fault's distance from the operation before it. This is the
+-- fallback for a fault that must hit one particular message.
 ---@param trials sim.Trials
 local function round_gently(trials)
   for _, unit in ipairs({ 100000, 10000, 1000 }) do

@@ -17,7 +17,8 @@ local value = require "sim.base.value"
 ---@field kind string? the kind of message that the fault targets
 ---@field nodes string[]?
 ---@field others string[]?
----@field turn integer? the fault picks its targets as the --nemesis window with this number does
+---@field turn integer? the number of the --nemesis window whose choice of targets this fault
+---   repeats
 ---@field from_us integer
 ---@field to_us integer
 
@@ -132,7 +133,7 @@ function scenario.faults_of(run)
   end)
   return lists.map(in_time, function(window)
     local origin, kind = run.fault_origins[window.number], faults.get(window.fault)
-    -- the copy drops the name of the group
+    -- Copy only the node ids, without the name of their group, such as `leader`.
     local nodes = origin.nodes and lists.append({}, origin.nodes)
       or kind.shrink.nodes_of and kind.shrink.nodes_of(window, run.opts.nodes)
     return { name = window.fault, kind = origin.kind, nodes = nodes, others = origin.others,
@@ -152,7 +153,8 @@ function scenario.load_of(run)
   end)
 end
 
---- As load_of, but with the values as --load would parse them from a printed command.
+--- Returns the operations of a run's load, with each value encoded as JSON and decoded again. The
+--- values are then the same as --load would read from the printed command.
 ---@param run sim.Run
 ---@return sim.Request[]
 function scenario.written_load_of(run)
@@ -180,7 +182,8 @@ function scenario.with_times(self, new_us)
   })
 end
 
--- Replaces node ids in the faults from a time on. `new_id` returns nil for a node that is gone.
+-- Renames the nodes of the faults that begin at `from_us` or later. `new_id` returns nil for a
+-- removed node. A fault that loses all its targets is dropped.
 local function rename_faults(list, new_id, from_us)
   return lists.map(list, function(fault)
     if fault.from_us < from_us or not fault.nodes then
@@ -197,7 +200,7 @@ end
 --- Returns the value of --faults for a cluster that keeps only its first `count` nodes.
 ---@param list sim.Scheduled[]
 ---@param nodes string[]
----@param count integer of the nodes that stay
+---@param count integer the number of nodes that stay
 ---@return sim.Scheduled[]? nil if no fault is left
 function scenario.faults_among(list, nodes, count)
   local gone = table.move(nodes, count + 1, #nodes, 1, {})
@@ -215,7 +218,7 @@ function scenario.faults_among(list, nodes, count)
 end
 
 --- A scenario in which two nodes change places in all faults and operations from a time on.
----@param self sim.Scenario with faults
+---@param self sim.Scenario a scenario with explicit faults
 ---@param nodes string[]
 ---@param a integer the index of one node in `nodes`
 ---@param b integer
@@ -232,7 +235,7 @@ function scenario.swap(self, nodes, a, b, from_us)
   })
 end
 
---- A scenario without the last node. Its clients talk to the first node instead.
+--- Returns a scenario without the last node. That node's clients talk to the first node instead.
 ---@param self sim.Scenario
 ---@param nodes string[]
 ---@return sim.Scenario

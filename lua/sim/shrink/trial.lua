@@ -7,7 +7,7 @@ local repetition = require "sim.run.repetition"
 local runner = require "sim.run.runner"
 
 ---@class sim.Trial
----@field run sim.Run? its world is closed; nil if it could not run
+---@field run sim.Run? the finished run, whose world is closed; nil if it could not run
 ---@field problem string? why it could not run
 ---@field work integer? its cost, where a script's message costs 1; nil if it could not be judged
 ---@field found sim.Finding? the finding for which it fails
@@ -17,10 +17,11 @@ local trial = {}
 -- Starting a node costs about as much as this many messages.
 local START, START_OF_SERVER = 60, 400
 
---- The finding for which a run fails. A defect counts even without --strict.
+--- Returns the finding that makes a run fail, or nil. It judges as --strict does, so a defect that
+--- Maelstrom accepts is a failure too.
 ---@param run sim.Run
----@param needs_success boolean whether it counts that some kind of operation never succeeds, or
---- that failed operations have left the checker with errors
+---@param needs_success boolean whether the run also fails if some kind of operation never succeeds,
+---   or if failed operations leave the checker without a conclusion
 ---@return sim.Finding?
 function trial.failure_of(run, needs_success)
   local decision = decide(run.findings, policy.of(run, "strict", "search"))
@@ -34,7 +35,7 @@ end
 
 --- Runs a test, and judges it.
 ---@param opts sim.Description
----@param needs_success boolean see trial.failure_of
+---@param needs_success boolean whether the run also fails if some kind of operation never succeeds
 ---@return sim.Trial
 function trial.run(opts, needs_success)
   local run, problem = runner.run(opts,

@@ -19,7 +19,8 @@ local verdicts = require "sim.show.verdict"
 ---@field private work integer the cost of the runs that count against the current budget
 ---@field private budget number the work that the current budget allows
 ---@field on_run fun(self: sim.Trials)
----@field known table<string, boolean> by command line of a run without the bug: whether it passed
+---@field known table<string, boolean> the command lines already tried that did not show the bug;
+---   true if the run passed, false if it failed differently
 local Trials = {}
 Trials.__index = Trials
 
@@ -28,10 +29,11 @@ local trials = {}
 local UNKNOWN = 2 -- the exit status
 
 local BUDGET = 400000 -- in the units of sim.Trial's `work`
--- This many runs that hit a simulator limit use up the budget, since each may take seconds.
+-- A run that hits one of the simulator's limits may take seconds. So it is charged 1/LIMITED_RUNS
+-- of the budget.
 local LIMITED_RUNS = 10
 
---- Starts without a run.
+--- Returns a shrinker state with a full budget and no best scenario yet.
 ---@param on_run fun(self: sim.Trials) called after each run
 ---@return sim.Trials
 function trials.new(on_run)
@@ -39,7 +41,7 @@ function trials.new(on_run)
     min_nodes = 1 }, Trials)
 end
 
---- Whether less than a part of the budget is used.
+--- Whether the work so far is less than `part` times the budget.
 ---@param part? number default 1
 ---@return boolean
 function Trials:has_budget(part)
@@ -60,13 +62,14 @@ function Trials:with_budget(share, fn)
 end
 
 --- Stops counting a fraction of the work so far, so that later passes have that much more budget.
----@param fraction number 1 renews the whole budget
+---@param fraction number the fraction to refund; 1 renews the whole budget
 function Trials:refund(fraction)
   self.work = math.floor(self.work * (1 - fraction))
 end
 
---- Whether the bug is, or may turn out to be, that some kind of operation never succeeds. Only then
---- does a lack of success count as a failure, since small runs often lack a success by chance.
+--- Whether a trial should fail if some kind of operation never succeeds in it. That is so only if
+--- the original bug is of this kind or is not known yet, since small runs often lack a success by
+--- chance.
 ---@return boolean
 function Trials:needs_success()
   return not self.bug or self.bug.class == "gap"
@@ -102,10 +105,11 @@ local function trimmed(candidate, run)
   })
 end
 
---- Runs a scenario, and keeps it if it breaks the same rule. Raises a failure at an interrupt.
+--- Runs a scenario, and makes it the best one if it shows the original bug. Raises a failure after
+--- an interrupt.
 ---@param candidate sim.Scenario
 ---@return boolean is_kept
----@return boolean has_passed it broke no rule at all
+---@return boolean has_passed # true if the run showed no bug at all
 function Trials:try(candidate)
   local opts = scenario.describe(candidate)
   local line = table.concat(printer.words(opts), "\0")
@@ -134,18 +138,19 @@ function Trials:try(candidate)
   return is_kept, not tried.found
 end
 
--- Returns the scenario with the i-th seed to try: its own for 0, and then the others from 1 up.
+-- Returns the scenario with its i-th seed. Seed number 0 is the scenario's own; the rest are 1, 2,
+-- 3 and so on, skipping its own.
 local function with_seed(candidate, i)
   local own = candidate.opts.seed
   local seed = i == 0 and own or i < own and i or i + 1
   return scenario.with_options(candidate, { seed = seed })
 end
 
---- Tries a scenario with its own seed, and then with others.
+--- Tries a scenario with its own seed and then with others, until one shows the bug.
 ---@param candidate sim.Scenario
----@param count integer seeds in all
+---@param count integer the maximum number of seeds, including its own
 ---@return boolean is_kept
----@return boolean has_passed with every seed
+---@return boolean has_passed # true if the scenario passed with every seed
 function Trials:try_seeds(candidate, count)
   local have_passed = true
   for i = 0, count - 1 do
@@ -160,7 +165,7 @@ end
 
 --- Counts the seeds with which a scenario shows the bug. It does not change the best scenario.
 ---@param candidate sim.Scenario
----@param count integer seeds in all, beginning with its own
+---@param count integer the number of seeds to try, including the scenario's own
 ---@return integer
 function Trials:count_failing(candidate, count)
   local best, run = self.best, self.run
