@@ -70,7 +70,8 @@ local function entries(text)
   end
 end
 
--- Returns one line for each message, with its time of arrival, or of sending if it has not arrived.
+-- Returns a line for each of the first few new messages, except those of clients. A line has the
+-- time of arrival, or the time of sending if the message has not arrived.
 ---@private
 ---@param width integer
 ---@return string[]
@@ -118,7 +119,7 @@ function Effects:log_lines()
 end
 
 --- The lines for what has happened since the last call.
----@param width integer columns
+---@param width integer the maximum width of a message's line
 ---@return string[] messages
 ---@return string[] log
 function Effects:take(width)

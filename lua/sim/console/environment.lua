@@ -6,10 +6,10 @@ local steps = require "sim.console.step"
 
 local INSTRUCTIONS = 100003 -- Lua instructions between two checks for Ctrl-C
 
--- Results from these globals may differ between runs. So may those of math.random and of
--- third-party modules, which environment.new tracks separately.
+-- Code that uses these globals may give different results in each run, so a saved spec cannot
+-- assert them. environment.new treats math.random and third-party modules in the same way.
 local UNREPEATABLE = { os = true, io = true, collectgarbage = true, pairs = true, next = true,
-  -- These give access to the globals above without that being recorded.
+  -- Through these, code could reach the globals above without the console noticing.
   _G = true, package = true, debug = true, load = true, loadfile = true, dofile = true }
 
 ---@class sim.console.Environment
@@ -47,8 +47,9 @@ local function changed(library, changes)
   return changes
 end
 
--- Wraps a coroutine constructor so that Ctrl-C works, since each coroutine needs its own hook. It
--- also checks for Ctrl-C itself, because a loop that only starts coroutines runs few instructions.
+-- Wraps a coroutine constructor so that each new coroutine gets the debug hook that lets Ctrl-C
+-- stop it. The wrapper also checks for Ctrl-C itself, because a loop that only starts coroutines
+-- runs too few instructions to trigger the hook soon.
 ---@param make function coroutine.create or coroutine.wrap
 ---@return function
 local function with_interrupts(make)

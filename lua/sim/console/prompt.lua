@@ -80,9 +80,9 @@ function Prompt:drop_pasted()
 end
 
 --- Reads lines until they form a complete step. On a terminal, Ctrl-C discards the lines so far.
----@param globals table of the step
----@return sim.console.Step? step nil at the end of the input
----@return string? why the lines do not compile
+---@param globals table the environment in which the step will run
+---@return sim.console.Step? step # nil at the end of the input, or if the lines do not compile
+---@return string? why # the syntax error
 function Prompt:read(globals)
   local text, why, is_transcript = "", nil, false
   while true do

@@ -22,9 +22,9 @@ local ENDED = "The cluster has ended. save() still works, and nodes = start() be
 
 ---@class sim.console.Session
 ---@field script string
----@field options table of testing.start
----@field style table see cli.terminal
----@field globals table of the typed code
+---@field options table the options for testing.start
+---@field style table the terminal's colours, from cli.terminal
+---@field globals table the globals of the typed code
 ---@field environment sim.console.Environment
 ---@field has_saved boolean? whether the running step has called `save`
 ---@field steps sim.console.Step[] the steps that a saved spec must repeat
@@ -55,7 +55,7 @@ function Session:start()
 end
 
 ---@package
----@return table own the console's own globals
+---@return table # the console's own globals, such as `start` and `save`
 function Session:own_globals()
   local globals = { json = json }
   function globals.start(...)
@@ -87,8 +87,8 @@ end
 
 --- Starts the cluster. Raises if the script does not load.
 ---@param script string
----@param options table of testing.start
----@param style table see cli.terminal
+---@param options table the options for testing.start
+---@param style table the terminal's colours, from cli.terminal
 ---@return sim.console.Session
 function session.new(script, options, style)
   local self = setmetatable({ script = script, options = options, style = style, steps = {},
@@ -184,7 +184,7 @@ function Session:call(step)
     step.results = { n = 0 }
   elseif outcome[1] then
     step.has_returned = not step.is_expression
-    -- drop trailing nils, such as a good reply's error
+    -- Drop trailing nils, such as the nil error that follows a successful reply.
     while outcome.n > 2 and outcome[outcome.n] == nil do
       outcome.n = outcome.n - 1
     end
@@ -203,7 +203,7 @@ end
 
 --- Runs a step, and prints what it caused and returned.
 ---@param step sim.console.Step
----@return boolean ok false after an error
+---@return boolean # false after an error
 function Session:run(step)
   local nodes, began = self.nodes, self.nodes:now()
   local err, is_from_call = self:call(step)

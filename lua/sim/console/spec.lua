@@ -31,10 +31,10 @@ local function statement(step)
   return step.text
 end
 
---- An assertion of a step's results.
+--- Builds the assertion that checks a step's results in a saved spec.
 ---@param step sim.console.Step
----@return string? assertion the arguments of `assert.same`
----@return string? why there is none, although the step has results
+---@return string? assertion # the arguments of `assert.same`, as Lua source
+---@return string? why # the reason, if the step has results that cannot be asserted
 function spec.assertion(step)
   local results = step.results
   if not results or results.n == 0 then
@@ -78,10 +78,11 @@ end
 
 ---@param steps sim.console.Step[]
 ---@param source string the script's present text
----@param shadowed table<string, true> the globals that the steps have set
+---@param shadowed table<string, true> the predefined globals that the steps have overwritten
 ---@return string[] statements
----@return integer assertions
----@return integer unasserted steps that gave a value or an error, and have no assertion
+---@return integer assertions # the number of assertions
+---@return integer unasserted # the number of steps that gave a value or an error, but have no
+---   assertion
 local function statements_of(steps, source, shadowed)
   local assert_name = shadowed.assert and 'require("luassert")' or "assert"
   local pcall_name = shadowed.pcall and "_G.pcall" or "pcall"
@@ -113,14 +114,14 @@ local function statements_of(steps, source, shadowed)
   return statements, count, unasserted
 end
 
----@param script string its path
----@param source string its present text
----@param options table of testing.start
+---@param script string the script's path
+---@param source string the script's current text
+---@param options table the options for testing.start
 ---@param steps sim.console.Step[]
----@param environment sim.console.Environment of the steps
+---@param environment sim.console.Environment the environment in which the steps ran
 ---@return string text
----@return integer assertions how many it has
----@return integer unasserted how many steps have a comment instead of an assertion
+---@return integer assertions # the number of assertions in the spec
+---@return integer unasserted # the number of steps with a comment instead of an assertion
 function spec.write(script, source, options, steps, environment)
   local statements, count, unasserted = statements_of(steps, source, environment.shadowed)
   local body = table.concat(lists.map(statements, function(text)

@@ -1,7 +1,7 @@
 --- Compiles typed input into a step: as an expression if possible, and otherwise as statements.
 
 local step = {
-  --- The name of all typed code in errors.
+  --- The chunk name of typed code, which appears in its error messages.
   SOURCE = "=console",
   --- This sentinel is passed to a step's function, which returns it if no `return` statement ran.
   END = {},
@@ -18,8 +18,9 @@ local step = {
 ---@field has_returned boolean? whether a `return` has ended its statements
 ---@field has_saved boolean? whether it has called `save`
 ---@field has_raised boolean?
----@field interrupted_after number? the virtual seconds that had passed in it before a ^C
----@field source string|false|nil the text of the script that it ran with; false if that had changed
+---@field interrupted_after number? the virtual seconds that the step had run when Ctrl-C stopped it
+---@field source string|false|nil the script's text when the step ran; false if the file had changed
+---   since the cluster started
 
 -- Removes a leading `local`. Each step is a separate chunk, so later steps would not see its
 -- locals.
@@ -36,8 +37,8 @@ end
 ---@param typed string
 ---@param globals table
 ---@return sim.console.Step? step
----@return string? why it does not compile
----@return boolean? is_incomplete whether more lines could make it compile
+---@return string? why # the syntax error
+---@return boolean? is_incomplete # whether more lines could make the text compile
 function step.compile(typed, globals)
   local text = without_local(typed:match("^%s*(.*%S)") or "")
   local expression = text:gsub("^return%f[^%w_]%s*", ""):gsub("[%s;]*$", "", 1)
@@ -52,7 +53,7 @@ function step.compile(typed, globals)
       fn = load(text .. "\n;return ...", step.SOURCE, "t", globals) or fn }
   end
   ---@cast why string
-  -- lua(1) detects incomplete input in the same way
+  -- An error at <eof> means that the input is incomplete. lua(1) uses the same test.
   if why_no_expression and why_no_expression:find("<eof>$") then
     return nil, why_no_expression, true
   end

@@ -1,5 +1,5 @@
---- Answers questions about a piece of Lua by compiling it. A search of its text would also find the
---- words in its strings and comments.
+--- Answers questions about a piece of Lua by compiling it. Searching the text would not work, since
+--- keywords may also appear in strings and comments.
 
 local syntax = {}
 
@@ -9,7 +9,7 @@ local function compiles(text)
   return load(text, "=", "t") ~= nil
 end
 
---- Whether code that follows on the same line would be a part of a comment.
+--- Whether the statements end in a `--` comment, which would swallow any code appended to the line.
 ---@param statements string
 ---@return boolean
 function syntax.ends_in_comment(statements)

@@ -12,11 +12,12 @@ local RANKS = { number = 1, string = 2, boolean = 3 }
 local values = {}
 
 ---@class sim.console.Writing
----@field is_exact boolean whether the text so far is Lua for an equal value
+---@field is_exact boolean whether the text so far would evaluate to an equal value
 ---@field left integer how many more values may be written
 ---@field open table<table, true> the tables that enclose the current value, to detect cycles
 
---- A value's text on one line; for a table also its items, which may each get a line.
+--- A formatted value. `text` is its one-line form. A table also has `items`, so that it can be
+--- spread over several lines.
 ---@class sim.console.Shape
 ---@field text string
 ---@field items {key: string, shape: sim.console.Shape}[]?
@@ -138,8 +139,8 @@ end
 
 -- Spreads a table that is too wide over several lines. Array items that are not tables share lines.
 ---@param shape sim.console.Shape
----@param start string what its first line begins with
----@param indent string of that line
+---@param start string the text before the value on its first line
+---@param indent string the indentation of that line
 ---@param width integer
 ---@return string
 local function laid_out(shape, start, indent, width)
@@ -162,9 +163,10 @@ end
 
 --- Formats a value as Lua source, without calling __tostring, __index or __pairs.
 ---@param value any
----@param width integer columns
+---@param width integer the width beyond which a table is spread over several lines
 ---@return string text
----@return boolean is_exact whether it is Lua for an equal value; else it is cut, or names a type
+---@return boolean is_exact # whether the text evaluates to an equal value; false if it is truncated
+---   or has a placeholder such as <function>
 function values.write(value, width)
   local writing = { is_exact = true, left = MAX_VALUES, open = {} }
   return laid_out(shape_of(value, 0, writing), "", "", width), writing.is_exact
