@@ -12,7 +12,8 @@ local system = require "sim.base.system"
 
 local crash = {}
 
---- Returns the lines for the screen; none if no crash counts against the run, or gdb is missing.
+--- Repeats a run to get a core file, and returns the crashed program's stack trace as lines to
+--- print. Returns no lines if no crash is held against the run, or if gdb is missing.
 ---@param run sim.Run
 ---@return string[]
 function crash.lines(run)

@@ -11,11 +11,12 @@ local WORDS = { write = "write {path}, {bytes} at {at}: {result}", sync = "sync 
   synced = "sync {path}: {result}", resize = "resize {path} to {bytes}: {result}",
   rename = "rename {path} to {new_path}: {result}", remove = "remove {path}: {result}" }
 
---- Returns a line for each call, and for the beginning and the end of each fault.
----@param trace string see world:disk_trace
+--- Returns the text of disk.txt: a line for each disk call, and for the start and end of each
+--- fault.
+---@param trace string the node's raw trace, from world:disk_trace
 ---@param run {start_us: integer, faults: sim.Window[]}
----@param until_us number since the load began
----@return string text empty if the node has made no call
+---@param until_us number the last time to include, since the load began
+---@return string # the text; empty if the node has made no call
 function disk_calls.render(trace, run, until_us)
   local lines = {}
   local function add(time_us, text)

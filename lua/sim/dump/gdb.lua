@@ -7,7 +7,7 @@ local system = require "sim.base.system"
 ---@class sim.Core
 ---@field node string
 ---@field path string
----@field program string its executable
+---@field program string the path of the executable
 ---@field is_crash boolean
 
 local gdb = {}
@@ -32,8 +32,8 @@ function gdb.is_installed()
   return system.run("command -v gdb") ~= nil
 end
 
---- Returns the innermost frames of the first thread, a line each; nil if gdb is not installed.
---- It runs no script of the user or the program, and downloads no symbols.
+--- Returns the innermost stack frames of a core file's first thread, one per line; nil if gdb is
+--- not installed. gdb runs without init files and auto-loaded scripts, and downloads no symbols.
 ---@param core sim.Core
 ---@return string[]?
 function gdb.stack(core)

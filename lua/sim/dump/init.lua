@@ -14,10 +14,10 @@ local system = require "sim.base.system"
 ---@field folder string
 ---@field time_us integer the moment that the dump shows, since the load began
 ---@field start_us integer when the load began, by the clock of the world
----@field has table<string, true> the names of its files, without the folder of their node
+---@field has table<string, true> the base names of the files written, such as "log.txt"
 ---@field cores sim.Core[]
 ---@field errors string[] what could not be written
----@field is_same boolean the run had the same fingerprint again
+---@field is_same boolean whether the repeat had the same fingerprint as the first run
 ---@field is_interrupted boolean
 ---@field journal_full_us integer? when the journal filled up, if that cut the packet capture short
 local Dump = {}
@@ -27,7 +27,8 @@ local dump = {}
 
 local AT_ONCE = 200 -- how many folders one mkdir command creates
 
---- Raises a failure unless a run can be dumped into a folder. A dump never replaces a file.
+--- Raises a failure unless the run uses virtual time and the folder is new or empty. So a dump
+--- never overwrites a file.
 ---@param opts sim.Description
 ---@param folder string
 function dump.check(opts, folder)
@@ -88,7 +89,8 @@ function Dump:take_program(world, id)
   end
 end
 
--- Writes a node's current state: its log, and its variables, stacks and files or its core files.
+-- Writes a node's log and current state. For a script, the state is its variables, stacks and
+-- files. For a native program, it includes a core file of each process.
 ---@package
 ---@param world table
 ---@param id string
@@ -108,9 +110,9 @@ function Dump:take_node(world, id)
 end
 
 --- Makes a dump. Raises a failure if the run cannot be repeated.
----@param first sim.Run that has ended
----@param folder string see dump.check
----@param until_us integer? since the load began; nil is the end of the run
+---@param first sim.Run the finished run to repeat
+---@param folder string a new or empty folder
+---@param until_us integer? the moment to dump, since the load began; default: the end of the run
 ---@param ids string[]? default: all nodes
 ---@return sim.Dump
 function dump.make(first, folder, until_us, ids)

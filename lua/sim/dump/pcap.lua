@@ -10,13 +10,13 @@ local segments = require "sim.server.segments"
 
 --- One direction of a connection.
 ---@class sim.Flow
----@field port integer of its sender
+---@field port integer the sender's port
 ---@field first integer the sequence number of its first byte
----@field sent integer bytes so far; a FIN counts as one
+---@field sent integer the number of bytes sent so far; a FIN counts as one
 
 local pcap = {}
 
---- The nodes' wall clock when the world's is 0: 2026-01-01 UTC.
+--- The time on the nodes' wall clocks when the simulation starts: 2026-01-01 00:00 UTC.
 pcap.EPOCH_US = 1767225600000000
 
 local SECTION, INTERFACE, NAMES, PACKET = 0x0A0D0D0A, 1, 4, 6 -- types of blocks
@@ -44,7 +44,8 @@ local function block(kind, body)
   return ("<I4"):pack(kind) .. length .. body .. length
 end
 
--- An option or a record. The code 0 ends a list of them.
+-- Encodes a pcapng option or name record as code, length and padded bytes. Code 0 ends a list of
+-- such fields.
 ---@param code integer
 ---@param bytes string
 ---@return string
@@ -69,8 +70,10 @@ local function ip_packet(from, to, protocol, payload)
   return header(0xFFFF - sum % 0xFFFF) .. payload
 end
 
--- Returns the direction of a segment, and the opposite one.
----@param connections table<string|integer, {caller: sim.Flow, callee: sim.Flow}> also a list
+-- Returns the state of both directions of a segment's connection: first the segment's own
+-- direction, then the opposite one.
+---@param connections table<string|integer, {caller: sim.Flow, callee: sim.Flow}> the connections so
+---   far, both by key and as a list
 ---@param message sim.Message
 ---@return sim.Flow
 ---@return sim.Flow
@@ -106,8 +109,8 @@ local function tcp_segment(body, own, peer)
     seq = body.seq or 0
     own.sent = math.max(own.sent, seq + #data + (flags & FIN))
   end
-  -- A Lua client has no kernel that acknowledges bytes, so we acknowledge all that the peer has
-  -- sent.
+  -- A Lua client has no kernel, so its segments carry no acknowledgement number. We pretend that it
+  -- acknowledges everything that the peer has sent.
   local ack = body.limit and (body.ack or 0) or peer.sent
   return (">I2I2I4I4BBI2I2I2"):pack(own.port, peer.port, (own.first + seq) & 0xFFFFFFFF,
     flags & ACK ~= 0 and (peer.first + ack) & 0xFFFFFFFF or 0, (20 + #options) << 2, flags, 0xFFFF,
@@ -151,9 +154,9 @@ local function hosts_of(run)
   return addresses, block(NAMES, table.concat(records) .. field(0, ""))
 end
 
---- Returns the bytes of the file.
----@param run sim.Run of servers, with whole segments in its journal
----@param until_us number since the load began
+--- Returns the contents of the pcapng file for a run.
+---@param run sim.Run a run of real servers whose journal has the complete segments
+---@param until_us number the last time to include, since the load began
 ---@return string
 function pcap.encode(run, until_us)
   local addresses, names = hosts_of(run)

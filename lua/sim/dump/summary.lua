@@ -54,10 +54,10 @@ local function core_lines(made, list)
   return lines
 end
 
---- Returns the lines for the screen.
+--- Returns the lines that tell the user what a dump contains and how to open it.
 ---@param made sim.Dump
 ---@param opts sim.Description
----@param moment string such as "at the failure"
+---@param moment string a phrase for the time of the dump, such as "at the failure"
 ---@return string[]
 function summary.lines(made, opts, moment)
   local lines = { ("%s holds the state of the run at %s, %s:"):format(made.folder,
