@@ -1,8 +1,9 @@
 --- Finds out when each value reached each node, from the messages of a program in any language.
 --
--- The core rules out the fields that cannot be values (core/sim/observers/carriers.h).
--- This module chooses among the rest, and accepts a choice only if it agrees with every read: a
--- read shows no more values than had arrived when it ended, and no fewer than when it began.
+-- The core rules out the message fields that cannot hold values (core/sim/observers/carriers.h).
+-- This module chooses among the remaining fields, and accepts a choice only if it agrees with every
+-- read. A read must show at least as many values as had arrived when it began, and at most as many
+-- as had arrived when it ended.
 -- @module sim.spread.arrivals
 
 local add = require("sim.base.lists").add
@@ -19,11 +20,12 @@ local ALL_SUBSETS = 4 -- up to this many fields, every combination is tried
 ---@field value integer
 ---@field origin integer the index of the node that got the value from a client
 ---@field born_us integer when the origin got the value
----@field mask integer the fields that carried it
----@field took integer[] microseconds until each node that it reached, in order
----@field hops integer
----@field copies integer
----@field teachers integer
+---@field mask integer the bit mask of the message fields that carry values
+---@field took integer[] the microseconds that the value took to each node that it reached,
+---   ascending
+---@field hops integer the largest number of hops to a node
+---@field copies integer how often the value arrived, including duplicates
+---@field teachers integer the bit mask of the fields that first brought the value to some node
 
 --- Why the values of a run could not be traced. The manual explains each reason.
 ---@alias sim.spread.Untraced "values-not-found"|"reads-disagree"|"too-few-reads"|"through-services"
@@ -60,12 +62,14 @@ local function leader_of(fields, is_candidate)
   return best
 end
 
--- A counter beside a value can look like a value for a while. So a field is likely to hold values
--- only if it has carried about as many as the best field in the same messages.
+-- Guesses which message fields hold the values. A counter in the same message can look like a value
+-- for a while. So each field is compared with the field of its messages that carried the most
+-- values. A list must have carried over half as many; a single number must be that best field.
 ---@param fields sim.spread.Field[]
----@return integer lists the mask of the likely fields that are lists
----@return integer singles the mask of the likely fields with a single number
----@return integer doubtful the mask of the best single numbers that stand beside a better list
+---@return integer lists # the mask of the likely fields that are lists
+---@return integer singles # the mask of the likely fields that hold a single number
+---@return integer doubtful # the mask of the single numbers that are the best of their message
+---   type, but lose to another field
 local function likely_fields(fields)
   local lists, singles, doubtful = 0, 0, 0
   for _, field in ipairs(fields) do
@@ -83,12 +87,13 @@ local function likely_fields(fields)
   return lists, singles, doubtful
 end
 
--- Traces all values. Returns nil if a node sent a value before these fields had brought it there.
+-- Traces all values, assuming that the message fields in `mask` carry them. Returns nil if that
+-- cannot be so, because a node sent a value before those fields had brought it there.
 ---@param world hearsay.world.world
 ---@param values integer[][]
 ---@param mask integer
 ---@return sim.spread.Path[]?
----@return integer teachers the fields that were the first to bring a value to a node
+---@return integer teachers # the mask of the fields that first brought a value to some node
 local function trace_all(world, values, mask)
   local paths, teachers = {}, 0
   for i, row in ipairs(values) do
@@ -122,14 +127,15 @@ end
 ---@class sim.spread.Read
 ---@field from_us integer
 ---@field to_us integer
----@field count integer of its values
+---@field count integer the number of values that the read returned
 
--- Whether the size of every read fits the traced arrivals. A node need not show at once the values
--- that clients gave it, and need not show any value once it has been killed.
+-- Whether every read returned a number of values that agrees with the traced arrivals. A read may
+-- lack the values that its node got directly from clients. Once a node has been killed, its reads
+-- may lack any value.
 ---@param world hearsay.world.world
 ---@param paths sim.spread.Path[]
----@param reads table<integer, sim.spread.Read[]> by place
----@param outages table<integer, integer[]> by place, see sim.spread
+---@param reads table<integer, sim.spread.Read[]> the reads, by node index
+---@param outages table<integer, integer[]> the times of kills and restarts, by node index
 ---@return boolean
 local function agrees_with_reads(world, paths, reads, outages)
   local given = {} -- by node index: when the node got values from clients
@@ -179,9 +185,11 @@ local function bits_of(mask)
   return bits
 end
 
--- The masks to try: all fields, and then fewer, since some may only announce values.
+-- Returns the sets of fields to try as carriers of values: first all of `mask`, then subsets. A
+-- subset may be right because a field may only announce a value, as in "I have 17", without
+-- delivering it.
 ---@param mask integer
----@return integer[] # those with more fields first
+---@return integer[] # the bit masks, those with more fields first
 local function masks_to_try(mask)
   local bits, masks, is_listed = bits_of(mask), { mask }, { [mask] = true }
   for i, larger in ipairs(masks) do -- the list grows meanwhile
@@ -194,8 +202,9 @@ local function masks_to_try(mask)
   return masks
 end
 
--- Returns alternative masks, each without one field. If a field delivered every value first
--- somewhere, although the other fields would reach the same nodes, it may only announce values.
+-- Finds the fields that may only announce values without delivering them, and returns `mask`
+-- without each in turn. Such a field was the first to bring every value to some node, yet the other
+-- fields reach just as many nodes.
 ---@param world hearsay.world.world
 ---@param paths sim.spread.Path[]
 ---@param mask integer
@@ -240,8 +249,9 @@ local function count_reached(paths)
   return count
 end
 
--- A counter can equal a value by chance, and then seems to bring it early. So a suspect field
--- counts only if the other fields fail to explain the run without it.
+-- Drops the fields that are probably counters, and returns the paths without them. A counter can
+-- equal a value by chance, and then seems to deliver it early. So a suspect field is kept only if
+-- the other fields cannot explain the run.
 ---@param paths sim.spread.Path[]
 ---@param suspects integer a mask of fields
 ---@param try fun(mask: integer): sim.spread.Path[]?
@@ -257,11 +267,11 @@ local function without_counters(paths, suspects, try)
 end
 
 --- Returns the path of each value, in the order in which nodes got the values from clients.
----@param run table see sim.run.runner
----@param traffic table see world:traffic
----@param outages table<integer, integer[]> by place, see sim.spread
----@return sim.spread.Path[]? # nil if the messages and the reads do not show it
----@return sim.spread.Untraced? # why they do not; nil also if no client gave a value
+---@param run table the finished run
+---@param traffic table the result of world:traffic
+---@param outages table<integer, integer[]> the times of kills and restarts, by node index
+---@return sim.spread.Path[]? # the paths; nil if the messages and reads do not reveal them
+---@return sim.spread.Untraced? # the reason why there are no paths; nil if clients sent no value
 function arrivals.find(run, traffic, outages)
   if traffic.problem or not traffic.values[1] then
     return nil, traffic.problem
@@ -277,8 +287,8 @@ function arrivals.find(run, traffic, outages)
     return paths and agrees_with_reads(run.world, paths, reads, outages) and paths or nil
   end
   local masks = masks_to_try(lists | singles)
-  -- One message type may carry a single value towards the root, and both that field and a list
-  -- back.
+  -- As a last resort, try the doubtful fields too. In a tree, one message type may carry a single
+  -- value on the way up, and that value plus a list on the way down.
   if doubtful ~= 0 then
     masks[#masks + 1] = lists | singles | doubtful
   end

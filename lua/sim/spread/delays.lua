@@ -5,21 +5,21 @@ local json = require "hearsay.json"
 
 local delays = {}
 
----@class sim.spread.Hop one step of a value's path. Its three times follow each other in this order
----@field from integer the sender's place
----@field to integer the receiver's place
+---@class sim.spread.Hop one hop of a value's path; its duration is the sum of the three times below
+---@field from integer the sender's node index
+---@field to integer the receiver's node index
 ---@field waiting_us integer how long the value waited in the sender, or for a paused receiver
 ---@field dropped_us integer how long it then stayed in the sender after a drop
 ---@field network_us integer how long the message that delivered it was in the network
 
 ---@class sim.spread.Journey how one value reached the nodes
 ---@field value integer
----@field origin integer the place of the node that got it from a client
+---@field origin integer the index of the node that got the value from a client
 ---@field start_us integer when the origin got it, since the load began
----@field last integer the place of the last node that it reached
----@field missed integer how many nodes that were up it never reached
----@field times (integer|false)[] by place: microseconds until the node had it
----@field senders (integer|false)[] by place: the node that first brought it
+---@field last integer the index of the last node that the value reached
+---@field missed integer how many running nodes the value never reached
+---@field times (integer|false)[] the microseconds until each node had the value, by node index
+---@field senders (integer|false)[] the node from which each node first got the value, by node index
 ---@field hops sim.spread.Hop[] the path from the origin to the last node
 
 --- Follows a value back from the last node that it reached.
@@ -57,7 +57,7 @@ end
 
 --- Sums up a journey for `time-breakdown` in results.json.
 ---@param journey sim.spread.Journey
----@param ids string[] the ids of the nodes, by place
+---@param ids string[] the node ids, by node index
 ---@return table
 function delays.sum(journey, ids)
   local network_us, waiting_us, dropped_us = 0, 0, 0

@@ -2,11 +2,12 @@
 
 local groups = {}
 
---- Returns `reached-fraction` and `mean-ms` of each group, as sim.spread has them for all nodes.
+--- Returns two figures for each group of nodes: the fraction of the values that reached them
+--- (`reached-fraction`), and the mean time that this took (`mean-ms`).
 ---@param run sim.Run
 ---@param paths sim.spread.Path[]
----@param counts fun(place: integer, from_us: integer, to_us: number): boolean whether a node should
---- get a value that was under way for this time
+---@param counts fun(place: integer, from_us: integer, to_us: number): boolean whether the node with
+---   this index stayed up between the two times; other nodes are left out
 ---@return table<sim.Group, table>
 function groups.measure(run, paths, counts)
   local sums, figures = {}, {}

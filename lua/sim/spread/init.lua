@@ -15,7 +15,7 @@ local stats = require "sim.base.stats"
 
 local spread = {}
 
--- The figures for the time until these fractions of the nodes had a value.
+-- Each of these figures is the time until the given fraction of the nodes had a value.
 local SHARES = { ["half-ms"] = 0.5, ["p99-ms"] = 0.99, ["all-ms"] = 1 }
 local CURVE_POINTS = 100
 local MISSED_US = 1 << 46 -- a value that misses a node is slower than any that does not
@@ -23,11 +23,12 @@ local KEPT_LINKS = 200000
 
 ---@class sim.spread.Reach how far and how fast one value got
 ---@field path sim.spread.Path
----@field count integer of the nodes that should get it
----@field times integer[] microseconds until each of those nodes got it, sorted; missed nodes have
----   none
+---@field count integer the number of nodes that should get the value
+---@field times integer[] the microseconds until each of those nodes got it, sorted; a node that
+---   never got it has no entry
 
---- Whether a node should get a value that was under way from one time to another.
+--- Whether the node with index `place` stayed up between two times. Only such a node is expected to
+--- get a value that was spreading then.
 ---@alias sim.spread.Counts fun(place: integer, from_us: integer, to_us: number): boolean
 
 -- Returns, by node index, the times at which the node was alternately killed and restarted.
@@ -54,8 +55,8 @@ local function was_down(outage, from_us, to_us)
   return false
 end
 
--- Measures how far a value got. A node does not count if it was down at any time while the value
--- was on its way there.
+-- Measures how many nodes a value reached, and when. It ignores any node that was down at some time
+-- while the value was on its way there.
 ---@param run table
 ---@param path sim.spread.Path
 ---@param outages table<integer, integer[]>
@@ -140,7 +141,8 @@ local function shown_fraction(run, value_count)
   return wanted > 0 and shown / wanted or nil
 end
 
--- Sums the columns `column` and `column + 1` for each node, and returns the highest and median sum.
+-- Adds up the sent and received traffic of each node, and returns the busiest node's total and the
+-- median total. `column` is 1 for messages and 3 for bytes.
 ---@param loads integer[][]
 ---@param column integer
 ---@param ids string[]
@@ -155,9 +157,9 @@ local function load_of(loads, column, ids)
 end
 
 -- Returns the links that carried values if the values were traced, and otherwise all used links.
----@param links integer[][] see world:traffic
+---@param links integer[][] rows of {node, node, messages that arrived, those with values}
 ---@param is_known boolean
----@return integer[][] # {place, place, messages}
+---@return integer[][] # rows of {node index, node index, messages}
 local function used_links(links, is_known)
   local used = lists.map(links, function(link)
     local count = link[is_known and 4 or 3]
@@ -194,8 +196,9 @@ local function examples_of(reaches)
     slowest = by_rank[ranks["1"]] }
 end
 
--- Adds the time breakdown of the median and the slowest value. For the report, it adds the curves
--- of the fastest, median and slowest value, the path of the median value, and the two `journeys`.
+-- Adds details about single values. `figures` gets where the median and the slowest value spent
+-- their time. `picture`, for the report, gets the routes of those two values, and the curves of the
+-- fastest, median and slowest value.
 ---@param figures table
 ---@param picture table
 ---@param reaches sim.spread.Reach[]
@@ -216,12 +219,12 @@ local function add_examples(figures, picture, reaches, run, counts)
 end
 
 --- Measures a run that has ended.
----@param run table see sim.run.runner
+---@param run table the finished run
 ---@param chosen sim.spread.Chosen? the graph that its nodes say they use
----@return table figures for results.json
----@return table picture for the page and for the command topology: `loads` as in world:traffic,
----  `links` as places in pairs, `curves`, the `way` of one value, and two `journeys`
----@return table<sim.Group, table>? by_group see sim.spread.groups
+---@return table figures # the figures for results.json
+---@return table picture # the data that the report and the `topology` command draw: each node's
+---   traffic, the links used, and how a few sample values spread
+---@return table<sim.Group, table>? by_group # the figures of each group in a mixed cluster
 function spread.measure(run, chosen)
   local opts, traffic = run.opts, run.world:traffic()
   local outages, sent, bytes = outages_of(traffic.changes), 0, 0

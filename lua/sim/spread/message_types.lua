@@ -1,5 +1,5 @@
---- The messages between servers by type, and what each type brought. The core counts them while the
---- run goes on (core/sim/observers/message_types.h).
+--- Reports the messages between servers by type, and how many of each type brought new values or
+--- duplicates. The core counts them during the run (core/sim/observers/message_types.h).
 
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -18,12 +18,12 @@ local function is_busier(a, b)
   return a.route < b.route
 end
 
--- Counts the messages by type. An acknowledgement may list the values that it confirms, which is
--- no delivery of them. So a field that never brought a node a new value is ignored in a reply, and
--- does not make the messages of other types count as resent.
+-- Counts the messages by type. An acknowledgement may list the values that it confirms, but does
+-- not deliver them. So a field that never brought a node a new value is ignored in replies. Such a
+-- field also does not cause messages of other types to be counted as resent.
 ---@param world hearsay.world.world
 ---@param paths sim.spread.Path[]?
----@return table[]? # see world:message_types
+---@return table[]? # a row of counts for each type; nil if the core ran out of memory
 local function classify(world, paths)
   local rows = world:message_types(paths and paths[1].mask)
   if not (rows and paths) then
@@ -64,7 +64,7 @@ function message_types.count(world, paths)
 end
 
 --- Whether the nodes talked to services, and never to each other.
----@param rows table[]? see message_types.count
+---@param rows table[]? the result of message_types.count
 ---@return boolean
 function message_types.only_with_services(rows)
   local function has_route(route)

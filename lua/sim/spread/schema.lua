@@ -67,9 +67,10 @@ spread_schema.picture = schema.object({}, {
   chosen_neighbours = schema.map(list(text)),
 }, schema.any)
 
---- Says if a picture names a node or a region that is not there.
+--- Returns an error text if a stored run's drawing data refers to a node or region that does not
+--- exist, or lacks a node's region.
 ---@param picture? table
----@param count integer of the nodes
+---@param count integer the number of nodes
 ---@return string? problem
 function spread_schema.misfit(picture, count)
   picture = picture or {}

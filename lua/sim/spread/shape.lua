@@ -11,7 +11,8 @@ local topology = require "hearsay.topology"
 local shape = { OWN = "own graph" }
 
 local ALONG = 0.9 -- the share of messages that must use a graph's links for a match
--- The share of a graph's links that must be used: for a given or chosen graph, and for any other.
+-- For the traffic to match a graph, it must use this fraction of the graph's links. USED_IF_GIVEN
+-- is for a graph that the nodes were given or say they use, and USED is for any other.
 local USED_IF_GIVEN, USED = 0.5, 0.9
 local KNOWN = { "line", "ring", "grid", "tree2", "tree3", "tree4", "hypercube" }
 
@@ -38,7 +39,7 @@ local function follows(links, rows, used)
 end
 
 ---@param links integer[][]
----@return integer place of the node with the most messages
+---@return integer # the index of the node with the most messages
 local function busiest(links)
   local sums, best = {}, links[1][1]
   for _, link in ipairs(links) do
@@ -59,14 +60,15 @@ function shape.leaves(links, ids, chosen)
   return not follows(links, graph.rows(chosen.neighbours, ids), 0)
 end
 
---- The name of the graph: that of --topology, of a built-in graph, "part of grid", or shape.OWN.
----@param links integer[][] {place, place, messages}, with the lower place first; at least one
+--- Names the graph that the messages followed. Examples are the name from --topology, a built-in
+--- graph such as "ring", "part of grid", or shape.OWN if nothing matches.
+---@param links integer[][] at least one row of {lower node index, higher node index, messages}
 ---@param ids string[]
----@param name? string of the topology that the nodes were given
+---@param name? string the name of the topology that the nodes were given
 ---@param given? sim.graph.Neighbours
 ---@param chosen? sim.spread.Chosen
 ---@return string name
----@return true? is_given the messages followed `given`, or a part of it
+---@return true? is_given # true if the messages followed `given`, or a part of it
 function shape.name(links, ids, name, given, chosen)
   local function is_built(known, used)
     local is_known, built = pcall(topology.build, known, ids)
