@@ -4,23 +4,23 @@ local extension = require "sim.base.extension"
 local lists = require "sim.base.lists"
 
 ---@alias sim.AnswerKind
----| "done" # a result, or an error that proves as much: this kind of operation works
+---| "done" # a result, or an error that still proves that this kind of operation works
 ---| "declined" # the node has done its work and said no, as to a cas with the wrong value
 ---| "refused" # a definite error that may be by design, as for a lock that is taken
 ---| "failed"
 
 --- The parts of a workload that this module needs. A sim.Run has both fields, so it can be passed.
 ---@class sim.Asker
----@field workload string its name, or the path of a user's own
----@field rules table see sim.workloads
+---@field workload string the workload's name, or the path of a custom workload
+---@field rules table the workload's definition, from sim.workloads
 
 local answers = {}
 
 local OF_KEYS = { "key_does_not_exist", "key_already_exists", "precondition_failed" }
 local DECLINES = { "txn_conflict", table.unpack(OF_KEYS) }
 
---- Classifies an operation's outcome. If the operation declares `answers`, they replace all
---- defaults.
+--- Classifies an operation's outcome. A workload may list, in the operation's `answers`, the errors
+--- that mean "done". Every other error then means "failed".
 ---@param asker sim.Asker
 ---@param f string the name of the operation
 ---@param err table?

@@ -1,8 +1,9 @@
---- The messages that the network dropped, as it recorded them (core/sim/network/drops.h).
+--- Reads the network's record of the messages that it dropped (core/sim/network/drops.h).
 ---
---- A message is lost if it is in this record and no copy of it arrived. A message that is neither
---- here nor arrived was still on its way when the run ended, for example to a paused node. Runs
---- that releases up to 0.14.0 stored have no record, so none of their messages is known to be lost.
+--- A message is lost if it is in this record and no copy of it arrived. If it did not arrive but is
+--- not in the record, it was still on its way when the run ended, for example to a paused node.
+--- Runs stored by releases up to 0.14.0 have no record, so none of their messages is known to be
+--- lost.
 
 ---@alias sim.DropReason
 ---| "partition" a cut separated the receiver from the sender
@@ -34,8 +35,8 @@ end
 
 --- Checks the text of a stored drops.jsonl.
 ---@param text string
----@return string? text the same text
----@return string? why which line is malformed
+---@return string? text # the same text, if it is valid
+---@return string? why # an error that names the malformed line
 function drops.check(text)
   local number, whole_line = 0, "^" .. LINE .. "%s*$"
   for line in text:gmatch("([^\n]*)\n?") do

@@ -7,31 +7,32 @@ local timeline = require "sim.record.timeline"
 
 ---@alias sim.NodeEventKind
 ---| "set up" # all servers are ready, and their set-up has run
----| "signalled" # its programs got SIGTERM
----| "shut down" # they have all ended after that
+---| "signalled" # the node's programs got SIGTERM
+---| "shut down" # all of its programs have ended after SIGTERM
 ---| "killed"
 ---| "power lost"
----| "started" # again, after a fault
+---| "started" # the node has restarted after a fault
 ---| "exited" # a program under the supervisor has ended by itself, or a child of it has crashed
----| "disk failed" # the first failed call since the node started
+---| "disk failed" # a disk call failed, for the first time since the node started
 ---| "disk damaged"
 
 ---@class sim.NodeEvent
 ---@field kind sim.NodeEventKind
 ---@field node string
----@field time_us integer by the clock of the world
----@field signal integer? the signal that caused an exit, also behind a shell
----@field is_restarted boolean? the supervisor starts the program again after this exit
----@field is_looping true? the program exited within a second of starting, several times in a row
----@field is_clean true? the status of the exit is 0
----@field is_child true? the process was a child of one of the node's programs
+---@field time_us integer the time on the world's clock
+---@field signal integer? the signal that ended the program, even if a shell had started it
+---@field is_restarted boolean? whether the supervisor starts the program again after this exit
+---@field is_looping true? true if the program exited within a second of starting, several times in
+---   a row
+---@field is_clean true? true if the exit status is 0
+---@field is_child true? true if the process was a child of one of the node's programs
 ---@field how string? an exit in words, such as "exited with status 1"
 ---@field last_error string? the line of the log that explains an exit
 ---@field summary string? describes an exit in runs stored by 0.7.0, which have no `how`
 
 ---@class sim.EventLog
 ---@field list sim.NodeEvent[]
----@field private states table<string, sim.NodeState> by node, after its latest event
+---@field private states table<string, sim.NodeState> each node's state after its latest event
 local Log = {}
 Log.__index = Log
 

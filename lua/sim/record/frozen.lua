@@ -61,7 +61,7 @@ end
 
 --- Returns the plain operations behind a view. Encoders, our checkers and other hot loops use them
 --- for speed, and must not change them.
----@param history sim.Operation[] frozen or not
+---@param history sim.Operation[] a read-only view, or a plain list, which is returned as it is
 ---@return sim.Operation[]
 function frozen.original(history)
   return originals[history] or history

@@ -1,4 +1,4 @@
---- Views of a history. None of them changes it.
+--- Derives copies and variants of a history, without changing the original.
 
 local frozen = require "sim.record.frozen"
 local json = require "hearsay.json"
@@ -25,7 +25,8 @@ end
 --- Returns the history for a checker. A final read that was later repeated, because values were
 --- late, becomes an ordinary read: it may lack a value, but must not show a wrong one.
 ---@param ops sim.Operation[]
----@return sim.Operation[] ops the list behind a frozen one, if no read was repeated
+---@return sim.Operation[] # the operations, which must not be changed, since they may be the run's
+---   own
 function history.for_checker(ops)
   ops = frozen.original(ops)
   local last_round = ops[1] and ops[#ops].round

@@ -1,7 +1,9 @@
---- Incidents are events that may lead to a finding, apart from nodes starting and stopping
---- (sim.record.events). A run keeps the first incident of each kind, and counts the others.
+--- An incident is an event during a run that may lead to a finding, such as a script error or a
+--- malformed reply. A run keeps the first incident of each kind, and counts the others. Starts and
+--- stops of nodes are recorded in sim.record.events instead.
 ---
---- Each incident also produces a warning for the user. Detectors read only the incidents.
+--- Each incident also produces a warning for the user. The detectors of findings read the
+--- incidents, never those warnings.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -11,22 +13,22 @@ local warnings = require "sim.base.warnings"
 ---@alias sim.IncidentKind
 ---| "script error" # a node logged an uncaught error
 ---| "broken fact"
----| "different graphs" # see sim.diagnosis.fidelity
----| "disconnected graph" # see sim.diagnosis.disconnected; no finding follows from it
----| "different commits" # see sim.run.recovery.final_lists
----| "data race" # see sim.program.races
----| "graph fails"
----| "other program"
+---| "different graphs" # the nodes disagree about the links of their graph
+---| "disconnected graph" # the script's graph has separate parts; this leads to no finding
+---| "different commits" # a node lacks committed offsets at the end
+---| "data race" # a program's race detector reported a race
+---| "graph fails" # a real node could not build the graph
+---| "other program" # another program ran in place of the script
 ---| "no handler"
 ---| "bad field"
 ---| "endless retries"
----| "ignored node" # the world no longer reads it
+---| "ignored node" # the simulator has stopped reading the node's output
 ---| "malformed reply"
 ---| "second reply"
----| "unknown request" # of a type that a service does not know
+---| "unknown request" # a service got a request of a type that it does not know
 ---| "degraded" # nodes do worse than without the faults, or decay; see sim.run.recovery
 ---| "census failed" # the `measure` of a workload's census raised an error
----| "limit" # of the simulator or the machine, see sim.diagnosis.our_limits
+---| "limit" # the run reached a limit of the simulator or the machine
 
 ---@class (exact) sim.Incident
 ---@field kind sim.IncidentKind
@@ -35,13 +37,13 @@ local warnings = require "sim.base.warnings"
 ---@field time integer? nanoseconds since the load began
 ---@field count integer? default: 1
 ---@field node_count integer? for a script error: how many nodes had their first error at this line
----@field summary string? for the verdict
+---@field summary string? a short text for the verdict
 ---@field advice string? an extra row on the screen, which suggests what to do
----@field excerpt string[]? further rows, with the script's line
----@field rule string? of a broken fact, as in sim.Problem
+---@field excerpt string[]? extra rows on the screen, which quote the script's source
+---@field rule string? for a broken fact: the rule that it breaks
 ---@field name string? for a limit: which limit was reached
 ---@field excuses sim.Excuses? for a limit: which failures it may explain
----@field needs_no_fault true? the nodes are degraded without any fault too
+---@field needs_no_fault true? for "degraded": true if the nodes also degrade without any fault
 
 ---@alias sim.Note fun(incident: sim.Incident)
 
@@ -91,7 +93,8 @@ function incidents.first(run, kind)
   return incidents.all(run, kind)[1]
 end
 
---- Records an incident and its warning. The warnings of limits come first.
+--- Records an incident and its warning, or only counts it if there was an earlier one like it.
+--- Warnings about the simulator's limits are put before all other warnings.
 ---@param run {incidents: sim.Incident[], warnings: sim.Warning[]} a run that is still in progress
 ---@param incident sim.Incident
 function incidents.add(run, incident)

@@ -7,9 +7,9 @@ local lists = require "sim.base.lists"
 ---@class sim.NodeState
 ---@field machine "on"|"off"
 ---@field process "running"|"stopping"|"down"
----@field is_set_up boolean the servers have finished their first start and their set-up
----@field has_disk_error boolean a disk call has failed since the node last started
----@field is_damaged boolean a fault has damaged one of its files at some time
+---@field is_set_up boolean whether the servers have finished their first start and their set-up
+---@field has_disk_error boolean whether a disk call has failed since the node last started
+---@field is_damaged boolean whether a fault has ever damaged one of the node's files
 
 local timeline = {}
 
@@ -61,8 +61,9 @@ function timeline.moments(events, kind)
   return moments
 end
 
---- Whether a fault took effect: it stopped a node, counted an effect, or does not count its
---- effects. Any other fault is idle, and cannot excuse a failure.
+--- Whether a fault took effect: it stopped a node, or its counter of effects, such as dropped
+--- messages, is above zero. A fault without such a counter is assumed to take effect. A fault that
+--- had no effect cannot excuse a failure.
 ---@param window sim.Window
 ---@return boolean
 function timeline.took_effect(window)
@@ -77,7 +78,7 @@ function timeline.effective(run)
 end
 
 --- Returns the length of the longest period that these faults cover without a gap.
----@param windows sim.Window[] that have ended, in the order in which they began
+---@param windows sim.Window[] faults that have ended, in the order in which they began
 ---@return number seconds
 function timeline.longest(windows)
   local longest_us, from_us, to_us = 0, 0, -1
@@ -93,7 +94,7 @@ end
 
 --- Whether a run is known to have had no random loss and no effective fault up to a time.
 ---@param run sim.Run
----@param time_us number? since the load began; default: the end of the run
+---@param time_us number? the time since the load began; default: the end of the run
 ---@return boolean
 function timeline.is_fault_free(run, time_us)
   if run.has_unknown_faults or (run.opts.loss or 0) > 0 then

@@ -1,4 +1,5 @@
---- Describes the facts that follow-up runs with more time add to a record; see sim.run.follow_up.
+--- Defines the results of repeating a failed run with longer waits or time-outs, which shows
+--- whether the nodes were merely slow. sim.run.follow_up makes those repeats.
 
 local schema = require "sim.base.schema"
 local timeline = require "sim.record.timeline"
@@ -7,29 +8,33 @@ local timeline = require "sim.record.timeline"
 ---@class (exact) sim.Wait
 ---@field options table<string, number>? the options that gave the repeat more time
 ---@field delay sim.Delay? set if the values or answers arrived in the repeat
----@field unreached integer? the seconds of a timer that the repeat could not afford to wait for
----@field is_too_large true? the run was not repeated
+---@field unreached integer? the duration in seconds of a pending timer that was too long for the
+---   repeat to wait for
+---@field is_too_large true? true if the run was too large to repeat
 ---@field crash string? describes a node's crash that happened only in the repeat
 ---@field gap sim.WaitGap? why the repeat does not rule out that a longer wait would help
 
---- "own code": a repeat would call the user's workload or fault again.
+--- Why a repeat with a longer wait was inconclusive. "own code": it would call a custom workload or
+--- fault again. "bound": it reached the limit on its time or work. "interrupted": the user stopped
+--- it. "failed": it could not run to its end.
 ---@alias sim.WaitGap "own code"|"bound"|"interrupted"|"failed"
 
 ---@class (exact) sim.Delay
----@field seconds number from the end of the load until the values or answers had come
----@field is_at_most true? they may have come much sooner
+---@field seconds number the time from the end of the load until the values or answers had arrived
+---@field is_at_most true? true if `seconds` is only an upper bound
 ---@field is_of_values boolean whether values were late, rather than answers
 ---@field timer {seconds: number, place: string}? the script's pending timer, if it had only one
----@field cured sim.Finding[] the outlines of the findings that the wait removes
----@field needs_no_fault true? they are late without the faults too
+---@field cured sim.Finding[] the findings that the longer wait removes, reduced by finding.outline
+---@field needs_no_fault true? true if the values or answers are also late without the faults
 
 ---@class (exact) sim.SlowReply
 ---@field f string
 ---@field node string
 ---@field invoke_us integer
 ---@field seconds number how long the reply takes
----@field timeout number seconds that a client waits
----@field cured sim.Finding[] the outlines of the findings that a longer client time-out removes
+---@field timeout number the client's time-out, in seconds
+---@field cured sim.Finding[] the findings that a longer client time-out removes, reduced by
+---   finding.outline
 
 local timing = {
   QUIET = 10, -- seconds from the end of the load to the final reads, as in Maelstrom
