@@ -146,7 +146,7 @@ int task_check_limit(const struct node *n, size_t more, struct error *e)
   if (n->busy_count + more <= n->limits.tasks)
     return 0;
   return error_set(e,
-                   "%llu coroutines have not ended, and no more may be (the limit is set by "
+                   "too many tasks: %llu coroutines have not ended (the limit is set by "
                    "--max-tasks)",
                    (unsigned long long)n->limits.tasks);
 }

@@ -62,7 +62,7 @@ void timer_push(struct node *n, lua_State *L, int index, int64_t delay_us, int64
   index = lua_absindex(L, index);
   if (n->timer_count >= n->limits.timers) {
     n->limits_reached++;
-    luaL_error(L, "%d timers are pending, and no more may be (the limit is set by --max-timers)",
+    luaL_error(L, "too many timers: %d are pending (the limit is set by --max-timers)",
                (int)n->timer_count);
   }
   struct timer *t = lua_newuserdatauv(L, sizeof *t, 1);

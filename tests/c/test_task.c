@@ -167,11 +167,11 @@ TEST(coroutines_have_a_limit)
   for (int i = 0; i < 2; i++)
     fixture_ask(&f, 2, "\"type\":\"x\"");
   fixture_ask(&f, 4, "\"type\":\"y\"");
-  assert_error_reply(&f, 4, 13, "node.spawn: 3 coroutines have not ended, and no more may be");
+  assert_error_reply(&f, 4, 13, "node.spawn: too many tasks: 3 coroutines have not ended");
   assert_logged(&f, "--max-tasks");
   fixture_ask(&f, 5, "\"type\":\"x\"");
   fixture_ask(&f, 6, "\"type\":\"x\"");
-  assert_error_reply(&f, 6, 11, "3 coroutines have not ended, and no more may be");
+  assert_error_reply(&f, 6, 11, "too many tasks: 3 coroutines have not ended");
   assert_logged(&f, "--max-tasks");
   fixture_pass(&f, SECOND);
   fixture_ask(&f, 7, "\"type\":\"x\""); /* there is room again */

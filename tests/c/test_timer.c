@@ -93,7 +93,7 @@ TEST(timers_and_requests_have_limits)
                         "node.on('y', function() for i = 1, 3 do "
                         "node.spawn(node.rpc, 'n2', {type='q'}) end end)");
   fixture_ask(&f, 2, "\"type\":\"x\"");
-  assert_error_reply(&f, 2, 13, "2 timers are pending, and no more may be");
+  assert_error_reply(&f, 2, 13, "too many timers: 2 are pending");
   assert_logged(&f, "--max-timers");
   fixture_ask(&f, 3, "\"type\":\"y\"");
   fixture_pass(&f, 0);

@@ -158,9 +158,9 @@ describe("limits of ./node:", function()
       'for _ = 1, 4 do node.spawn(function() node.rpc("n2", { type = "q" }, 0.01) end) end',
       "node.rpc: 3 requests wait for a reply, and no more may" },
     ["--max-timers 3"] = { "for _ = 1, 4 do node.after(9, print) end",
-      "3 timers are pending, and no more may be", 13 },
+      "too many timers: 3 are pending", 13 },
     ["--max-tasks 2"] = { "for _ = 1, 9 do node.spawn(print) end",
-      "node.spawn: 2 coroutines have not ended, and no more may be", 13 },
+      "node.spawn: too many tasks: 2 coroutines have not ended", 13 },
   }) do
     it(option, function()
       local bodies, diagnostics = ask(option, ('node.on("go", function() %s end)'):format(case[1]),

@@ -54,7 +54,7 @@ local STORM, STORM_ON_LINK = 50000, 20
 
 local OWN_WARNING = "hearsay: warning " -- precedes the text of a warning in a node's log
 
-local EARLY = "it sent a message to %s, which had not had its init yet. Here the message waits. "
+local EARLY = "it sent a message to %s before that node got its init. Here the message waits. "
   .. "Maelstrom may deliver it first, and aborts if the answer has no src. Wait for the first "
   .. "message of a client"
 
