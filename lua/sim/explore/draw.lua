@@ -9,8 +9,8 @@ local plans = require "sim.explore.plan"
 local randoms = require "hearsay.random"
 
 local RECOVERY = 60 -- seconds
--- Comparing replicas is costly. So a search without --challenge does it in the first COMPARED_FIRST
--- seeds, and then in a share of the seeds.
+-- Comparing replicas with --converge is costly. So a search without --challenge compares them only
+-- in the first COMPARED_FIRST seeds, and in the share COMPARED_SHARE of later seeds.
 local COMPARED_FIRST, COMPARED_SHARE = 60, 0.1
 
 -- Chooses random values for the script's parameters. Returns them as arguments, and whether the
@@ -85,7 +85,7 @@ local function yield_to_user(changes, opts, plan, strategy)
   changes["node-count"] = changes["node-count"] and plans.node_count(plan, changes["node-count"])
 end
 
----@param opts sim.Description what the user gave
+---@param opts sim.Description the user's options
 ---@param seed integer
 ---@param plan sim.Plan
 ---@return sim.Description

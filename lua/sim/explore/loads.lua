@@ -10,11 +10,12 @@ local targets = require "sim.nemesis.targets"
 
 local loads = {}
 
---- Only dense loads use this load style. Its transactions write one key, so a fault cannot leave
---- one half applied.
+--- Only the `dense load` strategy, which has no faults, uses this load style. Each of its
+--- transactions writes just one key, so a fault could never leave one partly applied.
 loads.WRITE_SKEW = "write-skew"
 
--- The share of seeds that get a load style, among those that prefer none of the workload's styles.
+-- The share of seeds that get a random --load-style, if their strategy prefers none of the
+-- workload's styles.
 local STYLE_SHARE = 0.7
 -- values of --read-back; with 0, writes are read back only at the end
 local READ_BACK = { 0, 0, 0, 0.3 }

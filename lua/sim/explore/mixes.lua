@@ -38,13 +38,14 @@ local LOADS = { { 2, 15 }, { 5, 6 }, { 5, 12 }, { 10, 8 }, { 20, 4 }, { 20, 8 },
 -- transaction before the next one begins.
 local CLIENT_LATENCIES = { false, 1, 5, 20 } -- milliseconds
 
--- The chances that a seed gets a fault. AIMED applies to --ambush. BESIDE_AMBUSH and ALONE apply to
--- --nemesis, in seeds with and without an ambush.
+-- The chance that a seed includes a given kind of fault. In --ambush, it is AIMED. In --nemesis, it
+-- is BESIDE_AMBUSH if the seed also has --ambush, and ALONE otherwise.
 local AMBUSH_SHARE = 0.85 -- the share of seeds that have --ambush
 local AIMED = 0.3 -- unless the fault sets its own ambush_share
 local BESIDE_AMBUSH, ALONE = 0.08, 0.35
 
---- The `faults` function of a strategy that can use every fault whose use is "mixed".
+--- Returns the names of the faults that are not reserved for one strategy. Several strategies use
+--- this as their `faults` function.
 ---@param allowed sim.PlannedFault[]
 ---@return string[]
 function mixes.faults(allowed)
@@ -62,7 +63,8 @@ function mixes.of_maelstrom(names, plan)
   end)
 end
 
--- Returns some of the names, each with its own chance; at least one if `is_needed`.
+-- Returns a random subset of the names, or nil if it is empty. With `is_needed`, it picks one name
+-- instead of none.
 ---@param random hearsay.random.random
 ---@param names string[]
 ---@param chance_of fun(name: string): number
@@ -109,8 +111,8 @@ end
 
 --- Chooses random options for the nodes, the network and the load.
 ---@param context sim.SeedContext
----@param how {is_small: boolean?, is_maelstrom: boolean?} `is_maelstrom` keeps to the network and
----   the load that Maelstrom has
+---@param how {is_small: boolean?, is_maelstrom: boolean?} with `is_maelstrom`, only options that
+---   Maelstrom can reproduce are chosen
 ---@return sim.Changes
 function mixes.draw_setting(context, how)
   local random, max_rate = randoms.stream(context.seed, "style"), context.plan.max_rate
@@ -136,12 +138,12 @@ function mixes.draw_setting(context, how)
   return changes
 end
 
---- Adds the last options to a seed's run: an early end of the load, a client latency, and the
---- faults that are added to a share of all seeds. Then scales the run to the program's speed.
+--- Completes the options of a seed. It may end the load early, add a client latency, and add faults
+--- such as `stall` that a share of all seeds get. Then it lengthens the run for a slow program.
 ---@param changes sim.Changes
 ---@param context sim.SeedContext
 ---@param is_small boolean?
----@return sim.Changes changes
+---@return sim.Changes # the same table
 function mixes.finish(changes, context, is_small)
   local plan, seed = context.plan, context.seed
   local has_own_load = lists.find({ "rate", "time-limit", "load", "read-back" }, function(name)

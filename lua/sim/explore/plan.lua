@@ -30,20 +30,23 @@ local sources = require "sim.nemesis.sources"
 ---@field fixed table<string, true> the options that the search must not vary
 ---@field first_seed integer
 ---@field time_limit number? the user's --time-limit, if given
----@field faults sim.PlannedFault[] all faults that are relevant to the program, by rank
----@field is_challenge boolean with --challenge, the search keeps to Maelstrom's network
+---@field faults sim.PlannedFault[] all faults that are relevant to the program, sorted by their
+---   `rank`
+---@field is_challenge boolean whether --challenge was given, which limits the search to Maelstrom's
+---   network
 ---@field adds_latency boolean? whether some seeds add latency to a challenge that has none
 ---@field why_no_others string? set if a challenge or --nemesis chooses the faults; it explains why
 ---   other faults are not tried
 ---@field node_counts integer[] the cluster sizes that the network and the topology allow, in order;
 ---   empty if the user has fixed the nodes
----@field large_count integer? the size of the large cluster, if the search may use one
+---@field large_count integer? the number of nodes in the "large cluster" variation, if the search
+---   may run it
 ---@field max_rate number? the rate of the challenge
 ---@field traits sim.Traits
 
 local plan = { USUAL_NODES = 3 }
 
--- A challenge fixes these, even where it leaves them at their defaults.
+-- With --challenge, the search never varies these options, even if the challenge does not set them.
 local CONDITIONS = { "latency", "latency-dist", "topology", "concurrency" }
 
 -- Clusters stay small, since all-to-all traffic grows with the square of their size.
@@ -92,8 +95,8 @@ function plan.node_count(self, wish)
   return lists.find(counts, function(count) return count >= wish end) or counts[#counts]
 end
 
---- Returns the options for calibration. It uses the usual number of nodes, so faults that are
---- planned for its nodes fit every seed with that number.
+--- Returns the options for calibration, which uses USUAL_NODES nodes if it may. The checklist's
+--- runs have the same number, so their faults can name the nodes that calibration saw.
 ---@param self sim.Plan
 ---@param opts sim.Description
 ---@return sim.Description
@@ -101,7 +104,7 @@ function plan.for_calibration(self, opts)
   return description.vary(opts, { ["node-count"] = plan.node_count(self, plan.USUAL_NODES) })
 end
 
--- Whether a list names a fault. The path of a user's fault matches with or without a leading "./".
+-- Whether a list names a fault. The path of a custom fault matches with or without a leading "./".
 ---@param names string[]
 ---@param name string
 ---@return boolean
@@ -111,7 +114,7 @@ local function has_fault(names, name)
   end)[1] ~= nil
 end
 
--- The faults that a server file asks for, as --also does.
+-- Returns the faults that a server file lists. The search treats them as if --also named them.
 ---@param opts sim.Description
 ---@return string[]
 local function faults_of_server(opts)
@@ -191,10 +194,10 @@ end
 
 --- Makes the plan of a search. The caller must add `traits`, from sim.calibration. Raises a failure
 --- if the user asks for a fault that this program cannot have.
----@param opts sim.Description what the user gave
----@param wanted {also: string[], without: string[], asked: table?, challenge: string?} the faults
----   of --also and --without; the options that the user typed, if defaults were added to them; and
----   the name of the challenge
+---@param opts sim.Description the user's options
+---@param wanted {also: string[], without: string[], asked: table?, challenge: string?} `also` and
+---   `without` are the faults of those options. `asked` has the options that the user typed, if
+---   `opts.given` also contains defaults. `challenge` is the challenge's name
 ---@param challenge? sim.Description the challenge's run, whose conditions the search must keep
 ---@return sim.Plan
 function plan.new(opts, wanted, challenge)
@@ -297,7 +300,8 @@ function plan.names(list, ...)
   end)
 end
 
---- The faults that a search may use, for the shrinker.
+--- Returns the faults that the shrinker may use: those of the failing run, and those that any
+--- strategy may use.
 ---@param self sim.Plan
 ---@param failing sim.Description the failing run that will be shrunk
 ---@return string[]
@@ -315,7 +319,8 @@ function plan.requested(self, opts)
   end))
 end
 
---- Returns the amendments to the verdict policy (sim.verdict.policy) for one run of the search.
+--- Returns the names of the rules that change how one run of the search is judged. For example,
+--- "latency" applies if the search added latency to a challenge. See sim.verdict.policy.
 ---@param self sim.Plan
 ---@param opts sim.Description the options of that run
 ---@return sim.Amendment[]

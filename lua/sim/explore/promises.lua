@@ -1,5 +1,5 @@
---- Lists what a search will try and what it will leave out, as far as the plan shows that before
---- the first seed runs. The totals of the search start from this list.
+--- Lists what a search will try and what it will leave out, before the first seed runs. The results
+--- of the seeds are later added to this list.
 
 local checklist = require "sim.explore.checklist"
 local schedule = require "sim.explore.schedule"
@@ -12,7 +12,7 @@ local sources = require "sim.nemesis.sources"
 ---@field requested string[] the faults that the user has named
 ---@field left_out sim.Omission[] the faults and strategies that will not be tried
 ---@field checks_off sim.Omission[]
----@field cells sim.Cell[] the cells of the checklist
+---@field cells sim.Cell[] the required runs, by role and fault
 ---@field survey sim.SurveyGap?
 ---@field styles sim.StrategyCount[]
 
@@ -41,7 +41,7 @@ local function checks_off(plan, opts)
 end
 
 ---@param plan sim.Plan a plan whose `traits` are set
----@param opts sim.Description what the user gave
+---@param opts sim.Description the user's options
 ---@return sim.Promises
 return function(plan, opts)
   local left_out, styles, cells = plans.left_out(plan), {}, {}

@@ -1,13 +1,12 @@
 --- Assigns a strategy to each seed. No other module makes that choice.
 ---
---- First each strategy gets its opening seeds, in the order of sim.explore.strategies. Then the
---- strategies rotate in proportion to their weights, evenly spread. The strategy of a seed depends
---- only on the seed and the plan, so threads and machines can share the seeds. Some strategies have
---- no weight, and instead borrow seeds from the strategy swarm.
+--- First each strategy gets its opening seeds, which it needs at the start of a search. Then the
+--- strategies take turns, in proportion to their weights. A few strategies have no weight, and take
+--- over some seeds of the `swarm` strategy instead. The strategy of a seed depends only on the seed
+--- and the plan, so threads and machines can split the seeds among them.
 ---
---- A run of servers takes seconds, so their first runs are reordered: promising runs, then the
---- other openings, then the rotation. Each run keeps its original --seed, so the order cannot
---- change what the run finds.
+--- A run of servers takes seconds, so for servers the runs that are most likely to find a bug move
+--- to the front. Each run keeps its original --seed, so the order cannot change what the run finds.
 
 local lists = require "sim.base.lists"
 local plans = require "sim.explore.plan"
@@ -27,7 +26,7 @@ local swarm = require "sim.explore.strategies.swarm"
 ---@field index integer how many earlier seeds this strategy has had
 ---@field seed integer? the --seed of the run, if the runs were reordered
 
---- The assignments of the first seeds, and of the round that repeats after them.
+--- The strategy of every seed: a list for the first seeds, and then a round that repeats forever.
 ---@class sim.SeedOrder
 ---@field first sim.Assignment[]
 ---@field round sim.Assignment[] the first pass of the repeating round
@@ -77,7 +76,8 @@ function schedule.statuses(plan)
   end)
 end
 
--- Returns one round of the rotation, using nginx's smooth weighted round-robin.
+-- Returns one round of turns, in which each strategy occurs as often as its weight. The turns are
+-- spread evenly, by nginx's smooth weighted round-robin.
 ---@param enabled sim.Strategy[]
 ---@param cost sim.Cost
 ---@return sim.Strategy[]
@@ -97,8 +97,9 @@ local function round_of(enabled, cost)
   return round
 end
 
--- Gives each assignment its --seed, with late strategies numbered last. Then moves the promising
--- assignments to the front.
+-- Moves the runs that are likely to find a bug to the front. Before that, it records each run's
+-- --seed, so that moving a run does not change it. Runs of `is_late` strategies are numbered last,
+-- and those of `is_extra` strategies get no number.
 ---@param assignments sim.Assignment[]
 ---@param plan sim.Plan
 ---@return sim.Assignment[]
@@ -154,7 +155,8 @@ local function new_order(plan)
   return order
 end
 
--- Hands a seed of the strategy swarm to the strategy that borrows it, if any.
+-- Some strategies take over seeds of the `swarm` strategy. Returns the new assignment if this seed
+-- is one of those, and otherwise the given assignment.
 ---@param order sim.SeedOrder
 ---@param assignment sim.Assignment
 ---@return sim.Assignment

@@ -1,5 +1,5 @@
---- Prints a search: each failure when it is found, and in the end the totals, the mark and the next
---- command.
+--- Prints the output of a search: each failure when it is found, and at the end the totals, the
+--- verdict and a command to run next.
 
 local challenges = require "sim.options.challenges"
 local checklist_table = require "sim.show.checklist"
@@ -50,7 +50,7 @@ function screen.failure(failed, opts, has_command)
   end
 end
 
---- Warns on stderr about a mistake in the user's workload or fault.
+--- Warns on stderr about a mistake in a custom workload or a custom fault.
 ---@param mistake sim.Mistake
 ---@param seed integer the first seed that showed the mistake
 function screen.mistake(mistake, seed)
@@ -190,7 +190,7 @@ end
 ---@param totals sim.Totals
 ---@param verdict sim.Verdict
 ---@param opts table the options of the command
----@param caveat string? a note about the program, see sim.program.find.age
+---@param caveat string? a note about the program, to print with the totals
 function screen.totals(totals, verdict, opts, caveat)
   local failed, look = totals.failures[1], terminal.style(opts)
   if totals["cannot-judge"] then

@@ -1,5 +1,6 @@
---- Continues the search when a failure does not shrink well. One bug often causes many failures. A
---- run that needs exact timing may stay large, while the next failing run shrinks to three faults.
+--- Looks for a smaller example when a failure does not shrink well. One bug often fails many seeds.
+--- A run that needs exact timing may stay large, while the next failing run shrinks to three
+--- faults.
 
 local draw = require "sim.explore.draw"
 local sweep = require "sim.batch.sweep"
@@ -9,8 +10,8 @@ local smallest = {}
 
 local LARGE = 8 -- a shrunk run is large if it has more faults or operations than this
 local MAX_FINDINGS = { cheap = 3, moderate = 3, costly = 1 } -- further failures to look at
--- Seeds to search for each further failure, or twice as many as the first failure took if that is
--- more.
+-- To find another failure, search this many seeds, or twice as many as the first failure needed if
+-- that is more.
 local MIN_SEEDS = 200
 
 ---@param shrunk sim.Shrunk
@@ -48,8 +49,8 @@ end
 ---@param failed sim.Failure
 ---@param job sim.Job the job of the search, whose `data` is the plan
 ---@param range sim.Range
----@param shrink fun(failing: sim.Description, how: table): sim.Shrunk?, sim.Description? see
---- sim.shrink; `how` may have `gives_up`
+---@param shrink fun(failing: sim.Description, how: table): sim.Shrunk?, sim.Description? shrinks
+---   one run, and returns the result and its options; with `how.gives_up`, it may stop early
 ---@param tick fun() shows progress
 ---@return sim.Shrunk?
 function smallest.find(failed, job, range, shrink, tick)

@@ -24,38 +24,43 @@ local verdicts = require "sim.show.verdict"
 local warnings = require "sim.base.warnings"
 
 ---@class sim.Outcome
----@field verdict sim.Verdict under the policy of a search
+---@field verdict sim.Verdict the verdict by the rules of a search, which may differ from that of
+---   `test`
 ---@field doubt string? why the run's mark is "!"
 ---@field outage integer? the longest time for which nodes were down or cut off, in seconds
 ---@field aftermath sim.Aftermath?
 ---@field suspects sim.Suspect[]? the faults that may have caused an invalid run
 ---@field unplanned sim.Omission? set if the run had a slow timer that the search does not test
 ---@field checker_error string? an error that the checker raised, which ends the search
----@field parting sim.Parting? where a repeat of an invalid run of a native program differed
+---@field parting sim.Parting? the first difference between an invalid run of a native program and
+---   its repeat
 ---@field may_not_repeat boolean? the run is invalid, and it ran in real time or was not repeated
 ---@field provenance sim.Provenance? set only for an invalid run
 ---@field command string?
----@field is_invalid_in_test true? `command` reports INVALID, whatever verdict the search gives
+---@field is_invalid_in_test true? set if running `command` reports INVALID, whatever verdict the
+---   search gives
 ---@field fingerprint string?
 ---@field nodes integer?
 ---@field operations integer
 ---@field messages integer
 ---@field sometimes table<string, boolean>? whether each situation of node.sometimes happened
 ---@field goes_on boolean? the run had a single node, so a failure does not end the search
----@field mistakes sim.Mistake[]? the warnings about the user's workload or faults
+---@field mistakes sim.Mistake[]? the warnings about a custom workload or custom faults
 ---@field is_slow boolean? the run took too long and was stopped, see sim.batch.sweep
 
---- A warning about a file of the user, which `test` would show.
+--- A warning about a mistake in one of the user's files, such as a custom workload. `test` shows
+--- the same warning.
 ---@class sim.Mistake
 ---@field kind string the kind of the warning
----@field source string the path of the workload or fault, or the node that a census asked
+---@field source string the path of the workload or fault, or the id of the node that the warning is
+---   about
 ---@field text string
 
 local search ---@type sim.Plan? the plan of this thread's search
 local strategy ---@type sim.Strategy? the strategy of the current seed
 
--- A search prints only the first doubt of each kind, and a thread gets its seeds in order. So each
--- thread repeats only its first doubtful run of a kind without faults.
+-- The kinds of doubt for which this thread has repeated a run without its faults. Once is enough,
+-- because a thread gets its seeds in order, and a search prints only the first doubt of each kind.
 local has_reviewed = {} ---@type table<string, boolean> by kind
 
 ---@param opts sim.Description
@@ -93,8 +98,8 @@ local function summarize(run)
   return outcome
 end
 
--- Names the latency or the size that the search chose for a run, which may explain slow replies.
--- Returns nil if the user or a challenge chose those conditions.
+-- Describes a condition that the search chose and that may explain slow replies, such as "a latency
+-- of 50 ms" or "7 nodes". Returns nil if there is none.
 ---@param run sim.Run
 ---@param plan sim.Plan
 ---@return string?
@@ -110,7 +115,8 @@ local function added_to(run, plan)
   return nil
 end
 
--- Whether a late run misses a deadline that the user or a challenge has set.
+-- Whether a run whose nodes recovered late has missed a deadline that the user or a challenge has
+-- set, such as --recovery.
 ---@param run sim.Run
 ---@param plan sim.Plan
 ---@return any
@@ -132,8 +138,8 @@ local function decision_of(run)
   return decide(run.findings, policy.of(run, table.unpack(amendments)))
 end
 
--- Repeats a run with more time if it needs that (sim.run.follow_up), and returns the run to judge.
--- If the search allows the delay, that is the extended run.
+-- Returns the run to judge. If the nodes may only have needed more time, sim.run.follow_up repeats
+-- the run with a longer wait. That repeat is returned if the search allows such a wait.
 ---@param run sim.Run
 ---@return sim.Run
 local function followed_up(run)
@@ -145,7 +151,8 @@ local function followed_up(run)
   return extended or followed
 end
 
--- Repeats a run without its faults. Returns the repeat if it gets the same mark and code.
+-- Repeats a run without its faults. Returns the repeat if it has the same mark and the same kind of
+-- finding as its cause.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return sim.Run?

@@ -15,12 +15,12 @@ local verdicts = require "sim.show.verdict"
 
 ---@class sim.Failure
 ---@field seed integer
----@field verdict string
+---@field verdict string the verdict, as one line of text
 ---@field command string
 ---@field style string? the name of the strategy that generated the run
 ---@field our-limits string[]? the simulator limits that the run hit, see sim.diagnosis.our_limits
 ---@field provenance sim.Provenance?
----@field parting sim.Parting? where a second run of the seed differed
+---@field parting sim.Parting? the first difference between the run and a second run of its seed
 ---@field may-not-repeat boolean? the run was in real time, or was not repeated
 ---@field suspects sim.Suspect[]? the likely causes, as far as they are known without shrinking
 ---@field shrunk sim.Shrunk? set only for the first failure
@@ -30,9 +30,9 @@ local verdicts = require "sim.show.verdict"
 ---@field seeds integer
 ---@field why-off string? why the strategy gets no seeds
 
---- The seeds that have the mark "!" for one kind of reason.
+--- Counts the seeds that got the mark "!" for the same kind of reason.
 ---@class sim.Doubts
----@field kind string see sim.Verdict
+---@field kind string the `kind` of their verdicts
 ---@field seeds integer
 ---@field seed integer the first of these seeds
 ---@field text string the reason in that first seed
@@ -43,13 +43,15 @@ local verdicts = require "sim.show.verdict"
 ---@field seeds integer
 ---@field operations integer
 ---@field messages integer
----@field largest {nodes: integer, operations: integer}? the maxima of the valid runs
+---@field largest {nodes: integer, operations: integer}? the most nodes and the most operations in
+---   any valid run
 ---@field longest-outage integer? the longest outage in a valid run, in seconds
----@field challenge-seeds integer? the runs with the options of --challenge, after the search
+---@field challenge-seeds integer? how many seeds of the challenge's own test ran after the search
 ---@field fingerprint string the sum of the fingerprints of all runs, so it does not depend on the
 ---   number of threads
 ---@field failures sim.Failure[]
----@field sometimes table<string, integer> each situation, and in how many seeds it happened
+---@field sometimes table<string, integer> for each name given to node.sometimes, the number of
+---   seeds in which it happened
 ---@field cannot-judge string? the first seed that hit a simulator limit, and which limit
 ---@field doubt string? the first reason for the mark "!"
 ---@field doubts sim.Doubts[]
@@ -204,7 +206,7 @@ end
 ---@param outcome sim.Outcome
 ---@param origin {style: string, item: sim.Item?} the name of the seed's strategy, and its checklist
 ---   item
----@return sim.Failure? failure nil unless the run is invalid
+---@return sim.Failure? # the failure, if the run is invalid
 function totals.add(self, seed, outcome, origin)
   if outcome.is_slow then
     outcome = { verdict = verdicts.given_up("too slow", "the run took too long, and was stopped"),
@@ -246,10 +248,10 @@ function totals.add(self, seed, outcome, origin)
   return failed
 end
 
---- Adds the grade of the runs with a challenge's own options.
+--- Adds the result of the challenge's own test, which runs after a search with --challenge.
 ---@param self sim.Totals
 ---@param graded sim.Grade? nil if no run finished in time
----@return sim.Failure? failure nil unless the challenge failed
+---@return sim.Failure? # the failure, if that test failed
 function totals.add_grade(self, graded)
   if not (graded and graded.shown) then
     self.doubt = self.doubt or "time ran out before the challenge's own test finished"
@@ -278,7 +280,8 @@ function totals.add_grade(self, graded)
   return nil
 end
 
---- Adds up the files of several machines. Raises a failure unless they belong together.
+--- Adds up the result files of a search that was split over several machines. Raises a failure if
+--- they are not parts of the same search.
 ---@param line sim.CommandLine
 ---@return sim.Totals
 function totals.merge(line)
@@ -296,7 +299,8 @@ function totals.merge(line)
   return self
 end
 
---- If a search runs out of time before this many seeds, it tells the user how long they would take.
+--- A thorough search has this many seeds. If time runs out earlier, the screen says how long that
+--- many would take.
 totals.THOROUGH = 300
 
 --- Whether a failure can be shrunk. The shrinker needs runs that repeat exactly.
@@ -317,7 +321,8 @@ function totals.why_unjudged(self)
   return self.operations == 0 and not self.failures[1] and "they had no operations" or nil
 end
 
---- Returns which checklist cells and requested faults the search has covered.
+--- Returns how complete the search is: which required runs it has made, and which of the faults
+--- that the user named have had an effect.
 ---@param self sim.Totals
 ---@return sim.Coverage
 function totals.coverage(self)
@@ -380,7 +385,7 @@ function totals.verdict(self)
   return verdicts.new(mark, code, headlines[code])
 end
 
---- The situations that no seed has reached.
+--- Returns the names given to node.sometimes whose condition held in no seed.
 ---@param self sim.Totals
 ---@return string[]
 function totals.unreached(self)

@@ -4,7 +4,7 @@ local lifecycle = require "sim.nemesis.lifecycle"
 local lists = require "sim.base.lists"
 local triggers = require "sim.nemesis.triggers"
 
---- One run of a column.
+--- One of the runs that test a column's fault, such as the brief pause or the long pause.
 ---@class sim.ColumnRun
 ---@field fault string
 ---@field seconds_each number? the fault lasts this many seconds for each node of the role
@@ -17,8 +17,8 @@ local triggers = require "sim.nemesis.triggers"
 ---@class sim.Column
 ---@field name string the heading of the column
 ---@field runs sim.ColumnRun[]|fun(role: sim.RoleTraits): sim.ColumnRun[]
----@field applies? fun(role: sim.RoleTraits): boolean whether a role gets this column. By default,
----   every role does that the fault may target
+---@field applies? fun(role: sim.RoleTraits): boolean whether a role is tested in this column; by
+---   default, every role that the fault may target is
 
 ---@param fault string
 ---@return sim.ColumnRun[]
@@ -30,8 +30,8 @@ end
 return {
   { name = "restart", runs = { { fault = "kill" } } },
   { name = "long outage", runs = { { fault = "kill", is_long = true } } },
-  -- Many programs sync once a second, so the two power failures come at different points of that
-  -- cycle.
+  -- Many programs sync once a second. So the brief power failure begins at 2.5 s, half a cycle
+  -- later than the long one.
   { name = "power",
     runs = { { fault = "power", start = 2.5 }, { fault = "power", is_long = true } } },
   { name = "cut off", runs = brief_and_long("partition"),

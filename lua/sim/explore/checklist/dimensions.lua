@@ -1,7 +1,9 @@
---- The dimensions along which a search varies the faults of the checklist. A variation has one
---- value in each dimension. For a ✔, the search must try each value on each role, and each value of
---- "when" with a long outage. Later seeds try other variations, until every pair of values has been
---- tried together.
+--- Lists the ways in which a search varies a fault: its kind, whom it hits, when, for how long, and
+--- under which load. A variation has one value in each of these dimensions, such as "kill, each
+--- replica, idle, brief, steady load".
+---
+--- For a ✔, the search must try each value on each role that it applies to, and each value of
+--- "when" also with a long outage. Later seeds try more variations, to cover every pair of values.
 
 local lists = require "sim.base.lists"
 
@@ -15,7 +17,7 @@ local lists = require "sim.base.lists"
 
 ---@alias sim.RoleNeed "replicas"|"cluster"|"data"|"callers"
 
---- The variations that can test one value of a dimension.
+--- A value that the search must test, such as "idle", and the variations that can test it.
 ---@class sim.Requirement
 ---@field choices sim.Variation[] a role gets the first of these variations that applies to it
 ---@field needs sim.RoleNeed? a role that lacks this property is not tested with the value
@@ -33,18 +35,20 @@ dimensions.ALL = {
     values = { "steady load", "sparse load", "dense load", "long load", "large cluster" } },
 }
 
--- These values need no run of their own, since the plain checklist or the other variations cover
--- them. A long load also counts as dense.
+-- These values need no run of their own, because the basic checklist runs or the runs for other
+-- values already use them. The run for "long load" has a high rate, so it covers "dense load".
 local COVERED = { "kill", "power", "partition", "pause", "reset", "all at once", "under load",
   "brief", "a few seconds", "long", "steady load", "dense load" }
 
--- The run that tests one value uses these defaults in its other dimensions, in order of preference.
--- The preferred fault is a kill for a service with roles, and a partition for a cluster.
+-- A run that tests one value, such as "idle", takes its other dimensions from these defaults. Each
+-- list is in order of preference. DOWN has the faults for a service with roles, and CUT_OFF those
+-- for a cluster.
 local USUAL = { who = { "all at once", "each replica" }, when = { "under load" },
   length = { "a few seconds" }, load = { "steady load" } }
 local DOWN, CUT_OFF = { "kill", "partition", "pause" }, { "partition", "pause", "kill" }
 
--- Overrides of the other dimensions, without which a value would be ineffective or slow.
+-- Some values need other settings than the defaults, or their run would be ineffective or slow. For
+-- example, "while starting" is tested with a kill, and only on a role that holds data.
 local EACH, BRIEF = { "each replica" }, { "brief" }
 local SETTINGS = {
   skew = { who = EACH, when = { "twice" }, length = BRIEF, needs = "replicas" },
@@ -101,7 +105,8 @@ local function requirement_of(name, value, outages)
   return { choices = choices, needs = setting.needs }
 end
 
---- Returns a requirement for each value that the plain checklist does not cover.
+--- Returns the values that need a run of their own, such as "idle", each with the variations that
+--- can test it.
 ---@param is_service boolean whether the program has several roles
 ---@return sim.Requirement[]
 function dimensions.required(is_service)
@@ -116,7 +121,7 @@ function dimensions.required(is_service)
   return all
 end
 
---- A key for each pair of a variation's values.
+--- Returns a key for each pair of a variation's values, such as "kill/idle".
 ---@param variation sim.Variation
 ---@return string[]
 function dimensions.pairs_of(variation)

@@ -21,17 +21,18 @@ local episodes = {
 local START = 2 -- seconds
 local LONG_LOAD = { cheap = 30, moderate = 5, costly = 5 } -- seconds before the first fault
 local LENGTHS = { brief = 1, ["a few seconds"] = 4, long = 12 } -- seconds
--- Seconds between two faults. IDLE_REST is long enough for pools to close their idle connections.
+-- Seconds between two faults. The "idle" variations wait IDLE_REST, so that pools close their idle
+-- connections.
 local REST, IDLE_REST = 3, 15
-local DOWN = 0.2 -- seconds of the kill whose restart a fault should hit
+local DOWN = 0.2 -- the length in seconds of the kill that makes a node start again
 local REQUEST_AFTER = 0.25 -- seconds from the start of a fault to the request that it blocks
 -- Many clients are costly to simulate, so they send only for this many seconds at each end of a
 -- long fault.
 local CROWD_STAYS = 2
 local MAX_REPLICAS = 5 -- the most replicas of a role that get the fault
 
--- A fault that is triggered by a disk call hits the steps of a node's recovery, however fast those
--- steps are.
+-- To hit a node while it starts, a kill or a power failure is triggered by one of its disk calls. A
+-- fault at a fixed time could miss a fast recovery.
 local AT_DISK_CALL = { kill = "kill-at", power = "power-at" }
 local CALLS = { "write", "write2", "rename", "sync" }
 
@@ -42,8 +43,9 @@ function episodes.fault_of(variation)
   return variation.when == "while starting" and AT_DISK_CALL[variation.fault] or variation.fault
 end
 
--- Returns the target of each episode, as node ids or a role name for --faults. Replicas are alike,
--- so the moments to test are spread over them, and not repeated for each replica.
+-- Returns the target of each fault, as node ids or a role name for --faults. With "each replica",
+-- successive faults go to different replicas. Replicas are alike, so each moment is tested on one
+-- of them only.
 ---@param variation sim.Variation
 ---@param role sim.RoleTraits
 ---@param traits sim.Traits
@@ -64,8 +66,9 @@ local function targets_of(variation, role, traits)
   return targets
 end
 
--- Returns the faults to inject: each length at each target. Under a sparse load, the lengths are
--- chosen so that a fault ends just after a request has timed out.
+-- Returns the target and the length of each fault to inject. For "a few seconds" under a sparse
+-- load, the lengths come from the measured time-outs, so that a fault ends just after a request has
+-- timed out.
 ---@param variation sim.Variation
 ---@param role sim.RoleTraits
 ---@param count integer the number of targets
@@ -87,8 +90,9 @@ local function injections_of(variation, role, count)
   return injections
 end
 
--- Returns the seconds before a fault in which a generated load is idle, or in which requests pile
--- up. The first fault of a long load needs no pile-up, since that load is already heavy.
+-- Returns the seconds of preparation before a fault. For "idle", clients send nothing in that time.
+-- For "crowded", the role is paused so that requests pile up, except before the first fault of a
+-- long load, which is heavy already.
 ---@param variation sim.Variation
 ---@param traits sim.Traits
 ---@param at integer the position of the episode, from 1
@@ -116,7 +120,8 @@ function episodes.of(variation, role, traits)
     from = from + (when == "crowded" and math.max(0, lead - episodes.GATHERING) or lead)
     local window = { name = name, nodes = nodes, from = from, to = from + injection.seconds }
     local episode = { window = window, request_at = from + REQUEST_AFTER }
-    -- The fault begins while the request of this round trip is halfway to its receiver.
+    -- A write takes several round trips between roles. Send it so early that the fault begins while
+    -- the request of round trip number `step` is in flight.
     if when == "at each step" then
       local step = (i - 1) % traits.steps
       episode.request_at = from - (2 * step + 0.5) * episodes.LATENCY / 1000
@@ -139,7 +144,8 @@ function episodes.of(variation, role, traits)
   return list
 end
 
---- Returns the time at which a sparse load may send its last requests.
+--- Returns when the quiet time after the last fault ends. A sparse load sends its final requests
+--- from then on.
 ---@param variation sim.Variation
 ---@param list sim.Episode[]
 ---@return number seconds

@@ -1,6 +1,7 @@
---- The checklist tests each role alone with each common fault that the role must survive, once
---- briefly and once for a long time. An item is one such run. A cell (sim.verdict.cells) holds the
---- items of one role and one column.
+--- The checklist is a table of the runs that a search must make, with a row for each role and a
+--- column for each common fault. Most faults are tried once briefly and once for a long time. An
+--- item is one such run, for example a long pause of the role "db". A cell holds the items of one
+--- row and one column.
 ---
 --- More items come from variations (sim.explore.checklist.dimensions), from a fault inside another
 --- fault (sim.explore.checklist.nested), and from the outages around slow timers
@@ -22,13 +23,14 @@ local variations = require "sim.explore.checklist.variations"
 ---@field column string
 ---@field is_long boolean
 ---@field window sim.Scheduled
----@field any_of string[]? equivalent nodes; the fault targets one, and later seeds pick others
+---@field any_of string[]? the nodes that would do equally well as the target; later seeds pick
+---   among them
 ---@field file string? a pattern for the files that the fault affects
 ---@field restart sim.Scheduled? a kill after the fault, so that the nodes read from their disks
 ---@field variation string? a description of the variation, if the item is one
 ---@field outlasts_timers boolean? whether the run continues for several periods of the program's
 ---   longest timer
----@field after number seconds of load after the last window
+---@field after number how many seconds the load continues after the last fault
 
 local checklist = { NAME = "checklist" }
 
@@ -37,13 +39,13 @@ local FAILOVERS = 3 -- a long fault lasts at least this many failover times
 -- Seconds of load after a fault. A long fault gets more, since clients and TCP have backed off.
 local AFTER_BRIEF, AFTER_LONG = 4, 6
 
--- Returns the target of a role's fault, as --faults would name it. If the role is the whole
--- cluster, the fault targets one node, and the second result lists the nodes that would do as well.
+-- Returns the target of a fault, as --faults would name it. In a service with roles, that is the
+-- whole role. In a cluster, it is usually one node, preferably the leader.
 ---@param role sim.RoleTraits
 ---@param name string the name of the fault
 ---@param traits sim.Traits
----@return string[] nodes
----@return string[]? any_of
+---@return string[] nodes # the target
+---@return string[]? any_of # all nodes of the cluster, if the target is just one of them
 local function target_of(role, name, traits)
   if traits.roles[2] then
     return { role.name }
@@ -53,9 +55,9 @@ local function target_of(role, name, traits)
   return { traits.has_leader and leader.WORD or traits.clock.busiest or role.nodes[1] }, role.nodes
 end
 
--- Adapts an item to a disk fault. A healthy replica would hide the loss, so the fault affects all
--- nodes of the role. The restart waits until a later sync has had time to succeed, since a program
--- may wrongly trust that sync.
+-- Makes an item test a disk fault. The fault affects all nodes of the role, since a healthy replica
+-- would hide the loss. Later the nodes are killed, so that they must read their disks. That kill
+-- leaves time for one more sync, which a program may wrongly trust to have saved the earlier data.
 ---@param item sim.Item
 ---@param role sim.RoleTraits
 ---@param file string?
@@ -105,7 +107,8 @@ function checklist.end_of(item)
   return (item.restart or item.window).to
 end
 
---- All items that apply to a program, column by column.
+--- Returns the basic runs of the checklist, for each common fault and each role that it applies to.
+--- Some may be too long for --time-limit.
 ---@param plan sim.Plan
 ---@return sim.Item[]
 function checklist.all_items(plan)
@@ -121,8 +124,9 @@ function checklist.all_items(plan)
   return items
 end
 
--- Chooses the item whose run will outlast the program's timers. It prefers a long kill or
--- partition, which ends connections, and with them the threads that renew a lease.
+-- Chooses the one run of a role that continues until the program's slow timers have fired. It
+-- prefers a long kill or partition, because those end connections, and with them the threads that
+-- renew a lease.
 ---@param items sim.Item[] the items of one role
 ---@return sim.Item?
 local function longest_outage(items)
@@ -166,13 +170,13 @@ end
 ---@param plan sim.Plan
 ---@param index integer how many runs the strategy has had before
 ---@return sim.Item
----@return integer lap how many full passes over the items came before
+---@return integer lap # the number of earlier passes over all items
 function checklist.item_at(plan, index)
   local items = checklist.items(plan)
   return items[index % #items + 1], index // #items
 end
 
---- Returns the cells of the checklist before the search begins, with every run marked as untried.
+--- Returns the table of required runs, by role and fault, with every run marked as untried.
 ---@param plan sim.Plan
 ---@return sim.Cell[]
 function checklist.cells(plan)

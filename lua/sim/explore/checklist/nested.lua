@@ -10,7 +10,8 @@ local plans = require "sim.explore.plan"
 local timeouts = require "sim.calibration.timeouts"
 local variations = require "sim.explore.checklist.variations"
 
---- The target of the inner fault, relative to the target of the outer fault.
+--- Which role gets the inner of two nested faults. For example, with "caller" an application
+--- restarts while the database that it calls is down.
 ---@alias sim.Relation "caller"|"callee"|"itself"
 
 ---@class sim.Nesting
@@ -30,7 +31,7 @@ local START, DOWN, AFTER = 2, 0.5, 5 -- seconds
 local INSIDE, REST = 2, 12
 local RATE = 5 -- operations a second
 
---- The combinations that a search must try for its ✔.
+--- The nested faults that a search must try before it can report a ✔.
 ---@type sim.Nesting[]
 local REQUIRED = {
   { outer = "kill", inner = "kill", relation = "caller" },
@@ -55,9 +56,11 @@ local function is_related(role, other, relation)
   return role ~= other and lists.contains(other.callers or {}, role.name)
 end
 
--- Returns the two faults. A restarted caller must find its callee unavailable until the caller's
--- time-outs have passed. If both faults target the same role, they end together, so that its
--- callers are still waiting for their answers when it comes back.
+-- Schedules the outer fault at `role`, and the inner fault, which restarts `other`.
+--
+-- If `other` calls `role`, the outer fault lasts until the restarted caller's time-outs have
+-- passed. For the relation "itself", both faults end at almost the same time, so callers are still
+-- waiting for answers when the role comes back.
 ---@param nesting sim.Nesting
 ---@param role sim.RoleTraits
 ---@param other sim.RoleTraits
@@ -78,8 +81,9 @@ local function windows_of(nesting, role, other)
   return outer, inner
 end
 
--- Returns when the restarted role should lose power. A caller has unsynced data while its callee is
--- unavailable, and a callee has some after it has served new requests.
+-- Returns when the restarted role should lose power, which is when it likely has unsynced data. For
+-- a caller, that is while the role that it calls is still unavailable. For other roles, it is
+-- shortly after both faults, when they have served new requests.
 ---@param nesting sim.Nesting
 ---@param outer sim.Scheduled
 ---@param inner sim.Scheduled
@@ -107,7 +111,8 @@ local function item_of(plan, nesting, role, other)
     and variations.last_power(plan, other, inner.nodes, power_time(nesting, outer, inner)) or nil
   changes.faults = { outer, inner, power }
   if power and nesting.relation == "itself" then
-    -- A kill resets the connections of waiting callers. Only a power failure leaves them waiting.
+    -- The earlier kill reset the connections of waiting callers, but a power failure leaves them
+    -- waiting. So repeat the outer fault before the power failure.
     local from = power.from
     power.from, power.to = from + INSIDE, power.to + INSIDE
     table.insert(changes.faults, 3,
@@ -138,14 +143,14 @@ local function items_of(plan, nestings)
   return items
 end
 
---- The runs that a search must try for its ✔.
+--- Returns the runs with nested faults that a search must try before it can report a ✔.
 ---@param plan sim.Plan
 ---@return sim.VariedItem[]
 function nested.required(plan)
   return items_of(plan, REQUIRED)
 end
 
---- The runs of all pairs of faults, for all pairs of roles.
+--- Returns a run for every combination of an outer fault, an inner fault and two related roles.
 ---@param plan sim.Plan
 ---@return sim.VariedItem[]
 function nested.all(plan)

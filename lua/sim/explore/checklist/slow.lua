@@ -1,6 +1,6 @@
---- Runs that reach a program's slow timers (sim.calibration.scales): one run without faults, and
---- for each role an outage that outlasts all those timers. Idle time is cheap to simulate, so
---- clients send nothing between the timers.
+--- Builds runs that last until a program's slow timers fire, such as a cleanup after 5 minutes. One
+--- run has no faults, and each role gets an outage that outlasts those timers. Clients send nothing
+--- between the timers, because idle time is cheap to simulate.
 
 local cells = require "sim.verdict.cells"
 local episodes = require "sim.explore.checklist.episodes"
@@ -12,7 +12,7 @@ local scales = require "sim.calibration.scales"
 local variations = require "sim.explore.checklist.variations"
 
 local slow = {
-  --- These runs cannot be made if the user gives one of these options.
+  --- The runs for slow timers must set these options, so they are skipped if the user gives one.
   NEEDS_FREE = { "rate", "operations", "concurrency", "idle", "time-limit" },
 }
 
@@ -20,29 +20,31 @@ local START, CROWDED, AFTER = 2, 12, 4 -- seconds of load before, during and aft
 -- Clients send for MARGIN seconds after a timer is due. For servers, they begin at most MAX_EARLY
 -- seconds before it.
 local MARGIN, MAX_EARLY = 2, 5
--- Operations per second. In so long an outage, even this rate fills the pools of servers.
+-- Operations per second. The outages are so long that even this low rate fills a server's pools.
 local RATE = 10
 
 -- The minimum length of an outage, in seconds. Calibration cannot see a deadline that the program
 -- compares with the clock, as a circuit breaker does, since that deadline is not a timer.
 local UNSEEN = 60
 
--- Callers that back off may need as long as the outage lasted to retry. TCP waits at most 120 s.
+-- The limit for --recovery after an outage. Callers that back off may wait as long as the outage
+-- lasted before they retry, but TCP waits at most 120 s.
 local MAX_RECOVERY = 150 -- seconds
 
--- The outage that causes hundreds of retries lasts OF_PATIENCE of the idle time that a run can
--- afford, within these limits in seconds. Busy nodes get less time, but they retry more often.
+-- One partition is long enough for a script to retry hundreds of times. Its length is the share
+-- OF_PATIENCE of the idle time that a run can afford to simulate, from MIN_RETRYING to MAX_RETRYING
+-- seconds. Busy nodes afford less time, but they also retry more often.
 local MIN_RETRYING, MAX_RETRYING, OF_PATIENCE = 120, 600, 0.1
 local FEW = 5 -- operations per second; few, since nodes may retry each for the whole outage
 
--- Returns the idle periods of a load that is active when each timer fires, whether the nodes set
--- the timer at their start, at the first request, or at the fault. The load stays active until the
--- work that the timer started has ended.
+-- Returns the periods in which clients send nothing. Clients send only from shortly before each
+-- timer fires until the work that it starts has ended. That span is wide enough for a timer that
+-- was set when the node started, at the first request, or when the fault began.
 ---@param traits sim.Traits
 ---@param timers integer[] seconds, in order
 ---@param busy_to number seconds for which the load runs before its first idle period
----@return sim.IdleTime[]? rests
----@return number seconds when the last timer has fired
+---@return sim.IdleTime[]? rests # the idle periods, or nil if there are none
+---@return number seconds # the end of the last active period
 local function rests_between(traits, timers, busy_to)
   local rests = {}
   local early, work = math.ceil(traits.scales.start), traits.scales.work or {}
@@ -56,7 +58,7 @@ local function rests_between(traits, timers, busy_to)
   return rests[1] and rests, busy_to
 end
 
---- Says why a program gets none of these runs; nil if it may.
+--- Says why a program cannot have runs for its slow timers; nil if it can.
 ---@param plan sim.Plan
 ---@return string?
 function slow.why_not(plan)
@@ -68,7 +70,8 @@ function slow.why_not(plan)
   return plan.traits.needs_outages and "this workload has long outages of its own" or nil
 end
 
---- The options of the run without faults; nil if the program has no slow timer.
+--- Returns the options of a fault-free run that sends requests while each slow timer fires. Returns
+--- nil if the program has no slow timer that a run can reach.
 ---@param plan sim.Plan
 ---@return sim.Changes?
 function slow.fault_free(plan)
@@ -77,7 +80,8 @@ function slow.fault_free(plan)
     return nil
   end
   local changes = loads.steady(plan, "pause", RATE)
-  -- a script that starts slowly may still have a short job, so keep the rate up
+  -- `steady` lowers the rate for a script that starts slowly. Undo that, because the job that its
+  -- timer starts may still be short.
   if plan.traits.cost == "cheap" then
     changes.rate = loads.served(plan.traits, RATE, plan.traits.client_nodes)
   end
@@ -122,7 +126,7 @@ local function outage_of(plan, role)
   changes["node-count"], changes.latency = plans.USUAL_NODES, episodes.LATENCY
   changes.faults, changes.idle, changes["time-limit"] = { window }, rests, window.to + after
   changes.recovery = math.min(MAX_RECOVERY, window.to)
-  -- Nodes other than servers get their final read only once, so they need time to recover first.
+  -- Nodes other than servers get their final read only once, so wait for them to recover first.
   changes["quiet-time"] = not traits.has_sockets and changes.recovery or nil
   return { role = role.name or cells.ONLY_ROLE, window = window, is_long = true, after = after,
     column = name == "kill" and "long outage" or "cut off", changes = changes,
@@ -148,14 +152,15 @@ function slow.retrying(plan)
   return changes
 end
 
---- Returns an outage for each role that talks to other nodes.
+--- Returns a run for each role that can be killed or cut off, with an outage that outlasts the slow
+--- timers.
 ---@param plan sim.Plan
 ---@return sim.VariedItem[]
 function slow.outages(plan)
   return lists.map(plan.traits.roles, function(role) return outage_of(plan, role) end)
 end
 
---- Returns the outages that a search must try for its ✔.
+--- Returns the long outages that a search must try before it can report a ✔.
 ---@param plan sim.Plan
 ---@return sim.VariedItem[]
 function slow.required(plan)

@@ -1,5 +1,5 @@
---- A sparse load: single requests at chosen moments around each fault. Under a steady load, the
---- next request often repairs the damage.
+--- Builds a sparse load, which sends single requests just before, during and after each fault. A
+--- steady load can hide a bug, because its next request often repairs the damage.
 
 local lists = require "sim.base.lists"
 local load = require "sim.options.load"
@@ -9,10 +9,10 @@ local sparse = {}
 local CLIENTS = 6 -- per node; several, since some clients are waiting for a time-out
 local LAST_CHANGES = 4 -- writes at the end of the load, one second apart
 
---- Returns the options of a sparse load around the episodes, or nil if the sample has too few
---- writes.
+--- Returns the options for a load of a few timed requests before, during and after each fault. The
+--- requests come from `sample`. Returns nil if the sample has too few writes.
 ---@param list sim.Episode[]
----@param rested_at number seconds
+---@param rested_at number when the final reads and writes begin, in seconds
 ---@param sample sim.Sample
 ---@return sim.Changes?
 function sparse.options(list, rested_at, sample)
@@ -29,8 +29,8 @@ function sparse.options(list, rested_at, sample)
     used = used + 1
     send(changes[used], time, place)
   end
-  -- Sends the read that followed the last write in the sample, since it probably reads the same
-  -- key.
+  -- Sends a read that probably has the key of the latest write: the next read after that write in
+  -- the sample.
   local function read(time, place)
     local since_us = (changes[used] or {}).time_us or 0
     send(lists.find(reads, function(one) return one.time_us > since_us end) or reads[#reads], time,

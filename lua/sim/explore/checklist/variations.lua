@@ -1,5 +1,5 @@
---- Selects the variations (sim.explore.checklist.dimensions) that apply to a program, and builds
---- the options of their runs.
+--- Builds the runs that vary a fault's target, timing, length and load, for example a kill while a
+--- node starts. sim.explore.checklist.dimensions lists the possible values.
 
 local cells = require "sim.verdict.cells"
 local dimensions = require "sim.explore.checklist.dimensions"
@@ -24,7 +24,7 @@ local STEADY_RATE, HIGH_RATE = 10, 100 -- operations a second
 
 local MIN_CROWD, MAX_CROWD = 24, 128 -- clients per node; most pools have 10 or 20 connections
 local OVERFLOW = 8 -- extra clients per node, beyond what its queue can hold
--- The last power failure lasts this many seconds, and begins twice as long after the last restart.
+-- The final power failure lasts DOWN seconds, and begins 2 * DOWN after the last restart.
 local DOWN = 0.5
 
 -- The options that each kind of variation must set itself. If the user has set one, the variation
@@ -36,7 +36,7 @@ local NEEDS_FREE = {
   crowded = { "rate", "operations", "concurrency" }, idle = { "operations", "idle" },
 }
 
--- How the screen names a skipped variation, if not by its value.
+-- The names under which the screen lists skipped variations. Other values are shown as they are.
 local NAMES = { crowded = "crowd of clients", idle = "idle run" }
 
 --- Whether a search may aim a fault at a role.
@@ -51,9 +51,9 @@ function variations.may_target(plan, role, name)
     and (faults.get(name).strikes ~= "disks" or (role.synced_files or {})[1] ~= nil)
 end
 
---- Returns a power failure to end a series of faults, or nil if the role writes no data. A program
---- may write some files only while another role is down, which calibration cannot see. So any data
---- file is reason enough, even if the role never synced it.
+--- Returns a power failure to end a series of faults. Returns nil if the role writes no data, or
+--- may not lose power. The role need not have synced its data in calibration, because it may sync
+--- some files only while another role is down.
 ---@param plan sim.Plan
 ---@param role sim.RoleTraits
 ---@param nodes string[] the nodes of that role that should lose power
@@ -125,7 +125,8 @@ function variations.crowd(traits)
   return math.min(MAX_CROWD, math.ceil(count))
 end
 
---- Returns a rate at which all clients of a crowd soon wait for a role that does not answer.
+--- Returns a request rate so high that, when a role stops answering, all of the many clients of a
+--- "crowded" run are soon waiting for it.
 ---@param traits sim.Traits
 ---@return number
 function variations.crowded_rate(traits)
@@ -161,8 +162,8 @@ local function generated_load(plan, variation, list, ends)
   return changes
 end
 
--- Returns the faults of an episode. For a crowded episode, a pause comes first. It fills all pools
--- and queues at a far lower rate than a load alone would need.
+-- Returns the faults to inject for one episode. In a "crowded" variation, the role is first paused,
+-- so that requests fill all pools and queues. Without the pause, that would need a far higher rate.
 ---@param plan sim.Plan
 ---@param role sim.RoleTraits
 ---@param episode sim.Episode
@@ -189,7 +190,7 @@ local function item_of(plan, role, variation)
   end
   local list = episodes.of(variation, role, plan.traits)
   local last = list[#list].window
-  -- A sparse load gets no final power failure, since its requests are timed for the faults.
+  -- A sparse load gets no final power failure, since its requests are timed only for the episodes.
   local is_repeated = list[2] and variation.load ~= "sparse load"
   local power = is_repeated and last.name == "kill"
     and variations.last_power(plan, role, last.nodes, last.to + 2 * DOWN) or nil
@@ -213,8 +214,9 @@ local function item_of(plan, role, variation)
     variation = dimensions.describe(variation), changes = changes }
 end
 
--- Whether a role has the property that a requirement needs. If no role syncs a file, any role may
--- hold the data. Callers are known only for a service with several roles.
+-- Whether a role has the property that a variation needs, such as "replicas". If no role syncs a
+-- file, every role is assumed to hold data. If the program is not a service with several roles, it
+-- is assumed to have callers.
 ---@param traits sim.Traits
 ---@param role sim.RoleTraits
 ---@param needs sim.RoleNeed?
@@ -236,7 +238,8 @@ end
 ---@return sim.Variation?
 local function stand_in(variation)
   local changes
-  -- without a sparse load, a steady load has to hit the steps by chance
+  -- Only a sparse load can aim a fault at one step of a request. A steady load with repeated faults
+  -- may hit those steps by chance.
   if variation.when == "at each step" then
     changes = { when = "twice", load = "steady load" }
   elseif variation.load == "sparse load" then
@@ -245,8 +248,8 @@ local function stand_in(variation)
   return changes and setmetatable(changes, { __index = variation })
 end
 
--- Returns the variation that each role should get for each requirement: the first choice that
--- applies to the role.
+-- Returns the variations that the search should run. For each value that needs a run, such as
+-- "idle", each role gets the first variation that applies to it, if any.
 ---@param plan sim.Plan
 ---@return {role: sim.RoleTraits, variation: sim.Variation}[]
 local function wishes_of(plan)
@@ -261,8 +264,8 @@ local function wishes_of(plan)
   return wishes
 end
 
--- Builds the item for a variation. If its final long outage exceeds --time-limit, the item keeps
--- only the shorter faults.
+-- Builds the run for a variation. Some variations end with a long outage. That outage is left out
+-- if the run would exceed --time-limit, or if the run cannot be built with it.
 ---@param plan sim.Plan
 ---@param role sim.RoleTraits
 ---@param variation sim.Variation
@@ -279,7 +282,7 @@ local function fitted_item(plan, role, variation)
   return item
 end
 
---- The runs that a search must try for its ✔.
+--- Returns the variations that a search must try before it can report a ✔.
 ---@param plan sim.Plan
 ---@return sim.VariedItem[]
 function variations.required(plan)
@@ -319,8 +322,8 @@ function variations.fits(plan, item)
   return item.window.to + item.after <= (plan.time_limit or math.huge)
 end
 
---- Returns runs that cover every possible pair of values for each role. The list alternates between
---- the roles.
+--- Returns, for each role, a few runs that together contain every possible pair of values, such as
+--- "kill" with "idle". The list alternates between the roles.
 ---@param plan sim.Plan
 ---@return sim.VariedItem[]
 function variations.of_all_pairs(plan)

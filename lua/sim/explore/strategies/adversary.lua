@@ -12,9 +12,10 @@ local plans = require "sim.explore.plan"
 local randoms = require "hearsay.random"
 local targets = require "sim.nemesis.targets"
 
----@class sim.Setting lists of values to choose from; a value that is listed twice is twice as
----   likely
----@field roles table<sim.Role, number> the chance that a seed allows the faults of each role
+---@class sim.Setting the values from which a seed's options are picked at random; a value that is
+---   listed twice is twice as likely
+---@field roles table<sim.Role, number> for each kind of move, such as "late" or "cut", the chance
+---   that a seed allows it
 ---@field nodes integer[]
 ---@field latency number[] milliseconds
 ---@field operations integer[]
@@ -25,7 +26,8 @@ local targets = require "sim.nemesis.targets"
 ---@field batch_time (number|false)[]
 ---@field scales_latency boolean? whether the latency grows with the program's own time scale
 
--- Operations rarely overlap, and each broadcast reaches at most a bare majority.
+-- Aims at quorum bugs: operations rarely overlap, and most broadcasts reach at most a bare
+-- majority.
 ---@type sim.Setting
 local QUORUMS = { roles = { late = 1, lost = 0.7, copied = 0.3, stopped = 0.5 },
   nodes = { 3, 3, 3, 3, 3, 4, 5 }, latency = { 1, 1, 5 }, operations = { 20, 30, 40 },
@@ -33,15 +35,15 @@ local QUORUMS = { roles = { late = 1, lost = 0.7, copied = 0.3, stopped = 0.5 },
   load_styles = { "unique-values", "unique-values", "writes-only", "short-keys" },
   batch_time = { false } }
 
--- Clients of different nodes send requests at the same time, and late replies arrive in later
--- rounds.
+-- Aims at conflicts: clients of different nodes send requests at the same time, and delayed replies
+-- arrive during later rounds of the protocol.
 ---@type sim.Setting
 local CONFLICTS = { roles = { late = 1, lost = 0.5, copied = 0.6, stopped = 0.4 },
   nodes = { 3, 3, 3, 3, 5 }, latency = { 2, 5, 20 }, operations = { 8, 16 }, rate = { 3, 5, 10 },
   contention = { 0.5, 1 }, read_back = { 0, 0.3 }, batch_time = { false, false, 10 },
   load_styles = { "unique-values", "writes-only", "writes-only", "short-keys" } }
 
--- The node that broadcasts is cut off, again and again.
+-- Aims at leader changes: whichever node broadcasts is cut off, again and again.
 ---@type sim.Setting
 local LEADERS = { roles = { cut = 1, deaf = 1, held = 1, late = 1, stopped = 0.7 },
   nodes = { 3, 3, 3, 3, 5 }, latency = { 1, 5 }, operations = { 40, 60 }, rate = { 10, 15 },
@@ -81,8 +83,8 @@ local function draw_faults(random, setting, allowed)
   end))
 end
 
--- Chooses faults for --nemesis among those of --also that the adversary cannot use. They come at
--- random times during the same run.
+-- Chooses some of the faults that --also names but the adversary cannot use. --nemesis injects them
+-- at random times during the same run.
 ---@param context sim.SeedContext
 ---@return string[]?
 local function draw_others(context)

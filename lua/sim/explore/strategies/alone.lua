@@ -1,5 +1,5 @@
---- The strategy that runs a single node. Many programs fail only in that case, so it starts late,
---- after larger clusters have been searched.
+--- The strategy that runs a single node. Many programs fail only when they are alone, so this
+--- strategy gets its first seed after larger clusters have been searched.
 
 local swarm = require "sim.explore.strategies.swarm"
 

@@ -1,5 +1,6 @@
---- The strategy that runs the checklist (sim.explore.checklist). Its items open the search. Later
---- seeds repeat them at other nodes and times, and with a longer load after the fault.
+--- The strategy that tries each common fault on each role, such as a long pause of the database.
+--- Those runs come first in a search. Later seeds repeat them at other nodes and times, and with a
+--- longer load after the fault.
 
 local checklist = require "sim.explore.checklist"
 local episodes = require "sim.explore.checklist.episodes"

@@ -9,7 +9,8 @@ local targets = require "sim.nemesis.targets"
 local CLIENTS = 10 -- at least this many; one per node in a larger cluster
 local SKEWED_KEYS, SKEWED_WRITES = 5, 5 -- keys in use at a time, and writes to each key
 
--- Every other seed of transactions looks for write skew. That needs several keys and steps.
+-- Whether a seed looks for write skew, as every second seed of a transactional workload does. Write
+-- skew needs several keys and steps, so the user must not have set their numbers.
 ---@param context sim.SeedContext
 ---@return boolean
 local function is_skewed(context)

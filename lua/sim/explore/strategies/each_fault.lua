@@ -8,8 +8,8 @@ local plans = require "sim.explore.plan"
 
 local TOGETHER = 4 -- faults in one seed, unless the user has named them
 
--- Returns the faults for each seed. Faults that the user has named come first, one per seed. The
--- other faults that the checklist lacks follow in groups.
+-- Returns the faults for each seed of this strategy. First, each fault that the user has named gets
+-- a seed of its own. Then come the faults that the checklist does not try, TOGETHER in each seed.
 ---@param plan sim.Plan
 ---@return string[][]
 local function groups_of(plan)

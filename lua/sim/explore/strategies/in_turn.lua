@@ -10,7 +10,7 @@ local plans = require "sim.explore.plan"
 local randoms = require "hearsay.random"
 local targets = require "sim.nemesis.targets"
 
--- seeds cycle through these
+-- Each seed uses one of these faults, in turn.
 local KINDS = { "pause", "power", "hold", "kill", "partition", "reset" }
 local MIN_WINDOWS, MAX_WINDOWS = 3, 5
 -- Each kind of fault cycles through these lengths, in seconds. RESTARTS is for faults that erase
@@ -44,7 +44,7 @@ local function draw(context)
     windows[i] = { name = name, nodes = { nodes[i % #nodes + 1] }, from = time, to = time + length }
     time = time + length + GAP
   end
-  -- with a random latency, one request may overtake another
+  -- Every second run has a random latency, so that one request may overtake another.
   local may_overtake = (index + lap) % 2 == 1
   return { faults = windows, ["time-limit"] = math.ceil(time), rate = length > 2 and 10 or 20,
     latency = targets.pick(random, { 10, 30 }), ["key-count"] = targets.pick(random, { 1, 2 }),

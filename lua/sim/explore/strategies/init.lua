@@ -11,44 +11,53 @@
 ---@field has_disk boolean whether the nodes use a disk with this seed's script parameters
 ---@field faults string[] the result of the strategy's `faults` function
 
---- The runs of the strategy swarm that another strategy takes over: from index `first`, every
---- `step`-th run. Borrowing leaves the runs of all other seeds unchanged.
+--- Says which seeds a strategy takes over from the `swarm` strategy: swarm's run number `first`,
+--- and every `step`-th run after it. Unlike a new weight, this leaves the runs of all other seeds
+--- unchanged.
 ---@class sim.Borrowed
 ---@field first integer
 ---@field step integer
 ---@field count integer? how many runs are borrowed; by default there is no limit
 
----@class sim.Strategy
+---@class sim.Strategy one way to generate runs. A search first gives each strategy its `opening`
+---   seeds, and then repeats a round in which the strategies take turns
 ---@field name string
----@field noun string? replaces the name after "Not tried:", if the name would not fit there
+---@field noun string? a phrase for the screen's "Not tried:" list, such as "run on one node alone";
+---   by default the name
 ---@field help string what happens in the strategy's runs, for the manual
 ---@field needs string? what the strategy requires of a program, for the manual
----@field opening? fun(plan: sim.Plan, enabled: sim.Strategy[]): integer how many seeds it gets
---- before the rotation begins; `enabled` lists all strategies that the search uses
----@field is_promising? fun(plan: sim.Plan, index: integer): boolean whether a run is likely to find
----   a bug. For servers, such runs move to the front
----@field item? fun(plan: sim.Plan, index: integer): sim.Item? the checklist item that a run tests
----@field left_out? fun(plan: sim.Plan): sim.Omission[] the required runs that cannot be made
----@field weight table<sim.Cost, integer> how many seeds the strategy gets in each round
----@field borrows sim.Borrowed?
----@field overrides string? an option that the strategy sets, although the challenge fixes it
+---@field opening? fun(plan: sim.Plan, enabled: sim.Strategy[]): integer how many seeds the strategy
+---   gets at the start of a search; `enabled` lists all strategies that the search uses
+---@field is_promising? fun(plan: sim.Plan, index: integer): boolean whether the strategy's run
+---   number `index` is likely to find a bug. For servers, such runs are made first
+---@field item? fun(plan: sim.Plan, index: integer): sim.Item? the role and the fault that a run
+---   tests, if its result is shown in the checklist table
+---@field left_out? fun(plan: sim.Plan): sim.Omission[] the runs that the strategy has to skip, each
+---   with a reason for the user
+---@field weight table<sim.Cost, integer> how many seeds the strategy gets in each round, by the
+---   cost of a run, as in `{ cheap = 12, costly = 2 }`
+---@field borrows sim.Borrowed? the seeds that the strategy takes over from the `swarm` strategy
+---@field overrides string? an option, such as "latency", that the strategy may change even with
+---   --challenge
 ---@field opens_any_search boolean? the strategy gets the first seed, whatever --seed is
----@field is_late boolean? the strategy joins the rotation only after a hundred seeds
----@field may_be_late boolean? the outages are so long that a failed run may only need more time
----@field is_extra boolean? for servers, the strategy's runs do not shift the --seed of other runs
+---@field is_late boolean? true if the strategy gets only its opening seeds among the first hundred
+---@field may_be_late boolean? true if its outages are so long that nodes may need extra time to
+---   recover before a run is judged
+---@field is_extra boolean? true if the strategy's runs are skipped when the runs of servers are
+---   numbered, so that they do not change the --seed of other runs
 ---@field faults fun(allowed: sim.PlannedFault[], plan: sim.Plan): string[] selects the faults that
 ---   the strategy may use
 ---@field why_not? fun(plan: sim.Plan, faults: string[]): string? why the strategy does not suit the
 ---   program
----@field is_scheduled boolean? the strategy times its load and its faults itself, so it is turned
----   off if the user gives faults or --load
+---@field is_scheduled boolean? true if the strategy times its load and its faults itself. It is
+---   then turned off if the user gives faults or --load
 ---@field min_seconds? fun(traits: sim.Traits, plan: sim.Plan): number the shortest --time-limit
 ---   that the strategy can use
 ---@field conflicts string[]? other options that turn the strategy off if the user sets them
 ---@field suits_challenge boolean? whether the strategy also runs with --challenge
----@field draw fun(context: sim.SeedContext): sim.Changes
+---@field draw fun(context: sim.SeedContext): sim.Changes generates the options for one seed
 
---- The strategies get their opening seeds in this order.
+--- All strategies. A search gives them their first seeds in this order.
 ---@type sim.Strategy[]
 return {
   (require "sim.explore.strategies.survey"),

@@ -1,6 +1,6 @@
 --- The strategy that adds latency to a challenge that has none. Without latency, each request
---- finishes before the next begins, which hides races. sim.verdict.policy decides the marks of
---- these runs.
+--- finishes before the next begins, which hides races. A wrong result in these runs gets only the
+--- mark "!", since the challenge itself would not show it.
 
 local swarm = require "sim.explore.strategies.swarm"
 

@@ -1,8 +1,8 @@
 --- The strategy that builds one long Kafka log. Maelstrom retires a key after 16 messages, so no
 --- other seed reaches the end of a page or of a segment.
 ---
---- The load stays below that of the kafka challenges, and there are no faults and no latency.
---- Otherwise a correct node with small pages would run out of time in the final polls.
+--- These runs have no faults, no latency, and less load than the kafka challenges. Otherwise a
+--- correct node with small pages would run out of time in the final polls.
 
 local lists = require "sim.base.lists"
 

@@ -1,6 +1,6 @@
---- The strategy that injects one fault inside another (sim.explore.checklist.nested). The required
---- runs come first, and count towards their checklist cells. Later seeds go through all pairs of
---- faults.
+--- The strategy that injects one fault during another, for example restarting an application while
+--- its database is paused. The combinations that a ✔ requires run first, and their results appear
+--- in the checklist table. Later seeds try all other combinations too.
 
 local lists = require "sim.base.lists"
 local nested = require "sim.explore.checklist.nested"

@@ -10,8 +10,8 @@ local targets = require "sim.nemesis.targets"
 local KINDS = { "partition", "partition", "kill", "kill", "crash", "crash", "one-way", "pause" }
 local LENGTHS = { 1, 5, 10, 20 } -- seconds
 local LATEST = 10 -- the latest time at which an outage begins, in seconds
--- Seconds that the nodes run before the load. A counter that a restart resets must not be able to
--- reach its old value within --recovery.
+-- Seconds that the nodes run before a load with restarts. If a restart wrongly resets a counter,
+-- such as a heartbeat number, this keeps it from reaching its old value again within --recovery.
 local UPTIME = 120
 
 ---@param context sim.SeedContext

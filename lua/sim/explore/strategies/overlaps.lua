@@ -6,7 +6,7 @@ local lists = require "sim.base.lists"
 local mixes = require "sim.explore.mixes"
 local randoms = require "hearsay.random"
 
--- The share of these seeds that also get partitions, which most quorum bugs need.
+-- The share of this strategy's seeds that also get partitions, which most quorum bugs need.
 local PARTITION_SHARE = 0.6
 local LOADS = { { 10, 6 }, { 20, 4 }, { 10, 4 } } -- rates and time limits
 
@@ -48,7 +48,7 @@ local function draw(context)
   local allowed, index, random = context.faults, context.index,
     randoms.stream(context.seed, "overlaps")
   local triples = cover(#allowed)
-  -- There may be no pair, if this seed's parameters have turned the disk off.
+  -- Fewer than two faults may be allowed, if this seed's script parameters turn the disk off.
   local names = not triples[1] and allowed
     or lists.map(triples[index // 2 % #triples + 1], function(at) return allowed[at] end)
   if random:unit() < PARTITION_SHARE and lists.contains(allowed, "partition")

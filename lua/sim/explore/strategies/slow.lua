@@ -1,5 +1,6 @@
---- The strategy that runs loads and outages around slow timers (sim.explore.checklist.slow). Its
---- outages count towards their checklist cells.
+--- The strategy that tests slow timers, such as a cleanup that runs after 5 minutes. It sends
+--- requests while each timer fires: first without faults, and then during a long outage of each
+--- role. sim.explore.checklist.slow builds those runs.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"

@@ -1,18 +1,20 @@
---- The strategy of small runs. Its failures are short, and can also happen under Maelstrom.
+--- The strategy of short runs on a few nodes. It uses Maelstrom's network, and by default only its
+--- faults, so a failure is easy to read and can also happen under Maelstrom.
 
 local mixes = require "sim.explore.mixes"
 local slow = require "sim.explore.strategies.slow"
 local variations = require "sim.explore.strategies.variations"
 
--- Opening seeds, by the cost of a run. A slow program gets fewer, since its whole search is short
--- of seeds.
+-- How many small runs start a search, by the cost of a run. A slow program gets fewer, since its
+-- whole search has time for only a few seeds.
 local SEEDS = { cheap = 24, moderate = 3, costly = 0 }
 
 ---@type sim.Strategy
 return {
   name = "small runs",
   help = "a short load on 2 to 5 nodes, with Maelstrom's network and its partitions",
-  -- The openings of slow timers, and of a script's variations, count against these seeds.
+  -- Subtract the first seeds of the `slow timers` strategy, and for a script those of `variations`,
+  -- so that they do not delay the rest of the search.
   opening = function(plan, enabled)
     local count = SEEDS[plan.traits.cost]
     for _, strategy in ipairs(enabled) do

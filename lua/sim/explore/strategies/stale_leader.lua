@@ -1,7 +1,7 @@
 --- The strategy that pauses the leader, or hangs its disk, until the other nodes have replaced it.
---- After a pause its links come back one by one, so it handles old messages before it hears of the
---- new leader. A run has several outages, since starting the nodes is the costly part.
---- sim.run.load.leader adds the requests.
+--- After a pause, the old leader's links come back one by one, so that it may handle old messages
+--- before it hears of the new leader. A run has several outages, since starting the nodes is the
+--- costly part. sim.run.load.leader sends extra requests during these outages.
 
 local leader = require "sim.nemesis.leader"
 local lists = require "sim.base.lists"

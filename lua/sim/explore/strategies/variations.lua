@@ -1,6 +1,7 @@
---- The strategy that runs the checklist's variations (sim.explore.checklist.dimensions). The
---- required variations come first, and count towards their checklist cells. Later seeds go through
---- all pairs of values.
+--- The strategy that varies the target, timing, length and load of the common faults, for example
+--- killing a node while it starts. The variations that a ✔ requires run first, and their results
+--- appear in the checklist table. Later seeds cover every pair of values, such as "kill" with
+--- "idle".
 
 local lists = require "sim.base.lists"
 local variations = require "sim.explore.checklist.variations"
