@@ -1,12 +1,12 @@
---- Counts the syncs or the stalls of some nodes. The faults slow-disk and stall report that count
---- as their effect.
+--- Counts the syncs or the thread stalls of some nodes. The `slow-disk` and `stall` faults report
+--- that count as their effect.
 
 local activity = {}
 
 --- Returns a function that says how many syncs or stalls the nodes have had since this call.
 ---@param cluster table
 ---@param ids string[]
----@param what "syncs"|"stalls" see world:activity
+---@param what "syncs"|"stalls" the events to count
 ---@return fun(): integer
 function activity.counter(cluster, ids, what)
   local function sum()

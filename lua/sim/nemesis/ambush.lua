@@ -23,7 +23,7 @@ local ambush = {
   names = faults.ranked(function(fault) return fault.ambush end),
 }
 
---- Loads a user's fault for --ambush. Returns its record, or nil and what is wrong with the file.
+--- Loads a custom fault for --ambush. Returns the fault, or nil and an error message.
 ---@param path string
 ---@return sim.Fault?, string?
 function ambush.load(path)
@@ -81,8 +81,9 @@ function Ambush:inject(sighting)
   world:after(3 * MOMENT + delay + duration, fault.finish)
 end
 
--- Whether another fault may begin. If too many faults are on, some seeds end the oldest fault to
--- make room. The faults then move from node to node, and each node sees only part of what happens.
+-- Returns whether another fault may begin. If too many faults are on, some seeds end the oldest one
+-- to make room. In those seeds the faults move from node to node, so each node misses different
+-- messages.
 function Ambush:make_room()
   local world = self.cluster.world
   while self.faults[1] and self.faults[1].is_over do
@@ -121,7 +122,8 @@ end
 
 --- Starts to watch for unusual messages, and injects faults until the load ends.
 ---@param cluster table see sim.run.cluster
----@param opts table ambush (names of faults), seed, time_limit and fault_scale
+---@param opts table the run's options, of which it reads `ambush`, `seed`, `time_limit` and
+---   `fault_scale`
 ---@param switch sim.Switch
 function ambush.start(cluster, opts, switch)
   local random, now_us = randoms.stream(opts.seed, "ambush"), cluster.world:now_us()

@@ -6,7 +6,8 @@ local overlap = require "sim.nemesis.overlap"
 ---@class sim.ClockFault
 ---@field name "skew"|"drift" the method of the world that sets the clock
 ---@field normal number the value of a correct clock
----@field counted "wall_readings"|"uses" see world:clock_counts
+---@field counted "wall_readings"|"uses" the events that count as effects: readings of the wall
+---   clock, or all clock readings and timers that fired
 
 local clocks = {}
 
@@ -18,8 +19,8 @@ clocks.WALL = { name = "skew", normal = 0, counted = "wall_readings" }
 ---@param cluster table
 ---@param group string[]
 ---@param values number[] the offset or the rate for each node of the group
----@return function finish
----@return table more see sim.Begin
+---@return function finish # the function that ends the fault
+---@return table details # the affected nodes, and a function that counts the uses of their clocks
 function clocks.begin(fault, cluster, group, values)
   local world, releases = cluster.world, {}
   local function count()

@@ -1,4 +1,4 @@
---- Code that the faults flip-bit and cut-file share. They damage a file and restart the node at
+--- Code that the `flip-bit` and `cut-file` faults share. They damage a file and restart the node at
 --- once, so that the node reads the damaged file.
 
 local disks = require "sim.nemesis.disks"
@@ -7,7 +7,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 
 local damage = {
-  --- The `effect` field of these faults.
+  --- The words with which reports count the damaged files, and explain a count of 0.
   EFFECT = { verb = "damaged", noun = "file",
     idle = "it needs a file that has reached the disk, and at least 3 nodes unless --faults names "
       .. "a node" },
@@ -16,6 +16,7 @@ local damage = {
 local FILES, BITS = 1 << 16, 1 << 35 -- see struct disk_damage
 
 --- Picks a random node to damage, such that only a minority of each role ever loses data in a run.
+--- Returns a list of that node, or an empty list if no node qualifies.
 ---@param cluster table
 ---@param random table
 ---@return string[]

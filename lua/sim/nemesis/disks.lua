@@ -1,9 +1,9 @@
---- Decides what the disks of a cluster do. The engines only look up the outcome of each call, see
---- core/disk/disk_rules.h.
+--- Decides which disk calls fail or hang while disk faults are on. The engines only look up those
+--- decisions (core/disk/disk_rules.h).
 ---
 --- A node may give up after a disk error or damaged data: a program exits, or a script raises an
---- error. Once no such fault is on, the damage is repaired and the node is restarted. A script
---- keeps running until then, as it would on a real machine.
+--- error. When the fault has ended, the damage is repaired and the node is restarted. A script that
+--- has raised an error keeps running until then, as it would on a real machine.
 
 local files = require "sim.nemesis.files"
 local format = require "sim.base.format"
@@ -14,13 +14,14 @@ local stops = require "sim.nemesis.stops"
 ---@alias sim.DiskCall "overwrite"|"append"|"truncate"|"sync"|"rename"
 ---@alias sim.DiskOutcome "hangs"|"fails"|"full"|"watched"
 
---- The disk calls that one window of a fault affects, and the outcome of those calls.
+--- Says which disk calls a fault affects while it is on, and what happens to those calls.
 ---@class sim.DiskRule
 ---@field calls sim.DiskCall[]
 ---@field outcome sim.DiskOutcome?
----@field file string? a pattern: see sim.nemesis.files
+---@field file string? a pattern for the affected files, such as "*.sst"; by default all files
 ---@field excuses boolean? whether the nodes may exit or raise errors without failing the run
----@field on_call? fun(id: string) runs after each watched call, and perhaps more often
+---@field on_call? fun(id: string) a callback that runs after each call with the outcome "watched",
+---   and may also run at other times
 
 ---@class sim.DiskWindow
 ---@field cluster table
@@ -36,9 +37,11 @@ Window.__index = Window
 ---@class sim.Disk
 ---@field cluster table
 ---@field id string
----@field windows sim.DiskWindow[] the windows that are open on this disk
----@field blamed sim.DiskWindow? the latest window that allows the node to give up
----@field revive function? restarts the node; set while the node is down because it gave up
+---@field windows sim.DiskWindow[] the faults that are now on for this disk
+---@field blamed sim.DiskWindow? the latest fault that excuses the node if it exits or raises an
+---   error
+---@field revive function? the function that restarts the node; set while the node is down after
+---   giving up
 ---@field was_damaged boolean?
 ---@field has_lost_data boolean? whether new-disk has replaced the disk
 local Disk = {}
@@ -46,12 +49,12 @@ Disk.__index = Disk
 
 local disks = {}
 
--- Where windows overlap, the first of these outcomes wins.
+-- If overlapping faults affect the same call, the earliest outcome in this list wins.
 local PRECEDENCE = { "hangs", "fails", "full", "watched" }
-local RESTART_DELAY = 0.1 -- seconds, for a node that gives up after the fault
+local RESTART_DELAY = 0.1 -- seconds until a node restarts, if it gives up after the fault has ended
 
---- Tells the world the outcome of each call that a rule covers, taking all open windows into
---- account.
+--- Updates the simulated disk after a fault with this rule has begun or ended. Other faults that
+--- are still on may decide the outcome of the rule's calls.
 ---@param rule sim.DiskRule
 function Disk:decide(rule)
   for _, call in ipairs(rule.calls) do
@@ -71,7 +74,8 @@ function Disk:is_faulty()
   return lists.find(self.windows, function(window) return window.rule.excuses end) ~= nil
 end
 
---- Kills the node if it has given up after a disk fault, and returns whether it did so.
+--- Kills the node if it has exited or raised an error after a disk fault. Returns whether it killed
+--- the node.
 ---@return boolean
 function Disk:stop_if_given_up()
   local world, id = self.cluster.world, self.id
@@ -156,8 +160,8 @@ function disks.of(cluster, id)
   return cluster.disks[id]
 end
 
--- Counts a node's disk calls that have had a rule's outcome so far, by path. Also returns those
--- paths, in a fixed order.
+-- Counts, for each file, a node's disk calls that have matched a rule so far, such as its failed
+-- syncs. Also returns the paths of those files, in a fixed order.
 ---@param world table
 ---@param id string
 ---@param rule sim.DiskRule
@@ -176,7 +180,7 @@ local function count_by_path(world, id, rule)
   return counts, paths
 end
 
---- Counts a node's disk calls that the window has affected, and returns their files.
+--- Returns how many disk calls of a node this fault has affected, and the paths of their files.
 ---@param id string
 ---@return integer
 ---@return string[] paths
@@ -220,8 +224,10 @@ function Window:close()
   end
 end
 
---- Returns the table of details that is the fifth result of a fault's `begin`.
----@param effects? fun(): integer counts the effects; by default, the disk calls that were affected
+--- Returns the affected nodes, their downtimes and a counter of effects, in the table that a
+--- fault's `begin` returns as its fifth result.
+---@param effects? fun(): integer a function that counts the effects; by default it counts the
+---   affected disk calls
 ---@return table
 function Window:details(effects)
   local function count_calls()
@@ -234,8 +240,8 @@ function Window:details(effects)
   return { struck = self.ids, absences = self.absences, effects = effects or count_calls }
 end
 
---- Returns all results of a fault's `begin`. Once the window has ended, its description names the
---- files that the fault affected.
+--- Returns the values that a disk fault's `begin` should return. When the fault ends, its
+--- description is updated to name the files that it affected.
 ---@param describe fun(files: string?): string
 ---@return string, function, nil, nil, table
 function Window:results(describe)
@@ -251,7 +257,7 @@ function Window:results(describe)
   return describe(self.rule.file), finish, nil, nil, details
 end
 
---- Applies a rule to the disks of some nodes, until the returned window is closed.
+--- Starts a disk fault on some nodes. The rule applies until the caller closes the returned window.
 ---@param cluster table
 ---@param ids string[]
 ---@param rule sim.DiskRule
@@ -271,7 +277,7 @@ function disks.open(cluster, ids, rule)
   return window
 end
 
---- The nodes of a window, for `shrink.nodes_of`.
+--- Returns the nodes whose disks a fault affected, so that the shrinker can name them in --faults.
 ---@param window sim.Window
 ---@return string[]?
 function disks.nodes_of(window)

@@ -1,32 +1,35 @@
---- Restarts a node a few times for the fault new-disk, and delivers messages from each incarnation
---- during the next. The node gets copies of some messages that it received before the restart. The
---- other nodes get the last messages that it sent before the restart, late.
+--- Restarts a node a few times for the `new-disk` fault, and delivers old messages after each
+--- restart. The node gets copies of some messages that it had received before. The other nodes get
+--- its last messages from before the restart, late. An incarnation is the life of the node between
+--- two restarts.
 
 local targets = require "sim.nemesis.targets"
 
 local MAX_RESTARTS = 3 -- per window
--- messages that the node sends in this many seconds before a kill are held
+-- For this many seconds before a kill, the node's outgoing messages are held back.
 local LAST_MOMENTS = 0.15
--- seconds that an incarnation runs before those last moments
+-- The range of seconds for which a restarted node runs before its messages are held back again.
 local MIN_UPTIME, MAX_UPTIME = 0.3, 1.2
 local HELD = 6 -- messages held on the link to each other node
 local MIN_DELAY, MAX_DELAY = 0.02, 1.5 -- seconds after the restart until a held message arrives
--- Seconds after the restart until the copies arrive. The node has received its init by then.
+-- Seconds from a restart until copies of old messages arrive. The node has received its init
+-- message by then.
 local REPEAT_DELAY = 0.001
--- At each of these times after a start, in seconds, the next message from each other node is copied
--- for the next incarnation. The times are early, since a node that catches up gets its most unusual
--- messages then.
+-- At each of these times after a restart, in seconds, the next message from each other node is
+-- copied. The copies arrive after the next restart. The times are early, since a node gets its most
+-- unusual messages while it catches up.
 local COPY_TIMES = { 0.002, 0.004, 0.008, 0.016, 0.03, 0.05, 0.07, 0.1, 0.14, 0.2, 0.3 }
 
 ---@class sim.Incarnations
----@field cluster table has `world` and `nodes`
+---@field cluster table a table with `world` and `nodes`
 ---@field id string
 ---@field random hearsay.random.random
 ---@field restart fun()
 ---@field count integer the number of restarts so far
 ---@field is_over boolean
----@field late integer[] the holds (see world:hold) on messages that the node has sent
----@field copies integer[] the holds that copy messages to the current incarnation
+---@field late integer[] the ids from world:hold that delay the node's outgoing messages
+---@field copies integer[] the ids from world:hold that copy its incoming messages, for delivery
+---   after the next restart
 local Incarnations = {}
 Incarnations.__index = Incarnations
 
@@ -59,7 +62,8 @@ function Incarnations:release(holds)
 end
 
 ---@package
----@param late integer[] the holds on the last messages of the incarnation that ends
+---@param late integer[] the ids from world:hold that delay the node's last messages before this
+---   restart
 function Incarnations:begin_next(late)
   local copies = self.copies
   self.count, self.copies = self.count + 1, {}
@@ -91,7 +95,8 @@ function Incarnations:end_current()
   self:after(LAST_MOMENTS, function() self:begin_next(late) end)
 end
 
---- Restarts the node if that has not happened yet, and delivers all that is still held.
+--- Ends the series of restarts, and delivers all held messages. If the node has not restarted yet,
+--- it restarts now.
 function Incarnations:stop()
   self.is_over = true
   if self.count == 0 then

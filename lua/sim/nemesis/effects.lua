@@ -6,26 +6,28 @@ local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 
---- The effects of one kind of fault, in one run or summed over several runs.
+--- What one kind of fault did, in one run or summed over several runs. For example, `partition`
+--- began 3 times and lost 120 messages.
 ---@class sim.Effects
 ---@field fault string the name of the fault
----@field windows integer how often the fault began
----@field effects integer? a count of the fault's `effect.noun`; nil if the fault does not count
----@field seeds integer? in a sum of several runs, the number of runs in which it had an effect
+---@field windows integer how many times the fault began
+---@field effects integer? how many things it affected, such as messages lost or nodes killed; nil
+---   if the fault keeps no such count
+---@field seeds integer? the number of runs in which the fault had an effect; set only in a sum
 
 local effects = {}
 
---- Whether a fault has had the effect that it counts. A fault that counts nothing is assumed to
---- have had one if it began. A power failure that loses no write has no effect in this sense,
---- although it stops its node (see sim.record.timeline).
+--- Whether a fault began and had an effect, such as losing a message. If the fault keeps no count
+--- of effects, beginning is enough. The `power` fault counts lost writes, so it can stop a node and
+--- still have no effect.
 ---@param of sim.Effects
 ---@return boolean
 function effects.has_any(of)
   return of.windows > 0 and of.effects ~= 0
 end
 
---- Describes a fault that stopped nodes, but did not have the effect that it counts. Returns nil
---- for any other fault.
+--- Describes a fault that stopped nodes but had no other effect, as in "stopped nodes, but
+--- discarded no unsynced write, since all data was synced". Otherwise returns nil.
 ---@param of sim.Effects
 ---@return string?
 function effects.stop_only(of)
@@ -37,10 +39,10 @@ function effects.stop_only(of)
   return nil
 end
 
---- Adds up the windows of a run.
+--- Counts how often each kind of fault began in a run, and adds up its effects.
 ---@param names string[] the faults that the run's options ask for
 ---@param windows sim.Window[]
----@return sim.Effects[] in the order of the names
+---@return sim.Effects[] # one entry for each distinct name, in the order of `names`
 function effects.of(names, windows)
   local list, by_name = json.array(), {}
   for _, name in ipairs(names) do

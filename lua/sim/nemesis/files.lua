@@ -1,5 +1,5 @@
---- Names the files of a node, in stories and in --faults. A pattern matches the last components of
---- a path, and a star in it matches any part of one component.
+--- Shortens file paths for reports, and handles the file patterns of --faults, such as pg_wal/*. A
+--- pattern matches the last components of a path, and a star matches any part of one component.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -15,8 +15,8 @@ function files.is_pattern(text)
   return text:find("^[%w_.*/+-]*[%w_.*+-]$") ~= nil and not text:find("//", 1, true)
 end
 
---- Shortens a path to the part that says what the file is. That part begins at the last component
---- with a lower-case letter.
+--- Shortens a path so that it begins at its last component with a lower-case letter. For example,
+--- /data/pg_wal/0001 becomes pg_wal/0001.
 ---@param path string
 ---@return string
 function files.shorten(path)
@@ -40,7 +40,7 @@ function files.kind_of(path)
   return (kind:gsub("[^%w_./+-]+", "*"))
 end
 
---- Lists some files for a story; nil if none has a name.
+--- Returns the short names of some files as one string, or nil if no path has a name.
 ---@param paths string[]
 ---@return string?
 function files.describe(paths)
@@ -54,7 +54,8 @@ function files.describe(paths)
   return names[1] and format.list(names, SHOWN, tostring)
 end
 
---- Splits the kind of a fault such as disk-error=sync/pg_wal/* into its call and its pattern.
+--- Splits the argument of a disk fault into a call and a file pattern. For example, "sync/pg_wal/*"
+--- gives "sync" and "pg_wal/*".
 ---@param kind string
 ---@return string call
 ---@return string? pattern

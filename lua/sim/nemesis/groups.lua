@@ -11,8 +11,8 @@ local services = require "sim.services"
 
 local groups = {}
 
---- Whether a word in --faults that is not a node's id may name a group. With --network any word
---- may, since the regions are known only when a run begins.
+--- Whether a word in --faults, such as "tokyo" or "20%", could name a group of nodes. With
+--- --network or roles, any word is accepted here, and is checked when the run begins.
 ---@param word string
 ---@param opts sim.Description
 ---@return boolean
@@ -60,8 +60,8 @@ local function nodes_of(word, cluster, random)
   return table.move(random:shuffle(lists.append({}, cluster.nodes)), 1, count, 1, {})
 end
 
--- Expands the words of a fault into node ids. If a word is a group, the list also has the field
--- `name`, which holds the original words for descriptions.
+-- Expands the targets of a fault, such as "tokyo" or "20%", into node ids. If any target is a
+-- group, the list's field `name` keeps the original words for the fault's description.
 ---@param words string[]
 ---@param cluster table
 ---@param random hearsay.random.random

@@ -15,13 +15,13 @@ Leader.__index = Leader
 
 local leader = { WORD = "leader" }
 
--- A message is recent if it was sent within this many seconds of the latest message, times
--- --fault-scale.
+-- The leader is guessed from the messages of this many seconds before the latest message.
+-- --fault-scale multiplies this time.
 local SPAN = 0.5
 local KEPT = 4 -- messages counted per link, so that one busy link does not outweigh several
 
---- Whether a group of a fault in --faults contains the word `leader`. If a node has that id, the
---- word means that node instead.
+--- Whether the targets of a fault include the current leader, as in `kill:leader`. If a node has
+--- the id "leader", the word means that node instead.
 ---@param opts sim.Description
 ---@param words string[]? the fault's first or second group of nodes
 ---@return boolean
@@ -103,7 +103,7 @@ end
 
 --- Replaces the word `leader` in a list of nodes with the current leader's id.
 ---@param words string[]?
----@return string[]? ids empty if the list names only the leader, and there is no leader
+---@return string[]? # the node ids; empty if the list names only the leader, and there is none
 function Leader:resolve(words)
   if not words or not lists.contains(words, leader.WORD) then
     return words

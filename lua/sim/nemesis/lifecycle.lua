@@ -1,6 +1,6 @@
 --- The life cycle of a node under faults: it runs, perhaps shuts down, is down, and restarts.
 ---
---- Every fault that erases a node's memory goes through this module. Such a fault combines a stop,
+--- Every fault that erases a node's memory goes through this module. Most of them combine a stop,
 --- which says how the node ends, with a trigger (sim.nemesis.triggers), which says when. Several
 --- faults may hold the same node down, and it restarts when the last of them ends.
 
@@ -10,11 +10,11 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local overlap = require "sim.nemesis.overlap"
 
---- How a node ends.
+--- One way to stop a node, such as a kill, SIGTERM or a power failure.
 ---@class sim.Stop
----@field verb string for descriptions, such as "killed"
----@field halt fun(world: table, id: string): integer? ends a running node at once. It may return
----   its number of effects, which is 1 by default
+---@field verb string the words for the fault's description, such as "killed"
+---@field halt fun(world: table, id: string): integer? ends a running node at once. It may return a
+---   count of effects, such as damaged files; the default is 1
 ---@field damage string? describes the damage that the stop leaves on the disk
 ---@field cuts_power boolean? the stop also powers off a machine whose process is already down
 ---@field is_graceful boolean? SIGTERM and a grace period come before `halt`
@@ -23,9 +23,9 @@ local overlap = require "sim.nemesis.overlap"
 --- A node that one fault holds down.
 ---@class sim.Stopped
 ---@field id string
----@field effects integer 0 if the node was down already
+---@field effects integer the count of effects: usually 1, or 0 if the node was down already
 ---@field lost_writes integer
----@field is_down boolean false during the grace period
+---@field is_down boolean whether the node has ended; false while it shuts down after SIGTERM
 ---@field was_forced boolean? whether the node was still running when the grace period ended
 ---@field package cluster table
 ---@field package stop sim.Stop
@@ -40,8 +40,8 @@ local lifecycle = {
 local LOOK = 0.05 -- seconds between two checks of a node that is shutting down
 local SHOWN = 3 -- the most losses that a description lists
 
--- The kinds of notes in which an engine reports lost data (see world:notes), and how to describe
--- each.
+-- The kinds of data loss that an engine reports through world:notes, each with the format of its
+-- description.
 local LOSSES = {
   { kind = "lost writes", text = "unsynced writes to %s" },
   { kind = "lost name", text = "the name %s (no sync of its folder)" },
@@ -146,7 +146,8 @@ end
 ---@param cluster table
 ---@param id string
 ---@param stop sim.Stop
----@param on_down fun()? for a graceful stop: called when the node has ended, or had to be killed
+---@param on_down fun()? a callback for a graceful stop, which runs once the node has exited or its
+---   grace period has run out
 ---@return sim.Stopped
 function lifecycle.stop(cluster, id, stop, on_down)
   local self = setmetatable({ cluster = cluster, id = id, stop = stop, effects = 0,
@@ -172,11 +173,11 @@ function lifecycle.sum(all, field)
   return sum
 end
 
---- Describes the data that some just-stopped nodes have lost, as in ", and with it 2 unsynced
---- writes".
+--- Describes the data that some nodes lost when they were stopped just now. The text continues a
+--- sentence such as "n1 lost power" with ", and with it 2 unsynced writes".
 ---@param world table
 ---@param all sim.Stopped[]
----@return string text empty if they have lost nothing
+---@return string # the text, which is empty if they lost nothing
 function lifecycle.losses(world, all)
   local texts, count = {}, lifecycle.sum(all, "lost_writes")
   for _, loss in ipairs(count > 0 and LOSSES or {}) do

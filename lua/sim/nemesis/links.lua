@@ -10,7 +10,8 @@ local targets = require "sim.nemesis.targets"
 
 local links = {}
 
---- Fills in the groups that --faults did not name: a random node, and all other nodes.
+--- Returns the senders and the receivers for a link fault. If --faults did not name them, the
+--- sender is a random node, and the receivers are all other nodes.
 ---@param cluster table
 ---@param random table
 ---@param from string[]?
@@ -23,7 +24,8 @@ function links.ends(cluster, random, from, to)
 end
 
 --- Returns the `begin` function of a fault that holds, drops or copies messages on some links.
----@param which string see world:hold
+---@param which string "all" to delay every message, or "first", "drop" or "copy" to delay, lose or
+---   copy one message on each link
 ---@param text string the format of the description, with a %s each for the affected messages, the
 ---   senders and the receivers
 ---@return sim.Begin
@@ -63,8 +65,9 @@ end
 ---@param name string
 ---@param amount number
 ---@param nodes string[]
----@param others string[]? default: all links of these nodes, also those to services
----@return fun(): integer finish ends the fault, and returns how many messages it affected
+---@param others string[]? the second group; by default all nodes and services
+---@return fun(): integer # a function that ends the fault, and returns how many messages it
+---   affected
 local function weaken(cluster, name, amount, nodes, others)
   local world, rest = cluster.world, targets.others(others or cluster.nodes, nodes)
   lists.append(rest, others and {} or services.names)
@@ -76,7 +79,7 @@ end
 
 --- Returns the `begin` function of a fault that affects messages at random. It covers the whole
 --- network, or only the links that --faults names.
----@param name string see world:fault
+---@param name string the kind of disturbance, such as "loss" or "spike"
 ---@param amount number
 ---@param text string the description of the fault
 ---@return sim.Begin

@@ -13,20 +13,22 @@ local function holds_of(cluster, key)
   return holds[key]
 end
 
---- Whether any open window holds a key.
+--- Whether any fault that is still on has claimed a setting through overlap.hold.
 ---@param cluster table
----@param key string such as "kill n1"
+---@param key string the name of the setting, such as "kill n1"
 ---@return boolean
 function overlap.is_held(cluster, key)
   return holds_of(cluster, key)[1] ~= nil
 end
 
---- Registers a window's hold on a key, and returns the function that releases the hold.
+--- Records that a fault has changed a setting, such as the loss rate, so that overlapping faults do
+--- not undo each other.
 ---@generic T
 ---@param cluster table
 ---@param key string
----@param value T the value that the window has set
----@return fun(): T? release returns the value of the latest window that still holds the key, or nil
+---@param value T the value that the fault has set
+---@return fun(): T? # a function to call when the fault ends. It returns the value of the latest
+---   fault that is still on, or nil
 function overlap.hold(cluster, key, value)
   local holds, own = holds_of(cluster, key), { value = value }
   holds[#holds + 1] = own

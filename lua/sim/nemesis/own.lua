@@ -1,5 +1,6 @@
---- Checks what the `begin` of a user's fault returns, so that a mistake there is reported at the
---- user's line. sim.nemesis.record describes those results.
+--- Checks the values that the `begin` function of a custom fault returns, so that a mistake is
+--- reported with a line in the user's file. sim.Begin in sim.nemesis.record describes the valid
+--- values.
 
 local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"
@@ -68,8 +69,8 @@ local function why_doubtful(text, finish, cut, ids)
   return nil
 end
 
---- Wraps a user's `begin` so that its results are checked, and returns the fault. The wrapper
---- returns any warning as a sixth result.
+--- Wraps the `begin` function of a custom fault, so that its results are checked. Returns the same
+--- fault. The wrapper returns any warning as a sixth result.
 ---@param fault table
 ---@return table
 function own.checked(fault)

@@ -1,5 +1,5 @@
---- Defines the fields of a fault. Built-in faults and users' faults have the same form, and all
---- code that depends on the kind of a fault reads these fields.
+--- Defines the table that describes a fault. Built-in and custom faults have the same fields, and
+--- code that treats faults differently reads these fields.
 
 ---@alias sim.Grudge table<string, string[]> for each receiver, the senders that it does not hear
 
@@ -7,11 +7,13 @@
 --- the function that ends the fault, the nodes that cannot reply meanwhile, the links that it cuts,
 --- and a table of details.
 ---
---- The details may have the window's `struck` and `absences` (see sim.nemesis), and `effects`, a
---- function that counts the fault's effects once the window has ended. The function that ends the
---- fault may set `ending` in the details, which is appended to the description, or `text`, which
---- replaces the description. If the fault has `takes_kind`, that function returns the id of the
---- message that the fault caught, if any.
+--- The details may have `struck` (the nodes that are affected but can still reply), `absences` (the
+--- times for which nodes were down), and `effects` (a function that counts the effects after the
+--- fault has ended).
+---
+--- The function that ends the fault may set `ending` in the details, which is appended to the
+--- description, or `text`, which replaces the description. If the fault has `takes_kind`, that
+--- function returns the id of the affected message, if any.
 ---@alias sim.Begin fun(cluster: table, random: table, nodes: string[]?, others: string[]?,
 ---  kind: string?): string?, function?, string[]?, sim.Grudge?, table?
 
@@ -19,15 +21,15 @@
 --- hold links; to keep nodes from receiving, or to stop them; or to slow a disk.
 ---@alias sim.Role "late"|"lost"|"copied"|"cut"|"held"|"deaf"|"stopped"|"slow"
 
---- Chooses the one or two groups of nodes that an ambush targets after a message. It returns
---- nothing to let the message pass.
+--- Chooses the targets of a fault that --ambush injects after a message, for example the message's
+--- sender. Returns one or two groups of nodes, or nothing to inject no fault.
 ---@alias sim.Aim fun(random: table, nodes: string[], message: sim.Sighting): string[]?, string[]?
 
 --- How --ambush injects the fault after a message, see sim.nemesis.ambush.
 ---@class sim.AmbushTraits
 ---@field aim sim.Aim
----@field catches boolean? the fault always begins at once, so that it affects the triggering
----   message
+---@field catches boolean? true if the fault always begins at once, so that it affects the
+---   triggering message
 ---@field weight number? how much the fault counts towards the limit on simultaneous faults; default
 ---   1
 ---@field blink_share number? the chance that the fault lasts only an instant; default 0.1
@@ -36,33 +38,34 @@
 --- How explore uses a fault.
 ---@class sim.ExploreTraits
 ---@field drawn "always"|"with a disk"|"for programs with a disk"|"by the adversary"|nil when
----   explore uses the fault unasked. By default, it does so only if --also names the fault
+---   explore uses the fault without being asked. If nil, it needs --also, the workload's request,
+---   or one of the shares below
 ---@field ambush_share number? the chance that a seed with --ambush includes the fault; default 0.3
----@field own_share number? the fault is added to this share of the seeds, on top of their other
----   faults
+---@field own_share number? the share of seeds that get this fault on top of their other faults
 ---@field declared_share number? like `own_share`, but only if the workload names the fault, or if
 ---   the script declares that it survives the fault (see sim.nemesis.tolerances)
 ---@field skips_servers boolean? servers get the fault only when the user asks for it
 ---@field engines string[]? the engines that get the fault unasked; by default all that support it
----@field needs_grace boolean? the fault ends in a kill if its window is shorter than the grace
----   period
+---@field needs_grace boolean? true if the fault sends SIGTERM, and so ends in a kill if it is
+---   shorter than the grace period
 ---@field implies string? another fault that this fault includes. Naming the other fault in
 ---   --without turns this fault off too
 
 --- How the shrinker may simplify a fault.
 ---@class sim.ShrinkTraits
----@field simpler string|false? a fault to try in its place, on the same nodes; default: partition
----@field nodes_of? fun(window: sim.Window, nodes: string[]): string[]? returns the nodes that a
----   window chose at random, if naming them in --faults repeats the window
+---@field simpler string|false? a simpler fault to try instead on the same nodes, or false for none;
+---   default: partition
+---@field nodes_of? fun(window: sim.Window, nodes: string[]): string[]? returns the nodes that the
+---   fault chose at random, so that the shrinker can name them in --faults; nil if naming them
+---   would not repeat the fault
 
 ---@class sim.Fault
 ---@field begin sim.Begin
 ---@field help string? one line for the manual
 ---@field strikes "links"|"messages"|"nodes"|"clocks"|"threads"|"disks"? what the fault affects;
----   default: links. A fault of "messages" chooses no targets: it affects all links alike, unless
----   --faults names some
----@field effect {verb: string, noun: string, idle: string?}? the words for what `effects` counts,
----   such as "lost" and "message". `idle` explains a count of 0
+---   default: links. With "messages", it affects the whole network unless --faults names nodes
+---@field effect {verb: string, noun: string, idle: string?}? the words that report its effects,
+---   such as "lost" and "message" in "lost 120 messages". `idle` says why there may be none
 ---@field takes_nodes boolean? --faults may name the fault's nodes
 ---@field takes_others boolean? --faults may also name a second group of nodes
 ---@field takes_services boolean? those groups may include services
@@ -70,12 +73,13 @@
 ---   kind of that message
 ---@field calls string[]? the disk calls that the fault can target. `begin` gets one as its `kind`,
 ---   either from --faults or at random
----@field takes_file boolean? `kind` may be a file pattern (see sim.nemesis.files). If the fault has
----   `calls`, the pattern follows a call and a slash
----@field is_lasting boolean? under --nemesis, the fault has one window that lasts for the whole
----   load
+---@field takes_file boolean? --faults may limit the fault to some files, as in
+---   `disk-error=sync/*.sst`. `begin` gets the text after "=" as its `kind`
+---@field is_lasting boolean? --nemesis keeps the fault on for the whole load, and does not switch
+---   it on and off
 ---@field is_permanent boolean? the nodes stay down after the window ends
----@field is_special boolean? the fault suits only some runs, so `faults.names` leaves it out
+---@field is_special boolean? the fault suits only some runs, so it is not in the list of general
+---   faults, `faults.names`
 ---@field variant_of string? the more general fault of which this fault is a special case
 ---@field maelstrom "nemesis"|"by chance"|nil whether and how the fault can happen under Maelstrom
 ---@field engines string[]? the engines that support the fault (sim.engines); default: all but live
@@ -86,18 +90,18 @@
 ---@field copies_messages boolean? a message may arrive more than once
 ---@field needs_traffic boolean? the fault has no effect unless nodes send messages to each other or
 ---   to services
----@field repeats_setup boolean? a node that starts again gets the workload's setup again
+---@field repeats_setup boolean? the workload's setup is sent again to each node that restarts
 ---@field why_not? fun(layout: sim.Layout): string? says why a run cannot have the fault
 ---@field why_not_on? fun(chosen: string[], nodes: string[]): string? says why --faults cannot name
 ---   the chosen nodes
 ---@field rank integer? the position in the list of faults for explore and --ambush; default: last
----@field ambush sim.AmbushTraits? without it, --ambush does not take the fault
----@field adversary sim.Role? without it, --adversary does not take the fault
+---@field ambush sim.AmbushTraits? how --ambush injects the fault; if nil, it cannot
+---@field adversary sim.Role? the purpose for which --adversary uses the fault; if nil, it cannot
 ---@field explore sim.ExploreTraits?
 ---@field shrink sim.ShrinkTraits?
 
 local record = {
-  --- Values for `engines`.
+  --- Common lists of engines, for a fault's `engines` field.
   SIMULATED = { "lua", "wasm", "supervised", "process" },
   VIRTUAL = { "lua", "wasm", "supervised" },
   ALL = { "lua", "wasm", "supervised", "process", "live" },

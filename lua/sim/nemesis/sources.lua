@@ -5,8 +5,8 @@ local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 
 ---@class sim.FaultSource
----@field option string the option's name, which is also its field in a description. Its value is a
----   list
+---@field option string the option's name, such as "ambush". The run's options hold a list under
+---   that name
 ---@field name_of fun(item: any): string returns the name of the fault for an item of that list
 ---@field is_in_time? fun(item: any, opts: sim.Description): boolean whether the item's fault can
 ---   begin before the load ends; by default it always can
@@ -51,11 +51,11 @@ sources.all = {
   },
 }
 
---- The names of the options.
+--- The names of the options that inject faults, such as "nemesis".
 ---@type string[]
 sources.options = lists.map(sources.all, function(source) return source.option end)
 
---- The faults that a run asks for. A name may be there more than once.
+--- Returns the names of the faults that a run's options ask for. A name may occur more than once.
 ---@param opts sim.Description
 ---@param how? {in_time: boolean} with `in_time`, only faults that can begin before the load ends
 ---@return string[]
@@ -78,7 +78,7 @@ function sources.is_given(opts)
   return lists.filter(sources.options, function(option) return opts.given[option] end)[1] ~= nil
 end
 
---- Returns changes to a run's options that remove all its faults, and then apply `changes`.
+--- Returns option changes that remove all faults from a run. The given `changes` take precedence.
 ---@param changes sim.Changes? further changes, which may add new faults
 ---@return sim.Changes
 function sources.none(changes)

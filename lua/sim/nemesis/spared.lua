@@ -1,5 +1,6 @@
---- Keeps faults away from the roles that a server file marks as `spared`. The world itself protects
---- the links between spared nodes. Their links to other nodes can still fail.
+--- Keeps faults away from the roles that a server file marks as `spared`. This module covers faults
+--- of nodes, clocks, threads and disks. The simulated network protects the links between two spared
+--- nodes, but their links to other nodes can still fail.
 
 local lists = require "sim.base.lists"
 
@@ -25,7 +26,7 @@ end
 ---@param opts sim.Description
 ---@param fault sim.Fault
 ---@param ids string[]
----@return string[] exposed the same table, if none is spared
+---@return string[] # the nodes that are not spared; `ids` itself if that is all of them
 function spared.without(opts, fault, ids)
   if not opts.roles then
     return ids
@@ -34,7 +35,8 @@ function spared.without(opts, fault, ids)
   return #exposed == #ids and ids or exposed
 end
 
---- Wraps a fault's `begin`, so that the cluster and the nodes that it gets contain no spared nodes.
+--- Wraps a fault's `begin` so that it cannot pick a spared node. The wrapper removes those nodes
+--- from `cluster.nodes` and from the targets that --faults names.
 ---@param opts sim.Description
 ---@param fault sim.Fault
 ---@return sim.Begin

@@ -1,5 +1,5 @@
---- Helpers that stop nodes for faults that do not use sim.nemesis.triggers: pause, the disk faults,
---- and users' copies of our faults.
+--- Simple helpers that stop and resume nodes. The `pause` fault, the disk faults and custom faults
+--- use them. Most faults that kill nodes use sim.nemesis.triggers instead.
 
 local lifecycle = require "sim.nemesis.lifecycle"
 local overlap = require "sim.nemesis.overlap"
@@ -8,8 +8,9 @@ local targets = require "sim.nemesis.targets"
 local stops = {}
 
 --- Returns the `begin` of a fault that stops some nodes for a while.
----@param name string windows with the same name may overlap
----@param verb string for its description, such as "killed"
+---@param name string the name of the fault. If faults with this name overlap, a node resumes when
+---   the last one ends
+---@param verb string the word for the fault's description, such as "killed"
 ---@param stop fun(cluster: table, id: string)
 ---@param go_on fun(cluster: table, id: string) resumes or restarts a node that `stop` has stopped
 ---@return sim.Begin
@@ -41,14 +42,15 @@ function stops.for_a_while(name, verb, stop, go_on)
   end
 end
 
---- The nodes that a window has stopped, for `shrink.nodes_of`.
+--- Returns the nodes that a fault stopped, so that the shrinker can name them in --faults.
 ---@param window sim.Window
 ---@return string[]?
 function stops.nodes_of(window)
   return window.silenced
 end
 
---- Kills a node. Returns the function that starts it again, unless another fault still holds it.
+--- Kills a node, and returns a function that restarts it. If another fault also holds the node
+--- down, the restart waits until that fault ends.
 ---@param cluster table
 ---@param id string
 ---@return fun()

@@ -9,21 +9,22 @@ local partition = require "sim.nemesis.partition"
 ---@field fault string
 ---@field text string
 ---@field nodes string[]
----@field from_us integer since the load began
----@field to_us number infinite if the nodes never return, or while the fault is still on
----@field is_down boolean the nodes cannot reply meanwhile
+---@field from_us integer when the fault began, measured from the start of the load
+---@field to_us number when it ended; infinite if the nodes never return, or while the fault is
+---   still on
+---@field is_down boolean true if the nodes cannot reply during the fault
 ---@field erases_memory boolean? whether the nodes that are down lose their memory
 ---@field cut sim.Grudge?
 
 ---@class sim.Strikes
----@field [integer] sim.Strike in the order in which they began
+---@field [integer] sim.Strike the faults of a run, in the order in which they began
 local Strikes = {}
 Strikes.__index = Strikes
 
---- The nodes that cannot reply at a time.
+--- Returns the nodes that faults keep from replying at a given time.
 ---@param time_us integer
----@return table<string, integer> since for each such node, when the earliest fault that holds it
----   down began
+---@return table<string, integer> # for each such node, the start of the earliest fault that still
+---   holds it down
 function Strikes:down_at(time_us)
   local since = {}
   for _, strike in ipairs(self) do
@@ -58,8 +59,8 @@ local function nodes_of(window, ids)
   return lists.filter(ids, function(id) return is_cut[id] end)
 end
 
---- Lists the faults so far. If nodes leave and return during a window, each absence gets its own
---- entry.
+--- Lists the faults that a run has had so far. If nodes leave and return during one fault, as with
+--- `churn`, each absence gets its own entry.
 ---@param windows sim.Window[]
 ---@param ids string[]
 ---@return sim.Strikes

@@ -1,8 +1,9 @@
---- Lets several listeners see the messages that nodes send. A world has only one tap.
+--- Lets several listeners see the messages that nodes send, although world:tap accepts only one
+--- callback.
 
 local lists = require "sim.base.lists"
 
---- Receives the latest messages (see world:tapped). It returns true to keep listening.
+--- A callback that gets the messages that nodes have just sent. It returns true to keep listening.
 ---@alias sim.TapListener fun(messages: table[]): boolean
 
 local tap = {}

@@ -5,7 +5,8 @@ local lists = require "sim.base.lists"
 
 local targets = {}
 
--- The sizes of groups are those of Jepsen's nemesis, but at least one node.
+-- The sizes from which a random group of nodes is chosen, as in Jepsen's nemesis. A size of 0 is
+-- raised to 1.
 local GROUPS = {
   { "one node", function() return 1 end },
   { "a minority third", function(n) return (n - 1) // 3 end },
@@ -19,7 +20,7 @@ local GROUPS = {
 ---@param ids string[] node ids
 ---@param random table a stream, see hearsay.random
 ---@return string[] # at least one of the ids
----@return string # a description: the ids of a small group, or else its size
+---@return string # a description: the ids of a small group, or else words such as "a majority"
 function targets.draw(ids, random)
   local name, size = table.unpack(GROUPS[random:upto(#GROUPS)])
   local shuffled = random:shuffle({ table.unpack(ids) })
@@ -27,10 +28,12 @@ function targets.draw(ids, random)
   return group, #group <= 3 and table.concat(group, ", ") or name
 end
 
---- Returns the chosen nodes, or else a random group, and a description of them.
+--- Returns the nodes that --faults named, or else a random group. Also returns a description of
+--- those nodes.
 ---@param ids string[]
 ---@param random table
----@param chosen table? a list, which has a `name` if --faults named a group
+---@param chosen table? the named nodes; the list has a `name` if --faults named a group such as
+---   "tokyo"
 ---@return string[]
 ---@return string
 function targets.chosen_or_drawn(ids, random, chosen)

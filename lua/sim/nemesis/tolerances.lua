@@ -1,5 +1,6 @@
---- Finds the unusual faults that a script survives, so that explore can use them without --also.
---- The library declares those faults through statements of the kind "has".
+--- Finds out which unusual faults a script claims to survive, such as `new-disk`, so that explore
+--- can use them without --also. Hearsay's Lua library makes those claims for the script, and
+--- world:facts("has") lists them.
 
 local tolerances = {}
 
@@ -8,7 +9,7 @@ local FAULTS = { ["replaceable files"] = "new-disk", ["recovery from low memory"
 
 --- Returns the file that each node may lose, for the nodes that have declared one so far.
 ---@param world table
----@return table<string, string> names by node
+---@return table<string, string> # the file name for each node id
 function tolerances.replaceable_files(world)
   local files = {}
   for _, statement in ipairs(world:facts("has")) do

@@ -1,6 +1,6 @@
---- Triggers decide when a fault stops its nodes. Each takes a stop (sim.nemesis.lifecycle), and
---- returns the `begin` function of a fault. When the window ends, the nodes that the fault still
---- holds down restart.
+--- Triggers decide when a fault stops its nodes: at once, at a disk call, at random or in turn.
+--- Each trigger takes a way to stop a node, such as a kill, and returns the `begin` function of a
+--- fault. When the fault ends, the nodes restart, except after a `crash`.
 
 local disks = require "sim.nemesis.disks"
 local files = require "sim.nemesis.files"
@@ -11,7 +11,8 @@ local lists = require "sim.base.lists"
 local targets = require "sim.nemesis.targets"
 
 local triggers = {
-  --- The values for a fault's `calls`. "write2" is the second write in the window.
+  --- The disk calls at which a fault can stop a node. For example, "write2" is the second write
+  --- after the fault begins.
   CALLS = { "write", "write2", "write3", "sync", "sync2", "sync3", "rename" },
   ROLLING_GAP = 2, -- seconds from the restart of one node until the next is stopped
 }
@@ -25,7 +26,7 @@ local CHURN_RATE = 0.02 -- the default share of the nodes that leaves each secon
 
 ---@alias sim.Choose fun(ids: string[], random: table, chosen: string[]?): string[], string
 
---- Stops the nodes when the window begins.
+--- Returns a `begin` function that stops the nodes at once.
 ---@param stop sim.Stop
 ---@param how? {choose: sim.Choose?, counts: "effects"|"lost_writes"|nil} `choose` picks and
 ---   describes the nodes, and `counts` is the field of sim.Stopped to report as the effects
@@ -72,7 +73,8 @@ function triggers.at_disk_call(stop)
       end
       local stopped = lifecycle.stop(cluster, id, stop)
       table.insert(all, stopped)
-      -- If several files were affected, we do not know which the last call used.
+      -- Name the file only if all watched calls used the same one. Otherwise we cannot tell which
+      -- file the last call used.
       local name = #paths == 1 and files.describe(paths)
       local damage = stopped.effects > 0 and stop.damage
       table.insert(restarts, (window:take_away(id, ("%s %s a %s%s%s%s"):format(stop.verb,
@@ -135,7 +137,8 @@ function Rotation:come_back(id)
   end
 end
 
--- Returns the results of the fault's `begin`. Ending the fault brings all nodes back.
+-- Returns the values that the fault's `begin` should return. The second is a function that ends the
+-- fault, and restarts the nodes that are still down.
 ---@param text string
 ---@param ids string[]
 ---@return string, function, nil, nil, table
@@ -190,7 +193,7 @@ function triggers.at_random(stop)
 end
 
 --- Restarts the nodes one after the other, by default all of them.
----@param stop sim.Stop must be a graceful stop
+---@param stop sim.Stop a graceful stop, with SIGTERM
 ---@return sim.Begin
 function triggers.in_turn(stop)
   return function(cluster, _, nodes)
@@ -220,8 +223,8 @@ function triggers.in_turn(stop)
   end
 end
 
---- Returns the nodes that a window stopped, for `shrink.nodes_of`. If it stopped none, returns the
---- nodes whose disks it watched.
+--- Returns the nodes that a fault stopped, so that the shrinker can name them in --faults. If it
+--- stopped none, returns the nodes whose disks it watched.
 ---@param window sim.Window
 ---@return string[]?
 function triggers.nodes_of(window)

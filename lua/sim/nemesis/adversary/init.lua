@@ -1,9 +1,9 @@
 --- Implements --adversary. The adversary sees every message that a node sends, and decides what
 --- happens to it.
 ---
---- It knows no protocol, only the shapes of messages (core/sim/network/shape.h). Its moves are in
---- sim.nemesis.adversary.messages and sim.nemesis.adversary.nodes. Each decision is an ordinary
---- fault with a time and nodes, so --faults can repeat it and the shrinker can remove it.
+--- It knows no protocol. It tells messages apart by their "shape", a hash of their type and field
+--- names (core/sim/network/shape.h). Each of its decisions is an ordinary fault with a time and
+--- nodes, so --faults can repeat it and the shrinker can remove it.
 
 local faults = require "sim.nemesis.faults"
 local injectors = require "sim.nemesis.adversary.injector"
@@ -17,7 +17,7 @@ local adversary = {
   names = faults.ranked(function(fault) return fault.adversary end),
 }
 
---- Loads a user's fault for --adversary. Returns its record, or nil and what is wrong.
+--- Loads a custom fault for --adversary. Returns the fault, or nil and an error message.
 ---@param path string
 ---@return sim.Fault?, string?
 function adversary.load(path)

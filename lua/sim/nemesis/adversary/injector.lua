@@ -9,9 +9,9 @@ local targets = require "sim.nemesis.targets"
 ---@field world table
 ---@field nodes string[]
 ---@field random hearsay.random.random
----@field latency number seconds that a message takes, roughly
----@field gap number seconds from one operation to the next, on average
----@field scale number the factor by which the program's timers are slow, see --fault-scale
+---@field latency number the rough time that a message takes, in seconds
+---@field gap number the average time between two operations, in seconds, but at most `scale`
+---@field scale number the value of --fault-scale, which lengthens faults for a slow program
 ---@field private roles table<sim.Role, string[]>
 ---@field private switch sim.Switch
 ---@field private from_us integer
@@ -60,7 +60,8 @@ function Injector:happens(chance)
   return self.random:unit() < chance
 end
 
---- Picks a random fault among the allowed faults that have this role; nil if there is none.
+--- Picks a random allowed fault that serves a purpose, such as `delay` for "late". Returns nil if
+--- there is none.
 ---@param role sim.Role
 ---@return string?
 function Injector:fault_for(role)

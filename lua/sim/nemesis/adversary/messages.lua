@@ -1,25 +1,29 @@
---- The moves of an adversary against single messages.
+--- Decides what the adversary does to single messages.
 ---
----   - A broadcast reaches a bare majority in time, and now and then less. The other nodes get it
----     some operations later, or never.
----   - Any message may be late, lost or copied, the more likely the rarer it is.
----   - A late answer, or the copy of one, arrives when its receiver asks the same again: in the
----     middle of a later round. Another late message arrives right after a newer one of its shape.
+--- It often lets a broadcast reach only a bare majority in time, and now and then fewer nodes. The
+--- other nodes get the message a few operations later, or never. It may also delay, lose or copy
+--- any other message, and it prefers rare messages.
+---
+--- It often times a delayed message or a copy to cause confusion. An old reply arrives just after
+--- its receiver has sent the same kind of request again. Other messages arrive just after a newer
+--- message of the same kind.
 
 local lists = require "sim.base.lists"
 local targets = require "sim.nemesis.targets"
 
 --- A message that is held back until a certain other message is sent.
 ---@class sim.HeldMessage
----@field skips integer how many of the awaited messages must pass before the one that releases it
+---@field skips integer how many matching messages to let pass before one releases the held message
 ---@field release fun()
 
 ---@class sim.MessageMoves
 ---@field private injector sim.Injector
 ---@field private swarm table the random parameters of this seed
----@field private chances table<integer, table<sim.Role, number>> by shape
+---@field private chances table<integer, table<sim.Role, number>> for each shape of message, the
+---   chances that it is lost, late or copied
 ---@field private left_out table<sim.Burst, string[]>
----@field private held table<string, sim.HeldMessage[]> keyed by the message that they wait for
+---@field private held table<string, sim.HeldMessage[]> the held messages, keyed by the message that
+---   they wait for
 local Moves = {}
 Moves.__index = Moves
 
@@ -51,13 +55,13 @@ function messages.new(injector)
     bare = has_quorums and injector:any({ 0.7, 1, 1, 1 }) or 0,
     -- The chance that a broadcast reaches less than a majority.
     short = has_quorums and injector:any({ 0, 0.1, 0.25 }) or 0,
-    -- The chance that a node which a broadcast leaves out loses the message, and does not get it
-    -- late.
+    -- When a broadcast skips a node, the chance that its message is lost rather than delayed.
     lost = injector:any({ 0, 0.5 }),
     reach = injector:any({ 2, 2, 5 }), -- roughly the longest delay, in gaps between operations
     level = has_quorums and injector:any({ 0, 0, 0.05, 0.15 }) or injector:any({ 0.02, 0.1, 0.3 }),
     is_by_shape = injector:happens(0.5),
-    -- The chance that a late message waits for another message, and not for a fixed time.
+    -- The chance that a delayed message is held until a matching message is sent, rather than for a
+    -- fixed time.
     held_share = injector:any({ 0.2, 0.5, 0.5, 1 }),
   }
   return setmetatable({ injector = injector, swarm = swarm, chances = {}, held = {},
@@ -146,7 +150,8 @@ function Moves:wake(awaited)
   end
 end
 
---- Decides the fate of a message.
+--- Decides whether to lose, delay or copy a message. If the message passes unharmed, it may release
+--- held messages.
 ---@param message sim.Sent
 function Moves:consider(message)
   local injector = self.injector

@@ -1,9 +1,11 @@
---- The moves of an adversary against nodes.
+--- Decides what the adversary does to whole nodes.
 ---
----   - A node is cut off just after it has sent a broadcast. The answers may be only late, so that
----     it learns of them when the others have moved on. Each such cut ends the one before.
----   - A node is stopped just after it has sent a message, also one to a client.
----   - Some disks are slow.
+--- It cuts a node off just after the node has sent a broadcast. The replies may be delayed rather
+--- than lost, so that they arrive when the other nodes have moved on. Each new cut ends the
+--- previous one.
+---
+--- It also pauses or kills a node just after the node has sent a message, even a reply to a client.
+--- And it makes some disks slow.
 
 local faults = require "sim.nemesis.faults"
 local targets = require "sim.nemesis.targets"
@@ -11,16 +13,18 @@ local targets = require "sim.nemesis.targets"
 ---@class sim.NodeMoves
 ---@field private injector sim.Injector
 ---@field private swarm table the random parameters of this seed
----@field private chances table<integer, {cut: number, stop: number}> by shape
+---@field private chances table<integer, {cut: number, stop: number}> for each shape of message, the
+---   chances that it triggers a cut or a stop
 ---@field private stops integer how many stops have been injected so far
----@field private next_cut_us number the first broadcast after this time cuts off its sender
+---@field private next_cut_us number the time after which the next broadcast gets its sender cut off
 ---@field private heals fun()[] the functions that end the faults of the current cut
 local Moves = {}
 Moves.__index = Moves
 
 local nodes = {}
 
--- The most stops in a run, spread over its load. A restart costs as much as many messages.
+-- The most pauses and kills in a run, spread over its load. They are few because a restart is
+-- costly to simulate.
 local STOPS = 7
 local LATE_RANGE = 6 -- held messages wait from a sixth of a second to a whole one
 local BLINK = 0.002 -- seconds
@@ -82,7 +86,8 @@ function Moves:cut_off(center)
   self.heals, self.next_cut_us = {}, injector.world:now_us() + span * 1e6
   for _, fault in ipairs(self:draw_cut(side)) do
     local start = wait
-    -- A short first hold delays the messages in flight, and then delivers them.
+    -- A link that holds messages gets a short hold first, so that the messages now in flight arrive
+    -- late. The long hold follows.
     if fault.name and faults.get(fault.name).adversary == "held" then
       local late = injector.scale / LATE_RANGE ^ injector.random:unit()
       table.insert(self.heals, injector:inject(fault, late, wait))

@@ -1,8 +1,9 @@
 --- Classifies each message for the adversary, using the messages before it: whether it is part of a
 --- broadcast, which message it answers, and how rare it is.
 
---- Messages of one shape that a node sends to different nodes at nearly the same time. The times
---- may differ slightly, since the threads of a native program do not send at the same instant.
+--- Messages of the same type and fields that a node sends to different nodes at nearly the same
+--- time. The times may differ slightly, since the threads of a native program do not send at the
+--- same instant.
 ---@class sim.Burst
 ---@field at_us integer
 ---@field receivers table<string, true>
@@ -10,10 +11,13 @@
 
 ---@class sim.Sent: sim.Sighting
 ---@field kind string? the message's field `kind` or `type`, if --faults can name that value
----@field burst sim.Burst? set only if the receiver is a node
+---@field burst sim.Burst? the messages that were sent together with this one; set only if the
+---   receiver is a node
 ---@field is_broadcast boolean
----@field asked_by integer? the shape of the last message in the opposite direction
----@field rarity number from 0 to 1; it grows with the time since the link last carried this shape
+---@field asked_by integer? the shape of the last message in the opposite direction, which this
+---   message probably answers
+---@field rarity number a value from 0 to 1 that grows with the time since the link last carried
+---   such a message
 
 ---@class sim.ShapeHistory
 ---@field kind string?
@@ -28,7 +32,7 @@ local schedule = require "sim.nemesis.schedule"
 ---@field private injector sim.Injector
 ---@field private is_node table<string, true>
 ---@field private shapes table<integer, sim.ShapeHistory>
----@field private last_shapes table<string, integer> by link
+---@field private last_shapes table<string, integer> the shape of the latest message on each link
 local Traffic = {}
 Traffic.__index = Traffic
 
@@ -85,8 +89,9 @@ function Traffic:note(message, now_us)
   end
 end
 
---- Adds the fields of sim.Sent to the messages that were just sent, and returns those messages.
----@param messages table[] see world:tapped
+--- Annotates the messages that were just sent, for example with `is_broadcast` and `rarity`.
+--- Returns the same list.
+---@param messages table[] the result of world:tapped
 ---@return sim.Sent[]
 function Traffic:study(messages)
   local now_us = self.injector.world:now_us()

@@ -1,4 +1,4 @@
---- The fault churn: nodes keep leaving and returning.
+--- The `churn` fault makes nodes leave at random times, and return without their memory.
 
 local lifecycle = require "sim.nemesis.lifecycle"
 local triggers = require "sim.nemesis.triggers"

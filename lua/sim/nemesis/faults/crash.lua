@@ -1,10 +1,10 @@
---- The fault crash: a kill without a restart.
+--- The `crash` fault kills nodes, and never restarts them.
 
 local lifecycle = require "sim.nemesis.lifecycle"
 local lists = require "sim.base.lists"
 local triggers = require "sim.nemesis.triggers"
 
-local CRASHED = 0.2 -- of the nodes, unless they are named
+local CRASHED = 0.2 -- the share of the nodes to kill, unless --faults names them
 
 ---@type sim.Choose
 local function choose(all, random, nodes)

@@ -1,4 +1,5 @@
---- The fault cut: a partition that leaves some paths open.
+--- The `cut` fault cuts the links between two groups of nodes. Unlike in a partition, the groups
+--- may still reach each other through other nodes.
 
 local links = require "sim.nemesis.links"
 local lists = require "sim.base.lists"

@@ -1,4 +1,5 @@
---- The fault cut-file truncates a file. It finds programs that mistake lost data for a torn write.
+--- The `cut-file` fault truncates a file. It finds programs that mistake lost data for a torn
+--- write.
 
 local damage = require "sim.nemesis.damage"
 local record = require "sim.nemesis.record"
@@ -11,7 +12,7 @@ return {
   stopped = "killed", erases_memory = true,
   effect = damage.EFFECT,
   begin = damage.of_file("cut", "the end of %s is lost"),
-  -- There is no nodes_of: with its nodes unnamed, the fault still damages only a minority when the
-  -- shrinker makes the cluster smaller.
+  -- Without `nodes_of`, the shrinker never names the damaged nodes in --faults. So the fault picks
+  -- them anew in a smaller cluster, and still damages only a minority.
   shrink = { simpler = false },
 }

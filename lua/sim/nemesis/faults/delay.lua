@@ -1,4 +1,4 @@
---- The fault delay: the next message on a link is late.
+--- The `delay` fault holds back the next message on a link until the fault ends.
 
 local links = require "sim.nemesis.links"
 local targets = require "sim.nemesis.targets"

@@ -1,4 +1,5 @@
---- The fault disk-error. It finds programs that ignore an error, or that retry a failed sync.
+--- The `disk-error` fault makes writes or syncs fail. It finds programs that ignore an error, or
+--- that retry a failed sync.
 
 local disks = require "sim.nemesis.disks"
 local files = require "sim.nemesis.files"

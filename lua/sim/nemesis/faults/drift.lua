@@ -1,5 +1,5 @@
---- The fault drift changes the rate of a node's clocks. Leases rely on clocks that run at about the
---- same rate, so explore uses this fault only when asked.
+--- The `drift` fault changes the rate of a node's clocks. Leases rely on clocks that run at about
+--- the same rate, so explore uses this fault only when asked.
 
 local clocks = require "sim.nemesis.clocks"
 local lists = require "sim.base.lists"
@@ -19,8 +19,8 @@ return {
     idle = "the node neither read a clock nor had a timer meanwhile" },
   begin = function(cluster, random, nodes)
     local one = { targets.pick(random, cluster.nodes) }
-    -- The random node above is picked even if --faults names the nodes, so the rate is the same
-    -- either way.
+    -- `one` is drawn even if --faults names the nodes, so that the random stream gives the same
+    -- rate either way.
     local rate = targets.pick(random, RATES)
     local group, who = targets.chosen_or_drawn(cluster.nodes, random, nodes or one)
     local finish, more = clocks.begin(CLOCK, cluster, group,

@@ -1,4 +1,4 @@
---- The fault drop: the next message on a link is lost.
+--- The `drop` fault loses the next message on a link.
 
 local links = require "sim.nemesis.links"
 

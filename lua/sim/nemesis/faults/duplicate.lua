@@ -1,4 +1,4 @@
---- The fault duplicate delivers some messages twice. Services still get each request once, as in
+--- The `duplicate` fault delivers some messages twice. Services still get each request once, as in
 --- Maelstrom.
 
 local links = require "sim.nemesis.links"

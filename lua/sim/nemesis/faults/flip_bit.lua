@@ -1,4 +1,4 @@
---- The fault flip-bit corrupts a file. It finds programs that store data without a checksum.
+--- The `flip-bit` fault corrupts a file. It finds programs that store data without a checksum.
 
 local damage = require "sim.nemesis.damage"
 local record = require "sim.nemesis.record"
@@ -11,7 +11,7 @@ return {
   stopped = "killed", erases_memory = true,
   effect = damage.EFFECT,
   begin = damage.of_file("flip", "a bit flips in %s"),
-  -- There is no nodes_of: with its nodes unnamed, the fault still damages only a minority when the
-  -- shrinker makes the cluster smaller.
+  -- Without `nodes_of`, the shrinker never names the damaged nodes in --faults. So the fault picks
+  -- them anew in a smaller cluster, and still damages only a minority.
   shrink = { simpler = false },
 }

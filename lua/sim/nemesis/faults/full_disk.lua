@@ -1,4 +1,4 @@
---- The fault full-disk: no block is free for a while.
+--- The `full-disk` fault makes writes fail for a while if they need a new block.
 
 local disks = require "sim.nemesis.disks"
 local record = require "sim.nemesis.record"

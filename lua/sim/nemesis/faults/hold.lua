@@ -1,4 +1,4 @@
---- The fault hold: messages on a link are delayed until the fault ends, and none is lost.
+--- The `hold` fault delays all messages on some links until the fault ends. It loses none of them.
 
 local links = require "sim.nemesis.links"
 local targets = require "sim.nemesis.targets"

@@ -1,5 +1,5 @@
---- The fault kill. It clears a node's memory, so by default explore uses it only for nodes with a
---- disk.
+--- The `kill` fault kills nodes and restarts them. That clears their memory, so by default explore
+--- uses it only for nodes with a disk.
 
 local lifecycle = require "sim.nemesis.lifecycle"
 local record = require "sim.nemesis.record"

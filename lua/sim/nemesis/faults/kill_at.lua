@@ -1,4 +1,5 @@
---- The fault kill-at: a kill between two steps of an update on disk.
+--- The `kill-at` fault kills a node at a disk call, such as between a write and the rename that
+--- follows it.
 
 local lifecycle = require "sim.nemesis.lifecycle"
 local record = require "sim.nemesis.record"

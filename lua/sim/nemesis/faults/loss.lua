@@ -1,5 +1,5 @@
---- The fault loss. It also drops messages to and from services, so explore does not use it by
---- default.
+--- The `loss` fault drops messages at random. That includes messages to and from services, so
+--- explore does not use it by default.
 
 local links = require "sim.nemesis.links"
 

@@ -1,4 +1,4 @@
---- The fault low-memory: some allocations of a script fail, as they do near --max-memory.
+--- The `low-memory` fault makes some allocations of a script fail, as they do near --max-memory.
 
 local format = require "sim.base.format"
 local stops = require "sim.nemesis.stops"
@@ -22,7 +22,7 @@ return {
     return ("one allocation in %d fails at %s"):format(one_in, who), function()
       local restarted = {}
       for i, id in ipairs(group) do
-        -- The count starts again from 0 if the node has restarted.
+        -- A restart resets the count of failed allocations, so the difference may be negative.
         local failed = math.max(0, world:low_memory(id, 0) - before[i])
         count = count + failed
         if failed > 0 and world:is_running(id) and world:files(id)[1] then

@@ -1,5 +1,5 @@
---- The fault new-disk: a node restarts on an empty disk, and messages from its earlier incarnation
---- still arrive.
+--- The `new-disk` fault restarts a node on an empty disk. Messages from before the restart still
+--- arrive afterwards.
 
 local damage = require "sim.nemesis.damage"
 local disks = require "sim.nemesis.disks"
@@ -20,8 +20,8 @@ local function replace(cluster, id)
   restart()
 end
 
--- Whether a disk may be replaced yet. If the script declares replaceable files (see
--- sim.nemesis.tolerances), every node must have declared its file.
+-- Whether a disk may be replaced yet. A script may declare which of its files it can afford to
+-- lose. In that case, the fault waits until every node has declared its file.
 ---@param cluster table
 ---@return boolean
 local function is_ready(cluster)
@@ -55,7 +55,7 @@ return {
     end, ids[1] and ids, nil, { effects = function() return count end }
   end,
   explore = { declared_share = 0.25 },
-  -- There is no nodes_of: with its nodes unnamed, the fault still damages only a minority when the
-  -- shrinker makes the cluster smaller.
+  -- Without `nodes_of`, the shrinker never names the damaged nodes in --faults. So the fault picks
+  -- them anew in a smaller cluster, and still damages only a minority.
   shrink = { simpler = false },
 }

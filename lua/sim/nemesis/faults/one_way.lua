@@ -1,4 +1,4 @@
---- The fault one-way: a partition in one direction.
+--- The `one-way` fault is a partition in one direction: some nodes can send but not receive.
 
 local lists = require "sim.base.lists"
 local partition = require "sim.nemesis.partition"

@@ -1,5 +1,5 @@
---- The fault partition, which is the only fault that Maelstrom's nemesis has. Its shapes are in
---- sim.nemesis.partition.
+--- The `partition` fault splits the network. It is the only fault that Maelstrom's nemesis has.
+--- sim.nemesis.partition chooses how the nodes are split.
 
 local lists = require "sim.base.lists"
 local partition = require "sim.nemesis.partition"
@@ -17,7 +17,7 @@ end
 
 ---@param window sim.Window
 ---@param nodes string[]
----@return string[]? side nil unless the partition has two sides
+---@return string[]? # the nodes of the smaller side; nil unless the partition has exactly two sides
 local function smaller_side(window, nodes)
   local cut = assert(window.cut)
   local far = cut[nodes[1]] or {}

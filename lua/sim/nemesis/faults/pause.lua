@@ -1,4 +1,4 @@
---- The fault pause: a node is frozen, and messages to it wait until it resumes.
+--- The `pause` fault freezes nodes. Messages to a frozen node wait until it resumes.
 
 local record = require "sim.nemesis.record"
 local stops = require "sim.nemesis.stops"

@@ -1,4 +1,5 @@
---- The fault peer-loss: loss that spares the services.
+--- The `peer-loss` fault drops messages between nodes at random. Unlike `loss`, it drops none to or
+--- from services such as lin-kv.
 
 local links = require "sim.nemesis.links"
 

@@ -1,4 +1,4 @@
---- The fault power: a kill that also discards the writes that a program has not synced. For a
+--- The `power` fault is a kill that also discards the writes that a program has not synced. For a
 --- script every kill does that, so explore uses this fault only for other programs.
 
 local kill = require "sim.nemesis.faults.kill"

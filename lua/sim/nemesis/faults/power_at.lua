@@ -1,4 +1,4 @@
---- The fault power-at: a power failure between two steps of an update on disk.
+--- The `power-at` fault cuts a node's power at a disk call, such as between a write and its sync.
 
 local lifecycle = require "sim.nemesis.lifecycle"
 local record = require "sim.nemesis.record"

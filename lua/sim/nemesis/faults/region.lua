@@ -1,4 +1,4 @@
---- The fault region: a partition along the border of a region.
+--- The `region` fault cuts the nodes of one region off from all other nodes.
 
 local groups = require "sim.nemesis.groups"
 local lists = require "sim.base.lists"

@@ -1,4 +1,4 @@
---- The fault reorder: some messages are late.
+--- The `reorder` fault delays some messages, so that later messages overtake them.
 
 local links = require "sim.nemesis.links"
 

@@ -1,4 +1,4 @@
---- The fault replay: the next message on a link is delivered twice.
+--- The `replay` fault delivers the next message on a link a second time when the fault ends.
 
 local links = require "sim.nemesis.links"
 

@@ -1,4 +1,5 @@
---- The fault reset. core/supervisor/net/resets.h says which TCP connections are reset, and when.
+--- The `reset` fault resets the TCP connections of servers. core/supervisor/net/resets.h says which
+--- connections, and when.
 
 local json = require "hearsay.json"
 local overlap = require "sim.nemesis.overlap"

@@ -1,4 +1,4 @@
---- The fault rolling-term: a rolling restart, as in a deployment.
+--- The `rolling-term` fault restarts servers one after another with SIGTERM, as a deployment does.
 
 local lifecycle = require "sim.nemesis.lifecycle"
 local triggers = require "sim.nemesis.triggers"

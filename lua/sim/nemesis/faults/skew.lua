@@ -1,5 +1,5 @@
---- The fault skew shifts wall clocks. It needs virtual time, since a process that runs in real time
---- reads the machine's own clock.
+--- The `skew` fault shifts wall clocks. It needs virtual time, since a process that runs in real
+--- time reads the machine's own clock.
 
 local clocks = require "sim.nemesis.clocks"
 local lists = require "sim.base.lists"

@@ -1,5 +1,5 @@
---- The fault slow-disk makes syncs slow. That widens the window in which a kill loses unsynced
---- data.
+--- The `slow-disk` fault makes syncs slow. Data then stays unsynced for longer, so a kill is more
+--- likely to lose it.
 
 local activity = require "sim.nemesis.activity"
 local overlap = require "sim.nemesis.overlap"

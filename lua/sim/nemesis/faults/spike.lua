@@ -1,4 +1,4 @@
---- The fault spike: latencies rise tenfold for a while.
+--- The `spike` fault raises latencies tenfold for a while.
 
 local links = require "sim.nemesis.links"
 

@@ -1,4 +1,5 @@
---- The fault stall. Any busy machine stalls threads, so it can also happen under Maelstrom.
+--- The `stall` fault briefly stops single threads of a native program. A busy machine does that
+--- too, so this fault can also happen under Maelstrom.
 
 local activity = require "sim.nemesis.activity"
 local overlap = require "sim.nemesis.overlap"

@@ -1,5 +1,5 @@
---- The fault stuck-disk makes syncs hang. Unlike in a pause, the node's other work continues, such
---- as its heartbeats.
+--- The `stuck-disk` fault makes syncs hang. Unlike in a pause, the node's other work continues,
+--- such as its heartbeats.
 
 local disks = require "sim.nemesis.disks"
 local record = require "sim.nemesis.record"

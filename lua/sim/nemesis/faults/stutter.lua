@@ -1,5 +1,5 @@
---- The fault stutter makes a node read the same wall-clock times again and again, which exposes ids
---- that rely on the clock. The single jump of `skew` hardly ever repeats a millisecond.
+--- The `stutter` fault makes a node read the same wall-clock times again and again. That exposes
+--- ids that rely on the clock, which the single jump of `skew` hardly ever does.
 
 local clocks = require "sim.nemesis.clocks"
 local lists = require "sim.base.lists"

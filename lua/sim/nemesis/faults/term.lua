@@ -1,4 +1,4 @@
---- The fault term: a server is stopped as systemd or Docker stops it.
+--- The `term` fault stops a server as systemd or Docker does: with SIGTERM, and later SIGKILL.
 
 local lifecycle = require "sim.nemesis.lifecycle"
 local triggers = require "sim.nemesis.triggers"

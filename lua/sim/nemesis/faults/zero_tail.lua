@@ -1,4 +1,5 @@
---- The fault zero-tail: a file's new size has reached the disk, and its new bytes have not.
+--- The `zero-tail` fault is a power failure after a file's new size has reached the disk, but
+--- before its new bytes have. The end of the file then reads as zeros.
 
 local lifecycle = require "sim.nemesis.lifecycle"
 local record = require "sim.nemesis.record"
