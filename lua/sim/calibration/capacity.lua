@@ -1,11 +1,12 @@
---- Measures how many requests a service accepts at once. Calibration pauses a role that other roles
---- call, and sends a burst of requests. If more requests are waiting than a caller has connections,
---- the rest are queued in the caller's pool. If the service refuses all the last requests, that
---- queue is full.
+--- Measures the size of a service's connection pools and request queues. Calibration pauses a role
+--- that other roles call, such as a database, and sends a burst of requests. If more requests wait
+--- than a caller has connections, its pool is full. If the service refuses the last requests of the
+--- burst, its queue is full too.
 
 local lists = require "sim.base.lists"
 
---- Both limits are per node with clients. A limit is nil if the burst did not reach it.
+--- The limits of a service, divided by the number of nodes that have clients. A limit is nil if the
+--- test's burst of requests did not reach it.
 ---@class sim.Capacity
 ---@field pool number? the most connections that a caller opens
 ---@field queue number? how many requests can wait before further requests are refused
@@ -13,8 +14,8 @@ local lists = require "sim.base.lists"
 local capacity = {}
 
 local BURST, RATE = 80, 400 -- requests to each node with clients, and their rate per second
--- This many refusals in a row mean a full queue. A service that sheds only a share of its load has
--- fewer.
+-- This many refusals in a row mean a full queue. A service that sheds only a share of its load
+-- rarely refuses so many in a row.
 local REFUSALS = 8
 -- Seconds at which the requests are counted, and at which the pause ends. Both come before TCP
 -- retries a handshake.

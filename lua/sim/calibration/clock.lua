@@ -8,7 +8,8 @@ local roles = require "sim.server.roles"
 
 ---@class sim.Clock
 ---@field first number? seconds until the first success, if there was one
----@field busiest string? the node that sends the most messages
+---@field busiest string? the node that sends the most messages; set only if calibration tried to
+---   cut it off
 ---@field failover number? seconds from cutting off that node until a write succeeds, if one did
 ---@field warm_up number seconds that the nodes run before a load begins
 ---@field scale number the factor by which loads and faults are lengthened; 1 for a fast program
@@ -45,8 +46,9 @@ local function first_success(run, test)
   return first_us and first_us / 1e6
 end
 
--- Returns a test for operations that need the whole cluster. Those are the writes, since one node
--- may answer a read alone. If the run has only reads, every operation passes.
+-- Returns a predicate for the operations whose success shows that the cluster works. Those are the
+-- writes, since one node may answer a read alone. If the run has only reads, the predicate accepts
+-- every operation.
 ---@param run sim.Run
 ---@return fun(op: sim.Operation): boolean
 local function is_change_in(run)
@@ -56,7 +58,8 @@ local function is_change_in(run)
   return lists.filter(run.history, is_change)[1] and is_change or function() return true end
 end
 
--- Runs the program for each time in `waits`, until `measure` returns a value for a run.
+-- Runs the program with each time limit in `waits`, and returns the first value that `measure`
+-- gives. It gives up after a fatal finding or an interrupt.
 ---@param run_fault_free sim.FaultFreeRunner
 ---@param waits number[]
 ---@param changes_for fun(seconds: number): sim.Changes
@@ -172,7 +175,8 @@ function clock.fit(self, changes)
   end
 end
 
---- Tells the user how the search adapts to a slow program. Returns nil if the usual runs fit.
+--- Returns a message that says how the search adapts to a slow program, or nil if the program is
+--- fast enough for the usual runs.
 ---@param self sim.Clock
 ---@return string?
 function clock.describe(self)

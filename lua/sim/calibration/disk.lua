@@ -8,8 +8,8 @@ local written_files = require "sim.program.written_files"
 
 local disk = {}
 
--- Returns the nodes to inspect: one node of each group, since a kill may hit any group. Of servers
--- it returns all nodes, since each may run different programs.
+-- Returns the nodes whose files to inspect. One node is enough for each group that runs the same
+-- program. For servers it returns all nodes, since each may run different programs.
 ---@param run sim.Run
 ---@return string[]
 local function samples_of(run)
@@ -19,13 +19,14 @@ local function samples_of(run)
   return lists.map(run.layout.groups or { run.opts }, function(group) return group.nodes[1] end)
 end
 
--- Decides whether a node keeps state on disk. A script does if it has a file. Another program does
--- if it reads back what it wrote before a restart, syncs a file during the load, or writes a file
--- that it first looked for. The last rule excludes *.log, since loggers look for their files too. A
--- server only has to write data. A runtime's caches never count.
+-- Looks for evidence that a node keeps state on disk. For a script, any file is evidence.
+--
+-- Another program must read back a file after a restart, sync a file during the load, or write a
+-- file that it first looked for. The last rule ignores *.log, since loggers look for their files
+-- too. For a server, writing a data file is also enough. A runtime's caches are always ignored.
 ---@param run sim.Run
 ---@param id string
----@return string? file a file that holds the node's state
+---@return string? # a file that holds the node's state, or nil if there is none
 local function state_file(run, id)
   local world, engine = run.world, run.opts.engine
   if not engine.server and run.layout:engine_of(id).is_script then
@@ -61,11 +62,12 @@ local function stated(run)
   end
 end
 
---- Whether a run shows that every group of nodes has a disk. For servers, one node that writes
---- files is enough, since the other nodes may keep their state in that node.
+--- Whether a run shows that the nodes keep state on disk. If they run different programs, each
+--- program must do so. For servers, one node is enough, since the others may keep their state in
+--- it, as in a database.
 ---@param run sim.Run a run whose world is still open
 ---@return boolean
----@return string? file a file that holds state
+---@return string? # a file that holds state
 function disk.is_shown(run)
   local says = stated(run)
   if says ~= nil then
@@ -82,10 +84,11 @@ function disk.is_shown(run)
 end
 
 --- Returns the kinds of files that some nodes have synced since the load began, the most often
---- synced first. For programs under the supervisor, folders are left out.
----@param run sim.Run in virtual time; its world is open
+--- synced first. Caches are left out, and so are folders if the engine lists the files that a node
+--- wrote.
+---@param run sim.Run a run in virtual time, whose world is still open
 ---@param ids string[]
----@return string[] patterns see sim.nemesis.files
+---@return string[] # a pattern for each kind, such as "pg_wal/*"
 function disk.synced_files(run, ids)
   local kinds, counts = json.array(), {}
   for _, id in ipairs(ids) do

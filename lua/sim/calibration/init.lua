@@ -117,8 +117,8 @@ local function has_failed(run)
   return decide(run.findings, policy.of(run, "strict", "search")).valid == false
 end
 
--- Whether a failed run passes when it waits before its final reads for as long as the user's
--- --recovery allows.
+-- Whether a failed run passes if it waits longer before its final reads. It repeats the run with a
+-- wait as long as the user's --recovery.
 ---@param opts sim.Description
 ---@param changes sim.Changes
 ---@param tick fun()
@@ -134,9 +134,9 @@ local function is_late_as_allowed(opts, changes, tick)
   return not has_failed(run)
 end
 
--- Whether only --converge can show that the nodes agree in the end. That is so if the workload has
--- no final reads, and cannot read its writes back either. Reading a write back proves nothing under
--- a model that allows stale reads.
+-- Whether the workload needs --converge to check that the nodes agree in the end. It does if it has
+-- no final reads, and cannot read its writes back either. It also does under a consistency model
+-- that allows stale reads, where reading a write back proves nothing.
 ---@param run sim.Run
 ---@return boolean
 local function needs_converge(run)
@@ -149,7 +149,8 @@ local function needs_converge(run)
 end
 
 -- Makes a fault-free run, and derives traits from it. Returns the traits, the run with its world
--- closed, its traffic, and the result of disk.probe.
+-- closed, and its traffic. A fourth result has the options for another run, if only a restart can
+-- show whether the nodes use a disk.
 local function observe(opts, changes, tick)
   local run, seen = run_plain(opts, changes, {}, tick)
   local _ <close> = run.world
@@ -220,7 +221,7 @@ local function has_leader(opts, found)
     and (is_expected or (found.clock.failover or 0) >= MIN_FAILOVER) and true or false
 end
 
--- Measures the time-outs, pools and queues that a role's callers use for that role.
+-- Measures the time-outs, connection pools and queues of the roles that call `role`, by pausing it.
 ---@param opts sim.Description
 ---@param role sim.RoleTraits
 ---@param found sim.Traits

@@ -1,12 +1,13 @@
---- Generates sample operations for sparse loads (sim.explore.checklist.sparse), in which the search
---- times each request itself.
+--- Generates sample reads and writes for a workload. The search sends them one by one at chosen
+--- moments, such as just before a fault ends (sim.explore.checklist.sparse).
 
 local generated_load = require "sim.run.load.generated"
 local extension = require "sim.base.extension"
 local lists = require "sim.base.lists"
 local load = require "sim.options.load"
 
---- Writes and reads, each list in the format of --load. Their times only give their order.
+--- Sample writes (`changes`) and reads, each list in the format of --load. The times in the lists
+--- are only sequence numbers.
 ---@class sim.Sample
 ---@field changes string
 ---@field reads string
@@ -30,9 +31,9 @@ function sample.count_changes(run)
   return #lists.filter(run.history, function(op) return not is_read(run, op.f) end)
 end
 
---- Generates operations with the generator of a fault-free run. It leaves out the kinds of writes
---- that mostly failed in that run, such as cas. Returns nil for a user's workload, whose generator
---- may depend on the replies.
+--- Generates sample operations with the workload of a fault-free run. It leaves out the kinds of
+--- writes that mostly failed in that run, such as cas. Returns nil if the run had no operations,
+--- and for a custom workload, whose generator may depend on the replies.
 ---@param run sim.Run
 ---@return sim.Sample?
 function sample.of(run)

@@ -1,6 +1,6 @@
---- Records the time scales of a program: the slow timers and time-outs that calibration saw it set,
---- grouped by length. sim.explore.checklist.slow places loads and outages around those timers, and
---- sim.run.follow_up waits for them.
+--- Records the slow timers and time-outs that a program sets, such as a cleanup after 5 minutes.
+--- The search sends requests while those timers fire (sim.explore.checklist.slow), and a failed run
+--- may be repeated to wait for them (sim.run.follow_up).
 
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -8,14 +8,16 @@ local timer_work = require "sim.calibration.timer_work"
 local timers = require "sim.run.recovery.timers"
 
 ---@class sim.Scales
----@field timers integer[] seconds, the longest first
+---@field timers integer[] the lengths of the slow timers in seconds, the longest first
 ---@field affordable number? how many idle seconds a run can afford to simulate
----@field reach number only timers of up to this many seconds get loads and outages
----@field patience number a failed run waits only for timers of up to this many seconds
+---@field reach number the longest timer that the search would test, in seconds
+---@field patience number the longest timer that a failed run would wait for, in seconds
 ---@field start number seconds from the start of the nodes to the load
----@field work integer[]? for a script, the seconds of work that follow each tested timer
----@field has_traffic boolean? nodes that were silent during the load send messages at a slow timer
----@field has_end boolean? a program exits when one of its timers fires, as after `sleep 300`
+---@field work integer[]? for a script, how many seconds it works after each tested timer
+---@field has_traffic boolean? true if nodes that were silent during the load send messages when a
+---   slow timer fires
+---@field has_end boolean? true if a program exits when one of its timers fires, as after `sleep
+---   300`
 
 local scales = {}
 
@@ -30,7 +32,8 @@ function scales.none()
   return { timers = json.array(), reach = MIN_REACH, patience = MIN_REACH, start = 0 }
 end
 
---- Adds the slow timers among those that a run has set.
+--- Adds the slow timers in `seen` to the known timers, skipping duplicates and timers of over a
+--- day.
 ---@param self sim.Scales
 ---@param seen number[] seconds
 function scales.add(self, seen)
@@ -43,7 +46,8 @@ function scales.add(self, seen)
   table.sort(self.timers, function(a, b) return a > b end)
 end
 
---- Measures the time scales of a fault-free run. This advances the run's world, without any load.
+--- Finds the slow timers of a fault-free run, and how much idle time a run can afford to simulate.
+--- This advances the run's world, without any load.
 ---@param run sim.Run
 ---@return sim.Scales
 function scales.of(run)
@@ -61,10 +65,11 @@ function scales.of(run)
   return self
 end
 
---- Returns one timer for each group of similar timers, the shortest first.
+--- Splits the slow timers into those that the search tests and the rest. Of timers with similar
+--- lengths, only the longest is returned. Both lists have the shortest first.
 ---@param self sim.Scales
----@return integer[] reached the timers that get loads and outages
----@return integer[] missed the timers that are too long, or beyond the limit of MAX_SCALES
+---@return integer[] reached # the timers that the search tests
+---@return integer[] missed # the timers that are too long, or that exceed the count MAX_SCALES
 function scales.split(self)
   local reached, missed, last = {}, {}, math.huge
   for _, timer in ipairs(self.timers) do

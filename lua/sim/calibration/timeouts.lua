@@ -1,6 +1,6 @@
---- Measures the time-outs that a service uses for one of its roles, and derives lengths of faults
---- from them. Calibration pauses the role while a few requests are sent. A time-out shows as a
---- request that ends, or as a connection that the caller closes.
+--- Measures how long a service waits for one of its roles, such as its database, so that faults can
+--- outlast those time-outs. Calibration pauses the role and sends a few requests. A time-out shows
+--- when a request ends during the pause, or when a caller closes its connection.
 
 local lists = require "sim.base.lists"
 
@@ -27,7 +27,7 @@ end
 --- Starts to record the TCP segments that other nodes send to a role.
 ---@param world table
 ---@param role sim.RoleTraits
----@return sim.SentSegment[] segments a list that grows while the world runs
+---@return sim.SentSegment[] # a list that grows while the world runs
 function timeouts.watch(world, role)
   local segments = {}
   local function take()
@@ -45,7 +45,8 @@ end
 
 ---@param run sim.Run
 ---@param segments sim.SentSegment[]
----@return number[] seconds that blocked requests have waited, in order
+---@return number[] # how many seconds each blocked request waited before it gave up, the shortest
+---   first
 local function waits_of(run, segments)
   local function is_blocked(time_us)
     return time_us >= PAUSE_AT * 1e6 and time_us < (PAUSE_AT + PAUSE) * 1e6
@@ -83,11 +84,12 @@ function timeouts.of(run, segments)
   return first and { first, last > 2 * first + MARGIN and last or nil }
 end
 
---- Returns lengths for a fault, such that it ends just after the shortest time-out, after twice
---- that time-out, or after the longest time-out. Returns nil if no time-out is known.
+--- Returns two or three lengths for a fault. They end it just after the shortest time-out, after
+--- twice that time-out, and after a much longer time-out if there is one. Returns nil if no
+--- time-out is known.
 ---@param role sim.RoleTraits
 ---@param delay number seconds from the start of the fault to the request that it blocks
----@return number[]? seconds in order
+---@return number[]? # the lengths in seconds, the shortest first
 function timeouts.lengths(role, delay)
   local known = role.timeouts
   return known and lists.map({ known[1], 2 * known[1], known[2] }, function(seconds)

@@ -1,4 +1,5 @@
---- Measures how long a script works after a slow timer, so that a search can aim its load there.
+--- Measures how long a script keeps working after a slow timer fires, so that a search can send
+--- requests during that work.
 
 local facts = require "sim.diagnosis.facts"
 
@@ -16,9 +17,9 @@ local function each(world, ids, take)
   end
 end
 
---- Advances an idle world past a slow timer, and measures how long the work lasts that the timer
---- starts. A node counts as working while it waits at a source line where no node was waiting just
---- before the timer.
+--- Advances an idle world past a slow timer, and returns how long the work lasts that the timer
+--- starts. A node is taken to be working while it sleeps at a source line where no node slept just
+--- before the timer. Periodic timers are ignored.
 ---@param run sim.Run a run whose world is still open
 ---@param timer number seconds
 ---@param limit number the most seconds of work to measure

@@ -6,11 +6,13 @@ local lists = require "sim.base.lists"
 ---@field sent table<string, integer> how many messages each node has sent to other nodes
 ---@field talked_us table<string, integer> when each node last sent or received such a message
 ---@field is_connected table<string, true> the nodes that have had a connection to another
----@field calls table<string, table<string, true>> by node, the others to which it has connected
+---@field calls table<string, table<string, true>> for each node, the nodes to which it has
+---   connected
 ---@field open table<string, integer> the number of open connections, by caller and callee
----@field reached_us integer[] entry n is the time at which some pair first had n connections
----@field replied_us table<string, integer> by node, when it last sent data on any connection
----@field data_us integer[] when a node sent data to another on a connection
+---@field reached_us integer[] for each n, the time at which a pair of nodes first had n open
+---   connections
+---@field replied_us table<string, integer> when each node last sent data on any connection
+---@field data_us integer[] the time of each TCP data segment between two nodes
 
 local traffic = {}
 
@@ -19,7 +21,7 @@ local MAX_STEPS = 6
 --- Starts to record the traffic of a world.
 ---@param world table
 ---@param ids string[]
----@return sim.Traffic seen a record that is updated while the world runs
+---@return sim.Traffic # a record that is updated while the world runs
 function traffic.watch(world, ids)
   local seen = { sent = {}, talked_us = {}, is_connected = {}, replied_us = {}, data_us = {},
     calls = {}, open = {}, reached_us = {} }
@@ -67,14 +69,15 @@ local function has_called(seen, callers, ids)
   end) ~= nil
 end
 
---- Sets the traits that follow from the traffic.
+--- Sets the traits that follow from the recorded traffic, such as which roles call each other.
 ---@param seen sim.Traffic
 ---@param start_us integer when the load began
 ---@param traits sim.Traits
 function traffic.describe(seen, start_us, traits)
   traits.has_peers = next(seen.sent) ~= nil
-  -- Count only the connections from before the load. Later connections may be unused, and only
-  -- waiting for a garbage collector. sim.calibration.capacity finds pools that grow under load.
+  -- Count only the connections from before the load. A later count may include connections that are
+  -- no longer used, but that a garbage collector has not closed yet. sim.calibration.capacity
+  -- measures pools that grow under load.
   traits.connections = #lists.filter(seen.reached_us, function(us) return us <= start_us end)
   for _, role in ipairs(traits.roles) do
     role.has_traffic = lists.find(role.nodes, function(id)

@@ -11,7 +11,7 @@ local scales = require "sim.calibration.scales"
 
 --- Nodes that run the same program. A program without roles is one role.
 ---@class sim.RoleTraits
----@field name string? nil if the program has no roles
+---@field name string? the role's name; nil if the program has no roles
 ---@field nodes string[] the role's nodes during calibration
 ---@field is_spared boolean? the role gets only faults of links and messages
 ---@field has_traffic boolean the role talks to other nodes during a load
@@ -20,7 +20,8 @@ local scales = require "sim.calibration.scales"
 ---@field timeouts number[]? the time-outs of those callers, in seconds (sim.calibration.timeouts)
 ---@field capacity sim.Capacity? the pool and queue limits of those callers
 ---@field writes_data boolean? the role has files, so a power failure may lose more than a kill
----@field synced_files string[]? a pattern for each kind of file that it syncs during a load
+---@field synced_files string[]? a pattern for each kind of file that the role syncs during a load,
+---   such as "pg_wal/*"
 
 ---@class sim.Choice
 ---@field name string the name of a script parameter
@@ -36,35 +37,37 @@ local scales = require "sim.calibration.scales"
 ---@field failing sim.Changes? the options of a calibration run that failed
 ---@field is_wrong boolean? the first run failed, and more time to recover would not change that
 ---@field is_unfinished boolean? time ran out during calibration
----@field doubt string? says that most requests fail even without faults
+---@field doubt string? a message, set if most requests fail even without faults
 ---@field roles sim.RoleTraits[]
 ---@field client_nodes integer how many nodes have clients
----@field has_peers boolean its nodes send each other messages
+---@field has_peers boolean the nodes send each other messages
 ---@field has_leader boolean
 ---@field has_disk boolean
 ---@field state_file string? a file in which the nodes keep state, as evidence for `has_disk`
 ---@field may_refuse boolean some nodes refuse operations by design, like followers that do not
---- forward
----@field sample sim.Sample? for servers with a built-in workload
+---   forward requests to their leader
+---@field sample sim.Sample? sample reads and writes; set only for servers with a built-in workload
 ---@field steps integer? how many round trips between roles a write takes
 ---@field connections integer? the most connections from one node to another before the load
 ---@field clock sim.Clock
 ---@field scales sim.Scales
----@field load_styles string[] the load styles that the workload has
+---@field load_styles string[] the values of --load-style that the workload supports
 ---@field unsupported string? an optional operation that the nodes do not support
----@field ignores_probes boolean? the checker cannot judge the replies to the probes of --recovery
+---@field ignores_probes boolean? the checker cannot judge the values that nodes return when
+---   --recovery tests them after the load
 ---@field is_maelstroms boolean? the program is a node for one of Maelstrom's workloads, not a
 ---   server
 ---@field has_final_reads boolean? the workload ends with final reads
 ---@field reads_back boolean the workload supports --read-back
----@field needs_converge boolean only --converge would check that the nodes have the same data
+---@field needs_converge boolean without --converge, nothing checks that the nodes end with the same
+---   data
 ---@field faults string[] extra faults to try: those that the workload asks for, and those that the
 ---   script declares that it survives
 ---@field needs_outages boolean the workload asks for long faults
----@field warnings string[]? the warnings of sim.diagnosis.fidelity, and the first that a node
----   logged
+---@field warnings string[]? warnings that the simulation may differ from a real run, and the first
+---   warning that a node logged
 ---@field unused_topology string? a warning if values do not travel along an explicit --topology
----@field slow_start string? a hint on how its nodes could start faster
+---@field slow_start string? a hint on how the nodes could start faster
 ---@field choices sim.Choice[]
 ---@field sometimes string[] the names in the script's calls of node.sometimes
 
