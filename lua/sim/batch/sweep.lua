@@ -1,8 +1,9 @@
---- Runs the numbered runs of a job on several threads, and passes their outcomes to the caller in
---- order. For explore, the number of a run is its seed.
+--- Executes many runs on several threads, and passes their outcomes to the caller, by default in
+--- order. Each run has a number, which for explore is its seed.
 ---
---- Threads do not wait for each other. With a fixed count, the outcomes are the same on every
---- machine. With `min_seconds`, a run that is far slower than the others is abandoned.
+--- Threads do not wait for each other. Without a deadline or `min_seconds`, the outcomes do not
+--- depend on the machine's speed. With `min_seconds`, a run that is far slower than the others is
+--- abandoned.
 
 local build = require "sim.program.build"
 local failure = require "sim.base.failure"
@@ -14,10 +15,12 @@ local machine = require "hearsay.machine"
 local printer = require "sim.options.printer"
 
 ---@class sim.Job
----@field task string the name of a module, see sim.batch.worker
+---@field task string the name of the module that turns each run into an outcome, such as
+---   "sim.explore.task"
 ---@field runs sim.Description[]
----@field seeds integer? how many seeds each run gets, unless the task has `vary`
----@field data any is passed to the task's functions, and must be encodable as JSON
+---@field seeds integer? how many seeds each run gets; unused if the task generates its runs with
+---   `vary`
+---@field data any a value to pass to the task's functions, which must be encodable as JSON
 
 ---@class sim.Range
 ---@field first integer
@@ -27,21 +30,23 @@ local printer = require "sim.options.printer"
 ---@field min_seconds number? a run gets at least this many seconds before it is abandoned as too
 ---   slow. If nil, no run is abandoned
 ---@field first_grace number? how many seconds the first run may continue past the deadline
----@field stops boolean? the sweep ends at the first outcome whose `verdict` is invalid, unless that
----   outcome has `goes_on`. An outcome with a `checker_error` ends any sweep
----@field is_eager boolean? `take` gets outcomes as they finish, including those with a `problem`
----@field keeps_ended boolean? after Ctrl-C, `take` still gets the runs that had already finished
+---@field stops boolean? the sweep ends at the first invalid outcome, unless that outcome has
+---   `goes_on`. A `checker_error` ends it even without `stops`. Neither applies with `is_eager`
+---@field is_eager boolean? the caller gets outcomes as they finish, not in order, and also gets
+---   those of runs that could not start
+---@field keeps_ended boolean? after Ctrl-C, the caller still gets the runs that had already
+---   finished
 ---@field on_stall fun()? called if the threads are slow to stop after Ctrl-C, shortly before the
 ---   process may be ended
 
 local sweep = {}
 
 -- After a failure, the sweep waits this many seconds for runs with lower numbers, and then abandons
--- them. That applies only with `min_seconds`.
+-- them. Without `min_seconds`, it waits until they finish.
 local GRACE = 2
 local STALL = 0.7 -- seconds after Ctrl-C; core/sim/interrupt.c ends the process after twice as long
 
---- Whether an outcome ends a sweep whose range has `stops`.
+--- Whether an outcome ends a sweep that stops at its first failure.
 ---@param outcome table
 ---@return boolean
 function sweep.ends_at(outcome)
@@ -52,16 +57,17 @@ end
 --- Runs a job until its end, its deadline or an interrupt. Raises a failure if a run cannot start.
 ---@param job sim.Job
 ---@param range sim.Range
----@param take fun(number: integer, outcome: table) gets each outcome, in order. The outcome of an
----   abandoned run has only `is_slow`, and perhaps `command`
+---@param take fun(number: integer, outcome: table) the callback for each outcome, in order unless
+---   `range.is_eager` is set. The outcome of an abandoned run has only `is_slow`, and perhaps
+---   `command`
 ---@param tick? fun(done: integer) called at least five times a second, with the count of finished
 ---   runs
 function sweep.run(job, range, take, tick)
   local waiting, next_number, last_number, done = {}, range.first, range.first - 1, 0
   local problem, status, failed_at, is_over
 
-  -- Passes the outcomes that are next in order to `take`. With `has_gaps`, runs that have not
-  -- finished are reported as too slow.
+  -- Passes finished outcomes to `take` in order, up to the first missing one. With `has_gaps`, it
+  -- continues to the last finished run, and reports the missing runs as too slow.
   local function hand_over(has_gaps)
     while not is_over and (waiting[next_number] or has_gaps and next_number < last_number) do
       local outcome = waiting[next_number] or { is_slow = true }
@@ -91,7 +97,7 @@ function sweep.run(job, range, take, tick)
     if outcome.interrupted and is_cut_off or outcome.ended_late and interrupts.is_pending() then
       return
     end
-    -- A verdict that was decoded from JSON is no longer frozen.
+    -- Verdicts are read-only, but decoding from JSON gives a plain table. So freeze it again.
     outcome.verdict = outcome.verdict and frozen.verdict(outcome.verdict)
     if range.is_eager then
       done = done + 1
@@ -107,7 +113,8 @@ function sweep.run(job, range, take, tick)
   machine.sweep({
     module = "sim.batch.worker", is_eager = true, drains = range.keeps_ended,
     first = range.first, count = range.count, threads = range.threads or machine.processors(),
-    -- Each thread has its own Lua state, so a description is sent to it as a command line.
+    -- Each thread has its own Lua state, so the options of each run are sent to it as a command
+    -- line.
     argument = json.encode({ task = job.task, lines = lists.map(job.runs, printer.words),
       seeds = job.seeds, data = job.data, built = build.built, deadline = range.deadline,
       min_seconds = range.min_seconds, first = range.first, first_grace = range.first_grace }),
