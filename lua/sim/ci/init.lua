@@ -7,24 +7,24 @@ local markdown = require "sim.ci.markdown"
 local system = require "sim.base.system"
 local verdicts = require "sim.show.verdict"
 
---- One row of the table, and one test case of the XML.
+--- One test result: a row of the Markdown table, or a test case of the JUnit XML.
 ---@class sim.Case
 ---@field name string
 ---@field program string?
----@field caveat string? a note about the program, see sim.program.find.age
----@field verdict sim.Verdict its kind may be "could not run" or "not run"
----@field seeds string such as "9 of 10"; may be empty
----@field details string? any number of lines
+---@field caveat string? a note about the program, to show with the result
+---@field verdict sim.Verdict the result; its kind may also be "could not run" or "not run"
+---@field seeds string how many seeds passed, such as "9 of 10"; may be empty
+---@field details string? further text, which may have several lines
 ---@field command string? a command that repeats the case
 
 ---@class sim.Suite
----@field name string such as "hearsay challenge"
+---@field name string the name of the suite, such as "hearsay challenge"
 ---@field cases sim.Case[]
 
 local ci = {}
 
--- Parses the path of an output file (see sim.base.kinds). It checks the folder now, so that a wrong
--- path is not reported only after all the runs.
+-- Parses the value of --junit or --markdown. It checks that the folder exists, so that a wrong path
+-- is reported before the runs rather than after them.
 ---@param path string
 ---@return string?
 ---@return string? hint
@@ -38,8 +38,7 @@ local function file_to_write(path)
   return path
 end
 
---- The options --junit and --markdown, for the commands that write these files. See
---- sim.options.table.
+--- The definitions of --junit and --markdown, which commands add to their option tables.
 ci.junit = { name = "junit", takes = "FILE", parse = file_to_write, shown = "none",
   is_neutral = true, help = "Also write the results as JUnit XML" }
 ci.markdown = { name = "markdown", takes = "FILE", parse = file_to_write, shown = "none",

@@ -9,7 +9,8 @@ local BY_KIND = { ["could not run"] = "– could not run", ["not run"] = "– no
 
 local markdown = {}
 
--- Keeps text from being read as markup, HTML, a link or the end of a cell.
+-- Escapes text so that Markdown does not read it as markup, HTML, a link or the end of a table
+-- cell.
 ---@param text string
 ---@return string
 local function plain(text)
@@ -17,7 +18,7 @@ local function plain(text)
     :gsub("://", "\\://"):gsub("www%.", "www\\."))
 end
 
--- A block of code, whose fence is longer than any run of backticks in it.
+-- Wraps text in a code block, whose fence is longer than any run of backticks in the text.
 ---@param text string
 ---@return string
 local function block(text)

@@ -1,4 +1,5 @@
---- The results of `explore` as cases: one for each failure, or else one for the whole search.
+--- Turns the results of `explore` into test cases for CI: one for each failure, or one for the
+--- whole search if nothing failed.
 
 local checklist = require "sim.show.checklist"
 local layout = require "sim.show.story.layout"
@@ -17,7 +18,7 @@ end
 
 ---@param totals table what `explore --json` prints
 ---@param program string?
----@param verdict sim.Verdict of the whole search
+---@param verdict sim.Verdict the verdict of the whole search
 ---@param caveat string? a note about the program
 ---@return sim.Suite
 function search.suite(totals, program, verdict, caveat)
