@@ -24,15 +24,17 @@ local UNITS = { [""] = 1, b = 1, k = 1e3, kb = 1e3, m = 1e6, mb = 1e6, g = 1e9, 
 ---@class sim.network.Network
 ---@field regions string[]
 ---@field region_of table<string, string> the region of each node; empty without regions
----@field latencies number[][] milliseconds from region to region. If it is empty, --latency applies
----@field is_uniform boolean whether all nodes are in one region without a name
+---@field latencies number[][] the one-way latency between each two regions, in milliseconds. If the
+---   list is empty, --latency applies
+---@field is_uniform boolean true if the network names no regions, so all links have the same
+---   latency
 ---@field jitter number milliseconds
 ---@field loss number
 ---@field bandwidths table<string, number> the rate at which each node sends, in Mbit/s
 ---@field downloads table<string, number> the rate at which each node receives, in Mbit/s
 
---- Parses the value of --network (see sim.base.kinds). It does not read the file, since a stored
---- run must open without it.
+--- Parses the value of --network, which is a preset's name or a path. It does not read the file,
+--- because a stored run must open even if the file is gone.
 ---@param text string
 ---@return string? name
 ---@return string? hint
@@ -225,7 +227,8 @@ local function read_bandwidths(given, field, net, ids)
   return bandwidths
 end
 
---- Reads a network for some nodes. Raises a failure that says what is wrong with it.
+--- Loads the preset or file that --network names, and places the given nodes in it. Raises a
+--- failure if the network is invalid.
 ---@param name string the value of --network
 ---@param ids string[]
 ---@return sim.network.Network

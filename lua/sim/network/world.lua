@@ -2,7 +2,8 @@
 --
 -- The round-trip times are the averages that IBM Cloud published for its regions from 17 August to
 -- 15 September 2024 (github.com/ibm-cloud-docs/vpc, _include-segments/network-latency.md). Within a
--- region it is 2 ms, as between the zones of Dallas there. Jitter and bandwidth are our choices.
+-- region, a round trip takes 2 ms, as that page gives for the zones of Dallas. Jitter and bandwidth
+-- are our choices.
 -- @module sim.network.world
 
 return {
