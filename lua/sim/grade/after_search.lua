@@ -11,8 +11,9 @@ local lists = require "sim.base.lists"
 local sources = require "sim.nemesis.sources"
 local sweep = require "sim.batch.sweep"
 
--- Describes the challenge's own run. Options that the user gave keep the user's values.
----@param task table see sim.options.challenges
+-- Returns the options of the search with the challenge's own rate, time limit and faults. Any of
+-- these that the user has set keeps the user's value.
+---@param task table the challenge, from sim.options.challenges
 ---@param opts sim.Description the options of the search, which generates its own load and faults
 ---@param without string[] the faults that --without excludes
 ---@return sim.Description
@@ -29,8 +30,8 @@ local function describe(task, opts, without)
   return description.vary(opts, changes)
 end
 
--- Returns the challenge to grade against. Its limits are removed unless the run has the challenge's
--- conditions and no faults.
+-- Returns the challenge to grade against. Its limits on messages and latency are removed if the run
+-- has faults, or differs from the challenge in conditions such as the node count or the rate.
 ---@param task table
 ---@param opts sim.Description
 ---@return table task
@@ -46,7 +47,7 @@ end
 ---@param line sim.CommandLine the command line of the search
 ---@param range sim.Range the search's seed count, threads and deadline, which also bound these runs
 ---@param tick fun()
----@return sim.Grade? grade nil if the first runs did not finish before the deadline
+---@return sim.Grade? # nil if the first runs did not finish before the deadline
 return function(task, line, range, tick)
   local opts, faulty = table.unpack(
     challenge_runs.list(task, describe(task, line.run, line.without)))

@@ -1,5 +1,5 @@
---- Collects the warnings ("doubts") about a program that has passed a challenge. The finding of its
---- worst run comes first.
+--- Collects the warnings ("doubts") about a program that has passed a challenge, for example that
+--- many operations timed out. The warning about the seed with the worst verdict comes first.
 
 local answers = require "sim.record.answers"
 local description = require "sim.options.description"
@@ -12,18 +12,21 @@ local printer = require "sim.options.printer"
 ---@class sim.Doubt
 ---@field text string
 ---@field command string a command that reproduces the warning
----@field kind string? the kind of that command's verdict, if this warning is the verdict's cause
+---@field kind string? the kind of verdict that the command prints, such as "data race"; set only if
+---   the warning is the cause of that verdict
 
 local doubts = {}
 
--- The share of operations that must be served for a pass without a warning, unless the challenge
--- sets its own share.
+-- A pass gets a warning if the nodes served less than this share of the operations. A challenge may
+-- set another share in its field `served`.
 local SERVED = 0.95
 
 ---@class sim.Served
----@field operations integer all operations, except those that the workload makes fail on purpose
+---@field operations integer the number of operations, without those that the workload makes fail on
+---   purpose
 ---@field ok integer
----@field served integer the operations that succeeded, or that a node was right to refuse
+---@field served integer the number of operations that succeeded, or that got an error with which a
+---   working node may refuse, such as a failed cas
 
 ---@param run sim.Run
 ---@return sim.Served
@@ -55,8 +58,8 @@ function doubts.few_served(task, counts)
     format.whole(counts.ok), format.count(counts.operations, "operation")) or nil
 end
 
----@param attempt sim.Attempt a run whose mark is not ✔
----@param condition string a prefix that says under which conditions the run was made
+---@param attempt sim.Attempt a run whose verdict is anything but a clean pass
+---@param condition string a prefix for the warning, such as "at a tenth of the challenge's rate, "
 ---@return sim.Doubt
 local function of_verdict(attempt, condition)
   local evidence = attempt.evidence and ". " .. attempt.evidence or ""
@@ -66,7 +69,7 @@ end
 
 ---@param state sim.GradeState a state whose attempts have all passed
 ---@return sim.Doubt[]
----@return sim.Attempt? doubted the run that shows the first warning
+---@return sim.Attempt? doubted # the run that caused the first warning
 function doubts.of(state)
   local task, attempts, found = state.entry.task, state.attempts, json.array()
   local function doubt(attempt, text, compares_nodes)

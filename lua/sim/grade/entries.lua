@@ -34,7 +34,7 @@ local function matching(name)
   end)
 end
 
---- Whether a word stands for some challenges.
+--- Whether a word selects at least one challenge, as 3d, 3, kafka and all do.
 ---@param word string
 ---@return boolean
 function entries.is_name(word)
@@ -52,8 +52,8 @@ local function flags_of(opts)
   return lists.map(FLAGS, function(name) return opts.given[name] and "--" .. name or nil end)
 end
 
--- Makes an entry for the program that the user named. If `path` is given, the entry runs that
--- program from the user's repository instead.
+-- Returns an entry, which pairs a challenge with the program that the user named. If the user named
+-- a repository, `path` is the program in it to run.
 local function entry_of(opts, task, path)
   local words = { path, table.unpack(opts.bin, 2) }
   local python = path and environments.python_for(path,
@@ -65,7 +65,8 @@ local function entry_of(opts, task, path)
     bin = path and table.concat(lists.map(words, kinds.quote), " ") or opts.given.bin }
 end
 
--- Tries a program with a short run of each workload on one node. Returns the attempts by workload.
+-- Runs a program briefly on one node with each workload in `names`, to learn which workloads it
+-- handles. Returns the outcomes by workload.
 local function probe(opts, path, names)
   local entry = entry_of(opts, nil, path)
   local function try()
@@ -93,8 +94,9 @@ local function has_worked(attempt)
   return attempt.ok > 0 and attempt.is_judged
 end
 
--- Returns the workload with which the program got furthest. A program treats all unknown requests
--- alike, so an exit at a place that most attempts do not share comes from one of its handlers.
+-- Returns the workload with which the program got furthest. A program exits at the same source line
+-- for all requests that it does not know. So an exit at a rarer line means that it reached a
+-- handler, and that workload wins. Otherwise the most successful operations win.
 local function furthest(names, attempts)
   local function progress(name)
     local attempt = attempts[name]
@@ -114,9 +116,9 @@ local function furthest(names, attempts)
   return best
 end
 
--- Finds the challenges that a program handles.
--- Maelstrom's other workloads count only if it handles none of fly.io's: a program for challenge 4
--- also answers pn-counter.
+-- Returns the challenges that a program handles, found by short trial runs. Maelstrom's other
+-- workloads are returned only if it handles none of fly.io's challenges. Otherwise a program for
+-- challenge 4 would also be graded on pn-counter, which has the same messages.
 local function handled_by(opts, path)
   local names = {}
   for _, task in ipairs(challenges.all) do
@@ -154,9 +156,9 @@ local function command_for(opts)
   end
 end
 
--- Probes a program whose name could mean several workloads, and assigns it a workload that it
--- handles. If it handles none, or cannot run, it keeps the likeliest workload, and that challenge
--- then shows the reason.
+-- Chooses the workload of a program whose name is ambiguous, by running it briefly with each
+-- possible workload. If none works, the program keeps the likeliest workload, so that grading it on
+-- that workload shows the user the error.
 local function probe_readings(opts, candidate)
   local names = lists.map(candidate.readings, function(reading) return reading.workload end)
   local attempts, why, status = failure.catch(probe, opts, candidate.path, names)
@@ -173,8 +175,8 @@ local function probe_readings(opts, candidate)
   end
 end
 
--- Whether a candidate's name could mean several workloads, and one of those meanings would select
--- the candidate for a challenge in `tasks`.
+-- Whether a program needs trial runs to find its workload. It does if its name could mean several
+-- workloads, and one of them would make it the best choice for a challenge in `tasks`.
 local function is_ambiguous(candidate, candidates, tasks)
   for _, reading in ipairs(candidate.readings[2] and candidate.readings or {}) do
     local supposed = setmetatable({ workload = reading.workload, challenge = reading.challenge
@@ -215,8 +217,8 @@ local function notes_of(chosen, stated)
   return lists.map(notes, format.clean)
 end
 
--- Advises a `test` command with the --topology that the repository's own `maelstrom test` command
--- has, and that the challenge's command lacks.
+-- Returns advice on how to run the program with a --topology. The repository's own `maelstrom test`
+-- command has that option, but the challenge's official command does not.
 local function topology_advice(entry, topology)
   local words = { "--bin", entry.bin, "--challenge", entry.task.name, "--topology", topology }
   lists.append(words, entry.flags)
@@ -226,7 +228,8 @@ local function topology_advice(entry, topology)
       .. "not. To run with it:"):format(topology, entry.task.name) }
 end
 
--- Returns advice that names the other candidates for a guessed program, or nil if there are none.
+-- Returns advice that lists the repository's other programs for a challenge's workload, in case we
+-- guessed the wrong program. Returns nil if there are none.
 local function candidates_advice(opts, task, chosen, all)
   local others = search.surest(lists.filter(all, function(candidate)
     return candidate.workload == workload_of(task) and not lists.find(chosen, function(one)
@@ -239,8 +242,8 @@ local function candidates_advice(opts, task, chosen, all)
     command = command_for(opts)({ challenge = task.name, path = others[1].path }) }
 end
 
--- Pairs challenges with the programs of a repository. The repository's `maelstrom test` commands
--- decide first, and then the names of the programs.
+-- Pairs challenges with the programs of a repository. It follows the `maelstrom test` commands in
+-- the repository's files, and otherwise guesses from the names of the programs.
 local function of_repository(opts, tasks, folder)
   local all, found, missing, chosen = search.programs(folder), {}, {}, {}
   local stated = test_lines.read(folder, all)
@@ -296,8 +299,8 @@ end
 --- arguments are ambiguous.
 ---@param opts table the parsed command line of `challenge`
 ---@return sim.Entry[] entries
----@return string[]? missing the challenges without a program; nil unless PROGRAM is a repository
----@return string[]? notes sentences for the user about how the programs were chosen and are run
+---@return string[]? missing # the challenges without a program; nil unless PROGRAM is a repository
+---@return string[]? notes # sentences for the user about how the programs were chosen and are run
 function entries.of(opts)
   local tasks, path = named(opts.operand), nil
   local folder = program.locate(opts.bin[1], opts.bin[2] ~= nil)

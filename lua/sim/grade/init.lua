@@ -20,11 +20,12 @@ local program = require "sim.program"
 local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
 
--- The number of seeds follows from the size of the first run, and not from the time that it took.
--- So a command gives the same answer on every machine that is quick enough.
+-- The most seeds that run without --seeds. The actual number depends on the messages and operations
+-- of the first run, and not on its duration. So a command gives the same answer on every machine
+-- that is quick enough.
 local MOST_SEEDS = 10
--- The budgets are the messages that all seeds together may send. An operation counts as OPERATION
--- messages.
+-- Without --seeds or --for, a challenge runs as many seeds as a budget of messages allows. Lua
+-- scripts and other programs have separate budgets. An operation costs OPERATION messages.
 local SCRIPT_BUDGET, PROGRAM_BUDGET, OPERATION = 600000, 300000, 4
 
 -- A challenge with at least this many operations per second first runs at a tenth of its rate.
@@ -35,53 +36,57 @@ local HEAVY_RATE = 1000
 ---@field command string
 
 ---@class sim.Entry a program, paired with a challenge to run it on
----@field task table see sim.options.challenges
+---@field task table the challenge, from sim.options.challenges
 ---@field bin string the program, as --bin takes it
 ---@field args string[] the program's arguments
----@field flags string[] more options of its runs, such as --real-time
----@field advice sim.Advice[]? shown if this program from a repository fails or has warnings
----@field has_fallen_back boolean? the entry was switched to real time without the user's asking
+---@field flags string[] the options to add to each run, such as --real-time
+---@field advice sim.Advice[]? commands to suggest if a program from a repository fails or has
+---   warnings
+---@field has_fallen_back boolean? true if we switched to real time because of a simulator limit
 
----@class sim.GradeState the progress and the results of an entry while its seeds run
+---@class sim.GradeState the progress and the results of one program on one challenge
 ---@field entry sim.Entry
----@field attempts sim.Attempt[]
+---@field attempts sim.Attempt[] the outcomes of the seeds that have finished
 ---@field problem string? why the program cannot run
 ---@field status integer? the exit status for that problem
 ---@field opts sim.Description? the description of the first run
----@field is_reduced boolean? the program failed at a tenth of the rate; `opts` describes that run
----@field light sim.Attempt? the run at a tenth of the rate, if it passed with a warning
----@field ours table? the figures of Hearsay's solution for the first seed, if they are needed
----@field awaits_ours boolean? the run of Hearsay's solution has not finished yet
----@field faulty_opts sim.Description? the extra run with faults, see sim.options.challenge_runs
+---@field is_reduced boolean? true if the program failed the trial run at a tenth of the challenge's
+---   rate. `opts` then describes that run
+---@field light sim.Attempt? the outcome of that trial run, if it passed with a warning
+---@field ours table? the figures of Hearsay's solution for the first seed, shown for comparison
+---@field awaits_ours boolean? true while the run of Hearsay's solution is pending
+---@field faulty_opts sim.Description? the extra run with faults that some challenges have, such as
+---   3d with partitions
 ---@field faulty sim.Attempt? the outcome of that run, which is made only if the first seed passes
----@field awaits_faulty boolean? the extra run with faults has not finished yet
+---@field awaits_faulty boolean? true while the extra run with faults is pending
 ---@field seeds integer? how many seeds should run; known once the first seed has finished
----@field is_partial boolean? this is a view with only one seed, made to print an early result
----@field is_final boolean? nothing more will run
----@field is_interrupted boolean? Ctrl-C came before the last run had finished
----@field is_out_of_time boolean? the deadline came before the last run had finished
+---@field is_partial boolean? true in a temporary copy with one seed, which yields an early result
+---@field is_final boolean? true once nothing more will run
+---@field is_interrupted boolean? true if Ctrl-C came before the last run had finished
+---@field is_out_of_time boolean? true if the deadline came before the last run had finished
 
----@class sim.Grade
+---@class sim.Grade the result of one program on one challenge
 ---@field task table
 ---@field bin string
 ---@field verdict sim.Verdict the combined verdict of all seeds
----@field tried sim.Tried
----@field is_passed boolean every seed that ran has passed
----@field is_reduced boolean? the program failed even at a tenth of the challenge's rate
----@field cannot_judge boolean? no seed has failed, but some could not be judged
+---@field tried sim.Tried the faults that the runs injected, and those that were left out
+---@field is_passed boolean whether every seed that ran has passed
+---@field is_reduced boolean? true if the program failed even at a tenth of the challenge's rate
+---@field cannot_judge boolean? true if nothing failed, but a seed or the program could not be
+---   judged
 ---@field problem string? why the program could not run; such a grade has no attempts
 ---@field opts sim.Description? the description of the first run
 ---@field attempts sim.Attempt[]
 ---@field skipped integer? the number of seeds that did not run because time ran out
 ---@field passed_count integer
----@field shown sim.Attempt? the run to show: the first with the worst failure, or else the first
----   without a verdict, or else the first of all
----@field ours table? see sim.GradeState
----@field faulty sim.Attempt? see sim.GradeState
----@field faulty_opts sim.Description? see sim.GradeState
----@field advice sim.Advice[]? see sim.Entry
----@field doubts sim.Doubt[]
----@field doubted sim.Attempt? the run that shows the first warning
+---@field shown sim.Attempt? the run to show the user: the worst failure, or else the first run that
+---   could not be judged, or else the first seed
+---@field ours table? the figures of Hearsay's solution, shown for comparison
+---@field faulty sim.Attempt? the outcome of the extra run with faults that some challenges have
+---@field faulty_opts sim.Description? the description of that extra run
+---@field advice sim.Advice[]? commands to suggest after a failure or a warning
+---@field doubts sim.Doubt[] the warnings about a pass
+---@field doubted sim.Attempt? the run that caused the first warning
 
 local grade = {}
 
@@ -99,8 +104,8 @@ function grade.describe(entry, run_options)
     { name = "challenge", prefers_virtual_time = not entry.flags[1] })
 end
 
---- Whether an entry may run again in real time after a simulator limit has ended its run. That is
---- allowed if the user chose no engine, and the nodes are processes in virtual time.
+--- Whether a program may run again in real time after it hit a simulator limit. It may if its nodes
+--- were processes in virtual time, and the user gave no flag such as --virtual-time or --native.
 ---@param entry sim.Entry
 ---@param opts sim.Description
 ---@return boolean
@@ -142,7 +147,7 @@ function grade.needs_build(entry)
   return path ~= nil and failure.catch(build.is_pending, path) == true
 end
 
---- Runs tests, see sim.batch.
+--- Runs a batch of tests in worker threads, and returns their outcomes.
 ---@param runs sim.Description[]
 ---@param how? {seeds: integer?, threads: integer?}
 ---@return sim.Attempt[]
@@ -167,7 +172,8 @@ function grade.seeds(state, has_time)
   return math.max(1, math.min(MOST_SEEDS, budget // size))
 end
 
---- Returns the outcome of a run, judged against the limits of one challenge.
+--- Returns the outcome of a run as judged by one challenge's limits. Challenges such as 3d and 3e
+--- share a run, which may meet the limits of one and miss those of the other.
 ---@param task table
 ---@param outcome sim.Attempt
 ---@return sim.Attempt
@@ -188,7 +194,7 @@ end
 --- cannot run.
 ---@param state sim.GradeState
 ---@param wanted sim.Wanted
----@return string[] notes about the program
+---@return string[] # notes for the user about the program
 function grade.prepare(state, wanted)
   local task = state.entry.task
   local opts, notes = grade.describe(state.entry,
@@ -250,8 +256,8 @@ end
 function grade.of(state)
   local task, bin, attempts = state.entry.task, state.entry.bin, state.attempts
   if state.problem then
-    -- A script that cannot run has a mistake, such as a syntax error, so it fails. Another program
-    -- that was found but did not start gets no verdict.
+    -- A Lua script that cannot run has a mistake, such as a syntax error, so it fails the
+    -- challenge. Any other program that was found but did not start gets the verdict "unknown".
     local is_unstarted = state.opts and not state.opts.engine.is_script
     local cannot_judge = is_unstarted or obstacles.has(path_of(state.entry) or bin) or nil
     return { task = task, bin = bin, is_passed = false, problem = state.problem, attempts = {},
@@ -288,8 +294,8 @@ function grade.of(state)
   return result
 end
 
---- Returns the grade that the user should look at: the first failure, or else the first grade with
---- a warning or a program that could not run, or else the last grade.
+--- Returns the grade that the user should look at first. That is the first one whose runs did not
+--- all pass, or else the first with a warning or a program that could not run, or else the last.
 ---@param graded sim.Grade[]
 ---@return sim.Grade?
 function grade.most_urgent(graded)

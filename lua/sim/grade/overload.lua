@@ -1,5 +1,5 @@
---- Detects whether this machine is overloaded during a run in real time. It is overloaded when it
---- has more runnable threads than processors.
+--- Detects whether this machine is overloaded during a run in real time. It is overloaded if most
+--- samples find more runnable threads than processors.
 
 local machine = require "hearsay.machine"
 local system = require "sim.base.system"
@@ -20,7 +20,7 @@ end
 --- Samples the number of runnable threads. Only Linux reports that number, and it includes the
 --- calling thread.
 ---@param self sim.Overload
----@param text string? replaces the contents of /proc/loadavg, for tests
+---@param text string? the text to use in place of /proc/loadavg, for tests
 function overload.sample(self, text)
   local runnable = tonumber((text or system.read("/proc/loadavg") or ""):match("(%d+)/%d+"))
   self.samples = self.samples + 1

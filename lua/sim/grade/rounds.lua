@@ -14,34 +14,37 @@ local progress = require "sim.base.progress"
 local sweep = require "sim.batch.sweep"
 
 local MINUTE = 60 -- the time limit in seconds when neither --for nor --seeds is given
-local EARLY_SEEDS = 3 -- A cheap challenge runs this many seeds even if the deadline has passed.
--- A run whose weight() is at least this waits until the light runs of all programs have finished.
+local EARLY_SEEDS = 3 -- A cheap challenge runs up to this many seeds even after the deadline.
+-- A run is heavy if its rate × seconds × nodes is at least this. Heavy runs wait until the cheap
+-- runs of all programs have finished.
 local HEAVY = 40000
--- Later seeds are prepared in batches of this many per entry, since Ctrl-C has to wait while a
--- batch is prepared.
+-- The runs for further seeds are prepared in batches of this many per challenge and program. Ctrl-C
+-- is not handled while a batch is being prepared, so a batch must be small.
 local PORTION = 200
 
----@class sim.Wanted
+---@class sim.Wanted the user's options that control which seeds run, and how
 ---@field seed integer the first seed
 ---@field seeds integer? the number of seeds; by default grade.seeds chooses it
----@field duration number? seconds after which no more seeds run
+---@field duration number? the seconds after which no more seeds run
 ---@field threads integer?
----@field on_stall fun()? see sim.Range
----@field json boolean the output is JSON, which omits the figures of Hearsay's solution
+---@field on_stall fun()? called if the worker threads are slow to stop after Ctrl-C
+---@field json boolean whether the output is JSON, which omits the figures of Hearsay's solution
 
 ---@class sim.Listener
 ---@field note fun(text: string) receives a note for the user about a program
 ---@field ran fun(state: sim.GradeState, attempt: sim.Attempt?) called when a seed has finished.
 ---   `attempt` is nil after the extra run with faults, or if the program cannot run
----@field light fun(state: sim.GradeState) called after a pass at a tenth of the rate
----@field more fun(seconds: number?) called before the later seeds, with the time that is left
----@field done fun() called when a state may have become final
+---@field light fun(state: sim.GradeState) called when a program has passed the trial run at a tenth
+---   of the challenge's rate
+---@field more fun(seconds: number?) called before the remaining seeds run, with the time that is
+---   left
+---@field done fun() called when a challenge may have finished all its runs
 
 ---@class sim.RunJob a run, with the callback that receives its outcome
 ---@field opts sim.Description
 ---@field take fun(outcome: table)
----@field entry sim.Entry? nil for our solution
----@field place integer? the position of its entry, which orders first runs of equal weight
+---@field entry sim.Entry? the challenge and the user's program; nil for a run of Hearsay's solution
+---@field place integer? the entry's position in the list, which breaks ties when jobs are sorted
 
 ---@class sim.RunCount a progress bar and its count, which several calls of run() may share
 ---@field shown table see sim.base.progress
@@ -60,7 +63,7 @@ end
 ---@param steps sim.RunJob[]
 ---@param wanted sim.Wanted
 ---@param deadline number?
----@param count sim.RunCount? by default a new progress bar counts only these jobs
+---@param count sim.RunCount? the progress bar to advance; by default a new one for these jobs
 local function run(steps, wanted, deadline, count)
   count = count or new_count(#steps)
   for _, is_virtual in ipairs({ true, false }) do
@@ -94,8 +97,8 @@ end
 ---@param state sim.GradeState
 ---@param wanted sim.Wanted
 ---@param listener sim.Listener
----@param earlier sim.GradeState[] if the program has failed to build for one of these states, it is
----   not built again
+---@param earlier sim.GradeState[] the states to search for a failed build of the same program,
+---   which is then not built again
 ---@return boolean
 local function prepare(state, wanted, listener, earlier)
   local same = lists.filter(earlier, function(other)
@@ -138,7 +141,7 @@ end
 ---@field later sim.RunJob[] the heavy runs, and the full runs that follow a pass at a tenth of the
 ---   rate
 ---@field ours sim.RunJob[] the runs of our solutions
----@field faulty sim.RunJob[] the extra runs with faults, see sim.options.challenge_runs
+---@field faulty sim.RunJob[] the extra runs with faults, such as 3d with partitions
 
 ---@param state sim.GradeState
 local function note_if_final(state)
@@ -163,8 +166,9 @@ local function add_faulty(round, state)
   end })
 end
 
--- Queues an entry to run again in real time if a simulator limit has ended its run, and the entry
--- may fall back. Returns true in that case, and the caller then discards the outcome.
+-- Queues a program to run again in real time if its run hit a simulator limit and
+-- grade.may_fall_back allows it. Returns true in that case, and the caller then discards the
+-- outcome.
 ---@param round sim.Round
 ---@param state sim.GradeState
 ---@param outcome table
@@ -194,8 +198,8 @@ local function take_first(round, state, outcome, seeds)
   round.listener.ran(state, state.attempts[1])
 end
 
--- Gives a state the figures of Hearsay's solution, for comparison. If sim.grade.our_figures lacks
--- the seed, this queues a run of that solution.
+-- Stores the figures of Hearsay's solution in a state, so that they can be shown beside the user's.
+-- If they are not precomputed for this seed, this queues a run of that solution.
 ---@param round sim.Round
 ---@param state sim.GradeState
 local function add_ours(round, state)
@@ -214,8 +218,8 @@ local function add_ours(round, state)
   end })
 end
 
--- Returns the job for the first run of a prepared entry. If that run has only a tenth of the rate,
--- a failure is final, and any other outcome queues the full run.
+-- Returns the job for a program's first run on a challenge. A challenge with a high rate begins
+-- with a trial run at a tenth of that rate. If the trial fails, the full run is skipped.
 ---@param round sim.Round
 ---@param state sim.GradeState
 ---@param place integer
@@ -251,8 +255,8 @@ end
 -- so on.
 ---@param states sim.GradeState[]
 ---@param listener sim.Listener
----@param from integer the number of seeds to skip in each entry
----@param most integer the number of seeds at which each entry stops, counted from its first seed
+---@param from integer the number of each entry's first seeds to skip
+---@param most integer the maximum number of seeds of an entry, including the skipped ones
 ---@return sim.RunJob[]
 local function later_steps(states, listener, from, most)
   local steps, offset = {}, from

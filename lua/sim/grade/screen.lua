@@ -14,15 +14,15 @@ local terminal = require "cli.terminal"
 ---@class sim.Screen: sim.Listener
 ---@field finish fun(): sim.Grade[], sim.Entry[] prints the remaining challenges. Returns the
 ---   grades, and the entries that Ctrl-C has left without a grade
----@field light_doubts fun(): sim.Grade[] returns the warnings that those ungraded entries got at a
----   tenth of the rate
+---@field light_doubts fun(): sim.Grade[] returns a grade for each of those ungraded entries whose
+---   trial run, at a tenth of the challenge's rate, passed with a warning
 
 local screen = {}
 
 local LIGHT = "at a tenth of the challenge's rate, "
 
--- Returns why a program cannot run, without the program's name. Programs that lack the same tool
--- then have equal texts.
+-- Returns why a program cannot run, with the program's name removed. So programs that lack the same
+-- compiler, for example, get equal texts and can be reported together.
 ---@param state sim.GradeState
 ---@return string
 local function generic_problem(state)
@@ -45,7 +45,7 @@ local function with_same_problem(states, at)
   return others
 end
 
--- Grades an entry by a single attempt, for an early result.
+-- Grades a program by a single run, so that a result can be printed before all seeds have finished.
 ---@param state sim.GradeState
 ---@param attempt sim.Attempt?
 ---@return sim.Grade
@@ -89,8 +89,8 @@ function screen.new(states, opts, has_program, shows_problems)
     is_noted[text] = true
   end
 
-  -- Prints the challenges that are final, in order. A program that cannot run is printed only at
-  -- the end, since later challenges may have the same problem.
+  -- Prints the challenges that have finished, in order. It stops at a program that cannot run,
+  -- since later challenges may have the same problem and are then reported with it at the end.
   function self.done()
     while printed < #states and states[printed + 1].is_final and not states[printed + 1].problem do
       print_next()
@@ -114,7 +114,8 @@ function screen.new(states, opts, has_program, shows_problems)
     end
   end
 
-  -- Prints the result of one run to stderr, unless an equal or worse mark was already printed.
+  -- Prints the result of one run to stderr, unless this challenge has already printed a result that
+  -- is as bad or worse.
   local function report(state, attempt, condition)
     local result = grade_by(state, attempt)
     local mark, reported = result.verdict.mark, reported_marks[state]

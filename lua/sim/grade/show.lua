@@ -1,4 +1,4 @@
--- Renders grades as text, as JSON, and as cases for the reports of CI.
+-- Renders the results of challenges as text, as JSON, and as test cases for --junit and --markdown.
 
 local challenges = require "sim.options.challenges"
 local closing = require "sim.show.closing"
@@ -35,9 +35,9 @@ local function total(attempts, field)
   return sum
 end
 
--- Says whether the nodes had the same data at the end. Returns nil if some run did not compare
--- them. It also returns nil if they agreed but a run failed or found a bug, since agreement on
--- wrong data is no good news.
+-- Returns a phrase that says whether the nodes had the same data at the end. It says that they
+-- agree only if every run compared them and found no failure or bug, since agreement on wrong data
+-- is no good news. Returns nil if there is nothing to say.
 local function agreement(attempts, faulty)
   local function any(test)
     return lists.filter(attempts, test)[1] ~= nil
@@ -54,7 +54,8 @@ local function agreement(attempts, faulty)
   end
 end
 
--- "10 of 10 seeds passed · 99.8% of operations ok · the nodes agree in the end"
+-- Returns a line such as "10 of 10 seeds passed · 99.8% of operations ok · the nodes agree in the
+-- end".
 local function summary(result, signs)
   local attempts = result.attempts
   local parts = { ("%d of %s passed"):format(result.passed_count, format.count(#attempts, "seed")) }
@@ -71,8 +72,9 @@ local function summary(result, signs)
   return table.concat(parts, signs.dot)
 end
 
--- Returns the table of the figures and their limits, with as many columns as fit. When the output
--- is not a terminal, the rows keep the labels that scripts read.
+-- Returns the lines of a table that compares a run's figures with the challenge's limits. Columns
+-- beyond `width` are dropped. If the output is not a terminal, the rows keep their long labels,
+-- because users' scripts parse them.
 local function limits_table(result, style, width)
   local _, rows, best = challenges.judge(result.task, result.shown.figures)
   local _, our_rows = challenges.judge(result.task, result.ours)
@@ -112,8 +114,9 @@ local function figures(result, style, width)
       format.ratio(result.shown.figures.servers), format.ratio(result.ours.servers)) or nil }
 end
 
--- Returns the timeline and the blocks of an explanation, for a terminal. If they need more than
--- `room` rows, the warnings come first, so that the timeline and the errors do not scroll away.
+-- Returns the lines that explain a failure on a terminal: its timeline, its errors and its
+-- warnings. If they need more than `room` rows, the warnings move to the top, so that the timeline
+-- and the errors do not scroll away.
 ---@param explained sim.Explanation
 ---@param style table see cli.terminal
 ---@param width integer
@@ -135,8 +138,9 @@ local function explained_lines(explained, style, width, room)
   return lists.append(errors, warnings)
 end
 
--- Returns the evidence against a run that has not passed. On a terminal, a known cause or a
--- timeline replaces the run's notes. `room` is the number of rows left on the screen.
+-- Returns the lines that show why a run did not pass. On a terminal, if the cause or a timeline is
+-- known, the full explanation replaces the run's short notes. `room` is the number of rows left on
+-- the screen.
 local function evidence(attempt, style, width, room)
   local explained, lines = attempt.explanation, {}
   local is_replaced = style.is_terminal and (explained.cause or explained.timeline)
@@ -289,7 +293,7 @@ function show.row(result, style, is_one_line)
     .. table.concat(format.wrap(cause, room), "\n" .. (" "):rep(INDENT))
 end
 
---- Returns the early result for a pass that later runs may still overturn.
+--- Returns the line that announces a provisional pass, while further runs may still fail.
 ---@param entry sim.Entry
 ---@param text string
 ---@param style table
@@ -319,7 +323,8 @@ end
 ---@param result sim.Grade
 ---@param style table see cli.terminal
 ---@param has_program boolean whether to name the program
----@param is_alone boolean? this is the only grade, so the closing summary prints its command
+---@param is_alone boolean? true if this is the only grade. The command that the closing summary
+---   suggests is then not repeated here
 ---@return string
 function show.text(result, style, has_program, is_alone)
   local lines = result.problem and problem_lines(result.problem) or details(result, style, is_alone)
@@ -330,7 +335,7 @@ function show.text(result, style, has_program, is_alone)
   return table.concat(lines, "\n" .. (" "):rep(INDENT)) .. "\n\n"
 end
 
---- Returns a grade for --junit and --markdown.
+--- Converts a grade to a test case for --junit and --markdown.
 ---@param result sim.Grade
 ---@return sim.Case
 function show.case(result)

@@ -13,14 +13,15 @@ local show = require "sim.grade.show"
 
 ---@class sim.Graded
 ---@field graded sim.Grade[]
----@field missing string[]? in a repository: the challenges without a program
+---@field missing string[]? the challenges for which the user's repository has no program
 ---@field not_run sim.Entry[]? the entries without a grade; nil unless Ctrl-C ended the command
----@field light sim.Grade[] the warnings that ungraded entries got at a tenth of the rate
+---@field light sim.Grade[] the warnings that those entries got in their trial runs, at a tenth of
+---   the challenge's rate
 
 local WIDTH = 80
 
--- Returns the next command to suggest. It explains a failure or a warning, or, after a clean pass,
--- searches further.
+-- Returns the next command to suggest. After a failure or a warning, that command explains it.
+-- After a clean pass, it looks for more bugs, for example with `explore`.
 ---@param result sim.Grade
 ---@return sim.NextStep?
 local function step_of(result)

@@ -1,5 +1,5 @@
--- The batch task of `challenge`, see sim.batch.worker. It runs in a worker thread, and reduces each
--- run to the plain data that a grade needs.
+-- Defines what a worker thread does with each run of `challenge`. It stops hopeless runs early, and
+-- reduces each finished run to the plain data that a grade needs.
 
 local challenges = require "sim.options.challenges"
 local decide = require "sim.verdict.decide"
@@ -26,19 +26,20 @@ local verdicts = require "sim.show.verdict"
 local words = require "sim.show.verdict.timing"
 local workloads = require "sim.workloads"
 
--- A run of processes is abandoned as a message storm if it has sent more than STORM messages in
--- all, and also more than ON_LINK messages per link and operation.
+-- A run whose nodes are processes is abandoned as a message storm if it has sent more than STORM
+-- messages in all, and also more than ON_LINK messages per link and operation.
 local STORM, ON_LINK = 100000, 40
--- A run is stopped once it has sent this multiple of the messages that its challenge allows. A run
--- below that bound is cheap, and its figures show the user how far it is from the limit.
+-- A run is stopped once it has sent this many times the messages that its challenge allows. A run
+-- with fewer is cheap to finish, and its figures show the user how far it is from the limit.
 local HOPELESS = 10
--- This factor on the planned operations allows for random variation and for the final reads.
+-- A challenge limits the messages per operation. To bound the messages of a whole run, we assume
+-- this many times the planned operations, to allow for random variation and the final reads.
 local MARGIN = 1.2
 local TICK = 0.05 -- simulated seconds between two checks of the bounds on messages and work
 local SAMPLING = 0.25 -- seconds between two samples of this machine's load
 local EVIDENCE = 4 -- the maximum number of rows about the history in a run's notes
--- The maximum work of a run in virtual time, see work_of. The unit is the cost of one message of a
--- Lua script, and the maximum takes a few minutes.
+-- A run in virtual time is stopped once its work exceeds this, which takes a few minutes. One unit
+-- of work is the cost of simulating one message of a Lua script.
 local MAX_WORK = 24e6
 local AFTER_QUIET = "%g s after the load and the faults ended, "
 local SLOW = "The run has too many messages and timers for virtual time"
@@ -48,36 +49,37 @@ local OVERLOADED = "It failed in real time, but this machine was overloaded. Try
 
 ---@class sim.Attempt: sim.Served one run of a challenge
 ---@field seed integer
----@field verdict sim.Verdict the verdict under the policy of `challenge`
+---@field verdict sim.Verdict the verdict by the rules of the command `challenge`
 ---@field passes sim.Validity whether the run is valid, and within the limits of its challenge
----@field doubt string? why its mark is "!"
----@field shortfall string? the limits that it misses, with their figures
----@field brief_shortfall string? the same without the figures
+---@field doubt string? the warning for which the run is marked "!"
+---@field shortfall string? the challenge's limits that the run misses, with its figures
+---@field brief_shortfall string? those limits without the figures
 ---@field explanation sim.Explanation? present only if the run does not pass
 ---@field evidence string? the first example of what went wrong
----@field missing table<string, sim.Attempt>? for each challenge whose limits the run misses, the
----   attempt as judged against those limits. Two challenges may share a run
+---@field missing table<string, sim.Attempt>? this run as judged by each challenge whose limits it
+---   misses, by name. There may be several, since 3d and 3e share a run
 ---@field limit string? a simulator limit that may be the reason why the run did not pass
----@field figures table see sim.run.results
+---@field figures table the run's messages per operation, its latencies and so on
 ---@field messages integer
----@field is_judged boolean the checker had enough to judge, and each kind of operation worked
+---@field is_judged boolean whether each kind of operation worked, and the checker had enough data
 ---@field agree boolean? whether the nodes end with the same data; nil if they were not compared
----@field has_diverged boolean? the nodes' data differ, and not merely their committed offsets
+---@field has_diverged boolean? true if the nodes' data differ, and not merely their committed
+---   offsets
 ---@field difference string? how the nodes differ, unless another finding already reports that
 ---@field notes string[] sentences that say why the run ended early or no operation succeeded, the
 ---   warnings, and the first example of what went wrong
----@field warnings string[] the notes that are warnings, except for the warning in `doubt`
+---@field warnings string[] the notes that are warnings, except for `doubt` and the hints
 ---@field hints string[] likely typos, and the warnings that nodes have logged
 ---@field exit_place string? if a node has exited: "file:line" of its error, or "" without one
 ---@field has_defects boolean
----@field is_enough boolean more seeds would only repeat this result: a node ended before init, or
----   an invalid run had endless retries or late values, or the run was cut short
----@field is_cut_short boolean? the run was stopped early and fails, as when it sends far too many
----   messages. Its figures are incomplete
----@field has_idle_fault boolean some fault of the challenge was never injected
+---@field is_enough boolean true if more seeds would only repeat this result, for example because a
+---   node exited before init, or retried forever
+---@field is_cut_short boolean? true if the run was stopped early and fails, as when it sends far
+---   too many messages. Its figures are then incomplete
+---@field has_idle_fault boolean whether some fault of the challenge was never injected
 ---@field command string the command that repeats the run
 ---@field arguments string[] the arguments of `test` that repeat the run
----@field step sim.StepKind?
+---@field step sim.StepKind? the kind of command to suggest next
 
 local is_slow -- whether on_start stopped this thread's latest run for exceeding MAX_WORK
 local machine_load = overload.new() -- samples of the load during this thread's latest run
@@ -98,7 +100,7 @@ local function first_evidence(verdict)
   end, EVIDENCE)
 end
 
--- These kinds of warnings are shown after a pass as hints, and do not change its mark.
+-- After a pass, these kinds of warnings are printed as hints, and the pass still counts as clean.
 local HINTS = { misreads.NAMES, misreads.FIELDS, "node warnings" }
 
 local function collect_notes(run, decision, attempt)
@@ -139,8 +141,9 @@ local function collect_notes(run, decision, attempt)
     lists.filter(verdict.faults, function(of) return of.windows == 0 end)[1] ~= nil
 end
 
--- Returns how many messages the nodes may send each other in the whole run. A run with more fails
--- every challenge that has these conditions. Without such a challenge there is no bound.
+-- Returns the number of messages between nodes above which a run is sure to miss the limits. If
+-- challenges share the run, as 3d and 3e do, this uses the loosest limit. Returns infinity if no
+-- challenge's limits apply.
 ---@param opts sim.Description
 ---@return number
 local function allowed_messages(opts)
@@ -152,8 +155,9 @@ local function allowed_messages(opts)
   return math.max(table.unpack(per_operation)) * MARGIN * opts.rate * opts.time_limit
 end
 
--- Decides the verdict under the policy of `challenge`. An interrupted run here is one that on_start
--- has stopped, since an outcome is discarded after Ctrl-C or the deadline.
+-- Decides a run's verdict by the rules of `challenge`. An interrupted run must have been stopped by
+-- on_start, for example for sending too many messages. Runs that Ctrl-C or the deadline interrupted
+-- do not matter here, since their outcomes are discarded.
 ---@param run sim.Run
 ---@return sim.Decision
 local function decision_of(run)
@@ -176,8 +180,9 @@ local function passes(decision)
   return decision.valid
 end
 
--- Returns why a run gets no verdict, or nil. If we fell back to real time and the machine was
--- overloaded, the run's time-outs and latencies prove nothing.
+-- Returns why a run cannot be judged, or nil. One reason is that on_start stopped it before it had
+-- failed. The other is that we switched to real time and it failed on an overloaded machine, where
+-- time-outs and latencies prove nothing.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@param has_fallen_back boolean?
@@ -201,9 +206,9 @@ local function is_proven_after_run(found)
   end) ~= nil
 end
 
--- Describes a run for which `test` reports the same finding first. It drops --converge, since
--- `test` would report differing nodes first. It keeps --converge if the finding may depend on that
--- comparison, as when a node fails during it.
+-- Returns the options for the `test` command that reproduces a run's verdict. It usually drops
+-- --converge, because `test` would otherwise report first that the nodes' data differ. It keeps
+-- --converge if the verdict may depend on that final comparison, as when a node fails during it.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return sim.Description
@@ -254,7 +259,7 @@ local function attempt_of(run, has_fallen_back)
   local missed = finding.first(findings, "over the limits")
   if missed then
     attempt.shortfall, attempt.brief_shortfall = words.limits(missed), words.brief_limits(missed)
-    -- a valid run fails only by the limit, which the report explains
+    -- A valid run can fail only by missing a limit, so suggest the report, which explains that.
     attempt.step = decision.valid == true and "report" or attempt.step
   end
   if attempt.passes ~= true then
@@ -273,7 +278,7 @@ local function attempt_of(run, has_fallen_back)
 end
 
 ---@param run sim.Run
----@param has_fallen_back boolean? the run was switched to real time without the user's asking
+---@param has_fallen_back boolean? true if we switched to real time because of a simulator limit
 ---@return sim.Attempt
 local function summarize(run, has_fallen_back)
   run = follow_up.of(run)
@@ -301,11 +306,13 @@ local function work_of(run, messages)
   return events * opts.engine.cost
 end
 
--- Watches a run from its start. In virtual time every message must be processed, so an endless
--- message storm could take hours. This stops a storm between processes, which a run in real time
--- can judge in the usual seconds. It also stops any run that is far over its message limit, or
--- exceeds MAX_WORK. In real time it samples the machine's load instead. For workloads that spread
--- values, it turns on the journal, which explains a lost value.
+-- Sets up the periodic checks of a run. In virtual time every message must be simulated, so an
+-- endless message storm could take hours. The checks therefore stop a run that is far over its
+-- message limit or exceeds MAX_WORK. They also stop a storm between processes, which real time can
+-- judge in seconds.
+--
+-- In real time, the checks sample the machine's load instead. For workloads such as broadcast, this
+-- also turns on the journal of messages, which is needed to explain a lost value.
 ---@param world table
 ---@param opts sim.Description
 ---@param get_run fun(): sim.Driver?

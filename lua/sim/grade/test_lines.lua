@@ -11,18 +11,18 @@ local system = require "sim.base.system"
 local tree = require "sim.program.tree"
 local variables = require "sim.grade.variables"
 
----@alias sim.TestLine table<string, string> the options of one such command, by their long names
+---@alias sim.TestLine table<string, string> the options of a `maelstrom test` command, by long name
 
----@class sim.Stated what the repository's commands say about one program
+---@class sim.Stated what a repository's `maelstrom test` commands say about one program
 ---@field challenges string[]
----@field topologies table<string, string> by challenge, the --topology of its line
+---@field topologies table<string, string> the commands' --topology, by challenge, unless it is grid
 ---@field file string the file with the first command about the program
----@field is_guess boolean no line names the program, but it is the only one that fits
+---@field is_guess boolean true if no command names the program, and it was the only plausible one
 
 local test_lines = {}
 
--- Files that hold commands, by the patterns of their names in lower case. A script without an
--- extension counts too.
+-- Patterns for the lower-case names of the files that are searched for commands. A file without an
+-- extension is searched too if it begins with #!.
 local FILES = { "^readme", "makefile$", "^justfile$", "^taskfile", "^package%.json$", "%.md$",
   "%.txt$", "%.org$", "%.mk$", "%.%a*sh$", "%.ps1$", "%.bat$", "^run[^.]*$", "^test[^.]*$" }
 local SMALL = "-size -256k" -- for find(1)
@@ -36,7 +36,7 @@ local DISTINGUISHING = {
   { name = "consistency-models", default = "", weight = 1 },
 }
 
----@param text string options
+---@param text string the options of a command, such as "-w echo --node-count 1"
 ---@return sim.TestLine
 local function options_of(text)
   local words, options = lists.matches(text:gsub("[\"'`]", ""), "%S+"), {}
@@ -93,8 +93,8 @@ local function challenges_of(line)
   return nearest
 end
 
--- Returns the `maelstrom test` commands of a file. A command that is commented out counts only if
--- no active command is for the same challenges.
+-- Returns the `maelstrom test` commands of a file. A command that is commented out is included too,
+-- unless the file has an active command for the same challenges.
 ---@param file string
 ---@return sim.TestLine[]
 local function lines_of(file)
@@ -196,8 +196,8 @@ end
 
 ---@param stated sim.Stated
 ---@param names string[] the challenges that the command may stand for
----@param found sim.Candidate the program; if its name gives one of those challenges, only that
----   challenge is added
+---@param found sim.Candidate the program that the command runs. If its name points to one of
+---   `names`, as broadcast_3e does, only that challenge is added
 ---@param line sim.TestLine
 local function add(stated, names, found, line)
   for _, name in ipairs(lists.contains(names, found.challenge) and { found.challenge } or names) do

@@ -7,7 +7,8 @@ local variables = {}
 local MAX_DEPTH, MAX_BYTES = 8, 4096
 local USES = { "%$%(([%w_]+)%)", "%${([%w_]+)}", "%$([%a_][%w_]*)", "%$(<)",
   "{{%s*([%w_]+)%s*}}" }
--- Calls whose results we know without running them, as pairs of a pattern and its replacement.
+-- Shell and make expressions whose results we know without running them, such as $(pwd). Each entry
+-- is a pattern and its replacement.
 local CALLS = {
   { "%$%(shell pwd%)", "." }, { "%$%(pwd%)", "." }, { "`pwd`", "." },
   { '%$%(dirname "?%$0"?%)', "." },
@@ -64,7 +65,7 @@ end
 --- Returns the variables that are visible on each line of a Makefile. A recipe also sees the
 --- assignments further down, the variables of its target, and `$<`.
 ---@param lines string[]
----@return sim.Variables[] by line
+---@return sim.Variables[] # the variables of each line
 function variables.of_makefile(lines)
   local known, by_target, by_line = variables.new(), {}, {}
   local current = known
