@@ -12,7 +12,8 @@ local columns = {}
 ---@field heading string
 ---@field short? string the heading on a narrow terminal
 ---@field first? string the heading when the column comes first in a table that was split
----@field prefix? string goes before a name that is printed on its own line, without the heading
+---@field prefix? string the text, such as "window=", that precedes a cell when a row's name is
+---   printed on its own line and so has no heading
 ---@field csv? string the heading in CSV
 ---@field text fun(row: table): string
 ---@field is_number? boolean
@@ -29,7 +30,7 @@ end
 columns.NAMES = { columns.of_text("script", "script"),
   { heading = "topology", text = function(row) return format.clean(rows_of.topology(row)) end } }
 
--- Returns the lines, beginning with the headings, and their width.
+-- Aligns rows in columns. Returns the lines, beginning with the headings, and the table's width.
 ---@param rows table[]
 ---@param list sim.compare.Column[]
 ---@param headings? "short"
@@ -73,7 +74,8 @@ local function cut_start(name, width)
   return over > 0 and ".." .. name:sub(utf8.offset(name, over + 3)) or name
 end
 
--- Splits a list of columns into several tables, each of which fits the width with the name columns.
+-- Splits the columns of a wide table into several narrower tables. Each begins with the columns in
+-- `names`, and takes further columns up to `width`, but at least one.
 ---@param rows table[]
 ---@param names sim.compare.Column[] the columns that are repeated at the start of each table
 ---@param list sim.compare.Column[]
@@ -97,7 +99,7 @@ end
 --- of its own. Columns that still do not fit continue in another table below.
 ---@param rows table[]
 ---@param list sim.compare.Column[] the columns that follow the names
----@param style table `color`, `width`: see cli.terminal
+---@param style table the terminal's `color` and `width`
 ---@return string
 function columns.render(rows, list, style)
   local names = style.width and labels.columns(rows) or columns.NAMES

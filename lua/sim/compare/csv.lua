@@ -15,8 +15,8 @@ local tables = require "sim.compare.tables"
 
 local csv = {}
 
--- The delivery figures (see `is_true` in sim.compare.Figure), in the order of their columns. The
--- second list came in a later release, so its columns follow all columns of the first list.
+-- The figures about how values spread between nodes, in the order of their columns. The second list
+-- came in a later release, so its columns follow all columns of the first list.
 local TRUE_FIGURES = {
   { "graph", "half-median", "p99-median", "all-median", "all", "reached", "hops", "copies", "bytes",
     "busiest-messages", "median-messages", "busiest", "median-bytes" },
@@ -50,8 +50,9 @@ local function add_true_figures(list, names)
   end
 end
 
--- Adds a column for each built-in figure and user metric that at least one row has. `sample_of`
--- selects the statistics to read from a row.
+-- Appends to `list` the columns for the mean of each figure or custom metric that some row has.
+-- With several seeds, each also gets columns for its confidence interval, its worst value and its
+-- number of seeds. `sample_of` selects the statistics to read from a row.
 ---@param list sim.compare.Column[]
 ---@param rows sim.compare.Row[]
 ---@param how {prefix: string, ours: sim.compare.Figure[], keys: string[], has_seeds: boolean}
@@ -103,8 +104,8 @@ end
 
 --- Returns the CSV text.
 ---@param rows sim.compare.Row[]
----@param how {is_wide: boolean?} a wide table adds the delivery figures under their JSON keys, the
----   swept values, the groups of --mix, and all statistics of the user's metrics
+---@param how {is_wide: boolean?} `is_wide` adds columns for how values spread, the swept values,
+---   the groups of --mix, and all statistics of the custom metrics
 ---@return string
 function csv.text(rows, how)
   local list = lists.append({ columns.NAMES[1], columns.of_text("topology", "topology") },

@@ -8,22 +8,23 @@ local measures = require "sim.run.measures"
 local figures = {}
 
 ---@class sim.compare.Figure
----@field name string identifies the figure inside compare, and in --limits and --cost
----@field typed string? the name that users type, if that differs from the one in merge files
+---@field name string the figure's identifier, which --limits and --cost also accept
+---@field typed string? the name that users see and type, if it differs from `name`
 ---@field about string? a description for readers, such as "messages per operation"
 ---@field heading string? the heading of its column in a table
 ---@field unit "ms"|"bytes"|"share"|nil
----@field is_true boolean? it is a delivery figure, which sim.spread traces from the messages, and
----   not a figure of Maelstrom's checkers
----@field is_gain boolean? a higher value is better
----@field is_detail boolean? only its worst value is kept, so it has no mean and cannot be limited
----@field from string[]? the keys that lead to its value in the figures of a run, in their `spread`,
----   or in a group
----@field output_key string? the key of its worst value in JSON and CSV, see sim.compare.output
----@field measure string? the user's metric, if this figure is a statistic of one
----@field key string? which statistic of that metric, such as p99
+---@field is_true boolean? true for a delivery figure, such as the hops of a value. The simulator
+---   traces those from the messages, whereas the others come from Maelstrom's checkers
+---@field is_gain boolean? true if a higher value is better
+---@field is_detail boolean? true if only the worst value is kept, so that the figure has no mean
+---   and cannot be used in --limits
+---@field from string[]? the path of keys to the value in a run's results, such as { "hops", "1" }.
+---   For a delivery figure, the path starts at the field `spread`
+---@field output_key string? the key of the figure's worst value in JSON and CSV
+---@field measure string? the name of a custom metric, if this figure is a statistic of one
+---@field key string? the name of that statistic, such as p99
 
---- Every figure that a row keeps.
+--- The built-in figures that compare records for each row of its table.
 ---@type sim.compare.Figure[]
 figures.kept = {
   { name = "messages", from = { "servers" }, output_key = "msgs_per_op",
@@ -67,14 +68,14 @@ figures.kept = {
 --- The figures that have a mean, and can be a limit or the cost.
 figures.all = lists.filter(figures.kept, function(figure) return not figure.is_detail end)
 
---- The figures that a row keeps, by name.
+--- The figures of `figures.kept`, by name.
 ---@type table<string, sim.compare.Figure>
 figures.by_name = {}
 for _, figure in ipairs(figures.kept) do
   figures.by_name[figure.name] = figure
 end
 
---- The figures of a group of a mixed cluster, see sim.run.groups.
+--- The figures that are measured separately for each group of nodes of --mix.
 ---@type sim.compare.Figure[]
 figures.of_group = {
   { name = "reached", from = { "reached-fraction" }, about = "nodes that a value reaches",
@@ -94,7 +95,7 @@ figures.of_group = {
 --- Reads figures from the results of one run or group. A figure that is not known is left out.
 ---@param list sim.compare.Figure[]
 ---@param source table the figures of a run (see sim.run.results), or a group
----@return table<string, number> by name
+---@return table<string, number> # the value of each figure, by name
 function figures.read(list, source)
   local values = {}
   for _, figure in ipairs(list) do
@@ -115,7 +116,7 @@ figures.names = lists.map(figures.all, function(figure) return figure.typed or f
 
 --- Returns the figure for one statistic of a user's metric.
 ---@param measure string
----@param key string see sim.run.measures
+---@param key string the statistic, such as mean, count or p99
 ---@return sim.compare.Figure
 function figures.of_measure(measure, key)
   return { name = measure .. ":" .. key, key = key, measure = measure, heading = key,
@@ -141,8 +142,8 @@ local BYTES = { "B", "kB", "MB", "GB", "TB", "PB" }
 --- Formats a mean and its confidence interval, as in "12.35 ± 0.41". The width of the interval
 --- decides the number of digits.
 ---@param estimate {mean: number, ci95: number?}
----@param unit string? see sim.compare.Figure
----@param sign string? replaces "±"
+---@param unit string? "share" prints a percentage, and "bytes" scales to kB, MB and so on
+---@param sign string? the text to print in place of "±"
 ---@return string
 function figures.text(estimate, unit, sign)
   local scale, suffix = 1, ""

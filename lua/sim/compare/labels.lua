@@ -8,7 +8,8 @@ local rows_of = require "sim.compare.rows"
 
 local labels = {}
 
--- Splits a row's command into words. An option and its value count as one word.
+-- Splits a row's command into words, and joins each --name to the word after it. So `--rate 10` is
+-- one word. A flag without a value is joined to the next word too.
 ---@param row sim.compare.Row
 ---@return string[]
 local function words_of(row)
@@ -23,8 +24,8 @@ local function words_of(row)
   return words
 end
 
--- Returns the prefix of the first text that a pattern matches, provided that every text begins with
--- that prefix and is longer than it.
+-- Returns a prefix that all texts share, such as their folder. The candidate is the match of
+-- `pattern` in the first text. Every text must begin with it and be longer than it.
 ---@param texts string[]
 ---@param pattern string
 ---@return string # empty if the texts share no such prefix
@@ -36,8 +37,8 @@ local function shared_start(texts, pattern)
   return other and "" or start
 end
 
--- Returns each row's command without the words and the folder that all rows share. If all commands
--- are equal, the texts are empty.
+-- Returns what distinguishes each row: its command without the words and the folder that all rows
+-- share, such as "window=2". If all commands are equal, the texts are empty.
 ---@param rows sim.compare.Row[]
 ---@return string[]
 local function differences(rows)
@@ -76,8 +77,9 @@ function labels.names(rows)
   return names
 end
 
---- Returns the columns that name the rows. If only one parameter differs, its name is the heading.
---- The graph gets a column if it differs between rows, and the names do not already show it.
+--- Returns the table columns that identify the rows. If the rows differ in a single parameter, such
+--- as `window`, that name is the heading and the cells hold its values. The topology gets a column
+--- if it differs between rows, unless the first column already shows it.
 ---@param rows sim.compare.Row[]
 ---@return sim.compare.Column[]
 function labels.columns(rows)

@@ -1,4 +1,5 @@
---- Marks the rows of compare that stay within limits, and the cheapest of them.
+--- Marks the rows of compare that stay within the limits of --limits or --challenge, and picks the
+--- cheapest of those rows as the best.
 -- @module sim.compare.limits
 
 local aggregate = require "sim.verdict.aggregate"
@@ -13,25 +14,25 @@ local statistics = require "sim.compare.statistics"
 
 local limits = {}
 
----@class sim.compare.Bound
+---@class sim.compare.Bound one limit, such as messages=20
 ---@field name string the name of the figure, as the user wrote it
 ---@field figure sim.compare.Figure
 ---@field number number
----@field is_floor boolean? `number` is a minimum; otherwise it is a maximum
----@field is_open boolean? a value equal to `number` misses the limit, as in the challenges
+---@field is_floor boolean? true if `number` is a minimum; otherwise it is a maximum
+---@field is_open boolean? true if a value equal to `number` misses the limit, as in the challenges
 
----@class sim.compare.Goal
+---@class sim.compare.Goal the criteria by which the rows of compare are judged
 ---@field bounds sim.compare.Bound[]
----@field cost sim.compare.Figure
----@field needs_faults boolean whether the runs under faults count too
----@field shows_faults boolean? whether to print the means under faults even if those runs do not
----   count
----@field doubts_faults boolean? a failure under faults is reported as "has a defect" and not as
----   "not valid", as in challenge 3d
+---@field cost sim.compare.Figure the figure by which the rows are ranked
+---@field needs_faults boolean whether a row's runs under faults must pass too
+---@field shows_faults boolean? whether to print the means under faults although those runs need not
+---   pass
+---@field doubts_faults boolean? true to report a failure under faults as "has a defect" in place of
+---   "not valid", as challenge 3d does
 
--- Returns the sides of a row that count for a figure. The runs under faults count for `reached`,
--- and for a user's metric, which may occur only under faults. The other built-in figures count only
--- without faults.
+-- Returns the sets of runs ("sides") on which a row's figure is judged. That is usually just the
+-- runs without faults. If the goal includes faults, the runs under faults are added for `reached`,
+-- and for a custom metric, which may occur only under faults.
 ---@param row sim.compare.Row
 ---@param figure sim.compare.Figure
 ---@param goal sim.compare.Goal
@@ -43,8 +44,8 @@ local function sides_of(row, figure, goal)
   return { row.plain }
 end
 
--- Returns the lowest share of the nodes that a value reached. The share of nodes whose reads show
--- the value at the end counts too, if it is lower.
+-- Returns the lowest share of the nodes that a value reached, or nil if it is unknown. The share is
+-- measured both by tracing messages and by the nodes' final reads, and the lower result is used.
 ---@param sides sim.compare.Side[]
 ---@return number?
 local function reached(sides)
@@ -79,7 +80,8 @@ function limits.worst(row, figure, goal, extreme)
   return values[1] and math[extreme](table.unpack(values))
 end
 
---- Returns the mean cost of a row. If both sides count, this returns the worse mean, and its side.
+--- Returns a row's mean cost, and the set of runs that it comes from. If the cost is judged both
+--- without and with faults, this returns the worse of the two means.
 ---@param row sim.compare.Row
 ---@param goal sim.compare.Goal
 ---@return sim.Estimate?
@@ -95,8 +97,8 @@ function limits.cost(row, goal)
   return found, costlier
 end
 
---- Sorts rows by the worst value of their cost, the cheapest first. Among rows of equal cost, the
---- row with the lower median latency comes first, and then the row with the lower max latency.
+--- Sorts rows by the cost of their worst seed, the cheapest first. Ties go to a row whose nodes
+--- used the given --topology, then to the lower median latency, then to the lower max latency.
 ---@param rows sim.compare.Row[]
 ---@param goal sim.compare.Goal
 function limits.sort(rows, goal)
@@ -138,9 +140,9 @@ local function number_for(figure, text)
     or may_be_measure and text:find("%%$") and kinds.share(text) or nil, hint
 end
 
---- Parses the value of --limits, see sim.base.kinds. It accepts any name, since only the runs show
---- which metrics the user's program records.
----@param text string such as messages=20,reached=99%,peers:min>=2
+--- Parses the value of --limits. It accepts any name for a figure, since only the runs show which
+--- metrics the user's program records.
+---@param text string a list such as messages=20,reached=99%,peers:min>=2
 ---@return sim.compare.Bound[]?
 ---@return string? hint
 function limits.kind(text)
@@ -162,8 +164,9 @@ function limits.kind(text)
 end
 
 ---@param side sim.compare.Side
----@param allowed {misses: boolean} whether a limit says how many nodes a value must reach
----@return string? why the reason why the runs of this side disqualify the row
+---@param allowed {misses: boolean} `misses` is true if values may miss some nodes, because a limit
+---   such as reached=99% judges that
+---@return string? # "not valid" or "has a defect" if these runs disqualify their row
 local function why_out(side, allowed)
   if allowed.misses and side.stats and side.stats.not_only_misses == 0 then
     return nil
@@ -209,8 +212,9 @@ local function judge(row, goal)
   return limits.missed(row, goal) or "within"
 end
 
--- Whether a row's extra cost over the best row is within the confidence interval, so that the seeds
--- do not prove a difference.
+-- Whether the seeds fail to prove that a row costs more than the best row. That is the case if its
+-- mean cost is lower, or higher by no more than the confidence interval. Returns false if there is
+-- no interval, as with a single seed.
 ---@param row sim.compare.Row
 ---@param best sim.compare.Row
 ---@param goal sim.compare.Goal
@@ -242,11 +246,14 @@ function limits.are_same(a, b, goal)
     and limits.worst(a, goal.cost, goal) == limits.worst(b, goal.cost, goal)
 end
 
---- Sets `limits` in each row to "best", "within", "over: median max", "under: reached", "not valid"
---- or "has a defect". If the best row is not clearly cheaper than other rows within the limits, its
---- `overlaps` lists their `script` and `topology`. If other rows have the same figures as the best
---- row, all of them get `is_tied`. The unmixed row that --mix adds is never the best.
----@param rows sim.compare.Row[] the cheapest first
+--- Judges the rows, and returns the best: the cheapest row within the limits, except for the
+--- baseline row that --mix adds. Each row's `limits` becomes "best", "within", "not valid", "has a
+--- defect", or the missed limits, as in "over: median max".
+---
+--- The best row's `overlaps` lists the other rows within the limits that are not clearly more
+--- expensive. If some of them have the same figures as the best row, they and the best row get
+--- `is_tied`.
+---@param rows sim.compare.Row[] the rows, sorted with the cheapest first
 ---@param goal sim.compare.Goal
 ---@return table? best
 function limits.mark(rows, goal)
@@ -267,8 +274,8 @@ function limits.mark(rows, goal)
   return best
 end
 
---- Whether some row is within the limits. The answer is "unknown" if only a row without a verdict
---- might be.
+--- Whether some row is valid and within the limits. Returns "unknown" if none is, but a row whose
+--- runs could not be judged meets the limits.
 ---@param rows sim.compare.Row[] rows that limits.mark has marked
 ---@param goal sim.compare.Goal
 ---@return sim.Validity

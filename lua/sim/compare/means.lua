@@ -18,7 +18,7 @@ local SIDES = { { key = "plain", title = "" }, { key = "faulty", title = " under
 --- Returns a short name for each row. The name omits the script if all rows share it, and omits the
 --- topology if all rows share that.
 ---@param rows sim.compare.Row[]
----@return table<table, string> by row
+---@return table<table, string> # the name of each row
 function means.names(rows)
   local first = rows[1].script:match("^%S*")
   local has_one_script, has_one_topology, names = true, true, {}
@@ -105,8 +105,8 @@ function means.is_event(samples, name)
   end)[1]
 end
 
---- Returns the main figure of each metric, which is its mean, or its count if it only counts
---- events. Gauges (see sim.base.gauges) are left out.
+--- Returns the figure that best summarizes each custom metric: its mean, or its count if the metric
+--- only counts events. Gauges, such as a node's Raft term, are left out.
 ---@param samples sim.compare.Sample[]
 ---@return sim.compare.Figure[]
 function means.main_figures(samples)
@@ -115,7 +115,8 @@ function means.main_figures(samples)
   end)
 end
 
--- Returns a column, made by `make`, for each built-in figure and for each figure of a metric.
+-- Returns the columns that `make` builds for the built-in figures in `ours`, and then for the
+-- statistics of custom metrics in `measured`.
 ---@param make fun(figure: sim.compare.Figure, style: table, heading: string?): sim.compare.Column
 ---@param ours sim.compare.Figure[]
 ---@param measured sim.compare.Figure[]
@@ -187,8 +188,8 @@ local function mix_tables(rows, names, side, style)
       all_columns(column_of, figures.of_group, of_groups, style), style)
 end
 
--- Returns the figures to show for the gauges: the maximum of each gauge, and any other statistic
--- that --limits or --cost names.
+-- Returns the figures to show for gauges, such as a node's Raft term. They are the maximum of each
+-- gauge, and any other statistic of it that --limits or --cost names.
 ---@param rows sim.compare.Row[]
 ---@param goal sim.compare.Goal
 ---@return sim.compare.Figure[]
@@ -208,7 +209,7 @@ end
 
 --- Renders all tables of means for which the rows have data.
 ---@param all sim.compare.Row[]
----@param style table `color`, `width`, `ascii`: see cli.terminal
+---@param style table the terminal's `color`, `width` and `ascii`
 ---@param goal sim.compare.Goal
 ---@return string
 function means.text(all, style, goal)

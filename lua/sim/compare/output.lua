@@ -1,6 +1,6 @@
---- Converts a row of compare to and from the form that `--json` writes and `--merge` reads. In that
---- form and in CSV, a figure has its `output_key`, and the keys for the runs under faults have the
---- prefix `fault_`. The rest of compare uses neither.
+--- Converts a row of compare to and from the form that `--json` writes and `--merge` reads. That
+--- form and CSV have their own keys, which the rest of compare does not use. For example, the
+--- figure `messages` is `msgs_per_op`, and under faults it is `fault_msgs_per_op`.
 
 local figures = require "sim.compare.figures"
 local paired = require "sim.compare.paired"
@@ -11,11 +11,11 @@ local verdicts = require "sim.show.verdict"
 
 local output = {}
 
---- The two sides of a row, with the prefix of their keys.
+--- A row has two sets of runs ("sides"), without and with faults. Each has a prefix for its keys.
 ---@type {side: string, prefix: string}[]
 output.SIDES = { { side = "plain", prefix = "" }, { side = "faulty", prefix = "fault_" } }
 
--- These fields of a side have the same names in JSON, apart from the side's prefix.
+-- These fields keep their names in JSON, except that the runs under faults add the prefix `fault_`.
 local UNCHANGED = { "valid", "defect", "is_empty", "stats", "tried", verdicts.KEY }
 
 ---@param from table

@@ -25,12 +25,13 @@ local workloads = require "sim.workloads"
 ---   following fields are nil
 ---@field swept string[]? the options that differ between rows
 ---@field workload string?
----@field unit string? what the latencies measure, see sim.run.results
+---@field unit string? what the latencies measure, such as "stable everywhere"
 
 local page = {}
 
--- Returns the limits that the page draws as lines. They come from --limits or --challenge, or else
--- from the challenge whose conditions the runs have.
+-- Returns the limits that the page draws as lines. They come from --limits or --challenge. Without
+-- those options, they come from a challenge that has the same options as the runs, provided that
+-- the cost is messages.
 ---@param opts sim.CommandLine
 ---@param goal sim.compare.Goal
 ---@param challenge table
@@ -47,8 +48,8 @@ local function limits_of(opts, goal, challenge)
     median = by_name.median, most = by_name.max, all = by_name.all } }
 end
 
--- Returns the name of a row, without a folder that all rows share. In a sweep of one script, the
--- name is only the swept values.
+-- Returns the name of a row for the page, without a folder that all rows share. In a sweep of one
+-- script, the swept values replace the script, as in "window=2".
 ---@param row sim.compare.Row
 ---@param opts sim.CommandLine
 ---@param workload string
@@ -74,7 +75,7 @@ end
 ---@param row sim.compare.Row
 ---@param name string
 ---@param goal sim.compare.Goal
----@return table? point see frontier.js; nil if the row has no cost
+---@return table? # the row's point in the plot that frontier.js draws; nil if the row has no cost
 local function point_of(row, name, goal)
   local cost = limits.cost(row, goal)
   if not (cost and limits.worst(row, goal.cost, goal)) then
@@ -136,7 +137,7 @@ local function series_of(row, opts)
 end
 
 ---@param figure sim.compare.Figure
----@return table figure see curves.js
+---@return table # the fields of the figure that curves.js needs
 local function plotted_figure(figure)
   return { name = figure.name, about = figure.about, heading = figure.heading, unit = figure.unit,
     is_true = figure.is_true, is_gain = figure.is_gain }
@@ -144,7 +145,7 @@ end
 
 ---@param opts sim.CommandLine
 ---@param result sim.compare.Result
----@return table study see curves.js
+---@return table # the data that curves.js plots
 local function study_of(opts, result)
   local sides, faults = statistics.of_rows(result.rows), {}
   for _, name in ipairs(nemesis.names(result.faulty)) do
@@ -167,8 +168,9 @@ local function study_of(opts, result)
   }
 end
 
--- Returns the best row, which the page names first, and a sentence about it. The rows must be
--- sorted by cost.
+-- Returns the name of the winning row and a sentence about it. If no row qualifies, or the cheapest
+-- rows have the same figures, there is no name and the sentence says why. The rows must be sorted
+-- by cost.
 ---@param opts sim.CommandLine
 ---@param result sim.compare.Result
 ---@return {name: string?, why: string}
@@ -202,8 +204,8 @@ local function winner_of(opts, result)
   return { name = name_of(best, opts, assert(result.workload)), why = why }
 end
 
---- Returns the HTML of the page. It includes the public solutions if the runs have the options of a
---- challenge.
+--- Returns the HTML of the page. If the runs have a challenge's options and the cost is messages,
+--- the plot also shows the published solutions of that challenge.
 ---@param opts sim.CommandLine
 ---@param result sim.compare.Result
 ---@return string

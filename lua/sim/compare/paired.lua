@@ -15,8 +15,8 @@ local statistics = require "sim.compare.statistics"
 
 local paired = {}
 
---- Returns the figures of one run that can be paired: the built-in figures, the mean and the count
---- of each metric, and the cost.
+--- Returns the values of one run that can be compared with another row's run of the same seed. They
+--- are the built-in figures, the mean and the count of each metric, and the cost.
 ---@param seed integer
 ---@param stats sim.compare.Statistics the statistics of that run alone
 ---@param cost sim.compare.Figure
@@ -51,13 +51,13 @@ local function value_of(values, figure)
   return values and (values[figure.name] or is_count and 0 or nil)
 end
 
---- Returns a figure of `b` minus the same figure of `a`. The confidence interval is paired if both
---- sides have the figure in the same seeds. Otherwise it is Welch's interval, so that no seed is
---- left out.
+--- Returns the mean of a figure in the runs `b` minus its mean in the runs `a`. If both have the
+--- figure for the same seeds, the confidence interval comes from the differences seed by seed.
+--- Otherwise it is Welch's interval, so that no seed is left out.
 ---@param a sim.compare.Side
 ---@param b sim.compare.Side
 ---@param figure sim.compare.Figure
----@return {mean: number, ci95: number?}? difference nil if a side lacks the figure
+---@return {mean: number, ci95: number?}? # nil if `a` or `b` lacks the figure
 function paired.difference(a, b, figure)
   local before, after = statistics.get(a.stats, figure), statistics.get(b.stats, figure)
   if not (before and after) then

@@ -1,4 +1,5 @@
---- Turns the command line of compare into rows, and into the two runs of each row.
+--- Turns the command line of compare into the rows of its table. Each row has two runs, one without
+--- faults and one with them.
 
 local challenge_runs = require "sim.options.challenge_runs"
 local challenges = require "sim.options.challenges"
@@ -35,14 +36,15 @@ local function refuse(message, ...)
   failure.raise(format.clean(message:format(...)), failure.BAD_OPTIONS)
 end
 
---- Whether the user has named faults.
+--- Whether the user has chosen faults, for example with --nemesis.
 ---@param run sim.Description
 ---@return boolean
 function plan.has_own_faults(run)
   return sources.is_given(run)
 end
 
--- Converts a swept value to a number if possible. A fraction, as for --loss, becomes a percentage.
+-- Converts a swept value to a number if possible. Shares are expressed in percent, so both "5%" and
+-- `--loss 0.05` give 5.
 ---@param name string
 ---@param text string
 ---@return number|string
@@ -52,8 +54,8 @@ local function setting_of(name, text)
     or text
 end
 
----@param words string[] such as window=0.5
----@param prefix string goes before each name in the result
+---@param words string[] parameters such as window=0.5
+---@param prefix string the text to put before each name in the result
 ---@return table<string, number|string>
 local function settings_of(words, prefix)
   local setting = {}
@@ -86,13 +88,13 @@ local function option_choices(name, values)
   end)
 end
 
--- Expands one part of --mix into its variants: each percentage above 0, combined with each value of
--- its parameters. Only numeric parameters are swept, because --mix has no other way to pass a
--- string with commas.
+-- Expands one part of --mix, such as `10,20%:window=1,2`, into all combinations of its percentages
+-- and parameter values. A percentage of 0 gives a single variant without `text`. Only numeric
+-- parameters are swept, because --mix has no other way to pass a string with commas.
 ---@param text string
 ---@param steps integer
 ---@return {text: string?, setting: table}[] forms
----@return string? axis the name of the setting that holds the part's percentage
+---@return string? axis # the name under which the part's percentage is plotted
 local function part_forms(text, steps)
   local who, command = text:match("^%s*([^:]-)%s*:(.*)$")
   local words, forms = command and kinds.command_words(command), {}
@@ -193,12 +195,12 @@ local function mix_choices(texts, steps)
     end))
 end
 
--- Returns the dimensions in which the rows of one script differ, each as a list of choices. --mix
--- comes last.
+-- Returns everything that is swept for one script, as lists of choices: one list for the
+-- parameters, one for each swept option, and last one for --mix.
 ---@param opts sim.CommandLine
 ---@return sim.compare.Choice[][] dimensions
----@return string[] args the script's arguments that are the same in all rows
----@return string[] swept the names of the swept options
+---@return string[] args # the script's arguments that are the same in all rows
+---@return string[] swept # the names of the swept options
 local function dimensions_of(opts)
   local settings, args = sweep.expand(opts.args, opts.parameter_count or 0, opts.steps)
   local swept = {}
@@ -219,8 +221,8 @@ local function dimensions_of(opts)
   return dimensions, args, swept
 end
 
--- Returns every combination of the choices. Each has the `name` of its row, and in `bin` the
--- command that its nodes run.
+-- Returns every way to pick one choice from each dimension. In each result, `name` labels the row,
+-- and `bin` is the command that its nodes run.
 ---@param bin string
 ---@param dimensions sim.compare.Choice[][]
 ---@return table[]
@@ -243,8 +245,8 @@ local function combinations(bin, dimensions)
   return all
 end
 
--- If one script's graph has determined the nodes, the other runs get the same nodes, so that the
--- rows are comparable.
+-- If one script takes its nodes from its own graph, this gives the other runs the same nodes, so
+-- that the rows are comparable.
 ---@param runs sim.Description[]
 ---@return sim.Description[]
 local function with_same_nodes(runs)
@@ -261,8 +263,9 @@ local function with_same_nodes(runs)
   end)
 end
 
--- Replaces the two runs of each row with the runs of a challenge. If the challenge has no faults,
--- the row keeps its usual run under faults, which fills the columns for faults.
+-- Adapts the two runs of each row to a challenge, for example by adding --converge. If the
+-- challenge has an extra run with faults, as 3d does, that becomes the row's second run, unless the
+-- user has chosen faults or their interval.
 ---@param task table
 ---@param runs sim.Description[]
 ---@param asked sim.Description
@@ -280,10 +283,10 @@ end
 
 --- Plans a comparison. Raises a failure if one of its runs cannot run.
 ---@param opts sim.CommandLine
----@return table[] rows each has `script`, `topology` and perhaps `setting`. With --mix, `unmixed`
----   is the `script` of the matching row without --mix
----@return sim.Description[] runs two for each row: without faults, and with them
----@return string[] swept the names of the options that differ between rows
+---@return table[] rows # the rows, each with `script`, `topology` and perhaps `setting`. With
+---   --mix, a row's `unmixed` is the `script` of the matching row without --mix
+---@return sim.Description[] runs # two runs for each row: without faults, and with them
+---@return string[] swept # the names of the options that differ between rows
 function plan.make(opts)
   local rows, runs, topologies = {}, {}, opts.several.topology
   local faulty = plan.has_own_faults(opts.run) and {} or { nemesis = faults.of_maelstrom }

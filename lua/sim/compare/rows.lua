@@ -18,27 +18,28 @@ local verdicts = require "sim.show.verdict"
 ---@field defect string? the bug that Maelstrom overlooks, from the first seed that has one
 ---@field verdict-record sim.Verdict? the verdict of the first seed with the worst mark, with that
 ---   `seed` as a field. Files from releases up to 0.4.0 lack it
----@field tried sim.Tried? which faults were tried; files from releases up to 0.4.0 lack it
----@field is_empty boolean? in some seed no operation succeeded
----@field worst table<string, number> the worst value of each figure, by name. A delivery figure is
----   missing if any seed lacks it, as when values never reached all nodes
----@field graph string? the topology that the nodes used; nil without delivery figures
----@field stats sim.compare.Statistics? files from early releases lack it
----@field by_seed sim.compare.BySeed? files from early releases lack it
+---@field tried sim.Tried? the faults that were injected. Files from releases up to 0.4.0 lack it
+---@field is_empty boolean? true if some seed had no successful operation
+---@field worst table<string, number> the worst value of each figure, by name. A figure about how
+---   values spread is missing if any seed lacks it, as when values never reached all nodes
+---@field graph string? the topology that the nodes used; nil unless the spread of values was traced
+---@field stats sim.compare.Statistics? the means of the seeds. Files from early releases lack them
+---@field by_seed sim.compare.BySeed? the figures of each seed. Files from early releases lack them
 
 ---@class sim.compare.Row
 ---@field script string
 ---@field topology string the topology that the simulator suggested to the nodes
 ---@field unused_topology string? a warning, if the user gave --topology and the nodes ignored it
 ---@field policy sim.graph.Policy? the policy of hearsay.gossip that the nodes used
----@field plain sim.compare.Side
----@field faulty sim.compare.Side
+---@field plain sim.compare.Side the runs without faults
+---@field faulty sim.compare.Side the runs under faults
 ---@field setting table<string, number|string>? the swept values
 ---@field unmixed string? the `script` of the matching row without --mix
----@field limits string? see sim.compare.limits
----@field overlaps {script: string, topology: string}[]? see sim.compare.limits
----@field is_tied true? see sim.compare.limits
----@field format integer? part of the label that sim.store.parts adds to a row for --merge
+---@field limits string? the verdict against the limits, such as "best", "within" or "over: median"
+---@field overlaps {script: string, topology: string}[]? in the best row, the other rows within the
+---   limits that are not clearly more expensive
+---@field is_tied true? set in the best row and in rows with the same figures, if there are any
+---@field format integer? the version of the file format for --merge, which sim.store.parts sets
 
 local rows = {}
 
@@ -72,7 +73,8 @@ local function add_tried(a, b)
   end
 end
 
--- Combines the seeds of two sides into one side.
+-- Combines the results of two sets of seeds, keeping the worse verdict and the worst value of each
+-- figure.
 ---@param a sim.compare.Side?
 ---@param b sim.compare.Side
 ---@return sim.compare.Side
@@ -98,10 +100,11 @@ local function add_sides(a, b)
     by_seed = a.by_seed and b.by_seed and paired.add(a.by_seed, b.by_seed) }
 end
 
---- Adds a run to a side of a row.
+--- Adds the outcome of one seed to a row's results without faults ("plain") or with them
+--- ("faulty").
 ---@param row sim.compare.Row
 ---@param side "plain"|"faulty"
----@param outcome table see sim.compare.task
+---@param outcome table the summary of the run that sim.compare.task made
 ---@param cost sim.compare.Figure
 function rows.add_run(row, side, outcome, cost)
   local of_run, spread = outcome.figures, outcome.figures.spread
@@ -127,8 +130,8 @@ function rows.validity(row)
   return aggregate.all({ VALIDITIES[row.plain.valid], VALIDITIES[row.faulty.valid] })
 end
 
---- Returns the verdict of a side as text. It begins with "!" if the side is not invalid, but has a
---- bug that Maelstrom overlooks.
+--- Returns the verdict of a set of runs as text. It begins with "!" if the runs are not invalid,
+--- but have a bug that Maelstrom overlooks.
 ---@param side sim.compare.Side
 ---@return string
 function rows.verdict(side)
@@ -149,7 +152,8 @@ function rows.topology(row)
   return row.unused_topology and ("%s, not %s"):format(used, row.topology) or used
 end
 
---- Returns the unmixed row that is the baseline of a mixed row. Returns nil for any other row.
+--- For a row with --mix, returns its baseline: the row with the same options but without --mix.
+--- Returns nil for any other row.
 ---@param row sim.compare.Row
 ---@param all sim.compare.Row[]
 ---@return table?

@@ -8,12 +8,14 @@ local measures = require "sim.run.measures"
 local schema = require "sim.base.schema"
 local sorted = require "hearsay.sorted"
 
----@alias sim.compare.Measures table<string, table<string, sim.Estimate>> by metric and statistic
+---@alias sim.compare.Measures table<string, table<string, sim.Estimate>> the estimates of custom
+---   metrics, by the metric's name and then by statistic, such as p99
 
 ---@class sim.compare.Sample the statistics of the whole cluster, or of one group of --mix
 ---@field seeds integer
----@field not_started integer? seeds whose load never began; they have no measures
----@field figures table<string, sim.Estimate> by name; each covers the seeds that have the figure
+---@field not_started integer? the number of seeds whose load never began, and which have no metrics
+---@field figures table<string, sim.Estimate> the estimate of each built-in figure, by name, over
+---   the seeds that have that figure
 ---@field measures sim.compare.Measures
 ---@field name string? the name of the group
 ---@field number integer? the number of the group
@@ -48,8 +50,8 @@ local function sample_of(list, values, measured)
 end
 
 --- The statistics of one run.
----@param outcome table see sim.compare.task
----@param values table<string, number> its figures by name
+---@param outcome table the summary of the run that sim.compare.task made
+---@param values table<string, number> the run's figures, by name
 ---@return sim.compare.Statistics
 function statistics.of(outcome, values)
   local function sample_if_started(list, of_list, measured)
@@ -107,7 +109,8 @@ function statistics.measure_names(samples)
   return sorted.keys(is_there)
 end
 
---- The statistics of some rows, without and with faults.
+--- Returns one list with the statistics of all rows: first those without faults, then those with
+--- them.
 ---@param rows sim.compare.Row[]
 ---@return sim.compare.Statistics[]
 function statistics.of_rows(rows)

@@ -19,8 +19,8 @@ local function refuse(word, hint)
   failure.raise(("%s: %s"):format(format.clean(word), hint), failure.BAD_OPTIONS)
 end
 
--- Formats a value of a range with as few digits as possible, while it stays close to its exact
--- position.
+-- Rounds a value of a range to few digits, such as 0.31 for 0.3107. The rounding error is at most a
+-- sixth of the distance to the next value.
 ---@param x number
 ---@param gap number the distance to the next value of the range
 ---@return string
@@ -53,7 +53,7 @@ local function range(low, high, steps)
 end
 
 -- Expands a parameter's list or range into its values. Returns nil if it has a single value.
----@param word string name=text
+---@param word string a parameter, such as fanout=2,3,4
 ---@param steps integer
 ---@return string[]?
 local function values_of(word, steps)
@@ -82,7 +82,8 @@ local function values_of(word, steps)
   end) or nil
 end
 
---- The values of an option, as in --loss 0..10% or --node-count 16,64; nil if it has only one.
+--- Expands an option's list or range, as in --loss 0..10% or --node-count 16,64. Returns nil for a
+--- single value.
 ---@param flag string
 ---@param text string
 ---@param steps integer
@@ -94,12 +95,12 @@ function sweep.option_values(flag, text, steps)
   end)
 end
 
---- All combinations of the parameters that have several values.
+--- Expands the parameters that have a list or a range into all combinations of their values.
 ---@param args string[] the arguments of the script
 ---@param count integer how many leading arguments may be swept; those after -- may not
 ---@param steps integer the number of values in a range
----@return string[][] settings the words of each combination, such as window=0.5
----@return string[] rest the other arguments
+---@return string[][] settings # the words of each combination, such as window=0.5
+---@return string[] rest # the arguments that are not swept
 function sweep.expand(args, count, steps)
   local settings, rest = { {} }, {}
   for i, word in ipairs(args) do
@@ -125,7 +126,7 @@ end
 --- Returns a note for each parameter that is swept as a list, although the user may have meant one
 --- string with commas.
 ---@param args string[]
----@param count integer see sweep.expand
+---@param count integer how many leading arguments may be swept
 ---@param source string the script's source, which shows whether a parameter's default is a string
 ---@return string[] notes
 function sweep.notes(args, count, source)

@@ -50,7 +50,7 @@ local BRIEF = { FIGURES[1], FIGURES[2], FIGURES[3], FIGURES[4],
 local LIMITS = { heading = "limits",
   text = function(row) return row.is_tied and "tie" or format.clean(row.limits) end }
 
---- The columns of the first table, after the names.
+--- Returns the columns of the main table that follow the rows' names: the figures and the verdicts.
 ---@param rows sim.compare.Row[]
 ---@param is_brief boolean? if true, the runs under faults get only a column for their verdict
 ---@return sim.compare.Column[]
@@ -59,8 +59,8 @@ function tables.figure_columns(rows, is_brief)
     { rows[1].limits and LIMITS })
 end
 
---- Returns the column with the gossip policy that the nodes used. Returns nil unless some row's
---- graph has made the nodes change their policy.
+--- Returns the column with the gossip policy that the nodes used. Returns nil unless the nodes of
+--- some row had to fall back to another policy, because their graph has no hub.
 ---@param rows sim.compare.Row[]
 ---@return sim.compare.Column?
 function tables.policy_column(rows)
@@ -111,11 +111,12 @@ local function idle_faults(side)
   return names[1] and "these faults had no effect: " .. table.concat(names, ", ")
 end
 
--- Returns a line for each row that is not plainly valid, has faults without effect, or ignores
--- --topology.
+-- Returns the notes below the table. They say why a row is invalid or doubtful, which faults had no
+-- effect, and which rows ignored --topology. Notes beyond REASONS are only counted.
 ---@param rows sim.compare.Row[]
 ---@param style table
----@param ignores_faults boolean? the challenge has no faults, so failures under faults do not count
+---@param ignores_faults boolean? true if the challenge has no faults, so that a failure under
+---   faults is only a note
 ---@return string
 local function reasons(rows, style, ignores_faults)
   local lines, names = {}, style.width and labels.names(rows) or {}
@@ -151,8 +152,8 @@ local function reasons(rows, style, ignores_faults)
     .. (#lines > REASONS and ("and %d more; --json has them all\n"):format(#lines - REASONS) or "")
 end
 
--- Returns sentences that name the rows whose graph has made the nodes change their policy. They
--- replace the column for the policy, for which a brief table has no room.
+-- Returns sentences that name the rows whose nodes fell back to another gossip policy, because
+-- their graph has no hub. A brief table needs them, since it has no room for the policy's column.
 ---@param rows sim.compare.Row[]
 ---@param style table
 ---@return string
@@ -171,13 +172,14 @@ local function changed_policies(rows, style)
   end))
 end
 
---- Renders all tables: Maelstrom's figures, the delivery figures for broadcast and sets, and the
---- means. If there are means, a terminal gets the details first, so that the verdicts do not scroll
+--- Renders all tables: Maelstrom's figures, how values spread in broadcast and sets, and the means.
+--- If there are means, a terminal gets the main table last, so that its verdicts do not scroll
 --- away.
 ---@param rows sim.compare.Row[]
----@param style table `color`, `width`: see cli.terminal
----@param goal {needs_faults: boolean?, shows_faults: boolean?} see sim.compare.Goal
----@param is_brief boolean? omits the delivery figures, and the figures under faults
+---@param style table the terminal's `color` and `width`
+---@param goal {needs_faults: boolean?, shows_faults: boolean?} whether the runs under faults must
+---   pass, or are only shown
+---@param is_brief boolean? true to omit how values spread, and the figures under faults
 ---@return string
 function tables.text(rows, style, goal, is_brief)
   local policy = not is_brief and tables.policy_column(rows) or nil

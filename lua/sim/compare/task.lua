@@ -1,5 +1,5 @@
---- The batch task of `compare`, see sim.batch.worker. It runs in a worker thread, and reduces each
---- run to the plain data that a row needs.
+--- Defines what a worker thread does with each run of `compare`: it reduces the run to the plain
+--- data that a row of the table needs.
 
 local challenges = require "sim.options.challenges"
 local decide = require "sim.verdict.decide"
@@ -20,7 +20,7 @@ local sources = require "sim.nemesis.sources"
 local verdicts = require "sim.show.verdict"
 local warnings = require "sim.base.warnings"
 
--- Returns a sentence for each warning about the user's own workload or fault.
+-- Returns a sentence for each warning about a custom workload or a custom fault.
 ---@param run sim.Run
 ---@return string[]
 local function mistakes_of(run)
@@ -41,8 +41,9 @@ local function has_only_misses(run)
   end)
 end
 
--- Returns a warning if too few operations were served. A challenge demands that share only under
--- its own faults, so a run with other faults gets no warning.
+-- Returns a warning if the nodes served a smaller share of the operations than the challenge
+-- demands. That demand applies only under the challenge's own faults, so a run with other faults
+-- gets no warning.
 ---@param run sim.Run
 ---@param task table
 ---@return string?
@@ -58,7 +59,8 @@ return {
   ---@param asked {challenge: string?, has_own_limits: boolean, must_converge: boolean}
   ---@return table
   summarize = function(run, asked)
-    -- These notes need the run's world, so they are collected first.
+    -- These notes read the simulator's state (`run.world`), so collect them before `run` is
+    -- replaced.
     local notes = lists.append(fidelity.warnings(run), own_topology.notes(run))
     run = run_results.for_challenge(follow_up.of(run),
       not asked.has_own_limits and asked.challenge or nil)
