@@ -1,4 +1,4 @@
---- The command `console`: a Lua prompt that controls a cluster of hearsay.testing.
+--- The command `console`: a Lua prompt that controls a simulated cluster through hearsay.testing.
 
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
@@ -15,7 +15,8 @@ local testing = require "hearsay.testing"
 
 local DEFAULT_NODES, HAD_ERROR = 5, 1
 
--- People try these words at any prompt. A variable with the same name takes precedence.
+-- Typing one of these words prints the help or exits, as people expect of any prompt. A Lua
+-- variable with the same name takes precedence.
 local WORDS = { help = "help", exit = "leave", quit = "leave" }
 
 local GREETING = [[
@@ -26,7 +27,8 @@ local GREETING = [[
 %s help hearsay.testing lists all calls.
 ]]
 
--- Returns a copy of one of the options of a run, with some of its fields changed.
+-- Returns a copy of the definition of one of `test`'s options, such as --latency, with `changes`
+-- applied to its fields.
 ---@param name string
 ---@param changes table?
 ---@return table

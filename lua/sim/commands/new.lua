@@ -27,8 +27,8 @@ local LUARC = ([[
 }
 ]]):format(TYPES, BUSTED_TYPES)
 
--- The messages of these scripts fit several workloads, so their command needs -w. A key is a
--- script's whole name or its first word.
+-- The workload of each script whose message types do not identify one, so that the suggested
+-- command needs -w. A key is a script's whole name or its first word.
 local WORKLOADS = {
   counter = "g-counter", g_counter_4 = "g-counter", g_set = "g-set", pn_counter = "pn-counter",
   txn = "txn-rw-register", txn_list_append = "txn-list-append",
@@ -39,11 +39,11 @@ local tasks = lists.append({ table.unpack(challenges.tasks) }, challenges.others
 table.insert(tasks, starters.MEMBERSHIP)
 local task_names = lists.map(tasks, function(task) return task.name end)
 
---- Returns the challenge with a name. For the name of a workload, it returns that workload's first
---- challenge.
+--- Returns the challenge that a word such as 3b names. For the name of a workload, it returns that
+--- workload's first challenge.
 ---@param word string
 ---@return table?
----@return string others a line that names the workload's other challenges, or ""
+---@return string others # a line that names the workload's other challenges, or ""
 local function task_of(word)
   local found = lists.filter(tasks, function(task)
     return task.name == word or task.options:match("%-w (%S+)") == word
@@ -53,7 +53,7 @@ local function task_of(word)
     :format(names[1], word, table.concat(names, ", ", 2)) or ""
 end
 
---- The command that judges a program for a task.
+--- Returns the shell command that grades the program at `path` on a challenge or a workload.
 ---@param task table
 ---@param path string
 ---@return string
@@ -99,10 +99,10 @@ local new = {
   status = "0 written, 254 bad options, 255 the file exists or cannot be written",
 }
 
---- Finds the scripts in a folder and below it.
+--- Finds the node scripts in a folder and its subfolders.
 ---@param folder string
----@return string[] names such as broadcast_plumtree
----@return table<string, string> paths by name
+---@return string[] names # the scripts' names, such as broadcast_plumtree
+---@return table<string, string> paths # the path of each script, by name
 local function scripts_in(folder)
   local names, paths = {}, {}
   for _, path in ipairs(assets.list(folder)) do
@@ -114,7 +114,8 @@ local function scripts_in(folder)
   return names, paths
 end
 
---- Finds a variant by its name, or by the end of it: plumtree is broadcast_plumtree.
+--- Finds one of our solutions by its name or by the end of its name, so that plumtree finds
+--- broadcast_plumtree. Raises a failure unless exactly one matches.
 ---@param word string
 ---@return string name
 ---@return string path
@@ -174,7 +175,8 @@ local function is_taken(path)
   return system.run(("[ -e %s ] || [ -L %s ]"):format(escape.path(path), escape.path(path))) ~= nil
 end
 
---- Writes .luarc.json and the types that it names, unless the folder has a .luarc.json.
+--- Writes .luarc.json and the type definitions for the Lua language server, unless the folder
+--- already has a .luarc.json.
 ---@param folder string either empty, or a path that ends with a slash
 ---@return boolean has_written
 local function set_up_editors(folder)
@@ -196,14 +198,14 @@ local function set_up_editors(folder)
 end
 
 ---@param path string the path of a file or a folder
----@return string folder the parent folder: either empty, or a path that ends with a slash
+---@return string # the parent folder: either empty, or a path that ends with a slash
 local function folder_of(path)
   return path:match("^(.*/)[^/]") or ""
 end
 
---- Writes the settings of busted beside a file or a folder.
+--- Writes a .busted file into the folder that contains `path`, unless there is one already.
 ---@param path string
----@return string words for the list of written files
+---@return string # the text to append to the "Wrote .." message, or ""
 local function set_up_busted(path)
   local settings = folder_of(path) .. ".busted"
   if is_taken(settings) then
@@ -213,9 +215,9 @@ local function set_up_busted(path)
   return ", .busted for specs"
 end
 
---- Writes the settings of busted and of editors beside a script.
+--- Writes .busted and .luarc.json into a script's folder, unless they exist.
 ---@param file string
----@return string words for the list of written files
+---@return string # the text to append to the "Wrote .." message, or ""
 local function set_up_folder(file)
   local more = set_up_busted(file)
   return more .. (set_up_editors(folder_of(file)) and ", and .luarc.json for editors" or "")
@@ -243,7 +245,8 @@ end
 
 --- Writes a new file or folder. Raises a failure if the path already exists.
 ---@param path string
----@param files table<string, string> the contents of each file, by the suffix to append to `path`
+---@param files table<string, string> the contents of each file, by the suffix to append to `path`,
+---   such as "/main.go", or "" for a single file
 local function create_all(path, files)
   failure.need(not system.exists(path),
     ("%s already exists; give another name"):format(path))

@@ -39,7 +39,7 @@ local function add_page(root, run)
   io.stderr:write("hearsay: ", format.clean(path and "wrote " .. path or why), "\n")
 end
 
----@param opts table see sim.options.table
+---@param opts table the parsed command line
 ---@return integer status
 function serve.main(opts)
   local root = opts.operand or "store"

@@ -27,7 +27,8 @@ local terminal = require "cli.terminal"
 local DEFAULT_NODES, LABEL = 25, 26
 local NOT_CONNECTED = 1
 local NO_PATHS = "none: some nodes cannot reach others"
--- A lower bound on the memory of one link, so that no graph that would fit is refused.
+-- The bytes that one link needs at least. The estimate is low on purpose, so that the memory check
+-- refuses only graphs that are certainly too large.
 local LINK_BYTES = 400
 local STEPS = 2000000 -- Lua instructions between two checks for Ctrl-C
 
@@ -61,10 +62,11 @@ local topology = {
     .. "255 could not read the run",
 }
 
---- Returns a lower bound on the memory that the graph needs, see sim.cli.memory.
+--- Returns a lower bound on the memory that the graph needs. sim.cli.memory uses it to refuse a
+--- graph that is too large.
 ---@param opts table
 ---@return number bytes
----@return string what a phrase that names what needs the memory
+---@return string what # a phrase for the error message, such as "the 300 links of total"
 function topology.memory(opts)
   local count = opts.node_count or opts.nodes and #opts.nodes or DEFAULT_NODES
   local links = opts.operand and graph.link_count(opts.operand, count) or 0
@@ -142,9 +144,9 @@ local function ids_of(opts)
   return node_ids.numbered(opts.node_count or DEFAULT_NODES)
 end
 
--- Builds a graph as --topology does, which runs a Lua file only once. As a script's topology, the
--- file would run on every node, so this warns if the nodes would not all build the same graph.
--- Raises a failure if neither use of the file works.
+-- Builds a graph. A Lua graph file has two uses: --topology runs it once, whereas a script that
+-- loads it runs it on every node. So this also tries the second use, and adds a warning if the
+-- nodes would not all build the same graph. Raises a failure if neither use works.
 ---@param name string
 ---@param ids string[]
 ---@param seed integer
