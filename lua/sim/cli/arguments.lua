@@ -27,8 +27,8 @@ local function with_options(words, ...)
     { table.unpack(words, at) })
 end
 
--- If the program is a project's folder, this builds the project, provided that --build is given or
--- the user agrees. See sim.program.own_build.
+-- If the user named a project's folder as the program, this runs the project's own build. It does
+-- so only if --build is given or the user agrees.
 ---@param opts sim.CommandLine
 ---@param words string[] the command's name and its arguments
 local function build_project(opts, words)

@@ -1,5 +1,6 @@
---- Writes the notes that `help` adds for one challenge. They give its limits, and say whether we
---- check the demands that its web page makes but its official command does not test.
+--- Writes the notes that `help` adds for one challenge, such as its limits. A challenge's web page
+--- may demand things that its official command does not test. The notes say which of those we
+--- check.
 
 local challenges = require "sim.options.challenges"
 

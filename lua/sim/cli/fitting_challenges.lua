@@ -1,5 +1,5 @@
---- Lists the commands to choose from when a script's handlers fit several workloads. We do not
---- guess, because a wrong workload would fail correct scripts and pass broken scripts.
+--- Lists the commands to choose from when a script handles messages that several workloads share.
+--- We do not guess, because a wrong workload would fail correct scripts and pass broken scripts.
 
 local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
@@ -11,7 +11,8 @@ local probe = require "sim.program.probe"
 local program = require "cli.program"
 local workloads = require "sim.workloads"
 
---- Raises a failure with that list if the run has no workload and its script fits several.
+--- Raises a failure that lists the possible challenges, if the user named no workload and the
+--- script's message types match several.
 ---@param run sim.Description a description whose program has been located
 ---@param with_options fun(...: string): string[] returns the user's command with more options
 return function(run, with_options)

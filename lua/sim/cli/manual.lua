@@ -1,4 +1,5 @@
---- Finds the pages of the manual. The manual's index gives each page a topic, which `help` takes.
+--- Finds the pages of the manual. The manual's index gives each page a topic, which is the word
+--- that selects it, as in `help faults`.
 
 local assets = require "sim.base.assets"
 local lists = require "sim.base.lists"
@@ -12,7 +13,8 @@ local lists = require "sim.base.lists"
 
 local manual = { INDEX = "lua/docs/README.md", API = "lua/README.md" }
 
--- In the page with this topic, the section of each workload and service is also a topic.
+-- The topic of the page that describes all workloads and services. `help` also accepts the name of
+-- each of its sections, such as broadcast.
 local MESSAGES = "messages"
 
 --- Resolves a link in a page to a path and an anchor. Returns nil for a web address.
@@ -54,7 +56,7 @@ function manual.pages()
   return pages
 end
 
---- The pages of the library's modules. Their topics are their names.
+--- Returns the API reference page of each module. A page's topic is its module's name.
 ---@return sim.Page[]
 function manual.modules()
   local pages, part = {}, ""
@@ -69,7 +71,7 @@ function manual.modules()
   return pages
 end
 
---- The pages of the index, and then those of the modules.
+--- Returns all pages: those that the manual's index lists, and then the API reference pages.
 ---@return sim.Page[]
 function manual.all()
   return lists.append(manual.pages(), manual.modules())
@@ -88,7 +90,7 @@ local function sections_of(text)
   return found
 end
 
---- The topics that are sections of a page: the names of workloads and services.
+--- Returns the sections about each workload and service, which `help` accepts as topics.
 ---@return {name: string, text: string, page: sim.Page}[]
 function manual.sections()
   local all = {}

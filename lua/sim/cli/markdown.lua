@@ -6,7 +6,7 @@ local lists = require "sim.base.lists"
 local terminal = require "cli.terminal"
 
 ---@class sim.PageStyle
----@field width integer columns
+---@field width integer the width in columns
 ---@field color boolean?
 ---@field link fun(text: string, target: string): string returns the text to print for a link
 

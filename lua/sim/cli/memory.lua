@@ -11,10 +11,11 @@ local machine = require "hearsay.machine"
 local system = require "sim.base.system"
 
 local SHARE = 0.9 -- the share of the available memory that a run may use
--- We assume at least this many free bytes. On a machine that is already full, the system then
--- decides what happens.
+-- We assume that at least this many bytes are free, so that small runs are not refused on a machine
+-- that is nearly full. The operating system then decides whether they can run.
 local SMALLEST = 512 << 20
--- A lower bound on the memory of a script's node, so that no run that would fit is refused.
+-- The bytes that a node of a Lua script needs at least. The estimate is low on purpose, so that
+-- only runs that are certainly too large are refused.
 local NODE_BYTES = 80000
 
 local memory = {}
@@ -74,7 +75,8 @@ local function explain(opts, text)
   return opts.run and text .. ". " .. limits.advice(opts.run, has_threads) or text
 end
 
---- Calls a command's main function. If memory runs out, names the options that make the run large.
+--- Calls a command's main function, unless the command certainly needs too much memory. If memory
+--- runs out later, the error names the options that make the run large.
 ---@param main fun(opts: table): integer?, string?, integer?
 ---@param opts sim.CommandLine
 ---@param needs? fun(opts: table): number, string for a command without a run: returns the minimum

@@ -1,6 +1,6 @@
---- Lets `watch` start although the user's workload, fault, graph or network file has a mistake.
---- Those files are loaded while the command line is parsed, which is before the loop of `watch`
---- begins.
+--- Lets `watch` wait for a fix when a custom workload, fault, graph or network file has a mistake.
+--- Those files are loaded while the command line is parsed, so the mistake would otherwise end
+--- `watch` before it begins to watch files.
 
 local caches = require "sim.base.caches"
 local failure = require "sim.base.failure"
@@ -16,7 +16,7 @@ local repair = {}
 --- waits for a save, and tries again. Any other failure is raised, since saving a file could not
 --- fix it.
 ---@param read fun(): sim.CommandLine
----@return sim.CommandLine? opts nil after Ctrl-C
+---@return sim.CommandLine? # nil after Ctrl-C
 function repair.await(read)
   repeat
     inputs.begin()

@@ -53,7 +53,8 @@ function sections.at(address)
   return page and lists.find(of_page(page), function(one) return one.address == address end)
 end
 
--- Removes the plural ending of a word, so that "policy" finds "policies".
+-- Reduces a word to its stem by removing a plural ending and a final e, so that "policy" finds
+-- "policies".
 ---@param word string
 ---@return string
 local function stem(word)
@@ -72,7 +73,7 @@ end
 --- Returns the sections whose headings contain the given words, in the order of the index.
 ---@param words string
 ---@return sim.Section[] all
----@return sim.Section? best the first section whose heading is exactly those words, or else the
+---@return sim.Section? best # the first section whose heading is exactly those words, or else the
 ---   only match
 function sections.search(words)
   local wanted, found, exact = stems_of(words), {}, nil
@@ -107,7 +108,7 @@ local function passages_of(section)
 end
 
 --- Returns the sections whose text contains the given words, each with the first passage that
---- matches. A search for an option matches only where the text has the dashes too.
+--- matches. An option must match with its dashes, so --seed does not find the word "seed".
 ---@param words string
 ---@return {section: sim.Section, passage: string}[]
 function sections.mention(words)

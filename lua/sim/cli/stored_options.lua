@@ -35,10 +35,10 @@ local function place_of_operand(args, command)
   return nil
 end
 
----@param words string[] see printer.words
----@return table<string, string|true> texts the text of each option except --bin, by name
----@return string[] rest --bin with its value, and any word that the parser must refuse
----@return string[] args the arguments of the node
+---@param words string[] the arguments of `test` that repeat a stored run
+---@return table<string, string|true> texts # the text of each option except --bin, by name
+---@return string[] rest # --bin with its value, and any unknown word, which the parser will refuse
+---@return string[] args # the arguments of the node
 local function take_apart(words)
   local texts, rest, at = {}, {}, 1
   while words[at] and words[at] ~= "--" do
@@ -82,13 +82,15 @@ local function changes_of(opts, texts, recorded)
   end))
 end
 
---- Looks for a stored run or a finding among the arguments, and prepares the command line for the
---- parser. Without one, it returns nil and the unchanged arguments and command.
+--- Looks for the path of a stored run or a saved finding among the arguments. If there is one, its
+--- options become the command's defaults. Otherwise this returns nil and the unchanged arguments
+--- and command.
 ---@param args string[]
 ---@param command sim.Command
----@return sim.Recorded? recorded the stored run; its `changes` are filled in during parsing
----@return string[] args the words to parse
----@return sim.Command command the same command, with the stored options as its presets
+---@return sim.Recorded? recorded # the stored run. Parsing later sets its `changes` to the options
+---   that the user overrides
+---@return string[] args # the words to parse
+---@return sim.Command command # the same command, with the stored options as its presets
 function stored_options.find(args, command)
   local at = command.takes_recorded and place_of_operand(args, command)
   local recorded = at and recorded_runs.read(args[at])

@@ -63,7 +63,8 @@ local RENAMED = {
     "server-bugs#four-bugs-without-a-known-report",
 }
 
---- Returns the names of all topics, including the topics of earlier releases.
+--- Returns the topics of the manual, including those of earlier releases, but not the names of
+--- modules.
 ---@return string[]
 function topics.names()
   local names = lists.map(manual.pages(), function(page) return page.topic end)
@@ -101,7 +102,8 @@ function topics.list()
   return table.concat(out, "\n") .. "\n"
 end
 
---- The text of a source file that the manual links to; nil for any other name.
+--- Returns the text of a Lua file below lua/ or challenges/, or nil for any other path. It lets
+--- `help` show the source files that the manual links to.
 ---@param path string
 ---@return string?
 local function source_of(path)
@@ -134,7 +136,8 @@ local function render(text, page)
     width = math.max(math.min(style.width or WIDTH, WIDEST), NARROWEST) })
 end
 
--- Returns the section at an address. The address may use a topic or heading of an earlier release.
+-- Returns the section at an address such as faults#disks. The address may use a topic or heading of
+-- an earlier release.
 ---@param address string
 ---@return sim.Section?
 local function section_at(address)
@@ -185,8 +188,8 @@ local function command_for(section)
   return ("  %s help %s"):format(program.sim, section.address)
 end
 
--- Returns the section whose heading best matches the words, and a list of the other sections whose
--- headings contain them.
+-- Searches the manual's headings. Returns the texts to print: the best matching section, if there
+-- is one, and a list of the other matches.
 ---@param words string
 ---@return string[] parts
 local function in_headings(words)
@@ -205,7 +208,8 @@ local function in_headings(words)
   return parts
 end
 
--- Returns a list of the passages that contain the words.
+-- Searches the manual's full text. Returns one text that lists the matching passages, or an empty
+-- list if there are none.
 ---@param words string
 ---@return string[] parts
 local function in_text(words)
@@ -222,7 +226,8 @@ end
 ---@param words string
 ---@return string?
 function topics.look_up(words)
-  -- The section of an unknown address may have moved to another page, so search for its heading.
+  -- An address such as faults#disks may be unknown because its section has moved to another page.
+  -- So search for the heading alone.
   local anchor = words:match("^%S+#(%S+)$")
   words = anchor and anchor:gsub("%-", " ") or words
   local parts, headings = {}, {}
