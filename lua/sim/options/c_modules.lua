@@ -8,11 +8,11 @@ local groups = require "sim.options.groups"
 local lists = require "sim.base.lists"
 local printer = require "sim.options.printer"
 
---- Returns a reason and a command if a script has required a C module that it could load outside
---- the sandbox. Otherwise it returns nil.
+--- If a script failed to load a C module because of the sandbox, this returns an explanation and
+--- the command that runs it without the sandbox. Otherwise it returns nil.
 ---@param missing string[] the modules that the sandbox did not find
 ---@param opts sim.Description
----@param command string? default: test
+---@param command string? the command to suggest; by default "test"
 ---@return string? reason
 ---@return string? command
 return function(missing, opts, command)

@@ -1,6 +1,5 @@
---- Lists the runs with which `challenge`, `explore` and `compare` judge a challenge, as
---- sim.options.challenges declares them. `test` and `watch` make only the first run, and do not add
---- --converge to it.
+--- Lists the runs with which `challenge`, `explore` and `compare` judge a challenge. In contrast,
+--- `test` and `watch` run only the challenge's official command, without --converge.
 
 local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
@@ -10,10 +9,10 @@ local sources = require "sim.nemesis.sources"
 
 local challenge_runs = {}
 
---- Returns the runs of a challenge. The first is the challenge's official command, with --converge
---- if the challenge has a `check`, and it decides the pass. Some challenges have a second run with
---- faults that a solution must also survive. That run is omitted if the user has chosen faults.
----@param task table see sim.options.challenges
+--- Returns the runs of a challenge. The first run decides the pass. It is the official command, to
+--- which many challenges add --converge to compare the nodes' final data. Some challenges, such as
+--- 3d, have a second run with faults. That run is omitted if the user has chosen faults.
+---@param task table the challenge, from sim.options.challenges
 ---@param opts sim.Description the challenge's official command, with the user's changes
 ---@return sim.Description[]
 function challenge_runs.list(task, opts)

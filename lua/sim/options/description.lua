@@ -10,18 +10,18 @@ local roles = require "sim.server.roles"
 
 --- Each option of sim.options.table has a field, with its default if it was not given.
 ---@class sim.Description
----@field workload string? a name or a file; if nil, it is inferred from the script's handlers
+---@field workload string? the workload's name or file; if nil, it is inferred from the script
 ---@field bin string[]? the words of --bin
 ---@field args string[] the arguments of the node
 ---@field mix sim.Mixed[]?
 ---@field nodes string[] the ids of the nodes
 ---@field client_nodes string[] the nodes that get the workload's requests
----@field skips_reloads true? an internal setting without an option, see sim.diagnosis.reloads
+---@field skips_reloads true? an internal setting for sim.diagnosis.reloads, without an option
 ---@field roles sim.RoleNodes[]? the roles that a server file declares, with their nodes
 ---@field node_count integer
 ---@field live {place: string, nodes: string[]}?
----@field real_time boolean this flag and the next four record only what was asked for; `engine`
----   says what really runs the nodes
+---@field real_time boolean whether --real-time was requested. Like the next four flags, it records
+---   only the request, whereas `engine` says what really runs the nodes
 ---@field virtual_time boolean
 ---@field native boolean
 ---@field sandbox boolean
@@ -71,7 +71,7 @@ local roles = require "sim.server.roles"
 ---@field operations integer?
 ---@field given table<string, string|true> the text of each option that was set, by name
 ---@field program sim.Located the program that `bin` names; set by sim.options.locate
----@field engine sim.Engine what runs the nodes; set together with `program`
+---@field engine sim.Engine the mechanism that runs the nodes; set together with `program`
 
 --- Changes to a description, by the name of each option. A value is the option's parsed value, true
 --- to set a flag, or false to unset the option. The keys may also be `args`, `program`, `engine`,
@@ -142,7 +142,7 @@ function description.new(values, given)
   return read_only(fields, { values = values, given = given })
 end
 
---- Returns a description that differs in some options.
+--- Returns a copy of a description with some options changed, as in `vary(opts, { seed = 2 })`.
 ---@param opts sim.Description
 ---@param changes sim.Changes
 ---@return sim.Description
@@ -160,7 +160,8 @@ function description.vary(opts, changes)
   return description.new(values, given)
 end
 
---- Returns a description in which only the named options are still set.
+--- Returns a copy of a description that keeps only the named options. All others return to their
+--- defaults.
 ---@param opts sim.Description
 ---@param names string[]
 ---@return sim.Description
@@ -174,7 +175,7 @@ function description.only(opts, names)
   return description.vary(opts, changes)
 end
 
---- Returns the fields in a plain table, for code that may write to it, such as a user's workload.
+--- Returns the fields in a plain table, for code that may write to it, such as a custom workload.
 ---@param opts sim.Description
 ---@return table
 function description.copy(opts)
@@ -183,7 +184,8 @@ function description.copy(opts)
   return fields
 end
 
---- Returns a plain copy for a workload. Its `nodes` are only the nodes that get client requests.
+--- Returns a writable copy of the options for a workload. Its `nodes` lists only the nodes that get
+--- client requests, since a server file may have roles that serve no clients.
 ---@param opts sim.Description
 ---@return table
 function description.for_workload(opts)

@@ -14,18 +14,20 @@ local program = require "cli.program"
 ---@field number integer the position of the group's part in --mix; 0 for the remaining nodes
 ---@field name string the program or parameters of its nodes, for display
 ---@field nodes string[]
----@field opts sim.Description a run in which every node is like the nodes of this group
+---@field opts sim.Description the run as it would be if every node ran this group's program
 
 local groups = {}
 
 local TIME_FLAGS = { "real-time", "virtual-time", "native", "wasm" }
 
--- Finds the programs of a run and of its --mix, each with the engine that it would have alone.
+-- Locates the main program and each program of --mix, and chooses the engine that each would get if
+-- it ran alone.
 ---@param opts sim.Description
 ---@param command sim.Command
----@return sim.Description[] all by group number; nil for a group that only changes parameters
+---@return sim.Description[] all # a description for each group number, where 0 is the main program.
+---   A group that only changes parameters has none
 ---@return string[] notes
----@return boolean has_one_time whether all run in virtual time, or all in real time
+---@return boolean has_one_time # whether all programs run in virtual time, or all in real time
 local function locate_all(opts, command)
   local notes, has_one_time = {}, true
   local all = { [0] = locate(opts, command, notes) }
@@ -47,9 +49,9 @@ local function locate_all(opts, command)
   return all, notes, has_one_time
 end
 
---- Does the work of sim.options.locate for a run with --mix. All nodes must run in virtual time, or
---- all in real time. If any program would get virtual time on its own, all get it, unless a native
---- program cannot run in virtual time on this machine.
+--- Locates the programs of a run with --mix, and chooses their engines. All nodes must run in
+--- virtual time, or all in real time. If the programs would differ, all get virtual time. If a
+--- native program cannot run in virtual time on this machine, all get real time.
 ---@param opts sim.Description
 ---@param command sim.Command
 ---@param notes string[]
@@ -79,7 +81,8 @@ function groups.locate(opts, command, notes)
   return description.vary(all[0], changes)
 end
 
--- The description of a run in which all nodes are like those of one group.
+-- Returns the run as it would be if every node had the program and the parameters of one group of
+-- --mix.
 ---@param opts sim.Description
 ---@param number integer
 ---@return sim.Description

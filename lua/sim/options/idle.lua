@@ -4,7 +4,7 @@ local format = require "sim.base.format"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 
----@alias sim.IdleTime {from: number, to: number} seconds since the load began
+---@alias sim.IdleTime {from: number, to: number} an idle period, in seconds since the load began
 
 local idle = {}
 
@@ -29,7 +29,7 @@ function idle.parse(text)
   return times
 end
 
---- The reverse of idle.parse.
+--- Formats idle periods as the value of --idle, such as "2-7,10-25".
 ---@param times sim.IdleTime[]
 ---@return string
 function idle.format(times)

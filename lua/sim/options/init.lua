@@ -38,7 +38,7 @@ function options.check(opts)
   return layout
 end
 
--- Whether a run has all nodes that its faults, its network and its --mix name.
+-- Whether every node that --faults, --network or --mix names exists in the run.
 ---@param opts sim.Description
 ---@return boolean
 local function has_named_nodes(opts)
@@ -50,8 +50,8 @@ local function has_named_nodes(opts)
   return not why
 end
 
--- Numbers the nodes from n0 if the options only make sense that way. The default nodes are n1 to
--- n5, but --node-count begins at n0, and so do most examples.
+-- Numbers the nodes from n0 if an option such as --faults names n0, and the user has not chosen the
+-- nodes. The default nodes are n1 to n5, but --node-count begins at n0, and so do most examples.
 ---@param opts sim.Description
 ---@param notes string[]
 ---@return sim.Description
@@ -68,8 +68,8 @@ local function with_named_nodes(opts, notes)
   return counted
 end
 
---- Returns the run with the nodes that a graph names. If `ids` is empty or nil, the run is
---- unchanged.
+--- Returns a copy of the run whose nodes are `ids`, such as the nodes of a graph file. If `ids` is
+--- empty or nil, the run is unchanged.
 ---@param opts sim.Description a run without --nodes and --node-count
 ---@param ids string[]?
 ---@return sim.Description
@@ -136,8 +136,8 @@ local function resolve(opts, command, notes)
   return located
 end
 
--- Raises a failure with advice if a script fails to load because it requires a C module. Specs are
--- skipped, since they are not nodes.
+-- Raises a failure with advice if a script fails to load because it requires a C module. Test files
+-- (*_spec.lua) are skipped, since they are not nodes.
 ---@param opts sim.Description a description whose program has been located
 ---@param command sim.Command
 local function check_modules(opts, command)
@@ -157,9 +157,9 @@ end
 --- Finds the program of a run, builds it if necessary, chooses its engine, and checks the run.
 --- Raises a failure if something is wrong.
 ---@param opts sim.Description
----@param command sim.Command? default: test
----@return sim.Description opts the description with `program` and `engine` set
----@return string[] notes sentences that tell the user what was chosen
+---@param command sim.Command? the command that makes the run; by default `test`
+---@return sim.Description opts # the description with `program` and `engine` set
+---@return string[] notes # sentences that tell the user what was chosen
 function options.resolve(opts, command)
   local notes = {}
   local resolved, why = failure.catch(resolve, opts, command or parser.RUN, notes)

@@ -15,11 +15,13 @@ local sources = require "sim.base.sources"
 ---@class sim.Layout
 ---@field opts sim.Description
 ---@field net sim.network.Network?
----@field graph sim.graph.Graph? a graph file is read at once; `neighbours` builds any other graph
----@field faults sim.Scheduled[] the faults of --faults, with each group resolved to its nodes
+---@field graph sim.graph.Graph? the topology. A graph file is read at once, whereas a built-in
+---   graph is nil until the first call of Layout:neighbours
+---@field faults sim.Scheduled[] the faults of --faults, with names such as regions replaced by node
+---   ids
 ---@field groups sim.Group[]? the groups of --mix
 ---@field group_of table<string, sim.Group>? the group of each node, by id
----@field max_latency number milliseconds: the mean latency of the slowest link
+---@field max_latency number the mean latency of the slowest link plus any jitter, in milliseconds
 ---@field is_large boolean
 ---@field has_uneven_links boolean whether the run has --network or per-link latencies. If so, a
 ---   message on a slow link does not hold up a message on a fast link
@@ -29,10 +31,11 @@ Layout.__index = Layout
 local layout = {}
 
 --- A cluster with more nodes than this is large. Its scripts share one copy of the node ids and of
---- the topology, and its report shows only a sample.
+--- the topology, and its report shows only some of the nodes.
 layout.LARGE = 300
 
--- Calls a function that reads the value of an option, and names the option in its failure.
+-- Calls `fn` on the value of an option. If `fn` fails, this raises the failure with the option and
+-- its value in front, as in "--topology ring.lua: ..".
 ---@generic T
 ---@param option string
 ---@param text string
@@ -68,8 +71,8 @@ function Layout:engine_of(id)
   return (self.group_of and self.group_of[id] or self).opts.engine
 end
 
---- Returns the first node of each group that runs a Lua script inside this process. Without --mix,
---- the whole cluster is one group.
+--- Returns one node id for each group of --mix whose nodes are Lua scripts inside this process.
+--- Without --mix, the whole cluster is one group.
 ---@return string[]
 function Layout:scripts()
   return lists.map(self.groups or { { nodes = self.opts.nodes } }, function(group)

@@ -1,6 +1,6 @@
---- Checks the size limits of a run that depend on several options. The limits are far above what a
---- test needs, and are checked before anything starts. Each option also has its own range, see
---- sim.options.table.
+--- Checks the rules that involve several options of a run, before anything starts. Most are size
+--- limits, such as the total number of operations, and are far above what a test needs. The range
+--- of each single option is in sim.options.table.
 
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
@@ -24,7 +24,8 @@ local function refuse(message, ...)
   failure.raise(message:format(...), failure.BAD_OPTIONS)
 end
 
--- Returns an option as the user wrote it, or with its default.
+-- Returns an option with its value for a message, such as "--rate 5". The value is the user's text,
+-- or else the default.
 local function shown(opts, name)
   return ("--%s %s"):format(name, opts.given[name] or opts[name:gsub("-", "_")])
 end
@@ -57,8 +58,8 @@ local function check_schedule(opts, scheduled)
   end
 end
 
---- Raises a failure if --faults names a node that does not exist, or whose role the server file
---- spares from faults.
+--- Raises a failure if --faults names a node that does not exist, or a node whose role the server
+--- file exempts from that fault.
 ---@param opts sim.Description
 ---@param nodes string[]? the ids to accept; by default the nodes of the run
 function limits.check_named_nodes(opts, nodes)
@@ -100,7 +101,7 @@ function limits.check_seeds(opts, count)
   end
 end
 
---- Raises a failure if a run is beyond a limit.
+--- Raises a failure if a run exceeds a size limit, or combines options that cannot work together.
 ---@param opts sim.Description
 ---@param layout sim.Layout
 function limits.check(opts, layout)
@@ -144,7 +145,7 @@ function limits.check(opts, layout)
   limits.check_encoding(opts.given)
 end
 
---- Says which options make a run large, for when memory has run out.
+--- Returns advice for an out-of-memory error, which names the options that make the run large.
 ---@param opts sim.Description
 ---@param has_threads boolean whether the command takes --threads
 ---@return string

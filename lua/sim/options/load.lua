@@ -41,7 +41,7 @@ function load.parse(text)
   return requests
 end
 
---- The text of --load for some operations.
+--- Formats a list of operations as the value of --load.
 ---@param requests sim.Request[]
 ---@return string
 function load.format(requests)

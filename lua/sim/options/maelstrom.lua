@@ -11,8 +11,8 @@ local NO_LOGIN = "the simulator logs in to no machine"
 
 local maelstrom = {}
 
---- Options that Maelstrom inherits from Jepsen, in the form of sim.options.table. The help leaves
---- them out.
+--- Options that Maelstrom inherits from Jepsen. We accept and ignore them, and the help leaves them
+--- out.
 maelstrom.ignored = {
   { name = "username", takes = "USER", ignored = NO_LOGIN },
   { name = "password", takes = "PASSWORD", ignored = NO_LOGIN },
@@ -23,7 +23,7 @@ maelstrom.ignored = {
   { name = "logging-json", ignored = "--json prints the results as JSON" },
 }
 
---- Parses the value of --nodes-file, a file with one node id per line. See sim.base.kinds.
+--- Parses the value of --nodes-file, a file with one node id per line.
 ---@param path string
 ---@return string[]? ids
 ---@return string? hint
@@ -44,7 +44,7 @@ end
 
 --- Joins the nodes of --nodes-file, --nodes and each --node, in Maelstrom's order. The result is
 --- stored as --nodes, so that the command that repeats the run needs no file.
----@param opts table see sim.options.table
+---@param opts table the parsed command line, which is changed in place
 function maelstrom.join_nodes(opts)
   if not opts.nodes_file and not opts.node then
     return
@@ -61,8 +61,8 @@ end
 -- space.
 local DASH, MINUS, HARD_SPACE = "\xE2\x80[\x90-\x95]", "\xE2\x88\x92", "\xC2\xA0"
 
---- Returns an error message for a word that would be an option if it had no typographic dashes or
---- spaces. Returns nil for any other word.
+--- Returns an error message if a word is an option with a typographic dash or a no-break space, as
+--- in "–rate" copied from a web page. Returns nil for any other word.
 ---@param word string
 ---@return string? message
 function maelstrom.typographic(word)
@@ -82,8 +82,8 @@ end
 ---@param text string
 ---@return string
 function maelstrom.whole_path(text)
-  -- A path such as "node challenges/echo_1.lua" may exist as a link that was made for Maelstrom. It
-  -- still means two words.
+  -- Users may have made a link with a path such as "node challenges/echo_1.lua", because Maelstrom
+  -- takes --bin as one path. We still read that text as a command of two words.
   local is_link = text:find("node challenges/", 1, true)
   return not is_link and system.exists(text) and kinds.quote(text) or text
 end

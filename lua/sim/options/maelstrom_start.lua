@@ -85,8 +85,8 @@ local function through_host(opts)
   local host, script = assert(program.words("node")), opts.program.words[1]
   local words = { host[2] }
   local typed = lists.append(lists.append({}, opts.bin or {}), opts.args)
-  -- Skip the words that name ./node itself, and keep everything from its first option or the script
-  -- on.
+  -- Drop the leading words that name ./node itself. Keep all words from the first option or the
+  -- script onwards.
   local has_begun, has_script = false, false
   for _, word in ipairs(typed) do
     if not has_script and word:find("%.lua$") then
@@ -102,7 +102,8 @@ end
 
 ---@param opts sim.Description a run of a Lua script
 ---@param texts table<string, string|true> the texts of Maelstrom's options, by name
----@param needs_host boolean whether Maelstrom cannot start --bin as the user gave it
+---@param needs_host boolean true to start the script through ./node, because Maelstrom cannot start
+---   --bin as the user gave it
 ---@return string
 local function command_of(opts, texts, needs_host)
   local bin, args = table.concat(opts.bin or {}, " "), opts.args
@@ -118,8 +119,8 @@ local function command_of(opts, texts, needs_host)
   return escape.command(lists.append(words, args[1] and { "--", table.unpack(args) } or {}))
 end
 
--- If the nodes came from the script's own graph, this names the option that gives Maelstrom the
--- same nodes.
+-- Maelstrom does not take the nodes from a script's graph, as the simulator does. If this run did
+-- so, this returns a phrase with the --node-count or --nodes option that Maelstrom needs.
 ---@param line sim.CommandLine
 ---@return string?
 local function need_for_graph(line)
@@ -132,8 +133,9 @@ local function need_for_graph(line)
   return ("--%s %s for the nodes of the script's graph"):format(name, given[name])
 end
 
---- Returns advice on running this test under Maelstrom. Returns nil if Maelstrom could run the test
---- as typed, or if the test uses an option that Maelstrom does not have.
+--- Returns advice on running this test under Maelstrom, or nil if none is needed. A test with an
+--- option that Maelstrom lacks gets no advice. Unless the user gave --bin, the advice covers only
+--- the choice of nodes.
 ---@param line sim.CommandLine a command line that runs a Lua script
 ---@param workload string the workload that the run used
 ---@return sim.MaelstromAdvice?

@@ -9,7 +9,7 @@ local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
 
---- One part of --mix.
+--- One part of --mix, such as `20%:freerider.lua`.
 ---@class sim.Mixed
 ---@field who string the text before the colon, which selects the nodes
 ---@field share number? the fraction of all nodes, from 0 to 1
@@ -17,7 +17,7 @@ local randoms = require "hearsay.random"
 ---@field words string[] a program with its arguments, or only parameters
 
 local mix = {
-  MAX_GROUPS = 8, -- not counting the remaining nodes, see core/sim/member.h
+  MAX_GROUPS = 8, -- besides the group of the remaining nodes; see core/sim/member.h
   PARAMETER = "^[%a_][%w_]*=",
 }
 
@@ -61,8 +61,8 @@ local function parse_part(text)
     ("%s: expected one percentage from 0 to 100%%; only compare takes several"):format(who)
 end
 
---- Parses the value of --mix, see sim.base.kinds. It reads no files, since a stored run must open
---- without its programs.
+--- Parses the value of --mix. It reads no files, because a stored run must open even if its
+--- programs are gone.
 ---@param text string
 ---@return sim.Mixed[]? parts
 ---@return string? hint
@@ -83,7 +83,7 @@ function mix.parse(text)
   return parts
 end
 
---- The reverse of mix.parse.
+--- Formats parts as the value of --mix, such as "20%:freerider.lua;n1:window=2".
 ---@param parts sim.Mixed[]
 ---@return string
 function mix.format(parts)
@@ -92,7 +92,8 @@ function mix.format(parts)
   end), ";")
 end
 
---- Whether a part keeps the program of the run, and only changes parameters.
+--- Whether a part of --mix only sets parameters, as `n1:window=2` does, and so keeps the main
+--- program.
 ---@param part sim.Mixed
 ---@return boolean
 function mix.is_parameters(part)
@@ -117,9 +118,10 @@ local function nodes_named(name, ids, net)
   return found
 end
 
--- Assigns nodes to the parts that have a share. With the same seed, a larger share includes all
--- nodes of a smaller share. Each share above 0 gets at least one node. At least one node stays with
--- the main program, unless the shares cover all unassigned nodes.
+-- Assigns random nodes to the parts of --mix that give a percentage. The order of the nodes depends
+-- only on the seed, so raising a lone part from 10% to 20% only adds nodes to it. Each percentage
+-- above 0 gets at least one node. At least one node stays with the main program, unless the
+-- percentages cover all unassigned nodes.
 ---@param opts sim.Description
 ---@param number_of table<string, integer>
 local function assign_shares(opts, number_of)
@@ -151,8 +153,8 @@ end
 --- Assigns nodes to the parts of --mix. Raises a failure if that is not possible.
 ---@param opts sim.Description
 ---@param net sim.network.Network?
----@return table<string, integer> number_of the position of each node's part, by node id; nil for
----   the remaining nodes
+---@return table<string, integer> # the position in --mix of each node's part, by node id. Nodes
+---   that run the main program have no entry
 function mix.assign(opts, net)
   local number_of = {}
   for number, part in ipairs(opts.mix) do

@@ -17,7 +17,7 @@ function node_ids.numbered(count)
   return ids
 end
 
---- Parses node ids that are separated by commas, see sim.base.kinds.
+--- Parses node ids that are separated by commas, such as "n1,n2,n3".
 ---@param text string
 ---@return string[]? ids
 ---@return string? hint

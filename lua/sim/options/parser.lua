@@ -16,7 +16,7 @@ local system = require "sim.base.system"
 local tree = require "sim.program.tree"
 local workloads = require "sim.workloads"
 
---- What the parser needs to know of a command. sim.commands describes all fields.
+--- The fields of a command that the parser uses. The header of sim.commands describes the others.
 ---@class sim.Command
 ---@field name string
 ---@field options table[]? the options that only this command has
@@ -25,7 +25,7 @@ local workloads = require "sim.workloads"
 ---@field takes_run boolean?
 ---@field takes_recorded boolean?
 ---@field takes_several boolean?
----@field swept string[]? further options whose texts are collected in `several`
+---@field swept string[]? the options that accept a list or a range, as --rate does in `compare`
 ---@field first_value? fun(name: string, text: string): string returns the first value of a swept
 ---   option's list or range
 ---@field shortcut? fun(args: string[]): integer? called before the arguments are parsed. If it
@@ -42,14 +42,16 @@ local workloads = require "sim.workloads"
 ---@class sim.CommandLine
 ---@field run sim.Description present if the command takes the options of a run
 ---@field given table<string, string|true> the text of each of its own options that was given
----@field asked table<string, string|true>? the texts of the run's options, before
----   sim.options.resolve added any
----@field typed string[] the names of all options that the user gave, without presets
+---@field asked table<string, string|true>? the texts of the run's options as parsed, without those
+---   that were inferred later, such as the nodes of a script's graph
+---@field typed string[] the names of the options that the user typed, without those that the
+---   command filled in, as --challenge does
 ---@field operand string?
 ---@field args string[] parameters such as window=0.1, and the words after --
----@field parameter_count integer? how many of them came before --
+---@field parameter_count integer? how many words of `args` came before --
 ---@field has_bin_option boolean? whether the user named the program with --bin, as in Maelstrom
----@field several table<string, string[]>? all texts of --bin, --topology and the `swept` options
+---@field several table<string, string[]>? every text given for each option that `compare` can vary,
+---   such as --bin and --topology
 ---@field is_neutral table<string, true> the names of the options that do not affect a run
 ---@field notes string[] sentences for the user about what was ignored, chosen or passed on
 ---@field [string] any
@@ -100,7 +102,8 @@ local function refuse_option(flag, command, commands)
       .. " lists them all")
 end
 
--- Returns a hint if a word of an option's value names a Lua file without its extension.
+-- Returns a hint such as "did you mean mine.lua?" if an option's value names a Lua file but lacks
+-- the extension.
 ---@param option table an option that takes built-in names or the user's files
 ---@param text string
 ---@return string?
@@ -111,7 +114,7 @@ local function suggest_file(option, text)
   return word and ("did you mean %s.lua?"):format(word)
 end
 
--- Sets an option from its text. A flag has no text.
+-- Parses an option's text, and stores the value in `opts`. For a flag, `text` is nil.
 local function take_option(opts, option, text, command)
   local whole = text
   if opts.several and option.name == "topology" and text and text:find(",")
@@ -163,7 +166,8 @@ local function is_command(word)
 end
 
 -- Handles a word that is not an option: the command's operand, the script or program, or a
--- parameter such as window=0.1. If --bin names the program, it is an argument, as in Maelstrom.
+-- parameter such as window=0.1. If --bin already names the program, the word is passed to that
+-- program as an argument, as in Maelstrom.
 local function take_word(opts, word, command, bin, has_bin_option)
   local operand = command.operand
   if opts.merge or command.takes_words and opts.operand then
@@ -205,7 +209,7 @@ local function take_nodes_of_file(opts, command)
   end
 end
 
--- Moves the options of a run into their description.
+-- Moves the options that define a run, such as --rate, from `opts` into the description `opts.run`.
 local function describe_run(opts, command)
   maelstrom.join_nodes(opts)
   take_nodes_of_file(opts, command)
@@ -221,7 +225,8 @@ local function describe_run(opts, command)
     opts[key], opts.given[name] = nil, nil
   end
   opts.run = description.new(values, given)
-  -- Without explicit nodes, sim.options may still number the nodes from n0, so accept n0 here.
+  -- If the user has not chosen the nodes, a fault on n0 later makes them start at n0. So accept n0
+  -- here.
   local may_count = not (given.nodes or given["node-count"])
   limits.check_named_nodes(opts.run, may_count and append({ "n0" }, opts.run.nodes) or nil)
 end
@@ -307,9 +312,10 @@ end
 --- Parses the arguments of a command.
 ---@param args string[] the words that follow the command's name
 ---@param command sim.Command
----@param commands table? all commands, see sim.commands, so that a hint can name another command
+---@param commands table? the module sim.commands, so that a hint can name another command that has
+---   a rejected option
 ---@return sim.CommandLine? opts
----@return string? why one line that says what is wrong and what is allowed
+---@return string? why # one line that says what is wrong and what is allowed
 function parser.parse(args, command, commands)
   local opts, why = failure.catch(parse, args, command, commands)
   return opts, why

@@ -59,10 +59,10 @@ end
 
 ---@class sim.CommandForm
 ---@field command string? the command to print; by default "test"
----@field any_seed boolean? omits the seed unless it was set explicitly
----@field challenge string? adds --challenge with this name
----@field presets table<string, string|true>? the options that --challenge implies, which are
----   omitted
+---@field any_seed boolean? true to omit the seed unless it was set explicitly
+---@field challenge string? the name of a challenge, to add as --challenge
+---@field presets table<string, string|true>? the texts of the options that --challenge implies. An
+---   option with the same text is omitted
 
 --- The command that repeats a run, for a shell.
 ---@param opts sim.Description

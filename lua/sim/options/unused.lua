@@ -1,8 +1,8 @@
---- Finds the options that the user typed, and that cannot affect the command. Earlier releases
---- accepted them, so each gets a warning and the command still runs.
+--- Warns about options that the user typed and that have no effect, such as --topology for the echo
+--- workload. They are not errors, because earlier releases accepted them.
 ---
---- This file has the rules that hold for a run in every command. A command adds its own rules as
---- `why_unused`, see sim.commands.
+--- This file has the rules that apply to every command. A command adds its own rules in its
+--- function `why_unused`.
 
 local description = require "sim.options.description"
 local extension = require "sim.base.extension"
@@ -21,7 +21,7 @@ local workloads = require "sim.workloads"
 local unused = {}
 
 ---@param run sim.Description
----@return string? # nil if only the run itself can tell
+---@return string? # the run's workload, or nil if it is not known before the run starts
 local function workload_of(run)
   if run.workload or not run.engine.is_script then
     return run.workload
@@ -33,11 +33,13 @@ end
 local TXN = { "txn-rw-register", "txn-list-append" }
 local WITH_KEYS = { "kafka", table.unpack(TXN) }
 
--- The options that only some built-in workloads read. A user's workload may read any option.
+-- For each of these options, the built-in workloads that read it. A custom workload may read any
+-- option.
 local READERS = { topology = { "broadcast" }, ["key-count"] = WITH_KEYS,
   ["max-writes-per-key"] = WITH_KEYS, ["max-txn-length"] = TXN, ["consistency-models"] = TXN }
 
---- Returns why a workload ignores an option of READERS, or nil if the workload may read it.
+--- Returns why a workload ignores an option such as --key-count, or nil if the workload may read
+--- it. The option must be a key of READERS.
 ---@param name string the name of the option
 ---@param workload string?
 ---@return string?
@@ -80,8 +82,9 @@ local function build_target(run)
   end
 end
 
--- Makes the rule for an option that adjusts faults. The rule never warns in a command that adds
--- faults of its own.
+-- Makes the rule for an option that adjusts faults, such as --nemesis-interval. The rule returns
+-- `why` unless `is_used(run)` is true. It never warns in a command that adds faults of its own, as
+-- `explore` does.
 ---@param is_used fun(run: sim.Description): any
 ---@param why string
 ---@return sim.UnusedRule
@@ -135,8 +138,8 @@ local function why_unused(opts, command, name)
   return RULES[name] and RULES[name](run, command)
 end
 
---- The warning about options that have no effect for the same reason.
----@param flags string[] such as --seed
+--- Returns one warning about several options that have no effect for the same reason.
+---@param flags string[] the options, such as --seed
 ---@param why string
 ---@return string
 function unused.warning(flags, why)
@@ -144,8 +147,8 @@ function unused.warning(flags, why)
     flags[2] and "have" or "has", why))
 end
 
--- Warns if --nodes has a number as its value. In a spec, `nodes = 5` is a count, so users expect
--- the same of --nodes.
+-- Warns about a value such as `--nodes 5`, which names one node "5". Users expect five nodes,
+-- because `nodes = 5` is a count in a unit test.
 ---@param opts sim.CommandLine
 ---@return string?
 local function count_as_name(opts)
@@ -156,8 +159,8 @@ local function count_as_name(opts)
     :format(count, count, count) or nil
 end
 
--- Warns if the latencies of --network replace --latency. The option is not unused, since it still
--- applies to the services, and only the run can show whether the nodes call them.
+-- Warns if the latencies of --network replace --latency between nodes. The warning does not call
+-- --latency unused, because it still applies to services such as lin-kv, which the nodes may call.
 ---@param opts sim.CommandLine
 ---@return string?
 local function replaced_latency(opts)

@@ -10,8 +10,8 @@ local program = require "sim.program"
 local system = require "sim.base.system"
 local with_workload = require "sim.options.with_workload"
 
--- If a Lua script runs as a process and its command has no --data, this records where to insert
--- that option.
+-- If a Lua script runs as a process and its command has no --data, this sets `located.data_at` to
+-- the position in the command at which to insert that option.
 ---@param located sim.Located
 local function find_data_place(located)
   local words = located.words
@@ -33,8 +33,9 @@ local function find_data_place(located)
   end
 end
 
--- Returns the target to build source code for, see sim.Target. On a machine without the supervisor,
--- only WebAssembly can run in virtual time.
+-- Returns what to compile source code to: "wasm", "native" or "any". The result is "any" if the
+-- user did not choose and this machine lacks the supervisor, since only WebAssembly can then run in
+-- virtual time.
 ---@param opts sim.Description
 ---@return string
 local function target_of(opts)
@@ -46,9 +47,9 @@ local function target_of(opts)
   return (opts.real_time or opts.native or engines.supervised.find()) and "native" or "any"
 end
 
--- Locates a program that runs as a process or as WebAssembly, and chooses its engine. Source code
--- is built first, and the returned options then name the engine. WebAssembly always runs in virtual
--- time, and engines.for_native decides for other programs.
+-- Prepares a program that runs as a process or as WebAssembly, and returns the run with its engine
+-- chosen. Source code is built first. WebAssembly always runs in virtual time, and
+-- engines.for_native decides for other programs.
 ---@param opts sim.Description
 ---@param located sim.Located
 ---@param command table

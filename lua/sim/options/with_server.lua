@@ -1,4 +1,5 @@
---- Completes the description of a run from its server file.
+--- Completes the description of a run from a server file, which says how to start a real server
+--- such as etcd.
 
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
@@ -8,7 +9,7 @@ local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local workloads = require "sim.workloads"
 
--- These options slow down the start of a server, unless --fast-start is set.
+-- These options would slow down a server's start, so giving one usually turns on --fast-start.
 local SLOWING = { "latency", "network", "loss", "sync-time" }
 
 -- Returns the workload that a server file names: a built-in name, or the resolved path of a file.

@@ -22,7 +22,7 @@ local function handled_types(script)
 end
 
 ---@param opts sim.Description a description whose program has been located
----@param notes string[] gets a sentence about the choice
+---@param notes string[] the notes for the user, to which a guess from the program's name is added
 ---@return sim.Description
 return function(opts, notes)
   if opts.workload then
