@@ -4,7 +4,7 @@ local assets = require "sim.base.assets"
 
 ---@class sim.Example
 ---@field name string
----@field source string a Lua file or a folder, by its path in a clone
+---@field source string the path of the example's Lua file or folder in the repository
 ---@field topic string the page or section of the manual that explains the example
 
 local examples = {}
@@ -44,8 +44,8 @@ function examples.path(example)
   return example.name .. (example.source:match("%.lua$") or "")
 end
 
---- Returns the contents of an example's files, by the suffix to append to the example's path. The
---- suffix of a single file is "".
+--- Returns the contents of an example's files, by the suffix to append to the example's path, such
+--- as "/main.go". The suffix of a single file is "".
 ---@param example sim.Example
 ---@return table<string, string>
 function examples.files(example)

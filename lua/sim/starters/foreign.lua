@@ -72,7 +72,8 @@ local function template(name)
   return assert(assets.read("lua/sim/starters/templates/" .. name .. ".txt"))
 end
 
--- Writes each field with a format that takes its name and its value.
+-- Formats the fields of a reply as source code, and concatenates them. `format` takes a field's
+-- name and its value, as in ', "%s": %s'.
 ---@param fields string[][]
 ---@param format string
 ---@param literals table<string, string>? replacements for JSON values that the language writes
@@ -126,10 +127,11 @@ function foreign.extension(language)
   return DIALECTS[language].extension
 end
 
---- Returns the contents of a starter's files, by the suffix to append to the starter's path.
+--- Returns the contents of a starter's files, by the suffix to append to the starter's path, such
+--- as "/main.go". The suffix of a single file is "".
 ---@param language string one of foreign.names
 ---@param task table one of sim.options.challenges.tasks
----@param command string the command that judges it
+---@param command string the shell command that grades the starter
 ---@return table<string, string>
 function foreign.files(language, task, command)
   local dialect, workload = DIALECTS[language], task.options:match("%-w (%S+)")

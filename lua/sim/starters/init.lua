@@ -5,7 +5,8 @@ local layout = require "cli.layout"
 local program = require "cli.program"
 
 local starters = {
-  --- This task has a starter but is not a challenge, since Maelstrom lacks its workload.
+  --- The failure detector has a starter script like a challenge. It is not a challenge, because
+  --- Maelstrom lacks its workload.
   MEMBERSHIP = { name = "membership", title = "Failure detector", script = "membership/swim",
     options = "-w membership --node-count 5 --time-limit 30 "
       .. "--faults partition:n0+n1@5-15,crash:n2@20-21" },
@@ -313,7 +314,7 @@ end)
 ]],
 }
 
----@param lines string[] receives the paragraph as comment lines
+---@param lines string[] the list to which the text is appended as comment lines
 ---@param text string
 local function add_paragraph(lines, text)
   for _, line in ipairs(layout.wrap(text, WIDTH)) do

@@ -42,7 +42,7 @@ for name, option in pairs(require(%q).OPTIONS) do
 end
 ]]
 
--- other policies use the topology that they are given
+-- The topologies that these policies need. Other policies use the topology that they are given.
 local TOPOLOGIES = { hub = "star", direct = "total" }
 -- These policies lose values in a partition, so they cannot pass challenge 3c.
 local LOSES_VALUES = { flood = true, rumor = true, gossipsub = true }
@@ -63,7 +63,7 @@ local function whole_source(name)
     text = text .. assert(assets.read(("%s/%s.lua"):format(path, part)))
       :gsub("\nreturn [%w_]+\n$", "\n")
       :gsub("(\nlocal [%w_]+ = )[^\n]*", function(declaration)
-        -- drop a declaration that the text already has
+        -- Drop a top-level local that the merged file has already declared.
         return text:find(declaration, 1, true) and "" or nil
       end):gsub("\n\n\n+", "\n\n")
   end
@@ -75,7 +75,7 @@ local function whole_source(name)
 end
 
 --- Returns the text of the policy file. Without a name, that is a short template. Otherwise it is a
---- copy of the built-in policy, without the support for option names of earlier releases.
+--- copy of the built-in policy, without the code that accepts option names of earlier releases.
 ---@param name string? the name of a built-in policy
 ---@return string
 function policy_starters.policy(name)
