@@ -12,8 +12,9 @@ local application = {}
 local EXTENSIONS = lists.append({ "sql", "conf", "ini", "toml", "yaml", "yml", "jar", "class" },
   languages.collect("watched"))
 
---- Returns the modules of a server file. If the file uses {dir}, the list also has the files that
---- it names in that folder, and all code and configuration below the folder.
+--- Lists the Lua modules that a server file requires. If the file or a module mentions {dir}, the
+--- server file's folder, this also lists each file named as {dir}/NAME, and the code and
+--- configuration files below that folder.
 ---@param file sim.ServerFile?
 ---@return string[]
 function application.files(file)

@@ -1,7 +1,8 @@
 -- Builds source code in Go, Rust or C, for this machine or for WebAssembly.
 --
--- Each build runs in a temporary folder, and its result then moves to builds/HASH/NAME in the
--- cache. So a program never changes while a command runs it. NAME links to the newest build.
+-- Each build runs in a temporary folder. Its result then moves to builds/HASH/NAME in the cache, so
+-- a later build never changes a program that is running. The link NAME, at the top of the cache,
+-- points to the newest build.
 
 local caches = require "sim.base.caches"
 local engine = require "sim.engines.wasm"
@@ -40,12 +41,13 @@ echo "builds/$hash/$name"]]
 ---@field folder string
 ---@field attempts string[] alternative compiler arguments, tried in order until a build succeeds
 ---@field is_library boolean? true if the file is not part of any program
----@field why_native string? the reason, if we know before building that WebAssembly cannot work
+---@field why_native string? why the source cannot run as WebAssembly, if that is known before
+---   building
 
 ---@class sim.Built
 ---@field path string the path of the built program
 ---@field is_wasm boolean
----@field why_native string? why it is not WebAssembly, unless the caller asked for a native build
+---@field why_native string? why WebAssembly was not possible; nil if a native build was requested
 
 local build = {
   --- The programs built so far, keyed by target and source path. Worker threads get a copy.
@@ -79,7 +81,7 @@ function build.is_source(path)
   return is_built(path) or find(path) ~= nil
 end
 
---- Whether a path is source code that is not built yet.
+--- Whether a path is source code that this command has not built yet.
 ---@param path string
 ---@return boolean
 function build.is_pending(path)
@@ -128,7 +130,8 @@ local function in_cache(command, name, work)
   return failure.need(path, ("cannot build in %s: %s"):format(make_cache(), why))
 end
 
--- Returns the program's path, or nil and the errors of the last attempt.
+-- Compiles a source with each of its `attempts` until one succeeds. Returns the built program's
+-- path, or nil and the errors of the last attempt.
 local function compile(language, source, command, name)
   io.stderr:write(("building %s/%s\n"):format(make_cache(), name))
   local printed, errors
@@ -220,7 +223,7 @@ function build.program(path, target)
     end
     local program = wasm or build_native(language, source, path)
     if why and not source.why_native and uses_threads(language, program) then
-      why = THREADS -- so installing a missing tool would not help
+      why = THREADS -- report the threads, since installing a missing tool would not help
     end
     build.built[key] = { path = program, is_wasm = wasm ~= nil, why_native = why }
   end
@@ -230,7 +233,7 @@ function build.program(path, target)
   return built
 end
 
--- We watch the extensions of all languages, since Go and Rust programs may include C.
+-- The source extensions of every language that we build, since Go and Rust programs may include C.
 local WATCHED = languages.collect("watched")
 
 ---@param folder string
@@ -241,7 +244,7 @@ local function sources_below(folder)
   end)
 end
 
---- Lists the source files in and below the folder of a source.
+--- Lists the source files in and below the folder that a program is built in.
 ---@param path string?
 ---@return string[]
 function build.files(path)
@@ -252,8 +255,8 @@ end
 ---@type table<string, string[]> the last non-empty result of build.inputs for each source
 local last_inputs = {}
 
---- Lists the files of build.files, plus the user's other files that the build reads. This also
---- works if the source does not compile.
+--- Lists the user's files that a build reads: the sources in the program's folder, and any that it
+--- imports from elsewhere. This also works if the source does not compile.
 ---@param path string
 ---@return string[]
 function build.inputs(path)

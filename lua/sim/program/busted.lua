@@ -54,8 +54,8 @@ function busted.is_spec(path, args)
   return not (node and node.types[1])
 end
 
--- Returns the specs in a folder. A folder that also holds a program gives none, unless the folder
--- is named "spec".
+-- Returns the specs in a folder. Returns none if the folder also holds a program, because the user
+-- then means to test that program. A folder named "spec" always returns its specs.
 ---@param folder string
 ---@return string[]
 local function specs_in(folder)
@@ -71,8 +71,8 @@ end
 --- Parses a command line that names several specs, or folders of specs. The argument .busted lets
 --- busted choose the specs.
 ---@param words string[]
----@return string[]? paths the specs; nil if the command line is not of this kind
----@return string[]? args busted's own options
+---@return string[]? paths # the specs; nil if the command line is not of this kind
+---@return string[]? args # busted's own options
 function busted.find(words)
   if words[1] == ".busted" and (words[2] or "--") == "--" then
     return {}, { table.unpack(words, 3) }
@@ -128,8 +128,8 @@ local function explain_errors()
   end)
 end
 
--- Lets `require` find the copy of busted that `make test` unpacks into the source tree when it
--- lacks root.
+-- Lets `require` find busted in vendor/local. `make test` unpacks it there when it has no root
+-- privileges to install it.
 local function add_unpacked_modules()
   local folder = bundle.root .. "/vendor/local/usr/share/lua/5.4"
   if not bundle.is_embedded and system.is_folder(folder) then
@@ -153,7 +153,7 @@ function busted.run(paths, args)
   coverage.stand_in()
   explain_errors()
   local exit = os.exit
-  -- always 0 or 1, never a count
+  -- The exit status is 0 or 1, never the number of failed tests.
   rawset(os, "exit", function(failed) exit(math.min(failed, 1), true) end)
   rawset(_G, "arg", lists.append(lists.append({}, paths), args))
   require("busted.runner")({ standalone = false })

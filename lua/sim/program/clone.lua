@@ -14,7 +14,8 @@ local COLUMNS = 80
 
 local clone = {}
 
--- Returns the loaded files as paths within a clone: first the nodes' files, then the simulator's.
+-- Lists the loaded library files by their paths within a clone of Hearsay, such as
+-- "lua/sim/store/init.lua". The files that nodes loaded come before the simulator's own modules.
 ---@return string[]
 local function loaded_files()
   local prefix = bundle.root .. "/"
@@ -29,8 +30,8 @@ local function loaded_files()
   return names
 end
 
---- Returns a note that names an edited file which the runs so far did not use, or nil if no loaded
---- file differs from the clone's.
+--- Returns a warning that an edited file in the user's clone did not run, because the installed
+--- command used its own copy. Returns nil if no loaded file differs from the clone's.
 ---@return string?
 function clone.note()
   local landmark = bundle.is_embedded and tree.find_above(".", LANDMARK)
@@ -56,7 +57,8 @@ function clone.note()
     others, bundle.name, root == "" and "./" or root)
 end
 
---- Returns clone.note wrapped into lines, or an empty list if there is no note.
+--- Returns the warning about edited files that did not run, wrapped into lines. The list is empty
+--- if there is no warning.
 ---@param width integer?
 ---@return string[]
 function clone.lines(width)
@@ -64,7 +66,8 @@ function clone.lines(width)
   return note and format.wrap("Note: " .. note, (width or COLUMNS) - 2) or {}
 end
 
---- Prints clone.note to standard error. This is for output that has no verdict line.
+--- Prints the warning about edited files that did not run to standard error. Commands use this when
+--- they print no verdict to attach the warning to.
 function clone.print_note()
   for _, line in ipairs(clone.lines()) do
     io.stdout:flush()

@@ -8,7 +8,8 @@ local worlds = require "hearsay.world"
 
 local RUNNER, STATS = "luacov.runner", "luacov.stats.out"
 
---- For each file: the hit count of each executed line, the last such line, and the highest count.
+--- Line coverage by file. Each entry maps a line number to its hit count. `max` is the highest line
+--- number in the entry, and `max_hits` is the highest count.
 ---@alias sim.LineCounts table<string, {[integer]: integer, max: integer, max_hits: integer}>
 
 local coverage = {}
@@ -40,8 +41,9 @@ local function add_taken(data, name_of)
   end
 end
 
--- Adds the counts of the files below the working folder to the statistics file. It has two lines
--- per source file: "LINES:PATH", and then each line's count followed by a space.
+-- Merges the new line counts into LuaCov's statistics file, skipping sources outside the working
+-- folder. The format has two lines per source: "LINES:PATH", and then each line's count followed by
+-- a space.
 local function save()
   local data, texts, here = {}, {}, (system.run("pwd -P") or ".") .. "/"
   for path, counts in (system.read(STATS) or ""):gmatch("%d+:([^\n]*)\n([^\n]*)") do
@@ -86,7 +88,8 @@ local function start(runner)
   worlds.cover_caller()
 end
 
---- Installs a minimal stand-in for LuaCov's runner, which busted loads, unless LuaCov is installed.
+--- If LuaCov is not installed, registers a minimal replacement for luacov.runner, the module that
+--- `busted --coverage` loads.
 function coverage.stand_in()
   if not package.searchpath(RUNNER, package.path) then
     package.loaded[RUNNER] = setmetatable({ configuration = { exclude = {} } }, { __call = start })
@@ -112,8 +115,8 @@ local function join(runner)
   end
 end
 
---- Returns whether a new world should count executed lines, and arranges for the counts to be
---- saved.
+--- Returns whether coverage is on, in which case a new world should count executed lines. If the
+--- real LuaCov is running, this also makes it save the nodes' counts.
 ---@return boolean
 function coverage.attach()
   local runner = package.loaded[RUNNER]

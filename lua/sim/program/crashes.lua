@@ -8,17 +8,19 @@ local crashes = {}
 
 local TAIL_LINES, TAIL_COLUMNS, TAIL_BYTES = 4, 200, 256 << 10
 
--- Returns the crash formats of all languages. Item 1 of a format is a pattern for a log line. Item
--- 2 says where the reason is: "here" is that line, "before" the line above, "after" the next
--- unindented line, and "error" the line above if it names an error. The optional item 3 parses the
--- stack frames (see sim.program.traces). The optional `caller` finds the user's source line, for a
--- reason that may point at other code.
+-- Returns the crash formats of all languages, such as { "^panic: ", "here", traces.go }.
+--
+-- Item 1 is a pattern for a log line. Item 2 says which line has the error message: "here" is the
+-- matching line, "before" the line above, "after" the next unindented line, and "error" the line
+-- above if it names an error. The optional item 3 parses the stack frames. The optional function
+-- `caller` finds the user's source line, since the message may name a line in a library.
 ---@return table[]
 local function report_forms()
   return require("sim.program.languages").collect("crashes")
 end
 
--- Patterns for error lines in any language. They count only near the end of a dead program's log.
+-- Patterns for error lines in any language. They are loose, so we apply them only to the last lines
+-- of a dead program's log.
 local ERRORS = { "^[Ee]rror[:%[]", "^[%w.]*Error[: ]", "^[%w.]*Exception[: ]", "^%*%* %(",
   "^Unhandled exception", "^Fatal error", "^escript: ", "^terminate called", "^Can't locate " }
 local NEAR_THE_END = 60 -- lines
@@ -50,7 +52,7 @@ local function unstamped(line)
 end
 
 ---@class sim.CrashReport
----@field form table see report_forms
+---@field form table the crash format that matched; see report_forms
 ---@field at integer the index of the line that matches the format
 ---@field reason_at integer the index of the line that gives the reason
 
@@ -102,7 +104,8 @@ end
 --- Finds the errors in the log of a program.
 ---@param log string
 ---@return integer count
----@return string? first the first error in one line, as "file:line: message" if its place is known
+---@return string? first # the first error in one line, as "file:line: message" if the log says
+---   where
 function crashes.find(log)
   local lines = lines_of(log)
   local reports = reports_in(lines)

@@ -17,8 +17,9 @@ function environments.has_command(path)
     or folder ~= nil and system.is_file(folder .. "/pyvenv.cfg"))
 end
 
---- Returns the Python of the virtual environment nearest to a script. Returns nil if there is none,
---- or if the script's #! line is anything other than `env python` or `env python3`.
+--- Returns the python executable of the virtual environment nearest to a .py script, such as
+--- .venv/bin/python. Returns nil if there is none, or if the script has a #! line other than `env
+--- python` or `env python3`.
 ---@param path string
 ---@param root string the repository's folder; the search does not go above it
 ---@return string?

@@ -1,5 +1,6 @@
---- Adds the files of a program to hearsay.inputs. The sandbox records the files of a Lua script
---- itself, but we cannot see which files a compiler or an interpreter reads.
+--- Adds a program's files to hearsay.inputs, the list of files that a run depends on. The sandbox
+--- records what a Lua script reads. We cannot see what a compiler or an interpreter reads, so this
+--- module works that out.
 
 local inputs = require "hearsay.inputs"
 local lists = require "sim.base.lists"
@@ -12,7 +13,8 @@ local DEPTH = 3 -- how deep to look for an interpreted program's modules
 
 local files = {}
 
--- Returns a command's executable and scripts, plus the nearby files with a script's extension.
+-- Lists the files that a command probably reads. For `python3 app/main.py`, these are python3,
+-- app/main.py, and the other .py files in and below app.
 ---@param words string[]
 ---@return string[]
 local function of_command(words)
@@ -49,14 +51,14 @@ function files.list(opts)
   return of_command(lists.append(lists.append({}, program.words), opts.args))
 end
 
---- Records the files of files.list in hearsay.inputs, along with a script's modules and graph
---- files.
+--- Records in hearsay.inputs the files that a program may read. For a Lua script, these include its
+--- modules and its graph files.
 ---@param opts sim.Description a description with a single program
 function files.note(opts)
   for _, path in ipairs(files.list(opts)) do
     inputs.note(path)
   end
-  -- probing records the script's modules
+  -- Loading the script in the sandbox records its modules as a side effect.
   local found = opts.program.script and probe(opts.program.script)
   for _, file in ipairs(found and found.graphs.files or {}) do
     for _, path in ipairs(script_files.places(file.name, file.script)) do

@@ -29,7 +29,7 @@ end
 --- PATH, except that a folder `ruby` does not hide the command "ruby echo.rb".
 ---@param word string
 ---@param has_arguments boolean
----@return string path the word unchanged, if it is to be looked up in PATH
+---@return string # the path, or the unchanged word if it must be looked up in PATH
 function program.locate(word, has_arguments)
   if word:find("^~/") and os.getenv("HOME") and not system.exists(word) then
     return os.getenv("HOME") .. word:sub(2)
@@ -42,14 +42,15 @@ function program.locate(word, has_arguments)
 end
 
 --- Whether a path is a folder, and not a command on the PATH.
----@param path string see program.locate
+---@param path string a result of program.locate
 ---@return boolean
 function program.is_folder(path)
   return is_path(path) and system.is_folder(path)
 end
 
---- Returns whether a path is a folder that we must search for a program, rather than build as one.
----@param path string see program.locate
+--- Returns whether a path is a folder in which we must search for programs. That is false if the
+--- folder itself is the source of one program that we will build.
+---@param path string a result of program.locate
 ---@return boolean
 function program.is_repository(path)
   if not program.is_folder(path) then
@@ -74,7 +75,7 @@ local function choices(folder, wanted, all, best, command_for)
     table.concat(lines, "\n  "))
 end
 
---- Returns the program in a repository whose name fits the wanted workload or challenge. If there
+--- Picks the program in a repository whose name matches the wanted workload or challenge. If there
 --- is no single best program, it raises a failure that lists the candidates as commands.
 ---@param folder string
 ---@param wanted {workload: string?, challenge: string?}
@@ -94,7 +95,7 @@ end
 
 --- Finds how to start a program, and builds it if it is source code. Raises a failure that says
 --- what to type if it cannot start.
----@param words string[] the program, see program.locate, and its arguments
+---@param words string[] the program, as program.locate resolved it, and its arguments
 ---@param target sim.Target the target to build source code for
 ---@return sim.Program
 function program.prepare(words, target)

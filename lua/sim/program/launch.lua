@@ -27,8 +27,9 @@ local function refuse(text, path, ...)
   failure.raise(text:gsub("FILE", "%%s", 1):format(kinds.quote(path), ...))
 end
 
--- Checks a #! line, and returns its interpreter and arguments. The system would report each of
--- these mistakes only as a missing file, so we explain them here.
+-- Checks a #! line, and returns its interpreter and arguments. It explains a byte order mark, a
+-- carriage return or a missing interpreter, because the system's own errors for these are
+-- misleading.
 local function read_first_line(path, line)
   if line:find("^\xEF\xBB\xBF") then
     refuse("FILE begins with a byte order mark, which hides its #! line; save it as UTF-8 without "
@@ -87,8 +88,8 @@ end
 
 --- Returns the command that starts a file as a process. Raises a failure if the file cannot run.
 ---@param path string the path of a file, containing a slash
----@return string[] words the command, whose last argument is the file
----@return string? note a remark about the file for the user
+---@return string[] words # the command, whose last argument is the file
+---@return string? note # a remark about the file for the user
 function launch.command(path)
   if path:find("^<hearsay>/") or launch.first_line(path):find("^#!.* hearsay node$") then
     return lists.append(ours.words("node"), { path }) -- hearsay need not be in PATH

@@ -1,5 +1,5 @@
---- Records the programs that this machine cannot run or build, so that they are not blamed for a
---- bug.
+--- Records the programs that this machine cannot run or build, for example because a compiler is
+--- missing. Callers can then tell such a failure from a bug in the program.
 
 local failure = require "sim.base.failure"
 

@@ -55,7 +55,7 @@ local function run(list)
   return problems
 end
 
--- Whether a folder has a program that is likely a node, and not only a helper of the author.
+-- Whether a folder has a program that is probably a node rather than a helper script.
 ---@param folder string
 ---@return boolean
 local function has_node(folder)
@@ -76,12 +76,12 @@ local function build(folder, list)
   return problems
 end
 
---- Builds the projects in a folder if the user wants that. Raises a failure if the folder has no
---- node without a build.
+--- Builds the projects in a folder if the user passed --build or agrees at a prompt. Raises a
+--- failure if the folder needs a build and the user declines, or if the build produces no node.
 ---@param folder string
 ---@param is_asked boolean true if the user passed --build
 ---@param command string the user's command with --build added, to suggest in a message
----@return string[] notes for the user
+---@return string[] # the notes to show to the user
 function own_build.prepare(folder, is_asked, command)
   local root = folder:gsub("/+$", "")
   local all = projects.find(root, projects.files(root))

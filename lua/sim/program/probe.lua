@@ -1,4 +1,5 @@
---- Runs the main part of a script in the sandbox, to learn about it before a run.
+--- Loads a script in the sandbox before a run, to learn which message types it handles and which
+--- graphs it declares.
 
 local declared = require "sim.graph.declared"
 local worlds = require "hearsay.world"

@@ -9,8 +9,9 @@ local traces = require "sim.program.traces"
 
 ---@class sim.RacingAccess
 ---@field verb string "read" or "write"
----@field place string the innermost line of the user's code, or else the innermost line
----@field source string? the text of that line
+---@field place string the "file:line" of the innermost frame in the user's code, or of the
+---   innermost frame if none is the user's
+---@field source string? the text of that line, if it is the user's
 ---@field is_init boolean true if the access is in the init handler of Maelstrom's Go library
 
 local races = {}
@@ -28,8 +29,8 @@ local function source_of(frame)
   return line and format.cut(line:gsub("%s+", " "), 120)
 end
 
--- Parses the stack of one access, which has a heading and two lines per call. The stack of the
--- earlier access may be empty, if Go has lost it.
+-- Parses the stack trace of one of the two memory accesses in a race report. A trace has a heading
+-- and two lines per call. Go sometimes loses the calls of the earlier access.
 ---@param stack string
 ---@return sim.RacingAccess
 local function access_of(stack)
@@ -47,8 +48,8 @@ local function access_of(stack)
     is_init = not own and stack:find(LIBRARY .. "%(%*Node%)%.handleInitMessage") ~= nil }
 end
 
---- Returns the two accesses of the first race in a log. Races with the library's `init` handler are
---- skipped, because a timer that reads the node's id cannot avoid them.
+--- Returns the two memory accesses of the first data race in a log. It skips races with the `init`
+--- handler of Maelstrom's Go library, because a timer that reads the node's id cannot avoid them.
 ---@param log string
 ---@return sim.RacingAccess[]?
 function races.first(log)
@@ -67,8 +68,8 @@ end
 --- Returns the environment variables that turn on the race detector for a source. Returns nil if
 --- the source is not Go, or if the detector is already on.
 ---@param source string?
----@return string? variables assignments to put before a shell command
----@return boolean? has_compiler whether there is a C compiler, which the detector needs
+---@return string? variables # the assignments to put before a shell command
+---@return boolean? has_compiler # whether there is a C compiler, which the detector needs
 function races.variables(source)
   if not (source and go.find(source)) or (os.getenv("GOFLAGS") or ""):find("-race", 1, true) then
     return nil

@@ -25,10 +25,11 @@ for item in [sys.executable] + ["=".join(pair) for pair in os.environ.items()]:
 for (const item of [process.execPath, ...variables]) process.stdout.write(item + "\0");]],
 }
 
--- The shell that runs a query sets these variables itself.
+-- Variables that the shell sets by itself. We ignore them when we work out what a shim has changed
+-- in the environment.
 local SET_BY_SHELL = { _ = true, SHLVL = true, PWD = true, OLDPWD = true }
 
--- The result of `resolve` for each command, or false if the command must run as it is.
+-- Caches each command's equivalent without a shim, or false if the shim cannot be bypassed.
 ---@type table<string, string[]|false>
 local resolved = {}
 
@@ -40,8 +41,8 @@ local function quoted(words)
   return table.concat(lists.map(words, escape.shell), " ")
 end
 
--- Splits a command into the name that the system looks up in PATH, and the arguments of that
--- program. It sees through `env`, both in the command and in the #! line of a script.
+-- Splits a command into the program name that is looked up in PATH, and that program's arguments.
+-- The name is python3 for `env python3 x.py`, and also for a script with `#!/usr/bin/env python3`.
 ---@param command string[]
 ---@return string? name
 ---@return string[] arguments
@@ -55,7 +56,7 @@ local function split(command)
   return first, { table.unpack(command, 2) }
 end
 
--- Returns the command of the version manager, as shell code, if `name` is one of its shims.
+-- If the command `name` is a shim, returns the shell command of its version manager, such as pyenv.
 ---@param name string
 ---@return string?
 local function manager_of(name)
@@ -83,7 +84,8 @@ local function env_command(variables)
   return lists.append(words, assignments)
 end
 
--- Returns a command that does the same without the shim, or nil if there is no such command.
+-- Returns an equivalent command that starts the interpreter directly. Returns nil if the command
+-- uses no shim, or if its shim cannot be bypassed.
 ---@param command string[]
 ---@return string[]?
 local function resolve(command)
@@ -102,7 +104,8 @@ local function resolve(command)
   if not interpreter or interpreter:find("=") then -- `env` would read that path as an assignment
     return nil
   end
-  -- If the manager starts another file than the interpreter, that file is a wrapper and must run.
+  -- The version manager may start a wrapper instead of the interpreter itself. The wrapper has to
+  -- run, so in that case we keep the shim.
   local env = env_command(variables)
   local target = system.run(("%s %s which %s 2>/dev/null"):format(quoted(env), manager, name))
   if not (target and tree.is_same(target, interpreter)) then
@@ -114,7 +117,7 @@ end
 --- Returns the command that starts a node's interpreter directly, with the environment that its
 --- shim would give it. Returns `command` itself if it uses no shim that is safe to bypass.
 ---@param command string[] the program of a node and its arguments
----@param max_words integer the length limit of the returned command
+---@param max_words integer the most words that a rewritten command may have
 ---@return string[]
 function shims.bypass(command, max_words)
   local key = table.concat(command, "\0")

@@ -11,8 +11,9 @@ local MAX_REPORT_LINES = 400 -- the most lines to read of one report
 ---@field line string
 ---@field is_own boolean
 
---- Returns the frames of a crash report, the innermost first. It also returns the error message, if
---- that differs from the line that sim.program.crashes found.
+--- A parser for one language's crash reports. It returns the stack frames, the innermost first. It
+--- may also return an error message, which then replaces the log line that sim.program.crashes
+--- found.
 ---@alias sim.TraceReader fun(lines: string[], at: integer): sim.Frame[], string?
 
 ---@param text string
@@ -35,7 +36,8 @@ local function frame(file, line, foreign)
   return { file = file, line = line, is_own = not has_any(file, foreign) }
 end
 
--- The top folders of Go's standard library. Their names identify it wherever Go is installed.
+-- The top-level packages of Go's standard library. We recognise the library's frames by these
+-- names, because its install path varies.
 local GO_LIBRARY = " archive bufio bytes cmp compress container context crypto database debug "
   .. "embed encoding errors expvar flag fmt go hash html image index internal io iter log maps "
   .. "math mime net os path plugin reflect regexp runtime slices sort strconv strings structs sync "
@@ -111,7 +113,7 @@ function traces.javascript(lines, at)
     local file, line = place:gsub("^async ", ""):match("^(.-):(%d+):%d+")
     frames[#frames + 1] = file and frame(file, line, foreign)
   end
-  -- a syntax error gives its location only above the quoted source line
+  -- For a syntax error, Node.js prints the location above the quoted source line, not in a frame.
   for i = math.max(1, at - 4), at - 2 do
     local file, line = lines[i]:match("^(%S.*%.[cm]?[jt]s):(%d+)$")
     frames[#frames + 1] = file and frame(file, line, foreign)
@@ -177,7 +179,8 @@ function traces.own_lua(lines, at)
   return nil
 end
 
---- Summarises a crash report as "file:line: message". An absolute path is cut to its file name.
+--- Summarises a crash report as "file:line: message", cutting an absolute path to its file name.
+--- Returns `reason` alone if the report has no stack frame.
 ---@param read sim.TraceReader
 ---@param lines string[]
 ---@param at integer where the report begins

@@ -7,7 +7,7 @@ local system = require "sim.base.system"
 local DEPTH = 6 -- how many folder levels a search goes down or up
 local AT_ONCE = 200 -- the most paths in one shell command
 
--- Folders that hold dependencies, build output or tests, and never the user's program.
+-- Folders that searches skip, because they usually hold dependencies, build output or tests.
 local SKIPPED = { ".?*", "node_modules", "vendor", "target", "testdata", "test", "tests",
   "examples", "benches", "__pycache__", "venv", "CMakeFiles" }
 
@@ -18,25 +18,25 @@ local PRINT_REGULAR = [[-exec sh -c 'for f do [ -f "$f" ] && printf "%s\0" "$f";
 local tree = {}
 
 ---@param path string
----@return string folder the folder that contains the path; "." for a bare name
+---@return string # the folder that contains the path; "." for a bare name
 function tree.parent(path)
   return path:match("^(.*[^/])/+[^/]*$") or path:match("^/") or "."
 end
 
 ---@param path string
----@return string name the last component of the path
+---@return string # the last component of the path
 function tree.name(path)
   return path:match("([^/]*)/*$")
 end
 
 ---@param path string
----@return string? extension without the dot
+---@return string? # the file's extension, without the dot
 function tree.extension(path)
   return path:match("[^/]%.(%w+)$")
 end
 
 ---@param path string
----@return string path without the extension
+---@return string # the path without its extension
 function tree.stem(path)
   return (path:gsub("([^/])%.%w+$", "%1"))
 end
@@ -153,7 +153,8 @@ function tree.find_above(folder, name)
   end
 end
 
---- Splits source files into those that match a pattern, such as that of `main`, and the others.
+--- Splits files into those whose content matches a pattern, and the others. Callers use it to find
+--- the files that define `main`, for example.
 ---@param files string[]
 ---@param pattern string
 ---@return string[] matching
@@ -166,7 +167,8 @@ function tree.split(files, pattern)
   return matching, others
 end
 
---- Returns a path for each main file: its folder if that has no other main file, or else the file.
+--- Returns the path that identifies the program of each file that defines `main`. This is the
+--- file's folder, or the file itself if the folder has several such files.
 ---@param mains string[]
 ---@return string[] paths
 function tree.programs(mains)

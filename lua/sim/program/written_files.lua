@@ -5,11 +5,12 @@ local lists = require "sim.base.lists"
 
 local written_files = {}
 
--- Logs, process ids and scratch files.
+-- Patterns for files that usually hold no data, such as logs, pid files and scratch files.
 local INCIDENTAL = { "%.log$", "%.pid$", "%.sock$", "^/tmp/", "^/dev/", "^/proc/", "^/run/",
   "^/var/log/", "%.cache%f[/\0]" }
 
--- The list is loaded on first use, so that runs of Lua scripts do not load the languages.
+-- The cache locations of all languages. They are loaded on first use, so that a run of a Lua script
+-- does not load the language modules.
 ---@type sim.Cache[]?
 local caches
 
@@ -46,8 +47,9 @@ function written_files.noted(world, id, kind)
   end)
 end
 
---- Returns whether a file counts as data by its path alone. Other files, except caches, may still
---- turn out to be data by how the program uses them.
+--- Returns whether a file's path suggests that it holds data, rather than a log, a cache or a
+--- scratch file. If not, the program's use of the file may still show that it is data, unless it is
+--- a cache.
 ---@param path string
 ---@return boolean
 function written_files.is_data(path)

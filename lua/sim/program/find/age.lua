@@ -29,8 +29,8 @@ local function newer_below(path, folder, extensions)
     end)
 end
 
--- Finds a newer source for a binary that has no project. If a source beside the binary has the same
--- name, only that source and the headers count. Otherwise any source beside it counts.
+-- Returns a source file in a binary's folder that is newer than the binary. If a source has the
+-- binary's name, as echo.c does for echo, only that source and the headers are checked.
 ---@param path string
 ---@return string?
 local function newer_beside(path)
@@ -40,8 +40,8 @@ local function newer_beside(path)
   return tree.first_newer(named[1] and lists.append(named, headers) or sources, path)
 end
 
--- Finds a newer C source by the binary's symbols, which name its .c files without their folders. A
--- header counts if the .c file of the same name does.
+-- Returns a C file that is newer than a binary and that the binary's symbols mention. Symbols name
+-- only .c files, without their folders, so we check util.h if they mention util.c.
 ---@param path string
 ---@param top string the highest folder that may hold the binary's source
 ---@return string?
@@ -86,8 +86,8 @@ end
 
 ---@param path string
 ---@param is_binary boolean
----@return string? source a source file that has changed since the program was built
----@return sim.Project? project the project that builds the program
+---@return string? source # a source file that has changed since the program was built
+---@return sim.Project? project # the project that builds the program
 local function newer_source(path, is_binary)
   local recorded = is_binary and recorded_sources(path)
   if recorded then

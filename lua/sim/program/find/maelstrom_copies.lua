@@ -22,7 +22,7 @@ local function has_any(path, patterns)
   return lists.find(patterns, function(pattern) return path:find(pattern) end) ~= nil
 end
 
---- Returns the files that are not Maelstrom's.
+--- Filters out the files that belong to a copy of Maelstrom, such as its documentation.
 ---@param root string
 ---@param files string[] paths below the root
 ---@return string[]

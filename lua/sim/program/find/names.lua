@@ -1,14 +1,14 @@
 -- Guesses the challenge from a name such as "ch3a-broadcast", "kafka/b" or "g_counter.rs".
 --
--- A challenge's number takes priority over a word, and the last part of a path over its parents.
--- But a bare number may just number the folders, as in "04-multi-node-broadcast". So a number has
--- priority only together with a letter, or with a word of the same challenge.
+-- If the hints in a name conflict, the last part of the path wins over its parents. A number wins
+-- over a word only if a letter follows it, as in "3b", or if a word of the same challenge confirms
+-- it. The reason is that a bare number may just order the folders, as in "04-multi-node-broadcast".
 
 local lists = require "sim.base.lists"
 
--- Each entry has a workload, its challenge number, and patterns for its names. The patterns match a
--- lower-case name with spaces around each word and number. `hides` names a workload that is ignored
--- when this entry matches, because its patterns would match too.
+-- A topic is a workload, its challenge number, and the patterns of names that suggest it. The
+-- patterns match a lower-case name with spaces around each word and number. When a topic matches,
+-- the workload in its `hides` is ignored: "pn counter" must not also suggest g-counter.
 local TOPICS = {
   { "txn-list-append", nil, "list append", "datomic", hides = "txn-rw-register" },
   { "pn-counter", nil, " pn ?counter", hides = "g-counter" },
@@ -22,7 +22,8 @@ local TOPICS = {
   { "txn-rw-register", "6", " txn?s? ", "transaction", "totally ?available", " kv ?store " },
 }
 
--- For each challenge number, the title words that imply a letter. The first match wins.
+-- For each challenge number, the words of a title that imply the challenge's letter. For example,
+-- "fault tolerant" implies 3c. The first match wins.
 local TITLES = {
   ["3"] = { { "efficien.* 2 ", "e" }, { "efficien.* ii ", "e" }, { "efficien", "d" },
     { " fault", "c" }, { "multi", "b" }, { "single", "a" } },
@@ -43,14 +44,16 @@ local JOINED = lists.matches([[echo uniq unique uniqueness id uid uuid broadcast
 
 local names = {}
 
--- Returns whether a word is a concatenation of JOINED words. "encounters" is not.
+-- Returns whether a word consists entirely of JOINED words, as "gcounter" does and "encounters"
+-- does not.
 local function is_joined(word)
   return word == "" or lists.find(JOINED, function(known)
     return word:sub(1, #known) == known and is_joined(word:sub(#known + 1))
   end) ~= nil
 end
 
--- Returns the position of the first match that covers whole words, or parts of a joined word.
+-- Returns the position of the first match of a pattern that is not inside an unrelated word. For
+-- example, "counter" matches in "gcounter" but not in "encounters".
 local function find_words(text, pattern)
   for from, to in text:gmatch("()" .. pattern .. "()") do
     local first = text:sub(1, from):match("%a*$") .. text:match("^%a*", from + 1)
@@ -66,7 +69,8 @@ local function normalized(name)
   return " " .. table.concat(words, " ") .. " "
 end
 
--- Returns the topics whose words occur in one part of a path, in order of occurrence.
+-- Returns the TOPICS entries whose patterns match a file or folder name, in the order of the
+-- matches.
 local function topics_by_word(text)
   local found, place, is_hidden = {}, {}, {}
   for rank, topic in ipairs(TOPICS) do
@@ -86,13 +90,14 @@ local function with_number(number)
   return lists.filter(TOPICS, function(topic) return number and topic[2] == number end)[1]
 end
 
--- Returns the topic of the challenge number in one part of a path, if it has such a number.
+-- Returns the TOPICS entry for the challenge number in a file or folder name, such as broadcast for
+-- "ch 3". Returns nil if the name has no challenge number.
 local function topic_by_number(text)
   local before, number = text:match("(%w*) 0?([1-6]) ")
   return lists.contains(BEFORE_NUMBER, before) and with_number(number) or nil
 end
 
--- Returns the topics that a path may stand for, the likeliest first.
+-- Returns the TOPICS entries that the components of a path suggest, the likeliest first.
 local function topics_of(parts)
   local by_word, by_number, confirmed
   for i = #parts, 1, -1 do
@@ -152,7 +157,7 @@ function names.readings(name)
   end)
 end
 
---- Returns the likeliest reading of a name, or nothing.
+--- Returns the workload and the challenge that a name most likely refers to, or nil for no match.
 ---@param name string
 ---@return string? workload
 ---@return string? challenge

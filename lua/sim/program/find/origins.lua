@@ -53,7 +53,7 @@ local function source_of(binary, all)
   return nil
 end
 
----@param text string a format
+---@param text string a format string
 ---@param ... string
 local function print_note(text, ...)
   io.stderr:write("hearsay: ", format.clean(text:format(...)), "\n")
@@ -65,9 +65,9 @@ local function print_binary_note(binary, why)
   print_note("judging the binary %s, since %s", binary, why:match("^(.-):?%f[\n\0]"))
 end
 
--- Returns whether to build a source instead of using its binary. If we must guess the build
--- command, we replace only a binary for another platform, or an outdated binary whose source
--- compiles.
+-- Returns whether to build a source instead of using its existing binary. A guessed build command,
+-- as for C, may be wrong. So we use it only if the binary is for another platform, or if the binary
+-- is outdated and the guessed build succeeds.
 ---@param binary sim.Candidate
 ---@param source sim.Candidate
 ---@return boolean

@@ -39,7 +39,7 @@ end
 
 --- Lists the user's own files below a folder.
 ---@param root string
----@param tests string? see tree.files
+---@param tests string? extra tests for `find`, such as "-perm -100"
 ---@return string[]
 function projects.files(root, tests)
   local files = lists.filter(tree.files(root .. "/", nil, tests), function(file)
@@ -59,7 +59,7 @@ function projects.kind_of(path)
   return binaries.platform(path).system and "binary" or line:find("^#!") and "script" or nil
 end
 
---- Returns whether a build generated a script: a Gradle start script, or a packaged escript.
+--- Returns whether a script is the output of a build: a Gradle start script, or a packaged escript.
 ---@param path string
 ---@return boolean
 function projects.is_generated(path)
@@ -82,9 +82,9 @@ local function programs_of(folder, tool, files, executables)
   return lists.append(found, tool.built and tool.built(folder, files) or {})
 end
 
--- Returns whether a project's tool is responsible for building its folder. A general tool such as
--- make counts only if it has sources to compile, and no specific tool has a project above or below
--- it.
+-- Returns whether to build a folder with the given tool. This is always true for a specific tool
+-- such as CMake. A general tool such as make must have sources to compile, and no specific tool may
+-- have a project in, above or below that folder.
 ---@param project {folder: string, tool: sim.Tool}
 ---@param all {folder: string, tool: sim.Tool}[]
 ---@param files string[]
@@ -103,9 +103,9 @@ local function is_in_charge(project, all, files)
   end)[1] ~= nil
 end
 
---- Lists the projects below a folder. A part of a larger project is left out.
+--- Lists the projects below a folder, leaving out subprojects such as the modules of a Maven build.
 ---@param root string a folder, without a trailing slash
----@param files string[] see projects.files
+---@param files string[] the user's files below the root
 ---@return sim.Project[]
 function projects.find(root, files)
   local all, found = {}, {}

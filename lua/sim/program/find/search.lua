@@ -15,8 +15,8 @@ local tree = require "sim.program.tree"
 local ENTRIES = { "main", "__main__", "index", "app", "server", "solution" } -- names of scripts
 local NO_ENTRIES = languages.collect("no_entries")
 
--- The ranks say how confident we are that a candidate is the node that its author runs today. If
--- several names fit equally well, the highest rank wins.
+-- A candidate's rank says how confident we are that it is the program that the user wants to test.
+-- If several names match equally well, the highest rank wins.
 local WRAPPER = 1 -- a shell script
 local FOREIGN = 2 -- a binary for another system
 local UNMARKED = 3 -- a script without a #! line, which may be a library
@@ -30,11 +30,11 @@ local CHORES = { "build", "setup", "install", "clean", "serve", "download", "for
 local STARTS_TESTS = { "maelstrom[\"'}]* +test", "%-%-bin%f[%W]", "%-%-node%-count",
   "maelstrom%.jar", "hearsay +[tce]" }
 
----@class sim.Candidate
+---@class sim.Candidate a program in a repository that may be the node to test
 ---@field path string
 ---@field readings sim.Reading[] the workloads and challenges that the name may refer to
----@field workload string? the workload of the chosen reading, initially the likeliest reading
----@field challenge string? the challenge of the chosen reading, such as "3b"
+---@field workload string? the workload that we take the name to mean; initially the likeliest one
+---@field challenge string? the challenge that we take the name to mean, such as "3b"
 ---@field rank integer our confidence that the candidate is a node; see the ranks above
 ---@field language sim.Language? set if the candidate is source code that we build
 ---@field binaries string[] the binaries that were built from this source, and that it replaces
@@ -66,7 +66,8 @@ local function is_entry(path)
   return true
 end
 
--- Returns the rank of a script, unless it looks like a library, a test or a helper.
+-- Returns how confident we are that a script is a node, as one of the ranks above. Returns nil if
+-- it looks like a library, a test or a helper.
 local function rank_of_script(path, is_executable)
   local extension, name = tree.extension(path), stem(tree.name(path))
   local is_known = languages.interpreter(extension) and not lists.contains(NO_ENTRIES, extension)
@@ -110,8 +111,8 @@ local function add_built(found, root, folder, paths, has_project)
   end
 end
 
--- Adds the programs that projects have built. Returns the set of files that must not become further
--- candidates: those programs, and their projects' sources and jars.
+-- Adds to `found` the programs that build tools have made. Returns the set of files that the rest
+-- of the search must skip: those programs, and the sources and jars of their projects.
 local function add_projects(found, root, files)
   local is_taken = {}
   for _, project in ipairs(projects.find(root, files)) do
@@ -132,7 +133,7 @@ end
 
 --- Lists the programs below a folder.
 ---@param folder string
----@return sim.Candidate[] candidates in the order of their paths
+---@return sim.Candidate[] # the programs, sorted by path
 function search.programs(folder)
   local root, found, is_compiled, is_executable = folder:gsub("/+$", ""), {}, {}, {}
   local files = projects.files(root)
@@ -184,7 +185,8 @@ function search.is_guess(found)
   return found.rank == GUESSED
 end
 
---- Returns the candidates of the highest rank, preferring those that search.is_likely accepts.
+--- Returns the candidates that we are most confident are nodes: those with the highest rank.
+--- Probable helper scripts are considered only if there is nothing else.
 ---@param candidates sim.Candidate[]
 ---@return sim.Candidate[]
 function search.surest(candidates)
@@ -196,11 +198,12 @@ function search.surest(candidates)
   return lists.filter(likely, function(found) return found.rank == highest end)
 end
 
---- Returns the candidates whose names fit best; none if no name fits.
+--- Returns the candidates whose names best match a workload and a challenge. The list is empty if
+--- no name matches.
 ---@param candidates sim.Candidate[]
 ---@param workload string?
----@param challenge string? such as "3b". A program named after 3a does not fit. A program that is
----   just called broadcast fits if no program is named after 3b
+---@param challenge string? such as "3b". A program named after 3a then does not match, and one that
+---   is just called broadcast matches if no program is named after 3b
 ---@return sim.Candidate[]
 function search.best(candidates, workload, challenge)
   local function narrow(list, test)

@@ -21,16 +21,19 @@ local go = {
     ": git ls%-remote ", "toolchain not available", "go%.mod requires go >=", "go: download go1" },
   crashes = { { "^panic: ", "here", traces.go }, { "^fatal error: ", "here", traces.go } },
 
-  -- Debian installs its newer Go beside the default one.
+  -- If the default Go cannot build for WebAssembly, try Go 1.21 where Debian installs it.
   set = [[
 has_go() { [ -e "$(cd / && go env GOROOT)/src/syscall/os_wasip1.go" ]; }
 has_go 2>/dev/null || PATH=/usr/lib/go-1.21/bin:$PATH]],
 
-  -- The build patches Go's library, and warns when a patch matches nothing. The first patch
-  -- disables signals: in WebAssembly a program that waits for them never reads its input again. The
-  -- second stops the heap from clearing unused memory, which saves 4 MB a node; newer versions of
-  -- Go have that code in another file. Older versions of packages such as logrus compile only with
-  -- the tag appengine.
+  -- The build patches Go's standard library, and warns when a patch does not apply.
+  --
+  -- The first patch disables signals, because in WebAssembly a program that waits for them never
+  -- reads its input again. The second stops the heap from clearing unused memory, which saves 4 MB
+  -- a node. It tries two files, because newer versions of Go have moved that code.
+  --
+  -- A failed build is retried with the tag appengine, which old versions of packages such as logrus
+  -- need.
   wasm = [[
 root=$(go env GOROOT)/src files=
 patch() {
@@ -58,8 +61,8 @@ build -tags appengine "$@" >/dev/null 2>&1 || { echo "$errors"; exit 1; }]],
 
   native = 'go build -o "$program" "$@"',
 
-  -- Lists only the user's own modules: those without a version, and those that go.mod replaces. The
-  -- other modules were downloaded.
+  -- Lists only the files of the user's own modules, which have no version or are replaced in
+  -- go.mod. All other modules are downloaded dependencies.
   imports = [[
 go env GOMOD GOWORK | sed -n '/go\.[a-z]*$/p; s/\.mod$/.sum/p'
 each() { printf '{{range .%s}}{{$.Dir}}/{{println .}}{{end}}' "$@"; }
@@ -95,8 +98,9 @@ local function recorded_files(bytes)
   return files
 end
 
--- Returns the sources of a binary. The file table omits files without code, so this also includes
--- the module's files without functions, and all files of each package in the table.
+-- Returns the source files of a Go binary. Its table for stack traces omits files without compiled
+-- code. So this lists every file of each package in that table, and also the module's files that
+-- define no function.
 function go.built_from(binary)
   local recorded, is_used, main = recorded_files(system.read(binary) or ""), {}, nil
   for at = #recorded, 1, -1 do
@@ -128,7 +132,7 @@ function go.find(path)
     local is_module = tree.find_above(folder, "go.mod")
     return { folder = folder,
       attempts = { is_module and "." or tree.words(folder, lists.append(mains, helpers)) } }
-  -- the helper files may belong to another main file
+  -- Try the file alone first, since the other files may belong to another main file.
   elseif is_file and (is_main or not mains[1]) then
     local alone = tree.words(folder, { file })
     return { folder = folder,

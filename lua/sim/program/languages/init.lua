@@ -4,12 +4,13 @@
 local lists = require "sim.base.lists"
 local system = require "sim.base.system"
 
---- A language is built by Hearsay (`compiler` and the fields after it), run by an interpreter, or
---- built by the user.
+--- Describes how to run programs in one language. Either Hearsay builds them, or an interpreter
+--- runs them, or the user builds them. `compiler` and the fields after it apply only if Hearsay
+--- builds them.
 ---
---- Build commands are shell code that runs in the source's folder. A build gets one of the source's
---- `attempts` as its arguments, and must write the file $program. It may keep files in the folder
---- $cache.
+--- Build commands are shell code that runs in the source's folder. A build gets one entry of
+--- sim.Source's `attempts` as its arguments, and must write the file $program. It may keep files in
+--- the folder $cache.
 ---@class sim.Language
 ---@field name string
 ---@field interpreters table<string, string[]|fun(path: string): string[]>? for each extension, the
@@ -17,13 +18,13 @@ local system = require "sim.base.system"
 ---@field no_entries string[]? extensions of scripts that the repository search skips
 ---@field by_hand {extensions: string[], command: string}? how the user builds a source. In the
 ---   command, FILE stands for the source and NAME for the program
----@field tools sim.Tool[]? its build tools
+---@field tools sim.Tool[]? the language's build tools, such as Maven
 ---@field is_entry? fun(path: string): boolean returns false for a script that the search must skip
----@field crashes table[]? how a crash looks in a log, see sim.program.crashes
+---@field crashes table[]? the formats of crash reports in a log; see sim.program.crashes
 ---@field lacks string[]? patterns for the error of a program that lacks a package or a command
 ---@field caches sim.Cache[]? where the language's runtimes cache files, other than under .cache
 ---@field compiler string? the command that must be installed
----@field manifest string? the name of the file at the top of a package
+---@field manifest string? the name of the file at the top of a package, such as go.mod
 ---@field is_guessed boolean? true if there is no standard way to build a folder, so we guess
 ---@field set string? shell code that runs before each of the language's commands
 ---@field wasm string? the command that builds for WebAssembly
@@ -32,7 +33,8 @@ local system = require "sim.base.system"
 ---@field wasm_needs string? what the user must install if `has_wasm` fails
 ---@field watched string[]? extensions of the files that a build reads
 ---@field imports string? a command that lists the user's files and folders that a build reads
----@field error_pattern string? captures the compiler's first error, if no line has "error: "
+---@field error_pattern string? a pattern that captures the compiler's first error, used if no line
+---   has "error: "
 ---@field download_errors string[]? patterns of the errors when a dependency cannot be downloaded
 ---@field library_error string? the pattern of the error when a header is missing
 ---@field link_error string? the pattern of the linker's error when a function is missing; the
@@ -48,8 +50,9 @@ local system = require "sim.base.system"
 ---   threads
 
 ---@class sim.Cache
----@field variable string? an environment variable that names the folder above the cache
----@field pattern string? a Lua pattern for the path, or for its part below the variable's folder
+---@field variable string? an environment variable, such as GOCACHE, whose folder holds the cache
+---@field pattern string? a Lua pattern for the paths of cached files. With `variable`, it matches
+---   the part of the path below that folder
 
 --- A build tool, which runs only when the user asks for it.
 ---@class sim.Tool
@@ -60,7 +63,8 @@ local system = require "sim.base.system"
 ---@field places string[]? shell globs for built programs in folders that the search skips
 ---@field built? fun(folder: string, files: string[]): string[] lists built programs that are not
 ---   executable files, such as jars
----@field is_general boolean? true for a tool with other uses, such as make; other tools go first
+---@field is_general boolean? true for a general-purpose tool such as make, which is used only if no
+---   other tool applies
 
 -- If two languages match a folder, the one listed first wins.
 local NAMES = {
@@ -78,7 +82,7 @@ local languages = {
 ---@type sim.Language[]
 languages.compiled = lists.filter(languages.all, function(language) return language.compiler end)
 
---- Concatenates a list field of all languages.
+--- Joins the lists that all languages have in one field, such as "tools", into a single list.
 ---@param field string
 ---@return any[]
 function languages.collect(field)
@@ -96,7 +100,8 @@ function languages.has_compiler(language)
   return system.run(("%s\ncommand -v %s"):format(language.set or "", language.compiler)) ~= nil
 end
 
---- Returns the interpreter command for files with an extension, or a function that finds it.
+--- Returns the command that runs files with an extension, such as { "python3" } for "py". For some
+--- languages it returns a function that finds the command for a given file.
 ---@param extension string?
 ---@return (string[]|fun(path: string): string[])?
 function languages.interpreter(extension)
@@ -109,7 +114,8 @@ function languages.interpreter(extension)
   return nil
 end
 
---- Returns the language of an extension, if users must build such files themselves.
+--- Returns the language of a source file extension such as "cpp", if Hearsay cannot build that
+--- language and the user has to.
 ---@param extension string?
 ---@return sim.Language?
 function languages.built_by_hand(extension)

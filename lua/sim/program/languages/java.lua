@@ -7,8 +7,8 @@ local tree = require "sim.program.tree"
 
 local SOURCES = { "java", "kt", "scala" }
 
--- Returns the `command` of a build tool. It uses the project's wrapper, such as gradlew, if there
--- is one.
+-- Returns a function that gives the command to run a build task in a folder. The command uses the
+-- project's wrapper script, such as gradlew, if there is one.
 ---@param tool string
 ---@param wrapper string
 ---@param task string
@@ -21,8 +21,8 @@ end
 
 local gradle_jars = jars.finder({ "build/libs/*.jar", "*/build/libs/*.jar" })
 
--- Returns Gradle's jars, unless the build made start scripts. A start script sets the class path,
--- which a plain jar lacks.
+-- Returns the jars that Gradle has built. Returns none if it has also made start scripts. We prefer
+-- those scripts, because they set the class path and a plain jar does not.
 ---@param folder string
 ---@return string[]
 local function gradle_built(folder)
@@ -30,7 +30,8 @@ local function gradle_built(folder)
   return scripts[1] and {} or gradle_jars(folder)
 end
 
--- Only the application plugin has the task installDist.
+-- Returns the Gradle command for a project. It runs installDist if the project seems to use the
+-- application plugin, which provides that task, and otherwise assemble.
 ---@param folder string
 ---@return string
 local function gradle_command(folder)

@@ -12,13 +12,14 @@ local traces = require "sim.program.traces"
 local tree = require "sim.program.tree"
 
 -- The shell script that builds a Rust program. Its arguments are a program name and further Cargo
--- options, or a single file that has no package. A package that the user has built before is built
--- natively in its own target folder, with the same profile. All other builds share one target
+-- options, or a single file that has no package. If the user has built the package before, a native
+-- build reuses the package's target folder and profile. All other Cargo builds share one target
 -- folder, so common dependencies are compiled once.
 --
--- In the shared folder, Cargo confuses local packages that have the same name, such as copies of a
--- first solution. So we record which folder each package was built from, and clean a build from
--- another folder. The lock stops another command from cleaning before we have copied our program.
+-- In the shared folder, Cargo confuses local packages that have the same name, as when a user
+-- copies a project for the next challenge. So we record each package's source folder, and run
+-- `cargo clean` on the package when that folder changes. The lock stops another command from
+-- cleaning before we have copied our program.
 local BUILD = [[
 for=${target:+--target $target}
 case $1 in *.rs) exec rustc -O --edition 2021 $for -o "$program" "$1"; esac

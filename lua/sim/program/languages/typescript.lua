@@ -31,7 +31,7 @@ local function runner(folder)
   end
 end
 
--- Returns the folder of the tsc project that must be built for a file to run.
+-- If a TypeScript file cannot run until tsc has compiled its project, returns the project's folder.
 ---@param path string
 ---@return string?
 local function project_to_build(path)
@@ -55,7 +55,8 @@ local function build_command(folder)
   return install .. "npm exec --no -- tsc"
 end
 
--- Returns the JavaScript files that tsc has generated, recognised by having a source file's name.
+-- Returns the JavaScript files that tsc has generated. We take x.js to be generated if the project
+-- has an x.ts.
 ---@param folder string
 ---@param files string[]
 ---@return string[]
@@ -74,7 +75,7 @@ end
 local function interpreter(path)
   local found, project = not is_for_deno(path) and runner(tree.parent(path)), project_to_build(path)
   if found then
-    -- Otherwise ts-node checks the types for seconds, each time that a node starts.
+    -- Without --transpile-only, ts-node spends seconds on type checks each time a node starts.
     return { found, tree.name(found) == "ts-node" and "--transpile-only" or nil }
   elseif project then
     failure.raise(("%s is part of a tsc project. Give the folder %s and --build, or type npm "
