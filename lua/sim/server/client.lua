@@ -1,8 +1,8 @@
 --- A client for real servers. It has the interface of sim.run.client, but each request calls a
 --- function of the server file in a coroutine.
 ---
---- The coroutine yields a sim.Wait, and is resumed with the next event: "segment", "alarm" or
---- "timeout".
+--- To wait, the coroutine yields a sim.Wait. It is resumed with "segment" when a packet arrives,
+--- "alarm" when its requested delay has passed, or "timeout" when it has waited too long.
 
 local errors = require "hearsay.errors"
 local exchanges = require "sim.server.exchanges"
@@ -19,9 +19,10 @@ local sockets_of = require "sim.server.sockets"
 ---@field ids string[] the node ids
 ---@field mistake string? the first error in the server file, with its line; it stops all requests
 ---@field blame fun(self: sim.ServerContext, text: string) records such an error, and ends the run
----@field loop string? describes the first call that timed out in a busy loop
----@field swallowed sim.Swallowed[]
----@field is_accepted table<string, true> the request types that succeeded without a server's error
+---@field loop string? a description of the first call that timed out in a busy loop
+---@field swallowed sim.Swallowed[] the errors that occurred in operations reported as successful
+---@field is_accepted table<string, true> the request types that have succeeded at least once with a
+---   last reply that was not an error
 
 --- An error that occurred during an operation which the server file then reported as successful.
 ---@class sim.Swallowed
@@ -29,11 +30,11 @@ local sockets_of = require "sim.server.sockets"
 ---@field node string
 ---@field time_us integer when the operation ended, by the clock of world:now_us
 ---@field text string
----@field reply string? see sim.Exchanges.last_reply; only if the error was the server's last reply
+---@field reply string? a clause that quotes the server's last reply, if that reply was an error
 
 ---@class sim.Wait
 ---@field seconds number? the delay after which the coroutine gets an "alarm" event
----@field address string? the address that the coroutine expects a segment from; nil for a sleep
+---@field address string? the address from which the coroutine expects a packet; nil for a sleep
 
 ---@alias sim.Answer fun(result: any, err: table?)
 
@@ -50,8 +51,9 @@ Client.__index = Client
 
 local client = {}
 
--- Limits on sending the same request in a row without a sleep. After MANY_REPEATS, a call that
--- times out is reported as a busy loop. MAX_REPEATS is an error in the server file.
+-- Limits on how often a call may repeat the same request without sleeping. A call that times out
+-- after MANY_REPEATS is reported as a busy loop. Reaching MAX_REPEATS is an error in the server
+-- file.
 local MANY_REPEATS, MAX_REPEATS = 100, 100000
 
 --- Adds a client to the world.
@@ -78,7 +80,7 @@ function Client:blame_file(text)
   return errors.new("crash", text)
 end
 
---- Returns a clause that quotes the latest call's last reply, to append to an error message.
+--- Returns a clause for an error message that quotes the server's last reply in the latest call.
 ---@return string
 function Client:last_reply()
   return self.sockets.exchanges:last_reply()
@@ -110,7 +112,7 @@ function Client:finish(result, err)
   self.context.world:after(0, function() task.done(result, err) end)
 end
 
--- Replaces the timer that resumes the coroutine with an event.
+-- Sets a timer that resumes the coroutine with `event`, and cancels any earlier timer for it.
 ---@private
 ---@param event "alarm"|"timeout"
 ---@param seconds number? the delay; nil only cancels the timer
@@ -156,7 +158,7 @@ function Client:resume(...)
   end
   local ok, result = coroutine.resume(self.thread, ...)
   if not ok and errors.is(result) then
-    -- a copy, since the file could modify its error
+    -- Copy the error, since the server file could still modify it.
     self:finish(nil, errors.new(result.code, result.text))
   elseif not ok then
     self:finish(nil, self:blame_file(self:at_line(result)))
@@ -172,8 +174,9 @@ end
 --- Calls a function of the server file in a new coroutine. `done` gets the function's result, or
 --- nil and an error.
 ---@param fn function
----@param limits {timeout: number, call_timeout: number?} seconds for the whole call, and per wait
----@param who string names the server in the message of a timeout
+---@param limits {timeout: number, call_timeout: number?} the time limits in seconds: for the whole
+---   call, and for each wait inside a pcall
+---@param who string the server's name, for the message of a timeout
 ---@param done sim.Answer
 ---@param ... any
 function Client:call(fn, limits, who, done, ...)
@@ -243,7 +246,8 @@ function Client:note_success(dest, request_type)
   end
 end
 
---- Calls `done` once: with the body of a reply, or with nil and an error.
+--- Performs a request by calling the server file's function for its type. Calls `done` once, with
+--- the body of a reply or with nil and an error.
 ---@param dest string
 ---@param body table
 ---@param timeout number seconds

@@ -62,11 +62,11 @@ local function check(database, options, types)
   end
 end
 
--- Turns settings into command-line flags. Both servers use the last value given for a setting, and
--- accept yes and no as booleans.
+-- Turns settings into command-line flags. Redis and PostgreSQL both accept yes and no as booleans.
+-- They use the last value given for a setting, so these flags can override our defaults.
 ---@param form string the format string of one flag, which takes the name and the value
 ---@param settings sim.DatabaseSettings?
----@return string flags the flags, each preceded by a space
+---@return string # the flags, each preceded by a space
 local function flags(form, settings)
   settings = settings or {}
   return table.concat(lists.map(sorted.keys(settings), function(name)
@@ -123,8 +123,8 @@ local function accepts_session(node, port)
   return reply:sub(1, 1) == "R"
 end
 
---- Returns a role for a PostgreSQL server that accepts the user `postgres` without a password. psql
---- loads the file `schema`, and stops at its first error.
+--- Returns a role for a PostgreSQL server that accepts the user `postgres` without a password. If
+--- `options.schema` names an SQL file, psql loads it beforehand and stops at the first error.
 ---@param options table?
 ---@return sim.ServerRole
 function databases.postgres(options)

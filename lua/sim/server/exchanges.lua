@@ -6,11 +6,11 @@ local wording = require "sim.server.wording"
 
 ---@class sim.Exchanges
 ---@field has_sent boolean true once the client has sent any bytes
----@field repeats integer how often the last request was sent in a row, without a sleep
+---@field repeats integer how many times in a row the last request was sent without a sleep
 ---@field error string? the latest error that a server returned or that the file's pcall caught
----@field is_rejected boolean the server has answered the last request with an error
+---@field is_rejected boolean true if the server answered the last request with an error
 ---@field private request string?
----@field private reply string? the first bytes that followed a request
+---@field private reply string? the first bytes of the latest reply
 ---@field private replier string?
 ---@field private is_answered boolean
 local Exchanges = {}
@@ -46,8 +46,8 @@ function Exchanges:note_rejected(text)
   self.error, self.is_rejected = text, true
 end
 
---- Returns a clause that quotes the last reply, to append to a message, or "" if there was no
---- reply.
+--- Returns a clause to append to an error message, such as '; the last reply of n0:6379 was "+OK"'.
+--- Returns "" if there was no reply.
 ---@return string
 function Exchanges:last_reply()
   if not self.reply then

@@ -31,8 +31,9 @@ local sorted = require "hearsay.sorted"
 
 ---@class sim.ServerField
 ---@field name string
----@field types string
----@field example string? an example value, which also marks the field as required
+---@field types string the allowed Lua types, such as "table or function"
+---@field example string? an example value for the error about a missing field; set only if the
+---   field is required
 
 local fields = { MAX_NODES = 250 }
 
@@ -98,7 +99,7 @@ end
 ---@param file sim.ServerFile
 ---@param given table the table that the server file returned, or one of its roles
 ---@param known sim.ServerField[]
----@param what string such as "a server"
+---@param what string the table's name in error messages, such as "a server"
 local function check_table(file, given, known, what)
   local names = lists.map(known, function(field) return field.name end)
   for _, name in ipairs(sorted.keys(given, function(a, b) return tostring(a) < tostring(b) end)) do

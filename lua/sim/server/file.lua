@@ -26,7 +26,8 @@ File.__index = File
 
 local file = { MAX_NODES = server_fields.MAX_NODES }
 
--- The fields that give strings for each node: their key type, and a description for errors.
+-- The fields of a role that hold a table of strings. `key` is the type of that table's keys, and
+-- `expected` describes the table in error messages.
 local TEXTS = {
   files = { key = "string", expected = "a table from paths to texts" },
   env = { key = "string", expected = "a table from names to texts" },
@@ -49,7 +50,7 @@ function File:about(name, text, role)
   return ("%s%s: %s"):format(self.path, line or "", text)
 end
 
---- Raises a failure about a field, with the location that File:about adds.
+--- Raises a failure about a field, prefixed with the server file's path and the field's line.
 ---@param name string
 ---@param text string
 ---@param role sim.ServerRole?
@@ -120,8 +121,8 @@ function File:why_not_nodes(count)
     is_range and ("%d to %d"):format(min, max) or format.join(lists.map(nodes, tostring), " or "))
 end
 
---- Returns the strings of one field of a node's role, with {id}, {ip}, {index} and {dir} filled in.
---- Raises a failure if the field has the wrong shape.
+--- Returns a field of a node's role, such as its `programs`, with {id}, {ip}, {index} and {dir}
+--- replaced in each string. Raises a failure if the field has the wrong shape.
 ---@param name "files"|"env"|"programs"|"prepare"
 ---@param node table
 ---@param nodes table[]

@@ -12,8 +12,9 @@ Folder.__index = Folder
 
 local folder = {}
 
--- Commands, scripts and configuration files all quote differently. So if the path would need
--- quotes, nodes get a symbolic link to it.
+-- If the folder's path has characters that need quoting, {dir} becomes this symbolic link to the
+-- folder. We cannot quote the path, because commands, scripts and configuration files all quote
+-- differently.
 local LINK = "/hearsay-dir"
 
 local absolute = {} -- caches absolute paths, by the folder as the user wrote it
@@ -29,7 +30,8 @@ function folder.of(path)
     is_used = false }, Folder)
 end
 
--- Whether a text is code with a variable `dir` of its own, as for Python's f"{dir}/log".
+-- Whether a string looks like code that defines its own variable `dir`. In such code, Python's
+-- f"{dir}/log" refers to that variable.
 ---@param text string
 ---@return boolean
 local function has_own_variable(text)
@@ -42,7 +44,8 @@ local function has_own_variable(text)
   return false
 end
 
---- Replaces {dir} in a string, but leaves the shell's ${dir} and a script's own variable unchanged.
+--- Replaces {dir} in a string with the folder's path. It leaves the shell's ${dir} and Ruby's
+--- #{dir} alone, and also a Python script that has f-strings and its own variable `dir`.
 ---@param text string
 ---@return string
 function Folder:fill(text)

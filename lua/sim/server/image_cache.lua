@@ -1,9 +1,12 @@
---- Keeps prepared disks between commands, in a folder that only the user can read.
+--- Caches the disk images that `prepare` makes, so that later commands can reuse them. Only the
+--- user can read the cache's folder.
 ---
---- An entry is one file that holds a checksum, the size of the list of inputs, that list, and the
---- disk image. An entry is valid only if its checksum matches and no input has changed. It is
---- renamed into place once complete, and a reader works on a copy. So commands need no lock, and
---- any failure here only means that `prepare` runs again.
+--- An entry is one file. It holds a checksum, the size of the input list, the input list, and the
+--- image. The inputs are the real files that the image depends on. An entry is valid only if its
+--- checksum matches and no input has changed.
+---
+--- Commands need no lock, because an entry is renamed into place once complete, and a reader works
+--- on a copy. Any failure here only means that `prepare` runs again.
 
 local assets = require "sim.base.assets"
 local escape = require "sim.base.escape"
@@ -49,7 +52,7 @@ local function are_unchanged(inputs)
   return true
 end
 
--- Copies the rest of a file, and returns `checksum` updated with the copied bytes, or nil on
+-- Copies the rest of `from` to `to`. Returns `checksum` updated with the copied bytes, or nil on
 -- failure.
 ---@param from file*
 ---@param to file*
@@ -74,7 +77,8 @@ function Cache:path_of(key)
   return ("%s/%016x.image"):format(self.folder, images.hash(key, 0))
 end
 
---- Copies the cached image for a key into an empty file. If it returns false, discard that file.
+--- Copies the cached image for a key into the empty file `image`. Returns false if there is no
+--- valid entry. The caller must then discard the file, which may be partly written.
 ---@param key string
 ---@param image file*
 ---@return boolean is_valid
@@ -127,7 +131,7 @@ local function write_entry(path, key, list, image)
     and entry:flush()) ~= nil
 end
 
---- Stores an image, unless it is too large or an input has changed already.
+--- Stores an image, unless it is too large or one of its input files has changed since it was made.
 ---@param key string everything that determines the image, other than its input files
 ---@param image file*
 ---@param inputs string[]

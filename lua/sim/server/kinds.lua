@@ -9,7 +9,8 @@ local kinds = {}
 
 local MAX_BYTES = 24
 
---- From now on, labels each message that carries data by calling the server file's function `kind`.
+--- Starts labelling each message that carries data. The label is the word that the server file's
+--- function `kind` returns for that data.
 ---@param context sim.ServerContext
 function kinds.start(context)
   local file = context.file

@@ -38,7 +38,8 @@ local function search_paths()
   return path, table.concat(lists.append(folders, { libraries }), ":")
 end
 
---- Raises a failure that names the package of a program that is missing.
+--- Checks that the programs in the server file's `packages` are installed. If one is missing,
+--- raises a failure that names its package.
 ---@param file sim.ServerFile
 function launch.need_programs(file)
   for _, owner in ipairs(lists.append({ file.fields }, file.roles)) do
@@ -70,10 +71,10 @@ local function system_files(host_name, nodes)
     ["/etc/hosts"] = "127.0.0.1 localhost\n" .. table.concat(hosts) }
 end
 
--- Returns the default environment merged with a role's variables. In a role's variable, $PATH
--- expands to the default value.
+-- Returns the default environment merged with a role's variables. A role's value can refer to a
+-- default, as in PATH = "$PATH:/opt/bin".
 ---@param own table<string, string>
----@return string[] each as NAME=VALUE
+---@return string[] # the variables, each as NAME=VALUE
 local function environment_with(own)
   local path, libraries = search_paths()
   local usual = { HOME = FOLDER, PATH = path, TZ = "UTC", LD_LIBRARY_PATH = libraries }
@@ -118,7 +119,7 @@ end
 ---@param node table
 ---@param nodes table[] the node objects that the server file's functions receive
 ---@return table fields
----@return table? preparing the init fields for running the node's `prepare` commands, if it has any
+---@return table? preparing # the init fields that run the node's `prepare` commands, if it has any
 function launch.fields(file, node, nodes)
   local role = roles.at(file, node.index)
   local host = { files = system_files(node.id, nodes), env = file:texts("env", node, nodes) }
@@ -155,7 +156,7 @@ function launch.fields(file, node, nodes)
   return fields, preparing
 end
 
---- Returns the init fields for the host that runs the server file's client program.
+--- Returns the fields of the init message for the host that runs the server file's client program.
 ---@param file sim.ServerFile
 ---@param id string the id of the client's host
 ---@param nodes table[]

@@ -92,7 +92,8 @@ end
 ---@field id string
 ---@field ip string
 ---@field sockets sim.ClientSockets
----@field connections table<sim.ClientSocket, table> the server file's object for each socket
+---@field connections table<sim.ClientSocket, table> for each socket, the connection object that the
+---   server file sees
 local Node = {}
 Node.__index = Node
 

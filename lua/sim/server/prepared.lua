@@ -17,12 +17,12 @@ local prepared = {}
 
 caches.register(images.forget)
 
--- The time limit of `prepare`, in seconds. Its clock is set back by this much, so that no prepared
--- file has a timestamp in the future.
+-- The time limit of the `prepare` commands, in seconds. Their clock is set back by this much, so
+-- that no prepared file has a timestamp in the future.
 local LIMIT = 600
 local WORLD = { seed = 1, native = true, server = true, lenient = true, sync_time = 0 }
 
---- Tells a node's supervisor where its image is.
+--- Tells a node's supervisor the path of the node's disk image.
 ---@param world table
 ---@param id string
 ---@param path string
@@ -32,9 +32,10 @@ end
 
 ---@param init table
 ---@param words string[]
----@param file file* receives the image
----@return string[]? inputs the real files that the image depends on, with their stamps
----@return {reason: string, log: string}? failed
+---@param file file* the file that receives the disk image
+---@return string[]? inputs # the real files that the image depends on, each with a stamp that
+---   reveals changes
+---@return {reason: string, log: string}? failed # why `prepare` failed
 local function run(init, words, file)
   local id = init.node_id
   local world <close> = worlds.new(WORLD)

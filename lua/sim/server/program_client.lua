@@ -47,7 +47,8 @@ function Client:take(body)
   end
 end
 
---- Calls `done` once: with the body of a reply, or with nil and an error.
+--- Sends a request to the client program. Calls `done` once, with the body of a reply or with nil
+--- and an error.
 ---@param dest string the node to which the client program should send the request
 ---@param body table
 ---@param timeout number seconds

@@ -5,7 +5,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local schema = require "sim.base.schema"
 
---- A role with its nodes. Stored runs keep these.
+--- A role and the ids of its nodes, as saved with a stored run.
 ---@class sim.RoleNodes
 ---@field name string
 ---@field nodes string[]
@@ -21,7 +21,7 @@ roles.schema = schema.list(schema.object({ name = schema.text, nodes = schema.li
 
 --- Returns the role of the node at an index. Roles get their nodes in the order of the server file.
 ---@param file sim.ServerFile
----@param index integer from 1
+---@param index integer the node's position in the list of nodes, counting from 1
 ---@return sim.ServerRole
 function roles.at(file, index)
   for _, role in ipairs(file.roles) do
@@ -77,7 +77,7 @@ function roles.describe(list)
   end)
 end
 
---- Returns the role whose name is `word`, or that has a node with that id.
+--- Finds a role by its name, or by the id of one of its nodes.
 ---@param list sim.RoleNodes[]?
 ---@param word string
 ---@return sim.RoleNodes?
@@ -98,7 +98,8 @@ function roles.label(list, id)
   return role and ("%s (%s)"):format(id, role.name) or id
 end
 
---- Returns a node's name in a story: "db", or "n0 (app)" if its role has several nodes.
+--- Returns a node's display name: its role, such as "db", or "n0 (app)" if the role has several
+--- nodes.
 ---@param list sim.RoleNodes[]?
 ---@param id string
 ---@return string
@@ -107,7 +108,7 @@ function roles.name(list, id)
   return role and not role.nodes[2] and role.name or roles.label(list, id)
 end
 
---- Returns a node's address in a story, such as "db:5432" or "n0:8000 (app)".
+--- Returns a node's address for display, such as "db:5432" or "n0:8000 (app)".
 ---@param list sim.RoleNodes[]?
 ---@param id string
 ---@param port integer
@@ -116,7 +117,8 @@ function roles.address(list, id, port)
   return (roles.name(list, id):gsub("^%S+", "%0:" .. port))
 end
 
---- Replaces the node ids in a string with roles.name, except inside file names and quoted values.
+--- Replaces each node id in a string with its display name, such as "db" or "n0 (app)". It leaves
+--- ids inside file names and quoted values alone.
 ---@param text string
 ---@param list sim.RoleNodes[]?
 ---@return string

@@ -1,7 +1,8 @@
 --- The sandbox of a server file. Like a script's sandbox, it has no files, processes, clock or
 --- finalizers, it stops endless loops, and it is deterministic.
 ---
---- The file runs in the simulator's own Lua state, so it gets only copies of our tables.
+--- A server file runs in the simulator's own Lua state. So it gets copies of library tables such as
+--- `string`, which keeps it from changing the simulator's tables.
 
 local escape = require "sim.base.escape"
 local json = require "hearsay.json"
@@ -154,7 +155,8 @@ function Sandbox:load(source, path)
   return load(code, "@" .. path, "t", self.globals)
 end
 
---- Makes a coroutine that raises an error once it has run for too long. pcall cannot suppress that.
+--- Creates a coroutine that raises an error once it has run for too long or used too much memory.
+--- The code inside cannot suppress that error with pcall.
 ---@param fn function
 ---@return thread
 function sandbox.thread(fn)
@@ -184,7 +186,8 @@ function Sandbox:is_in_pcall(thread)
   return frame ~= nil
 end
 
---- Describes an error, beginning with the user's file and line at which a coroutine has stopped.
+--- Formats an error as "file:line: message", with the line of the user's code at which the
+--- coroutine has stopped.
 ---@param thread thread
 ---@param err any
 ---@return string
@@ -203,7 +206,8 @@ function Sandbox:explain(thread, err)
   return text
 end
 
---- Calls a function that must not wait. Returns true and its result, or false and a message.
+--- Calls a function of the server file that may not sleep or wait for the network. Returns true and
+--- its result, or false and an error message.
 ---@param fn function
 ---@param ... any
 ---@return boolean, any
@@ -216,7 +220,8 @@ function Sandbox:call(fn, ...)
   return false, self:explain(thread, ok and "only ready, setup and operations can wait" or result)
 end
 
---- Returns a proxy for the server file that exposes only the named methods of one of our objects.
+--- Wraps one of our objects in a proxy, through which the server file can call only the named
+--- methods.
 ---@param object table
 ---@param names string[]
 ---@param fields table? further public fields; this table itself becomes the proxy

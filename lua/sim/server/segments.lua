@@ -3,14 +3,14 @@
 local segments = {}
 
 --- Returns the IP address of the node at an index in the list of nodes.
----@param index integer from 1
+---@param index integer the node's position, counting from 1
 ---@return string
 function segments.address(index)
   return "127.1.0." .. index
 end
 
---- Returns whether a journal comes from real servers, whose messages carry only bytes. A stored run
---- has no engine to ask, so this looks at the messages.
+--- Returns whether a journal comes from a run of real servers. A stored run has no engine object
+--- that would say so, so this looks for a TCP handshake among the messages.
 ---@param journal string
 ---@return boolean
 function segments.are_in(journal)

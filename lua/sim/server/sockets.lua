@@ -8,13 +8,15 @@ local segments = require "sim.server.segments"
 local streams = require "sim.server.protocols.stream"
 
 ---@class sim.ClientSockets
----@field exchanges sim.Exchanges the client replaces this record for each call into the server file
+---@field exchanges sim.Exchanges what was sent and received in the current call into the server
+---   file
 ---@field private world table
 ---@field private id string the client's id
 ---@field private by_id table<integer, sim.ClientSocket> the open sockets
 ---@field private by_address table<string, sim.ClientSocket> the newest socket for each address
 ---@field private count integer
----@field private instant {us: integer, sockets: integer}
+---@field private instant {us: integer, sockets: integer} when the last socket was opened, and how
+---   many were opened at that time
 local Sockets = {}
 Sockets.__index = Sockets
 
@@ -65,7 +67,8 @@ function Socket:fail()
     ("%s:%d: connection %s"):format(self.node, self.port, self.ending)), 0)
 end
 
--- Waits for a segment, or at most `seconds`. Returns true if the time ran out first.
+-- Waits for a segment, for at most `seconds`. Returns true if that time passed first. If the
+-- client's `call_timeout` expires, it closes the socket and raises an error.
 ---@package
 ---@param seconds number?
 ---@return boolean
@@ -216,8 +219,8 @@ function Sockets:receiver_of(body, src)
   return socket and not socket.ending and socket:own_port() == body.port and socket or nil
 end
 
---- Delivers a received segment to its socket. TCP data or a handshake without a socket gets a
---- reset.
+--- Delivers a received segment to its socket. If there is no such socket, it answers TCP data and
+--- handshakes with a reset.
 ---@param body table
 ---@param src string
 function Sockets:take(body, src)

@@ -1,5 +1,5 @@
---- Reads a Lua file, and decides whether it is a server file or a node script. It avoids loading
---- the modules for servers.
+--- Reads a Lua file, and decides whether it is a server file or a node script. This module is
+--- separate so that a run of a script does not have to load the server modules.
 
 local bundle = require "hearsay.bundle"
 local inputs = require "hearsay.inputs"
@@ -10,7 +10,7 @@ local source = {
   MODULE = "sim.server",
 }
 
---- The text of a file, which may be inside the executable.
+--- Returns the text of a file on disk, or of a file embedded in the Hearsay executable.
 ---@param path string
 ---@return string?
 function source.read(path)

@@ -7,7 +7,8 @@ local lists = require "sim.base.lists"
 local wording = {}
 
 local MIN_RUN = 4 -- the shortest run of printable bytes that counts as text
--- The share of the bytes that must be in such runs. Encrypted data has about a twentieth.
+-- Binary data is quoted only if at least this share of its bytes is in runs of printable text. In
+-- encrypted data the share is about a twentieth.
 local MIN_SHARE = 0.5
 
 ---@param bytes string
@@ -22,8 +23,8 @@ local function of_http(bytes)
   return first:gsub(" ?HTTP/1%.[01] ?", "") .. " " .. (body:find("[^%s -~]") and "" or body)
 end
 
--- Formats the values of a Bind or DataRow message. `at` is the position of the value count. Raises
--- an error if the message is truncated.
+-- Formats the values of a PostgreSQL Bind or DataRow message. `at` is the position of the value
+-- count. Raises an error if the message is truncated.
 ---@param body string
 ---@param at integer
 ---@return string?
@@ -40,8 +41,9 @@ local function postgres_values(body, at)
   return values[1] and "(" .. table.concat(values, ", ") .. ")"
 end
 
--- Extracts the readable text for each PostgreSQL message type. The client and the server use some
--- letters for different messages.
+-- For each PostgreSQL message type, a function that extracts the readable text. Letters such as D
+-- mean one message from a client and another from a server, so those functions check the body's
+-- shape.
 ---@type table<string, fun(body: string): string?>
 local POSTGRES = {
   Q = function(body) return body:match("^[^\0]*") end,
@@ -80,8 +82,8 @@ local function of_postgres(bytes)
   return table.concat(parts, " ")
 end
 
--- Returns the readable text of any other protocol. For binary data it returns the printable runs,
--- if they make up at least half of the bytes.
+-- Returns the readable text of a message that is neither HTTP nor PostgreSQL. For binary data it
+-- returns the runs of printable characters, if they make up at least half of the bytes.
 ---@param bytes string
 ---@return string?
 local function of_others(bytes)
@@ -103,7 +105,7 @@ local HANDSHAKES = {
 local REDIS_SET_UP = { AUTH = true, CLIENT = true, COMMAND = true, HELLO = true, INFO = true,
   SELECT = true }
 
---- Whether some bytes only set up a connection.
+--- Whether a message merely sets up a connection, such as a TLS handshake or Redis's AUTH.
 ---@param bytes string
 ---@return boolean
 function wording.is_handshake(bytes)

@@ -22,7 +22,8 @@ local TAGGED = {
 local CONSTANTS = { [0xc0] = json.null, [0xc2] = false, [0xc3] = true }
 local FIXED_EXTENSIONS = { [1] = 0xd4, [2] = 0xd5, [4] = 0xd6, [8] = 0xd7, [16] = 0xd8 }
 
--- Marks the tables that represent a MessagePack type which Lua lacks or cannot distinguish.
+-- For each table that stands for a special MessagePack type, the name of that type. A plain Lua
+-- value cannot express these types.
 ---@type table<table, "map"|"binary"|"extension"|"unsigned">
 local types = setmetatable({}, { __mode = "k" })
 
@@ -76,8 +77,8 @@ local function unsigned(bits)
   return value
 end
 
--- Encodes a number with the smallest tag, from `tag` upwards, that can hold it. Each next tag holds
--- twice as many bytes.
+-- Encodes a number in the smallest form that holds it, trying `tag` first. Each following tag has
+-- twice as many bytes: 0xcc, 0xcd and 0xce are uint8, uint16 and uint32.
 ---@param tag integer
 ---@param number integer
 ---@return string
@@ -90,12 +91,12 @@ local function tagged(tag, number)
   return string.char(tag) .. form:pack(number)
 end
 
--- Encodes the header of a string, an array or a map. A count below `room` is added to the one-byte
--- tag `short`.
+-- Encodes the header of a string, an array or a map. If `count` is below `room`, the header is the
+-- single byte `short + count`.
 ---@param count integer
 ---@param short integer
 ---@param room integer
----@param long integer the tag of the next larger form
+---@param long integer the first tag to try for a larger count
 ---@return string
 local function head(count, short, room, long)
   return count < room and string.char(short + count) or tagged(long, count)
@@ -172,8 +173,8 @@ local function encode(value, depth)
   return table.concat(parts)
 end
 
---- Encodes a value. An empty table is a map, unless it is from json.array. A string that is not
---- UTF-8 is `bin`.
+--- Encodes a value. An empty table becomes a map, unless json.array made it. A string that is not
+--- valid UTF-8 gets MessagePack's type `bin`.
 ---@param value any
 ---@return string
 function msgpack.encode(value)
@@ -182,7 +183,7 @@ end
 
 ---@param stream sim.Stream
 ---@return string kind
----@return any number the value, or its size
+---@return any # the value of a number or a constant; for other kinds, the size
 local function read_head(stream)
   local tag = stream:read(1):byte()
   if tag < 0x80 or tag >= 0xe0 then

@@ -150,8 +150,8 @@ end
 --- Reads a reply. Null becomes false. For an error reply it returns nil and the error's text. An
 --- error inside an array or a map becomes `{ error = text }`.
 ---@param stream sim.Stream
----@param command any the name of the request's command. Push messages are skipped, unless the
----   command is nil or a kind of SUBSCRIBE
+---@param command any the name of the command that was sent. The reader skips push messages, unless
+---   this is nil or ends in SUBSCRIBE
 ---@return any value
 ---@return string? error
 function resp.read(stream, command)
