@@ -12,9 +12,9 @@ local engines = {
   live = require "sim.engines.live",
 }
 
---- Returns the engine of a mixed cluster. It behaves like the first engine of the list, but gives
---- only the guarantees that all engines give.
----@param list sim.Engine[] all in virtual time, or all in real time
+--- Returns the engine of a cluster whose groups of nodes use different engines. It behaves like the
+--- first engine of the list, but gives only the guarantees that all of them give.
+---@param list sim.Engine[] the engines, which must all use virtual time or all use real time
 ---@return sim.Engine
 function engines.together(list)
   local mixed = { parts = list, max_nodes = math.maxinteger, is_exact = true, is_process = false,
@@ -30,7 +30,8 @@ end
 
 ---@param engine sim.Engine
 ---@param name string the name of a fault
----@return sim.Engine? # the engine, or the first of its parts, that does not support the fault
+---@return sim.Engine? # the engine that does not support the fault; in a mixed cluster, the first
+---   group's engine that does not
 local function first_unsupporting(engine, name)
   return lists.filter(engine.parts or { engine }, function(part)
     local fault = faults.get(name)
@@ -65,16 +66,16 @@ function engines.why_not(opts, name)
       table.concat(fault.engines, ", "), engine.name))
 end
 
---- Chooses real or virtual time for a native program. If the supervisor is unavailable, a command
---- that only prefers virtual time falls back to real time. Any other request for virtual time
---- raises a failure.
+--- Chooses real or virtual time for a native program. Virtual time needs the supervisor. Without
+--- the supervisor, a command that merely prefers virtual time falls back to real time. Other
+--- commands raise a failure if they or their options require virtual time.
 ---@param opts sim.Description
 ---@param command sim.Command
 ---@param is_source boolean? true if Hearsay built the program; every command then prefers virtual
 ---   time
 ---@return sim.Engine engine
----@return sim.Changes changes the options to set so that a printed command picks the same engine
----@return string[] notes for the user
+---@return sim.Changes changes # the options to set so that a printed command picks the same engine
+---@return string[] notes # the notes to show to the user
 function engines.for_native(opts, command, is_source)
   local is_needed = opts.virtual_time or opts.native or command.in_virtual_time
   local is_wanted = is_needed or command.prefers_virtual_time

@@ -17,18 +17,20 @@ local services = require "sim.services"
 ---@field launcher fun(): string[] returns the arguments that go before a node's command
 ---@field max_nodes integer?
 ---@field cost integer the relative cost of simulating one message; a Lua script has cost 1
----@field start_time number seconds that Maelstrom needs to start a node
----@field first_delay number? the longest extra delay before the first node starts, in seconds
----@field set_up fun(world: table, opts: table, note: sim.Note): table? prepares a new world, and
----   returns the list of stale answers (see sim.services.stale) or raises a failure
+---@field start_time number the seconds that Maelstrom needs to start one node. The nodes' start
+---   times are spread out accordingly
+---@field first_delay number? the maximum of a random extra delay in starting the first node, in
+---   seconds
+---@field set_up fun(world: table, opts: table, note: sim.Note): table? adds the services to a new
+---   world, or raises a failure. It returns the list that records the services' stale answers
 ---@field target fun(cluster: table): table returns the object that the nemesis applies faults to
 ---@field why_not fun(fault: sim.Fault, opts: sim.Description): string? explains why the engine does
 ---   not support a fault, and what would help. It is called only for unsupported faults
 
 local record = {}
 
--- The mean delay of a pipe, in seconds. It makes nodes compete for a key as they do under
--- Maelstrom.
+-- The mean time that a message between servers spends in pipes, in seconds. With this delay, nodes
+-- race for a key in a key-value service as they do under Maelstrom.
 local PIPE_TIME = 0.0002
 
 local DEFAULTS = {
@@ -36,7 +38,8 @@ local DEFAULTS = {
   world = {}, max_nodes = 1000, cost = 8, start_time = 0.005,
   launcher = function() return {} end,
   set_up = function(world, opts, note)
-    -- With zero latency, the pipe delay must stay, or time would never advance.
+    -- An exact latency turns the pipe delay off. A latency of zero keeps it, because time would
+    -- otherwise never advance.
     local is_exact = opts.latency_dist == "exact" and opts.latency > 0
     world:pipe_time(is_exact and 0 or PIPE_TIME)
     if opts.engine and opts.engine.is_process and opts.engine.is_virtual then

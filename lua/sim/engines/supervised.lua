@@ -18,7 +18,7 @@ local HAS_SUPERVISOR = { ["Linux x86_64"] = true, ["Linux aarch64"] = true }
 
 local words, obstacle -- the cached result of engine.find
 
---- Says why this build has no supervisor, and what would help.
+--- Returns a message that explains why this build of Hearsay has no supervisor, and what to do.
 ---@param machine string the output of `uname -sm`
 ---@return string
 function engine.why_absent(machine)

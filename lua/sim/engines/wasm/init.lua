@@ -20,8 +20,8 @@ local engine = record.new({
 
 local words -- the cached result of engine.launcher
 
---- Returns the two arguments that start our engine in Node.js, or raises a failure. The version
---- check also tells Node.js from Hearsay's own program `node`.
+--- Returns the command that starts engine.js in Node.js, or raises a failure. Hearsay also has a
+--- program called `node`, and the version check keeps us from picking that one.
 ---@return string[]
 function engine.launcher()
   if words then
