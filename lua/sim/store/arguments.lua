@@ -1,5 +1,5 @@
---- Parses the arguments of a stored run. This needs neither the run's cluster nor its working
---- folder, and it accepts numbers that today's options would reject.
+--- Parses the arguments of a stored run. This works even if the run's live cluster or working
+--- folder is gone. It also accepts numbers that the current option parser would reject.
 -- @module sim.store.arguments
 
 local description = require "sim.options.description"
@@ -13,7 +13,8 @@ local ANY_FAULT = "return { begin = function() end }" -- judging a run never sta
 local NUMBERS = { ["time-limit"] = true, ["nemesis-interval"] = true, rate = true }
 local LARGEST = 1e12 -- the most seconds whose microseconds fit an integer
 
--- A run in format 1 may also list options of `test` that do not affect the run. We accept them.
+-- The options of `test` that do not affect a run. A run stored in format 1 may list them, so the
+-- parser must accept them.
 local STORED = { name = "test", takes_run = true, options = {
   { name = "test-count", takes = "N" }, { name = "store", takes = "DIR" }, { name = "json" },
   { name = "log-stderr" }, { name = "log-net-send" }, { name = "log-net-recv" },
@@ -22,12 +23,12 @@ local STORED = { name = "test", takes_run = true, options = {
 
 local arguments = {}
 
---- Removes the options that arguments.parse applies after parsing: --live, and numbers that the
---- parser might reject. It also lists the Lua files that define faults.
+--- Takes out of a command line the options that the parser might now reject: --live, and numbers
+--- such as --rate. The caller applies them after parsing.
 ---@param words string[]
----@return string[] rest
----@return table<string, string> taken the text of each option, by name
----@return string[] faults
+---@return string[] rest # the remaining words
+---@return table<string, string> taken # the value of each removed option, by name
+---@return string[] faults # the Lua files that the command line names as custom faults
 local function take_apart(words)
   local rest, taken, faults, i = {}, {}, {}, 1
   while words[i] and words[i] ~= "--" do
@@ -48,8 +49,9 @@ local function take_apart(words)
   return table.move(words, i, #words, #rest + 1, rest), taken, faults
 end
 
--- Returns whether a run used WebAssembly without an option that says so, as source code did up to
--- 0.3.0. Any other run in virtual time shows its engine by an option or by its program's extension.
+-- Returns whether a stored run used WebAssembly although its arguments do not say so. Up to release
+-- 0.3.0, source code was built for WebAssembly by default. Every other run in virtual time has an
+-- option or a file extension that identifies its engine.
 ---@param run table the content of run.json
 ---@param opts sim.Description
 ---@return boolean
@@ -61,10 +63,11 @@ local function is_unnamed_wasm(run, opts)
     end)[1]
 end
 
---- Returns the description of a run, without its program.
+--- Turns a stored run's arguments into its options (a sim.Description), without locating its
+--- program.
 ---@param run table the content of run.json
 ---@param copies table<string, string> the user's files stored with the run; see sim.base.sources
----@param live_nodes fun(): string[] returns the ids of a real cluster
+---@param live_nodes fun(): string[] returns the node ids, if the run used --live
 ---@return sim.Description? opts
 ---@return string? why
 function arguments.parse(run, copies, live_nodes)

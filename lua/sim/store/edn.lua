@@ -18,7 +18,8 @@ function edn.literal(text)
   return setmetatable({ text = text }, Literal)
 end
 
---- Returns a name as a keyword, or as a string if no keyword can have that name.
+--- Turns a name into an EDN keyword, such as :ok. A name that is not a valid keyword stays a
+--- string.
 ---@param name string
 ---@return table|string
 function edn.keyword(name)
@@ -46,7 +47,7 @@ function edn.sequence(list)
   return setmetatable({ list = list, open = "(", close = ")" }, Literal)
 end
 
---- Returns whether a value was created by one of the constructors above.
+--- Returns whether a value is one of this module's wrappers, as made by edn.literal or edn.set.
 ---@param v any
 ---@return boolean
 function edn.is_made(v)

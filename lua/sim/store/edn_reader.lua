@@ -167,8 +167,8 @@ function Reader:form(depth)
   return self:word()
 end
 
---- Calls `take` with each top-level value of an EDN text. If the text is one list, `take` gets the
---- list's items. Invalid EDN raises a failure that gives the line.
+--- Calls `take` with each top-level value of an EDN text. If the text begins with a list, `take`
+--- gets that list's items one by one. Invalid EDN raises a failure that gives the line.
 ---@param text string
 ---@param take fun(v: any, line: integer)
 function edn_reader.each(text, take)

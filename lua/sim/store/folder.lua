@@ -8,8 +8,8 @@ local system = require "sim.base.system"
 
 local folder = {}
 
--- Runs a shell command, with the quoted paths inserted for its %s. Returns true, or nil and the
--- reason from the end of the error message.
+-- Runs a shell command, replacing each %s with a quoted path. Returns true, or nil and the end of
+-- the error message, such as "Permission denied".
 local function run(command, ...)
   local paths = { ... }
   for i, path in ipairs(paths) do
@@ -28,7 +28,7 @@ end
 ---@param root string
 ---@param group string any text, such as the name of a workload
 ---@param name string
----@return string place the new folder's path, relative to the root
+---@return string # the new folder's path, relative to the root
 function folder.create(root, group, name)
   local is_link = group == "latest" or group == "current"
   local base = (is_link and group .. ".lua" or escape.file_name(group)) .. "/" .. name

@@ -19,7 +19,7 @@ local RESULTS = schema.object({
 
 local format_1 = {}
 
----@param net table a part of `net` in results.json
+---@param net table the entry net.clients or net.servers of results.json
 ---@return {sent: integer, received: integer}
 local function counts_of(net)
   return { sent = net["send-count"], received = net["recv-count"] }
@@ -28,7 +28,7 @@ end
 --- Upgrades the content of run.json in place, by adding the fields of the current format.
 ---@param run table the content of run.json
 ---@param results table the content of results.json
----@return string? why an error message that names the damaged file; nil on success
+---@return string? # an error message that names the damaged file; nil on success
 function format_1.upgrade(run, results)
   local why = META(run)
   if why then

@@ -25,14 +25,17 @@ local function set_of(text)
   return set
 end
 
--- The keys that Maelstrom prints first, in this order. The order matters to scripts that use grep
--- -A.
+-- The keys that Maelstrom prints first, in this order. The order matters, because users' scripts
+-- use `grep -A` to read the lines after a key.
 local ORDER = set_of [[perf timeline exceptions stats availability net workload all clients servers
   send-count recv-count msg-count msgs-per-op count ok-count fail-count info-count by-f]]
--- These sets of keys control how `convert` writes a value. KEYWORDS: strings become keywords. SETS
--- and SEQUENCES: a list becomes a set, or gets parentheses. NIL_IF_EMPTY: an empty table becomes
--- nil. QUANTILES: the map's keys are numbers. KEYED: the map's keys are JSON texts. DATA: the value
--- came from a client or a node, and stays unchanged.
+-- The sets below list the keys whose values `convert` treats specially.
+--
+-- Under KEYWORDS, a string becomes a keyword. Under SETS a list is written as #{..}, and under
+-- SEQUENCES as (..). Under NIL_IF_EMPTY, an empty table becomes nil.
+--
+-- Under QUANTILES a map's keys become numbers, and under KEYED they are decoded from JSON. Values
+-- under DATA came from a client or a node, and stay unchanged.
 local KEYWORDS = set_of [[valid? f type anomaly-types error-types bad-error-types info-txn-causes
   consistency-models not also-not]]
 local SETS = set_of "not also-not"
@@ -124,8 +127,8 @@ local CHANGES = {
   end,
 }
 
---- Returns the text of results.edn: the results with keywords, and the parts that Maelstrom always
---- has.
+--- Returns the text of results.edn. It adds the entries that Maelstrom always writes, such as
+--- :timeline.
 ---@param results table see sim.run.results
 ---@param workload string
 ---@return string
@@ -134,7 +137,8 @@ function jepsen.results(results, workload)
   local all = with(results, {
     timeline = valid,
     perf = with(results.perf, { ["latency-graph"] = valid, ["rate-graph"] = valid }),
-    -- Users' scripts assume that the second :msgs-per-op is the servers', so the clients get none.
+    -- Users' scripts take the second :msgs-per-op in the file to be the figure for the servers. So
+    -- we omit that key for the clients.
     net = with(results.net, { clients = with(results.net.clients, { ["msgs-per-op"] = false }) }),
     workload = changes and with(results.workload, changes(results.workload)),
   })
@@ -142,8 +146,8 @@ function jepsen.results(results, workload)
 end
 
 --- Returns the text of jepsen.log. Like Maelstrom's, it ends with the results and the verdict.
----@param run table see sim.run.runner, with `store`
----@param screen string the text of the screen
+---@param run table a finished run, whose field `store` is its folder
+---@param screen string the summary that was printed for the run
 ---@param results string the text of results.edn
 ---@param has_history boolean whether history.edn is written
 ---@return string

@@ -2,8 +2,9 @@
 --- has one line for its invocation and one for its completion. The start and the end of a fault are
 --- operations of the nemesis.
 ---
---- An operation whose result is `true` completes with the value that it was invoked with. In a
---- user's workload that value could also be a real result, so there we add `:result true`.
+--- If an operation's result is just `true`, its completion repeats the invocation's value. In a
+--- custom workload a reader could mistake that value for a real result, so there we add `:result
+--- true`.
 
 local edn = require "sim.store.edn"
 local faults = require "sim.nemesis.faults"
@@ -68,9 +69,10 @@ local VALUES = {
 }
 VALUES["txn-list-append"] = VALUES["txn-rw-register"]
 
--- Returns a formatter like those in VALUES, for any other workload. A read of a set usually extends
--- the previous read of the same node, so only the new values are converted.
----@param text_of? fun(op: sim.Operation): string? see sim.store.read_texts
+-- Returns a function that formats an operation's :value, for workloads that have no entry in
+-- VALUES. A read of a set usually extends the same node's previous read, so the function converts
+-- only the new values.
+---@param text_of? fun(op: sim.Operation): string? a fast JSON encoder for the results of set reads
 ---@return fun(op: sim.Operation, result: any): string
 local function plain_values(text_of)
   local last = {} -- each node's last list as JSON and EDN, without the closing bracket
@@ -127,8 +129,8 @@ local function by_node(ids, value_of)
   end)))
 end
 
--- For killed and paused nodes: Jepsen's operations that start and stop the fault, and the state
--- that it reports for each node afterwards.
+-- How Jepsen records killed and paused nodes. `start` and `stop` are the operations that begin and
+-- end the fault, and `after` is each node's state once it has ended.
 local STOPS = {
   killed = { start = ":kill", stop = ":start", after = "started" },
   paused = { start = ":pause", stop = ":resume", after = "resumed" },
@@ -162,7 +164,7 @@ local function nemesis_operations(window, nodes)
     { stop, "nil", ":network-healed" }
 end
 
--- Returns the operations of the nemesis in reverse order of time.
+-- Returns the nemesis operations that start and end a run's faults, the latest first.
 ---@param run sim.Run
 ---@return { time_us: integer, place: integer, operation: string[] }[]
 local function nemesis_events(run)
@@ -192,9 +194,9 @@ local function in_pieces(lines)
   end
 end
 
---- Returns the contents of history.edn and history.txt, by name.
+--- Returns a table that maps "history.edn" and "history.txt" to iterators over each file's text.
 ---@param run sim.Run
----@param text_of? fun(op: sim.Operation): string? see sim.store.read_texts
+---@param text_of? fun(op: sim.Operation): string? a fast JSON encoder for the results of set reads
 ---@return table<string, fun(): string?>
 function jepsen_history.texts(run, text_of)
   local maps, rows, count = {}, {}, 0 -- three strings per line, to avoid copying long values

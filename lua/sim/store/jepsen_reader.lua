@@ -84,12 +84,13 @@ function jepsen_reader.is_json(text)
   elseif type(first) ~= "table" or first.invoke_index ~= nil then
     return false
   end
-  -- Any field may be wrong or missing, so assume Jepsen's format unless the line has one of our
-  -- fields.
+  -- A damaged Jepsen event may lack `type`. So an object with `f` also counts as Jepsen's, unless
+  -- it has a field of our own history format.
   return first.type ~= nil or first.f ~= nil and first.invoke_us == nil and first.outcome == nil
 end
 
--- Like edn_reader.each, but for JSON. In an array, an event's index serves as its line number.
+-- Calls `take` with each event of a JSON history and its line number. If the history is one array,
+-- the event's index serves as the line number.
 ---@param text string
 ---@param take fun(entry: any, line: integer)
 local function each_in_json(text, take)
@@ -111,10 +112,11 @@ local function each_in_json(text, take)
   end
 end
 
---- Pairs each invocation with its completion. Raises a failure that names a line.
+--- Parses a Jepsen history, and pairs each invocation with its completion. For a malformed history
+--- it raises a failure that gives the line.
 ---@param text string
 ---@return sim.JepsenOperation[] history
----@return boolean has_times if not, each line counts as 1 ms
+---@return boolean has_times # false if the history has no timestamps; each line then counts as 1 ms
 function jepsen_reader.read(text)
   local history, open, events, time_us, has_times = {}, {}, 0, 0, false
   local numbers = {} -- each process's number, by its id or name
@@ -258,22 +260,24 @@ local CONVERSIONS = {
   end,
 }
 
--- Converts an operation of any other workload, using the workload's schemas. Jepsen writes nil for
--- a missing value, and repeats the value for a missing result.
+-- Converts an operation of a workload that has no entry in CONVERSIONS, guided by its schemas.
+-- Jepsen writes nil if an operation takes no value, and repeats the value if it has no result. In
+-- our form, the value is then absent, and the result is `true`.
 ---@param op sim.JepsenOperation
 ---@param operation table the workload's definition of this operation
 local function to_declared(op, operation)
   if not operation.value and value.is_null(op.value) then
     op.value = nil
   end
-  -- a schema returns an error, or nil for a match
+  -- A schema returns nil for a match, so this tests whether it accepts true and rejects false.
   if not operation.result(true) and operation.result(false) then
     op.result = true
   end
 end
 
--- Marks every read after the last add as final, since it must show the full sum. Jepsen's own
--- counter tests mark no reads as final. A history that has a final operation stays unchanged.
+-- Marks each read after the last add as final, since such a read must show the full sum. We need
+-- this because Jepsen's own counter tests mark no final reads. A history that already has a final
+-- operation stays unchanged.
 ---@param history sim.Operation[]
 local function mark_last_reads(history)
   local last = 0
@@ -290,7 +294,7 @@ local function mark_last_reads(history)
 end
 
 --- Converts the values and results of a history, in place, to the form that a workload uses. An
---- operation that does not fit raises a failure that gives its line.
+--- operation that is invalid for the workload raises a failure that gives its line.
 ---@param history sim.JepsenOperation[]
 ---@param name string
 function jepsen_reader.convert(history, name)

@@ -1,5 +1,5 @@
---- Adds the keys of results.json that restate the verdict, in the form that Maelstrom and earlier
---- releases use.
+--- Adds keys such as `exceptions` and `doubt` to results.json. They repeat parts of the verdict, in
+--- the form that Maelstrom and our earlier releases use.
 
 local finding = require "sim.verdict.finding"
 local headline = require "sim.show.verdict.headline"
@@ -20,7 +20,8 @@ local function copy_of(from)
   return copy
 end
 
--- Returns the entries of the key `exceptions`. A script error is included if it fails the run.
+-- Returns the problems to list under `exceptions` in results.json. An error that a script raised is
+-- listed only if it makes the run fail.
 ---@param run sim.Run
 ---@return sim.Problem[]
 local function exceptions_of(run)
@@ -34,7 +35,8 @@ local function exceptions_of(run)
   end)
 end
 
---- Returns a copy of a judged run's results, with the keys that restate the verdict.
+--- Returns a copy of a judged run's results, plus the keys that summarise the verdict, such as
+--- `exceptions` and `doubt`.
 ---@param run sim.Run
 ---@return table
 function keys.results(run)
@@ -48,8 +50,8 @@ function keys.results(run)
   return all
 end
 
---- Returns keys.results plus the full verdict record, which is what results.json and --json
---- contain.
+--- Returns the content of results.json, which --json also prints: the run's results, the keys that
+--- summarise the verdict, and the full verdict record.
 ---@param run sim.Run
 ---@return table
 function keys.with_record(run)
@@ -58,24 +60,26 @@ function keys.with_record(run)
   return all
 end
 
---- Returns a run's figures (see sim.run.results) plus `valid`, and `defect` if the mark is "!".
+--- Returns a run's key figures, such as messages per operation, plus `valid`. If the verdict is a
+--- defect or a doubt, `defect` usually describes it.
 ---@param run sim.Run
----@param decision sim.Decision? default: the run's own
+---@param decision sim.Decision? the verdict to use; by default the run's own
 ---@return table
 function keys.figures(run, decision)
   decision = decision or run.decision
   local figures = copy_of(run.details.figures)
   figures.valid = decision.valid
-  -- the figures already show missed limits
+  -- Exceeding a challenge's limits is not listed as a defect, since the figures already show it.
   if not finding.first({ decision.cause }, "over the limits") then
     figures.defect = headline.reservation(run, decision)
   end
   return figures
 end
 
---- Returns the mark of stored results, including results that an earlier release wrote.
+--- Returns the verdict in a results.json as a word such as "DEFECT". It also reads the files of
+--- earlier releases.
 ---@param stored table
----@return sim.Mark? mark nil if the results have no verdict
+---@return sim.Mark? # nil if the results have no verdict
 function keys.mark(stored)
   if stored.defects and stored["valid?"] ~= false and not stored["cannot-judge"] then
     return "DEFECT"

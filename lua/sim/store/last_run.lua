@@ -20,11 +20,11 @@ local tree = require "sim.program.tree"
 local STORE, NAME, FORMAT = "store", "last-run.json", 1
 
 ---@class sim.SeenRun
----@field by string the command that showed it, such as "watch"
+---@field by string the command that showed the run, such as "watch"
 ---@field command string? the `test` command that repeats the run
 ---@field challenge string? the challenge whose limits apply
 ---@field fingerprint string?
----@field problem string? why there was no run
+---@field problem string? the error that prevented the run
 ---@field is_stored boolean? true if the run was saved as store/latest
 
 ---@class sim.LastRun
@@ -34,7 +34,7 @@ local STORE, NAME, FORMAT = "store", "last-run.json", 1
 ---@field problem string? why the run cannot be repeated
 ---@field is_stored boolean?
 ---@field program string such as "./sim"
----@field note string? see sim.program.clone
+---@field note string? a warning that edited files in a clone of Hearsay did not run
 ---@field files table<string, string> the hash of each file that the run read or looked for
 ---@field after string the target of store/latest when the run was remembered
 
@@ -65,7 +65,7 @@ end
 
 --- Creates and returns the store folder, or a folder in the user's cache if the store is not
 --- writable.
----@return string? folder nil if neither can be written
+---@return string? # the folder; nil if neither is writable
 function last_run.folder()
   return lists.find(places(), function(folder)
     local path = escape.path(folder)
@@ -106,7 +106,7 @@ end
 
 --- Saves a run in last-run.json. This is only a convenience, so a failed write is ignored.
 ---@param seen sim.SeenRun
----@param opts sim.Description? the description, with its program located; nil if there was no run
+---@param opts sim.Description? the run's options, including its program; nil if nothing ran
 function last_run.remember(seen, opts)
   local folder, problem = last_run.folder(), seen.problem
   if not folder then
@@ -141,7 +141,8 @@ function last_run.remember_grade(result)
     challenge = command == shown and result.task.limits and result.task.name or nil }, result.opts)
 end
 
---- Remembers the run that `explore` has shown: its finding or doubt, or else its first run.
+--- Remembers the run that `explore` has shown. This is the first failure, or else the first
+--- doubtful pass, or else the first run.
 ---@param totals sim.Totals
 ---@param first_command string?
 ---@param opts sim.Description

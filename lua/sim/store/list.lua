@@ -11,13 +11,13 @@ local system = require "sim.base.system"
 local verdicts = require "sim.show.verdict"
 
 ---@class sim.ListedRun
----@field place string WORKLOAD/TIME
+---@field place string the run's folder within the store, as WORKLOAD/TIME
 ---@field workload string
----@field verdict string? the run's mark (see sim.verdict.marks); nil if the files do not say
+---@field verdict string? a word such as "VALID" or "DEFECT"; nil if the files do not say
 ---@field text string the reason for the verdict
 ---@field script string?
 ---@field arguments string? the arguments of the test command
----@field figures table? see sim.run.results
+---@field figures table? the run's key figures, such as messages per operation
 ---@field has_report boolean
 ---@field is_of_maelstrom boolean?
 
@@ -67,7 +67,7 @@ local function time_of(place)
   return (place:match("/(.*)"):gsub("%-(%d+)$", function(n) return ("-%8s"):format(n) end))
 end
 
---- Returns the runs in a store, the newest first. Those that Maelstrom wrote there count too.
+--- Returns the runs in a store, the newest first. This includes runs that Maelstrom stored there.
 ---@param root string
 ---@return sim.ListedRun[]
 return function(root)

@@ -24,7 +24,8 @@ local BY_OPERATION = { echo = "echo", generate = "unique-ids", broadcast = "broa
   write = "lin-kv", cas = "lin-kv", send = "kafka", poll = "kafka" }
 local BY_STEP = { append = "txn-list-append", w = "txn-rw-register" }
 
---- Finds the history file for a path: the path itself, or a file in that folder or in its `latest`.
+--- Finds a history file. The path may name the file itself, the folder that contains it, or a store
+--- whose `latest` run contains it.
 ---@param path string
 ---@return string? file
 function lone_history.find(path)
@@ -92,7 +93,7 @@ local function lines_of(text)
   end)
 end
 
---- Reads a history in either format. Raises a failure that says what is wrong with it.
+--- Reads a history in Jepsen's format or in our own. Raises a failure if the history is invalid.
 ---@param text string
 ---@param name string? the workload; inferred if nil
 ---@param folder string? the folder of the history file, with a trailing slash
@@ -120,8 +121,8 @@ function lone_history.read(text, name, folder)
   return history, name, has_times
 end
 
--- Reads the options that affect the verdict from the command line in jepsen.log. The option --bin
--- shows that Maelstrom wrote the log, since Jepsen has no such option.
+-- Reads the options that affect the verdict from the command line in jepsen.log. It includes --bin,
+-- because only Maelstrom has that option and its runs are judged by Maelstrom's rules.
 ---@param folder string
 ---@return table<string, string>? # nil without such a log
 local function logged_options(folder)
@@ -131,8 +132,8 @@ local function logged_options(folder)
     ["consistency-models"] = line:match("%-%-consistency%-models[ =]+([%w,.+-]+)") }
 end
 
--- Returns the nodes that got final operations, so that a verdict can name those whose operations
--- failed. Without final operations, it returns all nodes.
+-- Returns the nodes that were sent final operations, such as the last read of a set, or all nodes
+-- if there are none. The verdict uses this list to name the nodes whose final operations failed.
 ---@param history sim.Operation[]
 ---@return string[]
 local function nodes_of(history)
@@ -147,7 +148,7 @@ end
 ---@param path string
 ---@param given table<string, string|true> the options of `check`, as the user typed them
 ---@return sim.Run run
----@return string note tells the user what was read, and how it is judged
+---@return string note # a line for the user that says what was read, and how it is judged
 function lone_history.open(path, given)
   local text, why = system.read(path)
   local folder = path:match("^.*/") or ""

@@ -1,5 +1,6 @@
---- Explains a run of Maelstrom that failed because of its command line: the workload does not fit
---- the node, or lin-kv has too few clients. Without -w, Maelstrom runs lin-kv.
+--- Explains a Maelstrom run that failed because of its command line. Either the node does not
+--- implement the workload, or the workload is lin-kv and has too few clients. Omitting -w can cause
+--- both, since lin-kv is Maelstrom's default.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -30,8 +31,8 @@ function maelstrom_mistake.no_run(folder)
 end
 
 ---@param arguments string the arguments of `maelstrom test`
----@return string? workload nil if the arguments name no workload
----@return string rest the other arguments
+---@return string? workload # the value of -w; nil if the arguments name no workload
+---@return string rest # the other arguments
 local function split_workload(arguments)
   local options, tail = (" " .. arguments):match("^(.-)( %-%- .*)$")
   options = options or (" " .. arguments)
@@ -62,7 +63,7 @@ end
 
 -- Loads the node's script to find the message types that it handles. The logs cannot show them if
 -- Maelstrom sent no request.
----@param command string? --bin and the arguments of the node
+---@param command string? the value of --bin, followed by the node's arguments
 ---@return string[]?
 local function types_of_script(command)
   local words = lists.matches(command or "", "%S+")
@@ -78,7 +79,7 @@ end
 
 ---@param workload string
 ---@param types string[]
----@return string[] # the requests of the workload that are not among these types
+---@return string[] # the request types of the workload that are missing from `types`
 local function unhandled(workload, types)
   local operations = workloads.get(workload).operations
   return lists.filter(sorted.keys(operations), function(f)
@@ -86,8 +87,8 @@ local function unhandled(workload, types)
   end)
 end
 
--- Returns the workloads that fit a node's handlers, if the workload that ran does not fit them.
--- Otherwise returns nil.
+-- Returns the workloads that a node's message handlers suggest, if the node lacks a handler for the
+-- workload that ran. Otherwise returns nil.
 ---@param ran string
 ---@param types string[]
 ---@return string[]? workloads
@@ -129,7 +130,8 @@ function maelstrom_mistake.find(folder)
     excerpt = lists.map(lines, format.clean) }
 end
 
---- Formats a problem as the error message of a command that finds nothing to judge in the run.
+--- Formats a problem and its quoted lines as one error message. Commands use it when the run has
+--- nothing to judge.
 ---@param problem sim.LoggedProblem
 ---@return string
 function maelstrom_mistake.message(problem)

@@ -12,12 +12,12 @@ local tree = require "sim.program.tree"
 
 ---@class sim.MaelstromRun the facts in Maelstrom's files; an aborted run lacks some of them
 ---@field arguments string? the arguments of `maelstrom test`
----@field script string? --bin and the arguments of the node
----@field time_limit number? seconds
----@field verdict string? see marks.word
+---@field script string? the value of --bin, followed by the node's arguments
+---@field time_limit number? the time limit in seconds
+---@field verdict string? a word such as "VALID" or "INVALID"
 ---@field lost number? the number of lost values, for a broadcast or set workload
----@field counts table? the numbers of messages, in the form of a run's `counts`
----@field figures table a subset of the figures of sim.run.results
+---@field counts table? the numbers of messages sent and received, for clients and for servers
+---@field figures table the key figures that Maelstrom reports, such as messages per operation
 
 ---@class sim.LoggedProblem
 ---@field label string
@@ -44,7 +44,7 @@ function maelstrom_run.command_line(folder)
 end
 
 ---@param text string
----@return table map empty if the text has none
+---@return table # the EDN map in the text, or an empty table if there is none
 local function map_in(text)
   local found
   failure.catch(edn_reader.each, text, function(v) found = v end)
@@ -89,8 +89,8 @@ function maelstrom_run.read(folder)
     arguments = line:match("%f[%w]test (.*)"),
     script = bin and bin .. (line:match(" %-%-( .*)") or ""),
     time_limit = tonumber(line:match("%-%-time%-limit[ =]+(%d+)") or ""),
-    -- Clojure prints some values that are not valid EDN. The verdict comes last, so we can still
-    -- read it.
+    -- Clojure prints some values that are not valid EDN, so parsing the whole file can fail. We
+    -- then take the verdict from the end of the file.
     verdict = marks.word(results["valid?"]) or marks.word(ending["valid?"]),
     counts = counts_of(results), lost = number_at(results, "workload", "lost-count"),
     figures = { servers = number_at(results, "net", "servers", "msgs-per-op"),

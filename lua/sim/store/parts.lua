@@ -1,8 +1,8 @@
 --- Reads and labels merge files, which `explore --json` and `compare --json` write and `--merge`
 --- combines.
 ---
---- A part is the object that explore writes, or one row of compare's list. Besides its figures it
---- has a label, which says what ran:
+--- A part holds the results of one batch of seeds: the object that explore writes, or one row of
+--- compare's list. Besides its figures it has a label, which says what ran:
 ---
 --- `"format": 2, "script-hash": "8c1f..", "options": ["--rate 20"], "seed-ranges": [[1, 1000]]`
 ---
@@ -26,7 +26,7 @@ local system = require "sim.base.system"
 
 local FORMAT = 2
 
--- These options are left out of a label's `options`, since the hash and the seed ranges cover them.
+-- A part does not list these options, since its script hash and seed ranges already cover them.
 local LABELLED = { "bin", "seed" }
 
 local LABEL = schema.object({
@@ -36,7 +36,7 @@ local LABEL = schema.object({
 
 ---@class sim.Part
 ---@field path string the file that the part came from
----@field data table its label and figures
+---@field data table the part's figures, and its label, which says what ran
 
 local parts = {}
 
@@ -86,12 +86,13 @@ local function files_of(opts, given)
   return files
 end
 
---- Adds the label to a part.
+--- Adds to a part the label that says what ran: the script's hash, the options and the seeds.
 ---@param data table the figures
 ---@param line sim.CommandLine
 ---@param opts sim.Description the description of the part's first run
 ---@param count integer how many seeds ran, from opts.seed up
----@param apart? string[] options that the part stores in separate fields; "--" means the arguments
+---@param apart? string[] the options to leave out of the label, because the part stores them in
+---   other fields; "--" stands for the program's arguments
 function parts.label(data, line, opts, count, apart)
   local words, given = json.array(), description.copy(line.run).given
   for name, text in pairs(line.given) do
@@ -113,14 +114,15 @@ function parts.label(data, line, opts, count, apart)
   data["seed-ranges"] = json.array({ count > 0 and { opts.seed, opts.seed + count - 1 } or nil })
 end
 
--- Returns the option's name in one entry of a label's `options`, or nil for a program argument.
+-- Returns the option name in a label's entry, such as "rate" for "--rate 20". Returns nil if the
+-- entry is not an option.
 ---@param word string
 ---@return string?
 local function option_of(word)
   return word:match("^%-%-([%l-]+)")
 end
 
---- Whether the options of a part name faults.
+--- Whether a part ran with an option that selects faults, such as --nemesis.
 ---@param data table
 ---@return boolean
 function parts.has_faults(data)
@@ -152,9 +154,11 @@ local function check_part(data, path, command, figures)
   end
 end
 
---- Reads the files of --merge. Raises a failure for a file that is not a part of this command.
----@param line sim.CommandLine its `args` are the files
----@param command string explore, whose file is one part, or compare, whose file is a list of them
+--- Reads the files given to --merge. Raises a failure for a file that `command --json` did not
+--- write.
+---@param line sim.CommandLine the command line, whose `args` are the files
+---@param command string "explore", whose file is one part, or "compare", whose file is a list of
+---   parts
 ---@param figures function the schema of a part, see sim.base.schema
 ---@return sim.Part[]
 function parts.read(line, command, figures)
@@ -244,8 +248,9 @@ local function join_ranges(list)
   return joined
 end
 
--- Checks parts that have no label, as far as possible. A repeated fingerprint or file name reveals
--- a duplicate part, and the command of a failure reveals a different script.
+-- Makes the few checks that are possible for parts in format 1, which do not record what ran. It
+-- rejects a part that repeats a fingerprint or a file name. It also rejects parts whose failures
+-- name different scripts.
 local function check_unlabelled(list)
   local seen, named = {}, nil
   for _, part in ipairs(list) do

@@ -13,13 +13,14 @@ local reads = require "sim.base.reads"
 local read_texts = {}
 
 --- Returns an encoder for one history. The encoder returns an operation's result as JSON if the
---- operation is a read that returned a list of integers, and otherwise nil.
+--- operation is a read that returned a non-empty list of integers, and otherwise nil.
 ---@return fun(op: sim.Operation): string?
 function read_texts.new()
-  -- `latest` has each node's current chain. `lengths` says how much of a chain's text belongs to
-  -- each operation.
+  -- A chain is a series of reads that each extend the previous one. `latest` has each node's
+  -- current chain. `lengths` has, for each operation, the length of its prefix of the chain's text.
   local latest, lengths = {}, {}
-  -- Maps each operation to its chain. An entry can be collected once the node has a new chain.
+  -- Maps each operation to its chain. The values are weak, so a chain is garbage-collected once its
+  -- node has started a new chain.
   local chains = setmetatable({}, { __mode = "v" })
   return function(op)
     local chain = chains[op]
