@@ -6,8 +6,9 @@ local value = require "sim.base.value"
 
 local counter = {}
 
--- Returns the sums that are possible once another add of `delta` may or may not have taken effect.
--- Both the argument and the result are ascending lists of intervals {low, high}.
+-- Extends a set of possible sums by an add of `delta` that may or may not have taken effect. A set
+-- is an ascending list of intervals {low, high}. For example, {{0, 1}} and a delta of 5 give {{0,
+-- 1}, {5, 6}}.
 ---@param intervals integer[][]
 ---@param delta integer
 ---@return integer[][]
@@ -29,13 +30,14 @@ local function with_or_without(intervals, delta)
   return joined
 end
 
---- Judges a history: each final read must show the sum of all acknowledged adds and of some adds
--- with an unknown outcome. Earlier reads may show anything.
----@param history table[] "add", whose value is the delta, and "read", whose result is the sum
----@return table # with Maelstrom's keys: `acceptable`, a list of intervals [low, high];
----  final-reads, their values; `errors`, the final reads with another value. Also
----  acknowledged-count, acknowledged-sum, indefinite-count, error-count. As in Maelstrom, a run
----  without a final read is valid
+--- Judges a history. Each final read must show the sum of all acknowledged adds, plus any subset of
+--- the adds whose outcome is unknown. Earlier reads may show anything. As in Maelstrom, a run
+--- without a final read is valid.
+---@param history table[] the operations. The `value` of an "add" is its delta, and the `result` of
+---   a "read" is the sum
+---@return table # the results, with Maelstrom's keys. `acceptable` lists the correct sums as
+---   intervals [low, high], `final-reads` lists the sums that were read, and `errors` lists the
+---   wrong final reads. The other keys are totals, such as `acknowledged-count`
 function counter.check(history)
   local sum, acknowledged, indefinite, reads = 0, 0, {}, {}
   for _, op in ipairs(history) do
@@ -73,10 +75,11 @@ function counter.check(history)
   }
 end
 
---- Finds reads whose value is below or above every possible sum of the adds that began before the
---- read ended. It skips the final reads, which are the only reads that Maelstrom checks.
+--- Finds reads whose value is too low or too high for the adds that began before the read ended.
+--- For example, after adds of 2 and -1, a read must be between -1 and 2. It skips the final reads,
+--- because counter.check judges those, as Maelstrom does.
 ---@param history table[]
----@return table[] cases `{value, low, high, op}`
+---@return table[] # a record for each such read: its `value`, the bounds `low` and `high`, and `op`
 function counter.impossible_reads(history)
   local began, lows, highs, cases = {}, { [0] = 0 }, { [0] = 0 }, {}
   for _, op in ipairs(history) do

@@ -7,14 +7,17 @@ local echo = {}
 
 local LISTED = 48 -- the maximum number of wrong echoes that the results list
 
---- Judges a history. As in Maelstrom, a refused echo counts as wrong, and an unanswered echo does
---- not. Under the policy "hearsay" a refusal is allowed, since a server that is down refuses
---- connections. On real machines error 11 is allowed, since a host sends it while its program is
---- down.
----@param history table[] only "echo" operations count; `value` was sent, and `result` came back
+--- Judges a history. As in Maelstrom, an echo that the node refuses is wrong, but an unanswered
+--- echo is not.
+---
+--- There are two exceptions. The policy "hearsay" allows any refusal, since a server that is down
+--- refuses connections. A run on real machines allows error 11 (temporarily unavailable), since a
+--- host sends that error while its program is down.
+---@param history table[] the operations. An "echo" has the sent text in `value` and the reply in
+---   `result`; other operations are ignored
 ---@param opts {policy: sim.PolicyName?, live: table?}?
----@return table # `errors`, up to 48 wrong echoes: `expected`, `outcome`, and `received` or the
----   name of the `error`; error-count; unanswered-count, the echoes without any reply
+---@return table # the results. `errors` lists up to 48 wrong echoes, `error-count` counts all wrong
+---   echoes, and `unanswered-count` counts the echoes without any reply
 function echo.check(history, opts)
   opts = opts or {}
   local wrong, unanswered, errors = 0, 0, value.array({})

@@ -14,9 +14,10 @@ local schema = require "sim.base.schema"
 ---@field from_us integer
 ---@field to_us integer? nil if the belief lasted until the end of the run
 
---- The beliefs of all nodes during a run. Without a belief, a node considers another node alive.
+--- The beliefs of all nodes during a run. A node considers another node alive whenever no belief
+--- says otherwise.
 ---@class sim.Views
----@field beliefs sim.Belief[] in the order in which they began
+---@field beliefs sim.Belief[] all beliefs, in the order in which they began
 ---@field answered string[] the nodes that reported their view at the end of the run
 ---@field end_us integer
 
@@ -34,8 +35,9 @@ local schema = require "sim.base.schema"
 ---@field subject string
 ---@field since integer? when the observer adopted this view, in nanoseconds; nil if it never
 ---   changed its view
----@field event integer? nanoseconds: when the subject crashed or restarted, or the last fault
---- ended; for "premature", when the first one began
+---@field event integer? the time, in nanoseconds, of the event that the view is judged against: the
+---   subject's crash or restart, or the end of the last fault. For "premature" it is the start of
+---   the first fault
 
 local membership = {
   --- The kinds of errors, the most informative first.
@@ -75,7 +77,7 @@ function membership.describe(case)
 end
 
 -- Builds the views from the results of the final operations. This is the fallback for a history
--- without a census, which records the views throughout the run.
+-- whose views were not recorded during the run.
 ---@param history sim.Operation[]
 ---@return sim.Views
 local function views_of(history)
@@ -96,7 +98,8 @@ local function views_of(history)
 end
 
 ---@class sim.MembershipEvents
----@field crashed_us table<string, integer> when each node that stays down went down
+---@field crashed_us table<string, integer> the time of the crash, for each node that never came
+---   back
 ---@field restarted_us table<string, integer> when each node last restarted with empty memory
 ---@field stopped_us table<string, integer> when each node last went down
 ---@field first_fault_us integer? when the first fault began
@@ -142,7 +145,8 @@ local function opinions_of(views, events)
       opinion.last = belief
     elseif belief.state == "dead"
       and belief.from_us > (events.stopped_us[belief.observer] or -1) then
-      -- the observer changed its view, and did not just lose its memory
+      -- The belief began after the observer's last crash. So the observer revoked it, and did not
+      -- merely forget it in a restart.
       opinion.revoked_us = belief.to_us
     end
   end
@@ -156,9 +160,9 @@ end
 ---@param subject string
 ---@param opinion_of fun(observer: string, subject: string): sim.Opinion
 ---@param events sim.MembershipEvents
----@return sim.ViewError? kind nil if the view is right
----@return integer? since_us
----@return integer? event_us
+---@return sim.ViewError? kind # the kind of error, or nil if the view is right
+---@return integer? since_us # when the observer adopted the view
+---@return integer? event_us # the time of the related event, such as the subject's crash
 local function judge(observer, subject, opinion_of, events)
   local opinion, crashed_us = opinion_of(observer, subject), events.crashed_us[subject]
   local last, revoked_us = opinion.last, opinion.revoked_us
@@ -189,11 +193,13 @@ local function judge(observer, subject, opinion_of, events)
   return "split", last.from_us, events.healed_us
 end
 
--- Finds the nodes whose final operations failed, or listed an unknown id.
+-- Finds the nodes that failed to report their final view, and the nodes whose view lists an id that
+-- belongs to no node.
 ---@param history sim.Operation[]
 ---@param nodes string[]
----@return table<string, boolean> has_failed by node, whether all its final operations failed
----@return table<string, string> unknown_ids by node, the first unknown id in its view
+---@return table<string, boolean> has_failed # for each node, whether all its final operations
+---   failed
+---@return table<string, string> unknown_ids # for each node, the first unknown id in its view
 local function final_answers(history, nodes)
   local has_failed, unknown_ids, is_node = {}, {}, {}
   for _, id in ipairs(nodes) do
@@ -218,10 +224,11 @@ end
 ---@param history sim.Operation[]
 ---@param opts {nodes: string[]}
 ---@param faults sim.Strike[]?
----@param views sim.Views? the views that the census recorded; by default they come from the final
----   operations
----@return table result `counts` of the wrong views by kind; `cases`, some of each kind, see
---- sim.WrongView; the same as sentences in `errors`; and the `running` and `crashed` nodes
+---@param views sim.Views? the views that were recorded during the run; by default they are built
+---   from the final operations
+---@return table # the results. `counts` has the number of wrong views of each kind. `cases` has up
+---   to eight sim.WrongView of each kind, and `errors` has a sentence for each case. `running` and
+---   `crashed` list the nodes
 function membership.check(history, opts, faults, views)
   views = views or views_of(history)
   local events = events_of(faults or {}, views.end_us)

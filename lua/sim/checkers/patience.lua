@@ -22,8 +22,8 @@ function patience.check()
   end
 end
 
---- Makes a function interruptible that does not call patience.check itself, such as a user's
---- checker. The wrapper uses a debug hook, which slows the function down.
+--- Wraps `fn` so that an interrupt can stop it although it never calls patience.check. Custom
+--- checkers need this. The wrapper uses a debug hook, which slows `fn` down.
 ---@param fn function
 ---@return function
 function patience.watched(fn)

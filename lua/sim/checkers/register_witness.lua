@@ -2,8 +2,8 @@
 --- linearizable even without the rest of the history.
 ---
 --- Leaving out a write would make any read of its value look wrong. So for each operation that saw
---- a value, the witness includes every change that may have produced that value. A valid order of
---- the whole history would then also be a valid order of the witness.
+--- a value, the witness includes every write or cas that may have produced that value. Thus a
+--- witness can only fail the check if the whole history fails it too.
 
 local lists = require "sim.base.lists"
 local register_search = require "sim.checkers.register_search"
@@ -33,7 +33,8 @@ local function need_of(op)
   return { to = value.text(op.value.from) }
 end
 
--- Returns the changes that `op` may have seen, directly or through a cas of unknown outcome.
+-- Returns the writes and cas operations that may have produced the value that `op` saw. If one of
+-- them is a cas of unknown outcome, the result also has the possible sources of that cas's `from`.
 ---@param changes sim.Operation[]
 ---@param op sim.Operation an operation with a known outcome
 ---@return sim.Operation[]
@@ -64,8 +65,8 @@ local function sources_of(changes, op)
   return sources
 end
 
--- Returns a function that extends a list of operations by the changes that they may have seen,
--- transitively.
+-- Returns a function that completes a list of operations: it adds the writes and cas operations
+-- whose values they may have seen, then the sources of those additions, and so on.
 ---@param ops sim.Operation[]
 ---@return fun(roots: sim.Operation[]): sim.Operation[]
 local function closure_in(ops)
@@ -83,7 +84,8 @@ local function closure_in(ops)
   end
 end
 
--- Removes halves, then quarters and so on from a list, as long as the rest passes `is_enough`.
+-- Shrinks a list by trying to remove each half, then each quarter, and so on. A removal is kept if
+-- the rest still passes `is_enough`. It makes at most SEARCHES attempts.
 ---@param list sim.Operation[]
 ---@param is_enough fun(rest: sim.Operation[]): boolean
 ---@return sim.Operation[]
@@ -106,10 +108,11 @@ local function minimize(list, is_enough)
 end
 
 ---@param all sim.Operation[] the operations on one key, in the order in which they began
----@param wrong sim.Operation the first operation to end that no order explains
+---@param wrong sim.Operation the operation at whose end the history stops being linearizable
 ---@param named sim.Operation[] further operations that the witness must include
----@param is_sharp boolean? see register_search.run
----@return sim.Operation[] witness in the order of `all`
+---@param is_sharp boolean? whether the search also uses what failed operations reveal about the
+---   register, such as a cas that found another value
+---@return sim.Operation[] # the witness, in the order of `all`
 return function(all, wrong, named, is_sharp)
   local ops = lists.filter(all, function(op) return op.invoke_index < wrong.complete_index end)
   local close = closure_in(ops)

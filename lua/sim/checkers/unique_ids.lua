@@ -28,12 +28,13 @@ local function describe(ops)
   return { element = ops.element, count = #ops, ["given-by"] = givers }
 end
 
---- Judges a history.
----@param history table[] only "generate" operations count; their result is the id
----@return table # with Jepsen's keys: `duplicated` maps the text of an id to how often
----  nodes returned it; worst-duplicated has up to eight with these nodes; `kinds` are the types of
----  the ids. Unknown when Jepsen's checker crashes: it sorts the ids, and cannot compare
----  objects or ids of several kinds
+--- Judges a history. The verdict is "unknown" if the ids are objects or have different types,
+--- because Jepsen's checker crashes when it tries to sort such ids.
+---@param history table[] the operations. The `result` of a "generate" is the id; other operations
+---   are ignored
+---@return table # the results, with Jepsen's keys. `duplicated` maps the text of an id to how often
+---   it was returned. `worst-duplicated` describes the eight most frequent duplicates, with the
+---   nodes that returned them. `kinds` lists the types of the ids
 function unique_ids.check(history)
   history = lists.filter(history, function(op) return op.f == "generate" end)
   local by_text, duplicates, all_kinds, acknowledged, range = {}, {}, {}, 0, nil

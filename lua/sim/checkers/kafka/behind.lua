@@ -31,7 +31,8 @@ function behind.highest_offsets(op)
   return highest
 end
 
--- Raises the offsets in `highest` to an operation's offsets. Returns whether any offset has grown.
+-- Updates `highest`, which holds the highest offset of each key, with the offsets of an operation.
+-- Returns whether any entry has grown.
 local function raise(highest, op)
   local has_grown = false
   for key, offset in pairs(behind.highest_offsets(op)) do
@@ -42,10 +43,10 @@ local function raise(highest, op)
   return has_grown
 end
 
---- Finds the nodes at which all final polls of a client succeeded, but stopped making progress
---- before the end of a log.
+--- Finds nodes that stay behind the end of a log. A node is behind if all final polls of one of its
+--- clients succeeded, but stopped showing new messages before they reached the log's end.
 ---@param history sim.Operation[]
----@return sim.kafka.Behind[] cases a case for each such node
+---@return sim.kafka.Behind[] # one case for each such node
 function behind.find(history)
   local ends, clients = {}, {} -- the highest offset by key; the state of the final polls by worker
   for _, op in ipairs(history) do

@@ -3,7 +3,7 @@
 ---   - If a node refuses a commit, the client drops the messages of its poll and moves past them.
 ---   - The final polls end after ten seconds, also when they still show new messages.
 ---
---- The verdict stays Maelstrom's, but a search does not report such a run.
+--- A run with only such errors is still invalid, as in Maelstrom, but a search does not report it.
 
 local behind = require "sim.checkers.kafka.behind"
 local lists = require "sim.base.lists"
@@ -11,8 +11,10 @@ local lists = require "sim.base.lists"
 ---@alias sim.kafka.Excuse "refused commit"|"out of time"
 
 ---@class sim.kafka.Reader the progress of a client during the final polls
----@field reached table<string, integer> the highest offset of each key that a node has served it
----@field dropped table<string, {after: number, last: integer}[]> offsets of failed polls, by key
+---@field reached table<string, integer> the highest offset of each key that a node has sent to the
+---   client
+---@field dropped table<string, {after: number, last: integer}[]> for each key, the ranges of
+---   offsets that the client discarded because its commit did not succeed
 ---@field has_news boolean whether the client's last answered poll showed a new message
 ---@field process integer
 ---@field has_crashed boolean whether a commit had an unknown outcome, which makes the client lose
@@ -21,12 +23,13 @@ local lists = require "sim.base.lists"
 local excuses = {}
 
 ---@param history sim.Operation[]
----@return table<integer, sim.kafka.Reader> by worker
+---@return table<integer, sim.kafka.Reader> # the progress of each worker's client
 local function final_readers(history)
   local readers = {}
   for _, op in ipairs(history) do
     local reader = readers[op.worker] or { reached = {}, dropped = {}, has_news = false }
-    -- a worker's later processes are assigned to no logs
+    -- When a worker's process crashes, its replacement is not assigned to any log. So only the
+    -- polls of the first process show progress.
     local is_first_process = op.process == (reader.process or op.process)
     if op.final and op.f == "poll" and is_first_process and (op.outcome == "ok" or op.commit) then
       readers[op.worker], reader.process, reader.has_news = reader, op.process, false
@@ -82,8 +85,8 @@ local function refused_commits(history)
   return by_process
 end
 
--- Returns the first operation that began after the event `index`, by binary search.
----@param ops sim.Operation[] in the order of invocation
+-- Returns the first operation that began after position `index` of the history, by binary search.
+---@param ops sim.Operation[] the operations to search, in the order of invocation
 ---@param index integer
 ---@return sim.Operation?
 local function first_after(ops, index)
@@ -99,8 +102,9 @@ local function first_after(ops, index)
   return ops[low]
 end
 
---- Returns a function that says whether the client itself caused a skip: between the two polls of
---- the skip, it dropped a poll of the same log because the node refused the commit.
+--- Returns a function that says whether the client itself caused a skip, which is a gap between the
+--- offsets of two polls. The client is the cause if it made another poll of that log in between,
+--- and discarded the result because the node refused the commit.
 ---@param history sim.Operation[]
 ---@return fun(skip: {key: string, ops: sim.Operation[]}): boolean
 function excuses.drop_test(history)

@@ -15,7 +15,8 @@ local value = require "sim.base.value"
 local lasting = {}
 
 ---@param history sim.Operation[]
----@return table<string, table<any, sim.txn.Writes>> by node and key
+---@return table<string, table<any, sim.txn.Writes>> # the acknowledged writes, by node and then by
+---   key
 local function writes_of(history)
   local by_node = {}
   for _, op in ipairs(history) do
@@ -33,7 +34,9 @@ local function writes_of(history)
   return by_node
 end
 
--- Returns a function that says whether a read of the value `shown` proves a write to be missing.
+-- Returns a function that says whether a read that returned `shown` has missed a given write. A
+-- list misses the write if it lacks the element. A register misses it if it is empty, or holds the
+-- value of a write that the same node acknowledged before this write began.
 ---@param shown any
 ---@param writes sim.txn.Writes
 ---@param is_list boolean
@@ -55,8 +58,8 @@ end
 --- Finds lost writes, using the reads in the history and the reads of --converge after the run.
 ---@param run sim.Run
 ---@param is_list boolean
----@return sim.Overlooked? found if the first case comes from a read of --converge, it has
----   `after-run` and no `op`
+---@return sim.Overlooked? # the number of lost writes and the first case, or nil if there is none.
+---   If a read of --converge found that case, it has the field `after-run` instead of `op`
 function lasting.lost(run, is_list)
   local history = frozen.original(run.history)
   local by_node, is_lost, found = writes_of(history), {}, nil
@@ -69,7 +72,7 @@ function lasting.lost(run, is_list)
       return
     end
     local misses = missed_by(shown, writes, is_list)
-    -- repeats the last checked write, since a node may lose it later
+    -- Start at the last write that was already checked, since the node may have lost it since then.
     for at = math.max(writes.checked, 1), #writes.list do
       local write = writes.list[at]
       if write.op.complete_us > due_us then

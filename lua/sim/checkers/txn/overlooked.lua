@@ -1,4 +1,5 @@
--- Finds anomalies of registers that Elle can miss. They do not change Elle's verdict.
+-- Finds register anomalies that Elle, Jepsen's transaction checker, can miss. They do not change
+-- Elle's verdict.
 --
 -- Elle orders two versions of a register only if a transaction read one and then wrote the other.
 -- So it cannot tell a write that was dropped from one that was overwritten at once.
@@ -36,9 +37,9 @@ local function beginnings_and_ends(book)
   return events
 end
 
--- Returns whether a version existed before a transaction began. Unless the model asks for real
--- time, only versions from the transaction's own node count, since another node's write may arrive
--- late and win.
+-- Returns whether a version existed before a transaction began. Unless the model requires real-time
+-- order, a version from another node is never considered older, because that node's write may
+-- arrive late and win.
 local function is_older(book, version, txn, is_realtime)
   if version == book.initial[book.key_of[version]] then
     return true
@@ -48,9 +49,10 @@ local function is_older(book, version, txn, is_realtime)
     and (is_realtime or writer.op.node == txn.op.node)
 end
 
---- Finds acknowledged writes after which a read showed an older version. If the models do not ask
---- for real time, the read must be at the writer's node, and nobody may ever have read the write.
----@param book table see sim.checkers.txn.transactions, with versions
+--- Finds dropped writes: a write was acknowledged, but a later read showed an older version. Unless
+--- the model requires real-time order, a write is reported only if that read was at the writer's
+--- node and no transaction ever read the written value.
+---@param book table the history's transactions and versions, from sim.checkers.txn.transactions
 ---@param is_realtime boolean
 ---@return sim.Overlooked?
 function overlooked.dropped(book, is_realtime)
@@ -80,7 +82,8 @@ function overlooked.dropped(book, is_realtime)
       local writes = unchecked[place][key]
       if at.is_end then
         lists.add(unchecked[place], key, version)
-      -- keeps the newest write, since a later read may show an older version again
+      -- This is a read, so compare it with the unchecked writes. The newest write stays on the
+      -- list, since a later read may still show an older version.
       elseif writes then
         local is_dropped
         for _, written in ipairs(writes) do
@@ -116,10 +119,10 @@ local function interleaving(book, txn)
   end
 end
 
---- Finds transactions that saw a concurrent transaction's write between two of their own writes, so
---- the two were not isolated. That need not be a write cycle (G0), since the second write may have
---- lost to the concurrent write.
----@param book table see sim.checkers.txn.transactions, with versions
+--- Finds transactions that were not isolated: a transaction wrote a key, read a concurrent
+--- transaction's value of that key, and wrote the key again. Elle need not see a write cycle (G0)
+--- here, because the concurrent write may have won over both writes.
+---@param book table the history's transactions and versions, from sim.checkers.txn.transactions
 ---@return sim.Overlooked?
 function overlooked.interleaved(book)
   local found
@@ -130,12 +133,13 @@ function overlooked.interleaved(book)
   return found
 end
 
--- Returns a case if a transaction wrote a key, and then read a version that its node had before
--- that write. Any other version may have arrived in between, which the weak models allow.
+-- Returns a case if a transaction wrote a key, and then read a version that its node already had
+-- before that write. Reading any other version is no error, because that version may have arrived
+-- between the write and the read, which the weak models allow.
 ---@param book table
 ---@param txn table
 ---@param shown table<integer, true> the versions in the node's replies before the transaction began
----@return table? case
+---@return table? # the case, or nil if there is none
 local function unread_write(book, txn, shown)
   local own, earlier = {}, {} -- the last write by key; the set of versions from before that write
   for _, micro in ipairs(txn.ops) do
@@ -155,7 +159,7 @@ local function unread_write(book, txn, shown)
 end
 
 --- Finds transactions in which a read misses the transaction's own earlier write.
----@param book table see sim.checkers.txn.transactions, with versions
+---@param book table the history's transactions and versions, from sim.checkers.txn.transactions
 ---@return sim.Overlooked?
 function overlooked.unread(book)
   if not book.counts.internal then -- every such case is also an `internal` anomaly of Elle

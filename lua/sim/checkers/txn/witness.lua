@@ -9,12 +9,12 @@ local lists = require "sim.base.lists"
 local value = require "sim.base.value"
 
 ---@class sim.Anomaly
----@field txns table[] see sim.checkers.txn.transactions
+---@field txns table[] the transactions that take part in the anomaly
 ---@field keys table<integer, true>
 
 ---@param book table
 ---@param case table the anomaly as the checker found it
----@param explained table see sim.checkers.txn.explain
+---@param explained table the description of that anomaly, from sim.checkers.txn.explain
 ---@return sim.Anomaly
 local function anomaly_of(book, case, explained)
   local keys = {}
@@ -33,8 +33,9 @@ local function anomaly_of(book, case, explained)
   return { txns = cycle or case.txns or { case.txn, case.writer }, keys = keys }
 end
 
--- Builds a history from the `readers` and the writers whose versions they saw. It keeps only steps
--- on the given keys, and the other writers lose their reads.
+-- Builds a small history from the transactions in `readers` and the transactions whose writes they
+-- read. Each transaction keeps only its steps on `keys`. A transaction that is not in `readers`
+-- keeps only its writes.
 ---@param book table
 ---@param keys table<integer, true>
 ---@param readers table[]
@@ -66,11 +67,12 @@ local function history_of(book, keys, readers)
   return history
 end
 
----@param book table see sim.checkers.txn.transactions, with versions
+---@param book table the history's transactions and versions, from sim.checkers.txn.transactions
 ---@param case table the anomaly as the checker found it
 ---@param explained table the description of that anomaly, from sim.checkers.txn.explain
----@param shows_it fun(history: sim.Operation[]): boolean
----@return table[] witness the transactions for the results; each `value` has the steps that matter
+---@param shows_it fun(history: sim.Operation[]): boolean a test of whether a smaller history still
+---   has the anomaly
+---@return table[] # the transactions of the witness. The `value` of each lists its remaining steps
 return function(book, case, explained, shows_it)
   local anomaly, longest, all = anomaly_of(book, case, explained), {}, {}
   for key in pairs(anomaly.keys) do
