@@ -17,7 +17,8 @@ local system = require "sim.base.system"
 ---@field private folder string
 ---@field private script string the name of the file that the page polls
 ---@field private version string? identifies the page on disk; nil until the first page is written
----@field private saves sim.PageSave[] the rows of the table of saves, the newest first
+---@field private saves sim.PageSave[] the results of the latest runs, newest first; `watch` makes a
+---   run each time the user saves a file
 local Live = {}
 Live.__index = Live
 
@@ -25,8 +26,8 @@ local live = {}
 
 local SAVES = 10 -- the number of saves that the page lists
 
---- Chooses the names of the page's files, and removes the pages of earlier days. Raises a failure
---- if there is no writable folder.
+--- Chooses the names of the page's files, and removes the pages of `watch` that are at least two
+--- days old. Raises a failure if there is no writable folder.
 ---@param command string the command line; different commands in one folder get different pages
 ---@return sim.LivePage
 function live.new(command)

@@ -1,5 +1,5 @@
---- Builds the page data for a run that Maelstrom stored. The history is judged as `check` judges
---- it.
+--- Builds the page data for a run that Maelstrom stored. Our own checkers judge the history, as in
+--- the `check` command.
 
 local data = require "sim.report.data"
 local failure = require "sim.base.failure"
@@ -45,7 +45,7 @@ end
 
 --- Raises a failure if the history is missing, or cannot be judged.
 ---@param folder string
----@return table data in the form of sim.report.data
+---@return table # the page data, in the form that sim.report.data builds
 return function(folder)
   local path, stored = folder .. "/history.edn", maelstrom_run.read(folder)
   local mistake = maelstrom_mistake.find(folder)

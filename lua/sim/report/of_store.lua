@@ -16,14 +16,14 @@ local results = require "sim.run.results"
 local store = require "sim.store"
 local system = require "sim.base.system"
 
--- The name of a second store, inside the usual store, for repeated runs. It has its own `latest`,
--- so store/latest still points to the run of the last `test`.
+-- Repeated runs go into this subfolder of the store. It has its own `latest` link, so that
+-- store/latest still points to the run of the last `test`.
 local REPEATS = "repeated"
 
 local of_store = {}
 
--- Returns the folder of the run. For a store, or a workload's folder in a store, that is the folder
--- of the latest run.
+-- Returns the folder of the run that `operand` names; the default is store/latest. If `operand` is
+-- a whole store, or a workload's folder in a store, the result is its latest run.
 local function find_folder(operand)
   local folder = operand or "store/latest"
   failure.need(system.exists(folder), maelstrom_mistake.no_run(folder))

@@ -18,17 +18,18 @@ local LINES = 2 -- the number of lines that fit beside the verdict
 local TYPES, TYPES_BESIDE_SAVES = 8, 4 -- rows of message types that fit on the first screen
 
 ---@class sim.PageFigure
----@field name string such as "median stable latency"
----@field value string with its unit
----@field limit string? with its unit
+---@field name string the figure's label, such as "median stable latency"
+---@field value string the measured value, with its unit
+---@field limit string? the challenge's limit, with its unit
 ---@field isOver boolean?
 
----@class sim.PageSave one row of the table of saves
+---@class sim.PageSave the result of one run of `watch`, which runs each time the user saves a file
 ---@field number integer? the number of this save, counted from the start of `watch`
 ---@field mark sim.Mark
 ---@field outcome string a short result, such as "passes"
 ---@field topology string?
----@field figures sim.PageFigure[] empty if there was no run, or nothing succeeded
+---@field figures sim.PageFigure[] the run's main figures; empty if the program did not run, or no
+---   operation succeeded
 
 ---@param run sim.Run
 ---@return sim.Finding?
@@ -73,11 +74,12 @@ function overview.figures(run, challenge)
   end)
 end
 
--- The last column of the table of saves has room for about a dozen letters.
+-- Short forms of the outcomes, because their column on the page of `watch` has room for only about
+-- a dozen letters.
 local SHORT_OUTCOMES = { ["too many messages"] = "too many",
   ["too slow and too many messages"] = "over limits" }
 
---- Summarises a run as a row of the table of saves.
+--- Summarises a run as one row of the table in which the page of `watch` lists its latest runs.
 ---@param run sim.Run
 ---@param challenge string? the challenge whose limits apply to the run
 ---@return sim.PageSave
@@ -98,7 +100,8 @@ end
 --- Builds the data for page/overview.js.
 ---@param run sim.Run
 ---@param challenge string? the challenge whose limits apply to the run
----@param has_saves boolean whether the table of saves takes a part of the screen
+---@param has_saves boolean whether the page also lists the latest runs of `watch`, which leaves
+---   less room
 ---@return table
 function overview.build(run, challenge, has_saves)
   local spread, journeys = run.results.spread, run.picture and run.picture.journeys

@@ -16,7 +16,8 @@ local LISTED = 20 -- a list with more values than this is shown as its length
 ---@return string
 ---@return boolean is_shortened
 local function cut(text)
-  -- a raw U+202E (right-to-left override) would reverse the words after it
+  -- Escape control characters. For example, U+202E (right-to-left override) would reverse the words
+  -- after it.
   text = escape.terminal(text)
   return format.cut(text, WIDTH), format.columns(text) > WIDTH
 end
@@ -74,13 +75,14 @@ end
 
 --- Describes an operation.
 ---@param op sim.Operation
----@param key any if the reply is an object with this key, only that key's value is shown
+---@param key any the name of a field. If the reply is an object with this field, only the field's
+---   value is shown
 ---@return string request
 ---@return string reply
----@return true? is_shortened whether either text leaves something out
+---@return true? is_shortened # whether either text leaves something out
 function texts.of(op, key)
   local is_ok, problem = op.outcome == "ok", op.error and op.error.name or ""
-  if op.f == "txn" then -- a user's workload may have a "txn" of another form
+  if op.f == "txn" then -- a custom workload may have a "txn" of another form
     local is_ours, steps = pcall(explain.operations, is_ok and op.result or op.value, is_ok)
     if is_ours and steps ~= "" then
       local text, is_cut = cut(steps)
