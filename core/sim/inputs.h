@@ -6,15 +6,15 @@
 
 #include "base/bytes.h"
 
-/* Empties the record, and arranges that the files which sandboxed scripts look for are added to it.
- * No other thread may be running. */
+/* Empties the record. From then on, every file that a sandboxed script tries to load is added
+ * automatically. No other thread may be running. */
 void inputs_begin(void);
 
 /* Adds a path, whether or not the file exists. Call it before reading the file. The path may be
  * left out on out of memory, or if the record has over 20,000 paths. */
 void inputs_note(const char *path);
 
-/* Keeps a path out of the record until inputs_begin, since this process writes that file. */
+/* Excludes a path until the next inputs_begin. Use it for files that this process writes itself. */
 void inputs_ignore(const char *path);
 
 /* Returns whether any recorded file was written, created or removed since it was recorded.

@@ -58,8 +58,9 @@ static void load_signals(void *handle)
     *persists = 1;
 }
 
-/* Blocks while the process is in the background: tcdrain() then stops it until `fg`. Otherwise the
- * library would save the shell's terminal settings as ours. */
+/* Waits until the process is in the foreground, because otherwise the library would save the
+ * shell's terminal settings as ours. This works because tcdrain() stops a background process until
+ * `fg`. */
 static void wait_for_foreground(void)
 {
   (void)tcdrain(STDIN_FILENO);

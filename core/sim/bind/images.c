@@ -1,5 +1,5 @@
-/* hearsay.images: the Lua binding of sim/images.h. Other processes open these files through Linux's
- * /proc. */
+/* hearsay.images: temporary files that all threads share, such as the prepared disk of a server
+ * (sim/images.h). Other processes open these files through Linux's /proc. */
 #include "sim/images.h"
 
 #include "base/stamp.h"
@@ -56,8 +56,9 @@ static int forget(lua_State *L)
   return 0;
 }
 
-/*** Returns two numbers that change when a file is replaced or written; see base/stamp.h. A
- * symbolic link is not followed.
+/*** Returns two numbers that show whether a file has changed. `identity` changes when the file is
+ * replaced or gets other permissions. `content` also changes when the file is written. A symbolic
+ * link is not followed.
  * @tparam string path
  * @treturn table `identity` and `content`; both are 0 if the path does not exist */
 static int stamps(lua_State *L)

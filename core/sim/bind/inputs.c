@@ -11,7 +11,8 @@ static int begin(lua_State *L)
   return 0;
 }
 
-/*** Adds a file, which need not exist. Call it before reading the file.
+/*** Records a file, so that later changes to it are noticed. The file need not exist. Call this
+ * before reading the file.
  * @tparam string path */
 static int note(lua_State *L)
 {
@@ -63,7 +64,7 @@ static int changed(lua_State *L)
   return list(L, 1);
 }
 
-/*** Makes a change to a recorded file interrupt the runs of this thread, as ^C does.
+/*** From now on, interrupts the runs of this thread when a recorded file changes, as ^C would.
  * @tparam boolean is_on false turns this off, and also clears an interrupt that a change has
  *   caused */
 static int cancel_on_change(lua_State *L)

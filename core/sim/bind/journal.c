@@ -9,7 +9,8 @@ static int push_text(lua_State *L)
   return 1;
 }
 
-/*** Returns the short form of a journal.
+/*** Converts the message journal to the compact JSON array that a run's page embeds, with one entry
+ * for each message.
  * @tparam string journal the text of messages.jsonl
  * @tparam integer start_us when the load began, by the journal's clock
  * @tparam string drops the text of drops.jsonl

@@ -12,8 +12,8 @@ int bind_journal(lua_State *L); /* hearsay.journal: the messages of a run, for i
 int bind_machine(lua_State *L); /* hearsay.machine: files, time and threads */
 int bind_world(lua_State *L);   /* hearsay.world: the simulated cluster */
 
-/* Registers the host's modules with `require`, as bind_modules does. A Lua state that is not a
- * node's also gets the simulator's modules. Raises. */
+/* Registers the modules that scripts use with `require`, by calling bind_modules. If the Lua state
+ * does not belong to a node, it also registers the simulator's modules. May raise a Lua error. */
 void bind_all_modules(lua_State *L);
 
 #endif

@@ -1,4 +1,5 @@
-/*** The methods of hearsay.world that make disks fail. core/disk/disk_rules.h has their rules.
+/*** The methods of hearsay.world that inject disk faults. core/disk/disk_rules.h describes how a
+ * faulty disk behaves.
  * @module hearsay.world */
 #include "bind/bind.h"
 #include "sim/bind/world_box.h"
@@ -32,13 +33,16 @@ static const char *opt_pattern(lua_State *L, int index)
   return pattern;
 }
 
-/*** Sets the outcome of one kind of call to a node's disk.
+/*** Sets how one kind of call to a node's disk turns out from now on. For example, every sync of
+ * the files "*.log" can be made to fail.
  * @tparam string id
  * @tparam string call "overwrite", "append", "truncate", "sync" or "rename"
- * @tparam string outcome "works" or "watched". An overwrite or append also allows "fails" or
- *   "full", and a sync "fails" or "hangs". With "full", the whole disk is full
- * @tparam[opt] string file limits the rule to paths that end with this pattern. A star matches any
- *   part of a name. Each pattern has its own rule; if several match, the worst outcome wins */
+ * @tparam string outcome "works", or "watched", which works and also triggers `watch_disk`. An
+ *   overwrite or append also allows "fails" or "full", and a sync "fails" or "hangs". With "full",
+ *   the whole disk is full
+ * @tparam[opt] string file a pattern that limits the rule to the paths that end with it. A star
+ *   matches any part of a name. Each pattern has its own rule; if several match, the worst outcome
+ *   wins */
 static int disk_rule(lua_State *L)
 {
   struct member *m = check_virtual_node(L);
@@ -70,9 +74,10 @@ static const struct disk_tally *select_tally(lua_State *L, const struct disk_tal
 
 /*** Counts the calls of one kind to a node's disk that have had the given outcome so far.
  * @tparam string id
- * @tparam string call as for `disk_rule`
- * @tparam string outcome as for `disk_rule`; "works" is counted only for syncs
- * @tparam[opt] string file as for `disk_rule`
+ * @tparam string call the kind of call, such as "append" or "sync"
+ * @tparam string outcome an outcome of `disk_rule`, such as "fails". "works" is counted only for
+ *   syncs
+ * @tparam[opt] string file a pattern that selects the files, such as "*.log"
  * @treturn integer */
 static int disk_count(lua_State *L)
 {
@@ -128,8 +133,8 @@ static int disk_status(lua_State *L)
   return 1;
 }
 
-/*** Calls a function once, right after the node makes a disk call whose rule is "watched", or when
- * the node gives up (see `disk_status`).
+/*** Calls a function once, right after the node makes a disk call that `disk_rule` has marked as
+ * "watched". The function is also called if the node exits or raises an error after a disk fault.
  * @tparam string id
  * @tparam function fn */
 static int watch_disk(lua_State *L)

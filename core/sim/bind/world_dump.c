@@ -12,8 +12,8 @@ static void push_bytes(lua_State *L, const struct bytes *b)
   lua_pushlstring(L, b->length > 0 ? b->data : "", b->length);
 }
 
-/*** Makes the world record more details from now on: the calls to disks, the latest crash of each
- * node, and whole network segments in the journal. */
+/*** Makes the world record more details from now on: every disk call, and the stack trace of each
+ * script's latest error. The journal also stops truncating the long TCP segments of servers. */
 static int inspect(lua_State *L)
 {
   struct world *w = world_check(L)->world;
@@ -51,8 +51,8 @@ static int stacks(lua_State *L)
   return 2;
 }
 
-/*** Returns the status that a script's node prints at SIGUSR1 under `./node`, followed by the
- * script's variables.
+/*** Describes a running script: its status, as `./node` prints it on SIGUSR1, and then its
+ * variables.
  * @tparam string id
  * @treturn ?string lines of text; nil if the node is not a script, or is not running */
 static int description(lua_State *L)
@@ -69,9 +69,10 @@ static int description(lua_State *L)
   return 1;
 }
 
-/*** Copies the files of a program in virtual time into a folder. For a native program it also
- * writes core files; see core/supervisor/main/dump.h. Call it before any other event of an instant,
- * or after the run. It reports through the notes "core" and "dump failed".
+/*** Copies the files of a program that runs in virtual time into a real folder. For a native
+ * program it also writes core files; see core/supervisor/main/dump.h. Call it after the run, or
+ * before any other event at the current virtual time. Afterwards, the `notes` of kind "core" name
+ * the core files, and those of kind "dump failed" report problems.
  * @tparam string id
  * @tparam string folder an existing folder
  * @treturn[1] boolean true
@@ -128,10 +129,12 @@ static int profile(lua_State *L)
   return 1;
 }
 
-/*** Records the steps of all scripts from now on; see core/sim/recorder/steps.h.
- * @tparam boolean has_lines whether to also record the lines that run, and so the line of each
- *   change
- * @tparam integer effort a factor from 1 to 100 for the recorder's limits on size and work */
+/*** Records the steps of all scripts from now on. A step is the work of one task from when it wakes
+ * until it waits again or ends.
+ * @tparam boolean has_lines whether to also record each line that runs, which shows the line at
+ *   which a variable changed
+ * @tparam integer effort a factor from 1 to 100 that multiplies the recorder's limits on size and
+ *   work */
 static int record_steps(lua_State *L)
 {
   struct world *w = world_check(L)->world;

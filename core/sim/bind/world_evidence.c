@@ -34,8 +34,11 @@ static void set_name(lua_State *L, const char *field, const struct endpoint *e)
 
 /*** Counts the messages so far. `longest` describes the longest message between servers, if there
  * was any. `journal_full_us` is the time when the journal reached its limit of 40 MiB; nil before
- * that. If scripts have sent a chain of 32 messages or more, each while handling the one before,
- * `chain_hops` is the length of the latest such chain, and `chain_us` the time of its last message.
+ * that.
+ *
+ * In a chain of messages, each message is sent by the handler of the previous one. If scripts have
+ * made a chain of 32 messages or more, `chain_hops` is the length of the latest such chain, and
+ * `chain_us` is the time of its last message.
  * @treturn table {clients = {sent, received}, servers = {sent, received}, longest = {bytes, src,
  *   dest}, journal_full_us, chain_hops, chain_us} */
 static int counts(lua_State *L)
@@ -101,7 +104,8 @@ static int log_of(lua_State *L)
   const struct bytes *log = &world_check_node(L)->log;
   const size_t head = world_check_node(L)->log_head;
   lua_Integer skipped = luaL_optinteger(L, 3, 0);
-  /* A long log may have lost its middle since the caller measured it. */
+  /* The middle of a long log is discarded, so the log may be shorter now than when the caller
+   * measured it. */
   if (log->length > head && skipped > (lua_Integer)log->length)
     skipped = (lua_Integer)log->length;
   luaL_argcheck(L, skipped >= 0 && (size_t)skipped <= log->length, 3, "beyond the log");
@@ -129,14 +133,16 @@ static int timed_log(lua_State *L)
   return 1;
 }
 
-/*** Returns the warning about a node: its first mistake that did not end the run. A mistake that
- * makes the world ignore the node replaces an earlier warning.
+/*** Returns a node's first mistake that did not end the run, such as writing a line that cannot be
+ * delivered. If a later mistake makes the world stop reading the node's output, that mistake is
+ * returned instead.
  * @tparam string id
  * @treturn[1] string the text of the warning
  * @treturn[1] integer its time, on the clock of `now_us`
  * @treturn[1] boolean whether the world stopped reading the node's output because of the mistake
- * @treturn[1] boolean whether the node sent a message to a node that had not yet received its init
- * @treturn[1] boolean whether the mistake concerns a client that had disconnected
+ * @treturn[1] boolean whether the mistake was a message to a node that had not yet received its
+ *   init
+ * @treturn[1] boolean whether the mistake was a message to a client that had disconnected
  * @treturn[2] nil if there is no warning */
 static int warning(lua_State *L)
 {
@@ -209,15 +215,15 @@ static const char *name_of_note(enum turn_note kind)
   }
 }
 
-/*** Returns the notes of one kind that an engine has made about its program, newest first.
+/*** Returns the notes of one kind that an engine has made about its program, newest first. A note
+ * reports something that the program did. For example, a note of kind "refusal" with the text
+ * "called mkfifo" says that the engine refused that call.
  * @tparam string id
- * @tparam string kind "refusal" (a refused call), "survived" (a refusal while the program started),
- *   "unreachable" (an address), "exit" (how the program ended), "crash" (of a child process),
- *   "busy" (in the last second), "timer" (the seconds of a long wait), "listens" or "listens
- *   locally" (a port), "input" (of `prepare`), "disk failed", "daemon", "shut down", "reset",
- *   "core" or "dump failed". These kinds have the path of a file: "program", "wrote", "sought",
- *   "locked", "bytecode", "read back", and after a power failure "lost writes", "lost name" and
- *   "lost removal"
+ * @tparam string kind the kind of note: "refusal", "survived", "unreachable", "exit", "crash",
+ *   "busy", "timer", "listens", "listens locally", "input", "disk failed", "daemon", "shut down",
+ *   "reset", "core", "dump failed", "program", "wrote", "sought", "locked", "bytecode",
+ *   "read back", "lost writes", "lost name" or "lost removal". The enum turn_note in
+ *   core/turn/turn.h explains each kind and its text
  * @treturn table array of `{text, time_us, log_bytes}`; `log_bytes` is the size of the node's log
  *   at that time */
 static int notes(lua_State *L)
@@ -239,8 +245,9 @@ static int notes(lua_State *L)
 
 /*** Counts what a node has done so far.
  * @tparam string id
- * @treturn table `syncs` of its disk, `stalls` of its threads, `turns` of its program, and the
- *   `timeouts` of a script's requests since its start */
+ * @treturn table `syncs`: how often it synced its disk. `stalls`: how often one of its threads was
+ *   stalled. `turns`: how often its program or script was run. `timeouts`: how many requests of its
+ *   script have timed out since the node last started */
 static int activity(lua_State *L)
 {
   struct member *m = world_check_node(L);
@@ -262,7 +269,7 @@ static int work(lua_State *L)
   return 1;
 }
 
-/*** Interrupts the run once `work` exceeds a limit.
+/*** Interrupts the run once the simulator's cost, as world:work returns it, exceeds a limit.
  * @tparam integer max the limit; 0 for none */
 static int limit_work(lua_State *L)
 {
@@ -354,8 +361,8 @@ static int timers(lua_State *L)
 }
 
 /*** Returns the memory that a script uses: its Lua state with its sets and logs, and its messages
- * that have not arrived yet. This runs the garbage collector, which a script that looks at
- * addresses can notice.
+ * that have not arrived yet. This runs the garbage collector, so it can change the behaviour of a
+ * script that depends on the addresses of objects.
  * @tparam string id
  * @treturn ?integer bytes; nil if the node is not a script, or is not running */
 static int memory(lua_State *L)
@@ -450,11 +457,11 @@ static const char *name_of_ending(enum ending code)
 /*** Returns who ended the run and why. Call it after world:run has failed.
  * @treturn ?string the id of the node that caused the end, if a node did
  * @treturn boolean whether it was an interrupt (^C)
- * @treturn table empty while the run goes on. `code` is "interrupted"; for a bug in the program
- *   "exited", "endless loop", "long line", "broken fact", "storm" or "standstill"; and for a limit
- *   of the simulator or the machine "not started", "blocked call", "busy thread", "engine" or "no
- *   memory". `reason` is the explanation, worded to follow the node's id. `example` is one message
- *   of a storm */
+ * @treturn table `{code, reason, example}`, or an empty table while the run goes on. For an
+ *   interrupt, `code` is "interrupted". For a bug in the program, it is "exited", "endless loop",
+ *   "long line", "broken fact", "storm" or "standstill". For a limit of the simulator or the
+ *   machine, it is "not started", "blocked call", "busy thread", "engine" or "no memory". `reason`
+ *   explains the end, as in "exited with status 3". `example` is one message of a storm */
 static int ending(lua_State *L)
 {
   const struct world *w = world_check(L)->world;
@@ -507,7 +514,8 @@ static int types(lua_State *L)
   return 1;
 }
 
-/*** The Lua files that nodes have required.
+/*** Returns the Lua files that nodes have required. The list is empty if the world loads its files
+ * through a shared cache.
  * @treturn {string,...} paths */
 static int sources(lua_State *L)
 {

@@ -47,11 +47,12 @@ static void push_series(lua_State *L, const struct series *s)
 }
 
 /*** Returns the numbers that nodes have recorded with node.measure.
- * @treturn table array of `{name, count, sum, min, max, values, times, nodes}`. Beyond 100,000
- *   numbers, the three lists hold a random sample of that size. Times are on the clock of `now_us`.
- *   If the cluster mixes programs, each name appears once more for each `group`
- * @treturn ?table `{count, node, text}` if some numbers were refused: how many, and the node and
- *   the reason of the first */
+ * @treturn table array of `{name, count, sum, min, max, values, times, nodes}`, one for each name.
+ *   `values`, `times` and `nodes` are parallel lists; beyond 100,000 numbers, they hold a random
+ *   sample of that size. Times are on the clock of `now_us`. If the cluster mixes programs, each
+ *   program's nodes also get their own entry, which has the field `group`
+ * @treturn ?table `{count, node, text}` if some numbers were refused: how many, the node that sent
+ *   the first, and why it was refused */
 static int measures(lua_State *L)
 {
   const struct measures *m = &world_check(L)->world->measures;

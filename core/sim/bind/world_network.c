@@ -18,8 +18,8 @@ static int64_t check_latency_us(lua_State *L, int argument)
 }
 
 /*** Sets the latencies between regions, and the jitter and loss of all messages between servers.
- * @tparam table latencies for each region a list of the seconds that a message takes to each region
- * @tparam number jitter each message takes from 0 to this many seconds longer
+ * @tparam table latencies a matrix: `latencies[a][b]` is the seconds from region a to region b
+ * @tparam number jitter the maximum random delay that is added to a message, in seconds
  * @tparam number loss the probability that a message is lost */
 static int regions(lua_State *L)
 {
@@ -105,8 +105,9 @@ static int share(lua_State *L)
   return 1;
 }
 
-/* Checks the node ids in the list at `argument`. Unless `w` is NULL, it also gives those nodes
- * `role` in that wall. Raises. */
+/* Checks that the Lua list at index `argument` has only known node ids, and raises an error
+ * otherwise. Unless `w` is NULL, it also marks those nodes as senders or receivers of that wall,
+ * according to `role`. */
 static void mark_roles(lua_State *L, int argument, struct wall *w, unsigned char role)
 {
   struct box *b = world_check(L);
@@ -147,8 +148,8 @@ static enum network_fault check_weak_fault(lua_State *L, int index)
 
 /*** Injects a fault only into the messages from a set of senders to a set of receivers.
  * @tparam string name loss or spike
- * @tparam number amount as for `fault`. It also replaces the amount of earlier `weaken` calls with
- *   this name
+ * @tparam number amount the probability of a loss, or the added latency of a spike as a multiple of
+ *   the usual latency. All active `weaken` faults of this name use the latest amount
  * @tparam {string,...} receivers
  * @tparam {string,...} senders
  * @treturn integer a number for `restore` */

@@ -1,4 +1,5 @@
-/*** The methods of hearsay.world that aim faults at messages, and return what nodes have stated.
+/*** The methods of hearsay.world that a search for bugs uses: they aim faults at single messages,
+ * change delays, and return the invariants and other facts that nodes have stated.
  * @module hearsay.world */
 #include "base/hash.h"
 #include "bind/bind.h"
@@ -52,9 +53,9 @@ static int run_labeller(lua_State *L)
   return 1;
 }
 
-/* Calls the Lua function that world:label has set, and returns the kind that it gives a message.
- * The function is at the bottom of its own Lua thread, `ctx`, because a message can be sent during
- * any call into the world. */
+/* Calls the Lua function that world:label has set, and returns its label for a message. The
+ * function is kept at the bottom of its own Lua thread, `ctx`, because a message can be sent during
+ * any call into the world, whatever is on the caller's stack. */
 static struct slice call_labeller(void *ctx, struct slice body)
 {
   lua_State *L = ctx;
@@ -86,7 +87,8 @@ static int label(lua_State *L)
   return 0;
 }
 
-/*** Ends a hold. The held messages arrive at once.
+/*** Ends a hold that world:hold has started. The held messages arrive at once, unless the hold was
+ * of the kind "drop".
  * @tparam integer number the result of world:hold
  * @treturn ?integer the journal id of the first message that the hold has caught
  * @treturn integer how many messages it has caught */
@@ -104,10 +106,12 @@ static int release(lua_State *L)
   return holds_end(h, number) == 0 ? 2 : luaL_error(L, "out of memory");
 }
 
-/*** Calls a function once, right after a node has sent a message that is unusual for that node. The
- * function finds the message in world:sightings, and may call world:watch again.
- * @tparam number gap seconds. A message is always unusual if its sender has sent none of the same
- *   shape for this long. Of steady traffic, one message in this time is picked on average
+/*** Calls a function once, right after a node has sent a message that is unusual for that node,
+ * such as its first vote. The function can get the message from world:sightings, and may call
+ * world:watch again.
+ * @tparam number gap a time in seconds. A message is always unusual if its sender has sent no
+ *   message with the same type and fields for this long. Frequent messages are picked at random, on
+ *   average once in this time
  * @tparam function fn */
 static int watch(lua_State *L)
 {
@@ -154,7 +158,9 @@ static int tap(lua_State *L)
 }
 
 /*** Returns the messages that world:tap has recorded since the last call.
- * @treturn table array of `{src, dest, shape, kind}`, see world:sightings and world:hold */
+ * @treturn table array of `{src, dest, shape, kind}`. `shape` is an integer that is equal for
+ *   messages with the same type and fields. `kind` is the body's field `kind`, or else its
+ *   `type` */
 static int tapped(lua_State *L)
 {
   struct bytes *messages = &world_check(L)->world->tap.messages;
@@ -177,7 +183,7 @@ static int tapped(lua_State *L)
 
 /*** Sets how long the disk of a node takes for a sync.
  * @tparam string id
- * @tparam[opt] number seconds by default, the sync time in the world's options */
+ * @tparam[opt] number seconds the duration of a sync; the default comes from the world's options */
 static int sync_time(lua_State *L)
 {
   const struct world *w = world_check(L)->world;
@@ -251,8 +257,8 @@ static void push_fact(lua_State *L, const struct fact *f)
   lua_setfield(L, -2, "has_held");
 }
 
-/*** Returns, for each subject, the first statement of one kind that a node has made about it,
- * oldest first.
+/*** Returns the statements of one kind that nodes have made, for example with node.claim. Each
+ * subject appears once, with the first statement about it. The oldest statement comes first.
  * @tparam string kind "claim", "sometimes", "try" or "has"
  * @treturn table array of `{kind, subject, value, file, line, node, time_us, count, has_held}` */
 static int facts(lua_State *L)

@@ -93,17 +93,18 @@ static void push_fields(lua_State *L, const struct carriers *c)
   }
 }
 
-/*** The traffic so far, as lists of rows of integers. Times are as `now_us` has them.
+/*** Returns the traffic so far. Each field but `problem` is a list of rows of integers. A node is
+ * given by its index in the list that world:measure got, and times are on the clock of `now_us`.
  *
- * - loads: for each node {messages sent, received, bytes sent, received}
- * - links: {node, node, messages that arrived, those of them that seemed to have values}
- * - changes: {node, time}; a node is killed and started in turns
+ * - loads: for each node, {messages sent, messages received, bytes sent, bytes received}
+ * - links: {node, node, messages that arrived, how many of them seemed to carry values}
+ * - changes: {node, time} for each kill and restart; a node's rows alternate between the two
  * - values: {value, the node that got it from a client, time}
- * - fields: those of messages that may carry values: {its bit in a mask, a hash of the type of the
- *   message, 1 for a list or else 0, how many values it has carried, the mask of the fields that
- *   were in one message with it}. Nil if values could not be followed
- * - problem: why they could not: "out-of-memory", "unreadable-message", "unclear-values" or
- *   "too-many-fields"
+ * - fields: for each message field that may carry values, {its bit in a mask, a hash of the message
+ *   type, 1 for a list or else 0, how many values it has carried, the mask of the fields that have
+ *   shared a message with it}. Nil if the values could not be traced
+ * - problem: why the values could not be traced: "out-of-memory", "unreadable-message",
+ *   "unclear-values" or "too-many-fields"
  * @treturn table */
 static int traffic(lua_State *L)
 {
@@ -183,15 +184,16 @@ static void set_paths(lua_State *L, const struct reached *paths, size_t nodes)
 
 /*** Traces how a value reached the nodes, assuming that the message fields in `mask` carry the
  * values.
- * @tparam integer value one of `values`, see `traffic`
- * @tparam integer mask the sum of the fields' bits
- * @tparam[opt=false] boolean by_node also return the lists `times`, `senders` and `network_us`: for
- *   each node, when the value first arrived, from which node, and how long that message was in the
- *   network. A node that the value did not reach has false
+ * @tparam integer value a value that a client has given to a node
+ * @tparam integer mask the sum of the fields' bits, which world:traffic lists in `fields`
+ * @tparam[opt=false] boolean by_node whether to also return the lists `times`, `senders` and
+ *   `network_us`. They say for each node when the value first arrived, from which node, and how
+ *   long that message was in the network. A node that the value did not reach has false
  * @treturn[1] table `took`: the microseconds until the value reached each node, in ascending order.
  *   `hops`: the largest number of hops to a node. `copies`: how often the value arrived.
  *   `teachers`: the mask of the fields that were the first to bring it to some node
- * @treturn[2] nil if a node sent the value before these fields had brought it to that node */
+ * @treturn[2] nil if the mask cannot be right, because a node sent the value before these fields
+ *   had brought it to that node */
 static int trace(lua_State *L)
 {
   const struct carriers *c = &check_traffic(L)->carriers;
@@ -225,10 +227,10 @@ static int trace(lua_State *L)
   return 1;
 }
 
-/*** Returns the times at which the message fields in `mask` first brought each value to a node, in
+/*** Returns the time at which each value first reached one node in a message from another node, in
  * ascending order.
- * @tparam integer place the node's index, see `measure`
- * @tparam integer mask the sum of the fields' bits
+ * @tparam integer place the node's index in the list that world:measure got
+ * @tparam integer mask the message fields that carry values, as the sum of their bits
  * @treturn {integer,...} */
 static int arrivals(lua_State *L)
 {
@@ -282,9 +284,9 @@ static void set_classes(lua_State *L, struct message_classes classes)
  * - sent, delivered: a message that the network duplicates counts once
  * - replies: the delivered messages between two nodes that had an `in_reply_to`
  *
- * With a mask, the delivered messages between two nodes are divided into `new`, `resent`,
- * `sent_back`, `duplicate` and `without_values`. `has_lookalikes` says that a message without
- * values had a number that may repeat a value.
+ * With a mask, a row also divides the delivered messages between two nodes into `new`, `resent`,
+ * `sent_back`, `duplicate` and `without_values`. `has_lookalikes` is true if a message without
+ * values had a number that looks like a client's value, in a field outside the mask.
  * @tparam[opt] integer mask the sum of the bits of the fields that hold values, see `traffic`
  * @treturn ?{table,...} nil if memory ran out */
 static int message_types(lua_State *L)

@@ -1,9 +1,10 @@
-/* A member of the cluster whose program runs in virtual time, one turn at a time. An engine runs
- * the program: Node.js for WebAssembly (lua/sim/engines/wasm), or the supervisor for a native
- * program (core/supervisor).
+/* A member of the cluster whose program runs in virtual time, one turn at a time. In a turn, the
+ * program handles its input and runs until it waits again. An engine runs the program: Node.js for
+ * WebAssembly (lua/sim/engines/wasm), or the supervisor for a native program (core/supervisor).
  *
- * Each of our threads has an engine for each group of nodes, with a worker for each node. A worker
- * sleeps until its next turn. turn/turn.h describes the protocol.
+ * Each simulator thread has one engine for each group of nodes that run the same program. The
+ * engine has a worker for each node, which sleeps until the node's next turn. turn/turn.h describes
+ * the protocol.
  *
  * A message or a timer begins a turn. We collect the turn's output at the same virtual instant,
  * after all other due events. So programs may run in parallel, and runs are still deterministic. */
@@ -147,7 +148,7 @@ static int read_answer(struct worker *w, size_t count, struct slice *bytes, stru
       (void)process_read(&w->pipes, PROCESS_OUT);
     } else if (interrupt_came() ||
                (engine_stderr->revents != 0 && process_read(&engine->process, PROCESS_ERR) == -1)) {
-      /* The engine's own error replaces this default. */
+      /* If the engine has written an error message, lines_next replaces this default with it. */
       struct slice why = slice_of(interrupt_came()    ? "interrupted"
                                   : engine->is_native ? "its supervisor was killed"
                                                       : "Node.js was killed");
@@ -161,10 +162,11 @@ static int read_answer(struct worker *w, size_t count, struct slice *bytes, stru
   return 0;
 }
 
-/* Pins this thread to its processor for a turn of a native program, and returns the processor's
- * number, so that the supervisor can move there too. The two never run at once, so a second
- * processor would only add slow wake-ups. Now and then we unpin the thread, so that the kernel can
- * move it to a better processor. Returns -1 if the thread is not pinned. */
+/* For a turn of a native program, pins this thread to its current processor and returns that
+ * processor's number, so that the supervisor can move there too. The thread and the supervisor
+ * never run at once, so a second processor would only add slow wake-ups. Now and then we unpin the
+ * thread, so that the kernel can move it to a better processor. Returns -1 if the thread is not
+ * pinned. */
 static int choose_processor(struct engine *engine, enum turn_todo todo)
 {
   if (engine->is_native && (todo == TURN_START || todo == TURN_RUN || todo == TURN_KERNEL) &&
@@ -297,8 +299,9 @@ static void follow_clock(struct member *m)
     schedule_wake(m);
 }
 
-/* Handles a pause or a resume. A paused server is still woken, so that its sockets keep working. A
- * server is also woken at once, because its sockets may have events for it when it resumes. */
+/* Handles a pause or a resume. A paused program gets no turns, but a paused server still does, so
+ * that its sockets keep working. A server also gets a turn at once, because its sockets may have
+ * events for it when it resumes. */
 static void pause_program(struct member *m)
 {
   if (m->is_server)
@@ -340,8 +343,8 @@ static struct slice notes_of(struct slice err)
   return (struct slice){err.data + start, err.length - start};
 }
 
-/* Processes the notes about the disk. Call it before the lines of stderr are logged, because a disk
- * error excuses a stack trace in those lines. */
+/* Processes the engine's notes about the disk. Call it before logging the turn's stderr, because a
+ * stack trace there is not reported as a bug if a disk error came first. */
 static void take_disk_notes(struct member *m, struct slice rest)
 {
   const char *end;
@@ -413,7 +416,7 @@ static int end(struct program *v, struct error *e)
   m->clock.uses += (uint64_t)answer.clock_readings;
   if (answer.status >= 0 && !world_excuse(m))
     world_blame(m, ENDING_EXITED, "exited with status %d", (int)answer.status);
-  /* Rounded up, so that it is never early. */
+  /* Round up to whole microseconds, so that the program never wakes early. */
   v->wake_us = answer.wake_ns / 1000 + (answer.wake_ns % 1000 != 0);
   schedule_wake(m);
   return 0;
@@ -527,7 +530,7 @@ static void kill_program(struct member *m)
   m->loses_power = 0;
   (void)end(v, &e);
   if (m->is_server && !m->endpoint->is_closed && !m->endpoint->is_waiting)
-    /* This turn closes the server's sockets. */
+    /* Schedule one more turn, in which the engine closes the server's sockets. */
     schedule_at(&m->world->schedule, &v->wake, m->world->schedule.now_us);
 }
 

@@ -22,9 +22,9 @@ struct holds {
   uint64_t count; /* how many holds have begun so far */
 };
 
-/* Starts to hold the messages from `src` to `dest`. Unless `only` is empty, it holds only messages
- * of that kind; see shape.h. Returns the number of the hold, starting at 1; or 0 on out of
- * memory. */
+/* Starts to hold the messages from `src` to `dest`. A non-empty `only` limits the hold to messages
+ * whose field "kind" (or else "type") has that value. Returns the number of the hold, starting at
+ * 1; or 0 on out of memory. */
 uint64_t holds_begin(struct holds *h, struct endpoint *src, struct endpoint *dest,
                      enum hold_kind kind, struct slice only);
 
@@ -32,8 +32,8 @@ uint64_t holds_begin(struct holds *h, struct endpoint *src, struct endpoint *des
  * the id of the first. */
 uint64_t holds_caught(const struct holds *h, uint64_t number, uint64_t *id);
 
-/* Ends a hold, if there is one with this number. Its messages are due at once, in their order.
- * Returns 0, or -1 on out of memory. */
+/* Ends the hold with this number, if it exists. The held messages arrive at once and in their
+ * order, unless it is a HOLD_DROP. Returns 0, or -1 on out of memory. */
 int holds_end(struct holds *h, uint64_t number);
 
 void holds_free(struct holds *h);

@@ -45,8 +45,8 @@ static inline uint64_t links_key(size_t src, size_t dest)
   return (uint64_t)src << 32 | dest;
 }
 
-/* Sets the latency of one link, which is at most 2^31 - 2 microseconds. Returns 0, or -1 on out of
- * memory. */
+/* Sets the latency of one link. The latency must be at most 2^31 - 2 microseconds. Returns 0, or -1
+ * on out of memory. */
 int links_set_latency(struct links *l, uint64_t key, int64_t latency_us);
 
 /* Returns the latency of a link without jitter: its own latency, or else the latency between its

@@ -1,8 +1,9 @@
 /* lookout.h - notices unusual messages, so that a fault can be injected right after such a message.
  *
- * It knows nothing about the protocol. The longer a node has not sent a message of some shape
- * (shape.h), the more likely its next such message is reported, as a "sighting". So a node that has
- * just voted or become the leader is reported at once, and steady traffic only now and then. */
+ * The lookout knows nothing about the protocol. It groups messages by shape, which is roughly their
+ * type and field names (shape.h). The longer a node has not sent a shape, the more likely its next
+ * message of that shape is reported as a "sighting". So a node's first vote is reported at once,
+ * but a heartbeat only now and then. */
 #ifndef HEARSAY_SIM_NETWORK_LOOKOUT_H
 #define HEARSAY_SIM_NETWORK_LOOKOUT_H
 
@@ -17,8 +18,8 @@ struct sighting {
 
 /* A zeroed struct is a lookout that has not started. */
 struct lookout {
-  /* The owner reads these and resets `count`. While the array is full, further sightings are
-   * dropped. */
+  /* The unusual messages so far. The caller reads them and resets `count`. While the array is full,
+   * further sightings are dropped. */
   struct sighting sightings[LOOKOUT_SIGHTINGS];
   size_t count;
   struct event *alarm; /* NULL, or an event that the next sighting schedules, once */

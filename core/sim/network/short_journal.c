@@ -24,7 +24,7 @@ struct fates {
   struct map first;  /* from the id of a message to its first fate */
 };
 
-/* --- Reading. Each function consumes the front of `text`, and returns whether it matched. --- */
+/* --- Readers consume the front of `text`. An int result says whether it matched. --- */
 
 static struct slice take(struct slice *text, size_t length)
 {
@@ -110,7 +110,8 @@ static int read_drop(struct slice *text, struct fate *drop)
 
 /* --- The first pass finds out what became of each message. --- */
 
-/* Chains the fates of each message in the order of the list, which must not grow afterwards. */
+/* Links the arrivals and drops of each message, in the order of `fates->list`. The links point into
+ * that list, so it must not grow afterwards. */
 static int link_fates(struct fates *fates)
 {
   struct fate *list = (void *)fates->list.data;
@@ -122,7 +123,7 @@ static int link_fates(struct fates *fates)
   return 0;
 }
 
-/* Returns as short_journal_write. */
+/* Returns 0; or the number of the journal's first malformed line; or -1 on out of memory. */
 static int64_t collect_fates(struct fates *fates, const struct journal_texts *texts)
 {
   struct slice events = texts->events, drops = texts->drops, line;
@@ -142,7 +143,7 @@ static int64_t collect_fates(struct fates *fates, const struct journal_texts *te
   return link_fates(fates);
 }
 
-/* --- The second pass writes the messages. Each function returns 0, or -1 on out of memory. --- */
+/* --- The second pass. Each write_ function returns 0, or -1 on out of memory. --- */
 
 /* Returns the length of the text up to and including its first JSON string. */
 static size_t through_string(struct slice text)
@@ -153,7 +154,8 @@ static size_t through_string(struct slice text)
   return at < text.length ? at + 1 : text.length;
 }
 
-/* Returns the length of the numbers at the front of the text if they end a list, and otherwise 0. */
+/* If the text begins with numbers that run to the end of a list, as in `1,2,3]`, returns their
+ * length without the bracket. Otherwise returns 0. */
 static size_t numbers_length(struct slice text)
 {
   for (size_t at = 0; at < text.length; at++) {

@@ -1,7 +1,8 @@
 /* short_journal.h - the message journal in the form that a run's page embeds.
  *
  * The journal has a line for each send and for each arrival, and both lines repeat the message. The
- * short form is a JSON array with a line for each message, in the order of sending:
+ * short form is a JSON array with a line for each message, in the order of sending. A line has the
+ * send time, the sender, the receiver, the body, and then the arrival times or why it was dropped:
  *
  *   [[100,"n1","n2",{"type":"gossip"},300],           it arrived
  *   [120,"n1","n3",{"type":"gossip"},310,450],        it was duplicated
@@ -21,8 +22,9 @@ struct journal_texts {
   int64_t start_us;    /* is subtracted from every time */
 };
 
-/* Appends the short form to `out`. Returns 0; or the number of the first malformed line of the
- * journal, counted from 1; or -1 on out of memory. After a failure `out` may hold a part. */
+/* Appends the journal's short form to `out`. Returns 0 on success, -1 on out of memory, or else the
+ * number of the journal's first malformed line, counted from 1. After a failure, `out` may hold
+ * incomplete text. */
 int64_t short_journal_write(struct bytes *out, const struct journal_texts *texts);
 
 #endif

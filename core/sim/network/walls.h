@@ -27,8 +27,8 @@ struct walls {
 /* Removes all walls. Their numbers are not used again. */
 void walls_free(struct walls *w);
 
-/* Adds a wall for `count` endpoints. All roles are 0, so it blocks nothing until the caller sets
- * them. Returns NULL on out of memory. */
+/* Adds a wall for `count` endpoints. It blocks nothing until the caller marks its senders and
+ * receivers in `roles`. Returns NULL on out of memory. */
 struct wall *walls_add(struct walls *w, size_t count);
 
 /* Removes a wall, if it is still there. Returns how many messages it has blocked. */

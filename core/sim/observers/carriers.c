@@ -136,9 +136,9 @@ static uint64_t block_of(const struct carriers *c, const struct carried_value *v
   return hash_u64(link) ^ ((uint64_t)c->fields[field].serial << 32 | v->index / BLOCK_VALUES);
 }
 
-/* Records that a field has delivered a value over a link, when the receiver had already got the
- * value in that field. `repeats` has a bit for each field, link and value. A first arrival needs no
- * bit, because struct arrival names its sender. */
+/* Records that a field has delivered a value over a link, by setting a bit in `repeats`. Call it
+ * only if the receiver had already got the value in that field. The first arrival needs no bit,
+ * because struct arrival names its sender. */
 static void mark_delivered(struct carriers *c, const struct carried_value *v, int field,
                            const struct passage *p)
 {
@@ -160,8 +160,9 @@ static inline int was_delivered(const struct carriers *c, const struct carried_v
   return (int)(block >> v->index % BLOCK_VALUES & 1);
 }
 
-/* Returns the history of a copy of `v` that arrives in `field`. The caller has checked that this
- * field has not yet delivered the value over this link. */
+/* Returns what had happened to the value `v` before this copy arrived in `field`, such as whether
+ * the receiver already had it. The caller has checked that this field has not yet delivered the
+ * value over this link. */
 static struct copy_history history_of(const struct carriers *c, const struct carried_value *v,
                                       int field, const struct passage *p)
 {

@@ -7,9 +7,9 @@
  * first brought each value to each node. After the run, lua/sim/spread/ chooses among these fields,
  * and checks them against the reads.
  *
- * A node is identified by its index, starting at 0. Memory: 16 bytes for each value, node and
- * remaining field, and 8 more for each value and node. Copies that were not the first to reach a
- * node take a bit each, in blocks of 32 values on a link. */
+ * A node is identified by its index, starting at 0. For each pair of a value and a node, we use 8
+ * bytes, plus 16 for each remaining field. When a value reaches a node again, that takes one more
+ * bit for the link and field. */
 #ifndef HEARSAY_SIM_OBSERVERS_CARRIERS_H
 #define HEARSAY_SIM_OBSERVERS_CARRIERS_H
 
@@ -108,12 +108,13 @@ size_t carriers_count(struct carriers *c, struct slice line);
 /* Returns the record of a value, or NULL if no client has given that integer. */
 struct carried_value *carriers_find(const struct carriers *c, int64_t integer);
 
-/* Returns when a field in `mask` first brought a value to a node, or 0 if none did. */
+/* Returns when a field in `mask` first brought a value to a node. Returns 0 if none did, or if the
+ * node got the value from a client. */
 int64_t carriers_first_us(const struct carried_value *v, uint32_t mask, size_t node);
 
-/* Fills `out` with how the fields in `mask` first brought a value to each node, and adds the fields
- * of those first arrivals to the mask in the last argument. Returns 0, or -1 if a node sent the
- * value before these fields had brought it to that node. */
+/* Traces a value, assuming that the fields in `mask` carry it. Sets out[node] to the value's first
+ * arrival at each node, and adds the field of each such arrival to *first_fields. Returns 0, or -1
+ * if a node sent the value before these fields had brought it to that node. */
 int carriers_trace(const struct carriers *c, const struct carried_value *v, uint32_t mask,
                    struct reached *out, uint32_t *first_fields);
 

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 
 enum { MAX_TEXT = 300, MAX_BYTES = 128 << 20 };
-/* Two long values may differ only near their ends, so values are kept whole, up to MAX_VALUE bytes
- * each and about MAX_LONG_BYTES in total. */
+/* Two long values may differ only near their ends, so we keep a value whole if it has at most
+ * MAX_VALUE bytes. Once long values take about MAX_LONG_BYTES in total, new ones are truncated. */
 enum { MAX_VALUE = 1 << 20, MAX_LONG_BYTES = 64 << 20 };
 
 void facts_free(struct facts *f)
@@ -43,7 +43,8 @@ static uint64_t hash_of(struct slice s, uint64_t seed)
   return hash_bytes(s.data, s.length, seed);
 }
 
-/* Hashes the part of a statement's value that all claims about its subject must agree on. */
+/* Hashes a statement's value, to compare it with other claims about the same subject. For a
+ * "replica" statement only the first word is hashed, because the rest is a note. */
 static uint64_t hash_of_value(const struct statement *s)
 {
   struct slice value = s->value;

@@ -1,5 +1,6 @@
-/* facts.h - records the statements of a cluster's nodes (node/statement.h), and the first statement
- * that broke an invariant. A fact is kept even after the node that stated it is killed. */
+/* facts.h - records what nodes state about themselves, such as "the leader of term 3 is n1"
+ * (node/statement.h). It also keeps the first statement that broke an invariant. A fact is kept
+ * even after the node that stated it is killed. */
 #ifndef HEARSAY_SIM_OBSERVERS_FACTS_H
 #define HEARSAY_SIM_OBSERVERS_FACTS_H
 

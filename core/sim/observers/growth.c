@@ -9,7 +9,8 @@ int growth_see(struct growth *g, size_t length, int64_t now_us, uint64_t clients
     g->times_us[++g->level] = now_us;
   if (g->level == before || g->level < LONG_LEVEL || length / CLIENTS_FACTOR < clients_bytes)
     return 0;
-  /* If this message has skipped several levels, judge the growth only up to the first of them. */
+  /* A level is a doubling of the length. If this message has jumped over several levels, judge the
+   * growth only up to the first of them. */
   const int last = before + 1;
   if (last < LONG_LEVEL - SPAN)
     return 0;

@@ -2,8 +2,8 @@
  *
  * A correct node may send everything that clients gave it, and its own state may grow with time. So
  * we report growth only if a message is far longer than all client requests together, and the
- * growth is exponential: the latest 16-fold growth of the longest message took about as long as the
- * 16-fold growth before it. With linear growth it would take 16 times as long. */
+ * growth looks exponential: the latest 16-fold growth of the longest message took at most 4 times
+ * as long as the 16-fold growth before it. With linear growth it would take 16 times as long. */
 #ifndef HEARSAY_SIM_OBSERVERS_GROWTH_H
 #define HEARSAY_SIM_OBSERVERS_GROWTH_H
 

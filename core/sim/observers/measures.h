@@ -48,8 +48,9 @@ struct measures {
 
 void measures_free(struct measures *m);
 
-/* Records the number of a statement for all nodes, and for `group` unless that is MEASURES_ALL.
- * `node` must stay valid. Returns 0, also if it refuses the statement, or -1 on out of memory. */
+/* Adds the number in a "measure" statement to the series of all nodes. Unless `group` is
+ * MEASURES_ALL, it also adds the number to that group's series. `node` must stay valid. An invalid
+ * statement is only counted in `refused_count`. Returns 0, or -1 on out of memory. */
 int measures_take(struct measures *m, const struct statement *s, const char *node, int group,
                   int64_t now_us);
 

@@ -7,8 +7,8 @@
 struct message_pattern {
   struct message_pattern *next;
   uint64_t messages;
-  /* `fields_added` of struct carriers when the pattern was first seen. It is needed because a later
-   * field can reuse the bit of a field that was ruled out. */
+  /* How many candidate fields had been added when this pattern was first seen. A field that is
+   * added later can reuse the mask bit of a ruled-out field, and must not be confused with it. */
   uint32_t fields_added;
   size_t count;
   struct copy_history histories[];

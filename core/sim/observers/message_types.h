@@ -2,9 +2,10 @@
  * brought a new value, a duplicate, or no value.
  *
  * We know which fields hold values only after the run (carriers.h), so we cannot classify a message
- * when it arrives. Instead we count patterns. A message's pattern is the set of the distinct copy
- * histories (struct copy_history) of its numbers, and determines its class for any choice of
- * fields. A program has few patterns, however many messages it sends. */
+ * when it arrives. Instead we count the messages of each pattern. A pattern says which fields held
+ * possible values, and whether the receiver had those values already (struct copy_history). That is
+ * enough to classify the message later, for any choice of fields. A program has few patterns,
+ * however many messages it sends. */
 #ifndef HEARSAY_SIM_OBSERVERS_MESSAGE_TYPES_H
 #define HEARSAY_SIM_OBSERVERS_MESSAGE_TYPES_H
 
@@ -14,7 +15,7 @@ enum { MESSAGE_TYPES_NAMED = 100 }; /* per route; further types are counted toge
 
 enum message_route { ROUTE_NODES, ROUTE_SERVICE, ROUTE_SELF, MESSAGE_ROUTES };
 
-/* A delivered message between two nodes has the first of these classes that fits. */
+/* The classes of delivered messages between two nodes. If several apply, the first one is used. */
 enum message_class {
   MESSAGE_NEW,       /* the receiver lacked one of its values */
   MESSAGE_DUPLICATE, /* one of its values had reached the receiver only from other nodes */
@@ -60,7 +61,8 @@ void message_types_send(struct message_types *t, enum message_route route, struc
 void message_types_deliver(struct message_types *t, enum message_route route, uint64_t id,
                            struct slice line);
 
-/* Counts the delivery of a message between two nodes. Call it right after carriers_take. */
+/* Counts the delivery of a message between two nodes. Call it right after carriers_take has
+ * processed the same message, because it uses that call's results in `c`. */
 void message_types_deliver_taken(struct message_types *t, uint64_t id, struct slice line,
                                  const struct carriers *c);
 

@@ -7,8 +7,8 @@
 
 enum { SEVERAL = 1, TUPLE_ITEMS = 8 };
 
-/* A path is hashed step by step. A step is the hash of a key, a position in a tuple, or one of
- * these constants. */
+/* A field's path, such as entries[].value, is hashed step by step. A step is the hash of a key, a
+ * position in a tuple, or one of these constants. */
 enum { ANY_ITEM = TUPLE_ITEMS + 1, ANY_KEY, KEY_ITSELF };
 
 static int scan_value(struct numbers *n, struct json_reader *r, uint64_t path, int is_item);

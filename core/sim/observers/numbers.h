@@ -1,9 +1,9 @@
 /* numbers.h - finds the integers in a message, and the field that holds each of them.
  *
  * A field is a path in the body, such as values[] or entries[].value. All items of a list belong to
- * one field, except in a list within a list, which is usually a tuple. All keys that contain a
- * digit count as the same key, since they are usually data, such as node ids. A key that is an
- * integer is reported as a number too. */
+ * one field. A list within a list is usually a tuple, so each of its first positions is a separate
+ * field. Keys that contain a digit, such as "n1" and "n2", are treated as one key, since they are
+ * usually data. A key that is an integer is reported as a number too. */
 #ifndef HEARSAY_SIM_OBSERVERS_NUMBERS_H
 #define HEARSAY_SIM_OBSERVERS_NUMBERS_H
 
@@ -24,8 +24,9 @@ struct numbers {
   struct bytes scratch; /* private */
 };
 
-/* Finds the integers in a message's body, except msg_id and in_reply_to, and stores them in `n`.
- * Returns 0, or -1 if the line is not a message or on out of memory. O(length). */
+/* Finds the numbers in a message's body, except msg_id and in_reply_to, and stores them in `n`. A
+ * fraction or a huge number is stored as -1. Returns 0, or -1 if the line is not a message or on
+ * out of memory. O(length). */
 int numbers_scan(struct numbers *n, struct slice line);
 
 /* Returns the hash that numbers_scan stores in `type` for messages of this type. */

@@ -3,8 +3,8 @@
 struct drop {
   uint32_t from, to;
   int64_t sent_us;
-  /* When the link's next delivered message was sent. It is set only on the first of consecutive
-   * drops, and is otherwise 0. */
+  /* When the link worked again: the send time of its next delivered message. It is set only on the
+   * first of consecutive drops, and is otherwise 0. */
   int64_t recovered_us;
   int is_outage;
 };

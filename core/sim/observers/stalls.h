@@ -18,21 +18,22 @@ struct stalls {
 
 void stalls_free(struct stalls *s);
 
-/* Records a dropped message. `is_outage` is true if the cause was a partition or a dead node, and
- * false for the loss of single messages. Returns 0, or -1 on out of memory. */
+/* Records a dropped message. `is_outage` is true if a partition blocked the message or its receiver
+ * was down. It is false for any other cause, such as random loss or a killed sender. Returns 0, or
+ * -1 on out of memory. */
 int stalls_drop(struct stalls *s, size_t from, size_t to, int64_t sent_us, int is_outage);
 
 /* Records a delivered message, which ends a series of drops on its link. */
 void stalls_deliver(struct stalls *s, size_t from, size_t to, int64_t sent_us);
 
-/* Node `from` got a value at `got_us`, and sent the copy that reached `to` at `sent_us`. Returns
- * how much of the time between came after a drop that can have held the value up:
+/* Node `from` got a value at `got_us`, and forwarded it to `to` at `sent_us`. Returns how much of
+ * that wait came after the first dropped message that may have delayed the value. Such a drop is:
  *
- * - a message from `from` to `to`, which may have had the value;
- * - a message in either direction, also an earlier one, if the next message to get through in that
- *   direction was sent during this time: a node may back off, or wait for a request or an
- *   acknowledgement;
- * - any message to or from `from` that an outage dropped: the value may have needed a detour.
+ * - a message from `from` to `to` during the wait, because it may have carried the value;
+ * - a message between the two nodes, even before the wait, if that direction of the link first
+ *   worked again during the wait. A node may back off, or wait for a request or an acknowledgement;
+ * - any message to or from `from` that an outage dropped during the wait, because the value may
+ *   have needed a detour.
  *
  * O(drops). */
 int64_t stalls_duration_us(const struct stalls *s, size_t from, size_t to, int64_t got_us,

@@ -45,8 +45,8 @@ struct traffic {
   struct map held;           /* maps a message id to its index in that array, plus 1 */
 };
 
-/* Creates the measurements for a cluster of `nodes` nodes. Clients give values in requests of
- * `giving_type`. Returns NULL on out of memory. */
+/* Creates the measurements for a cluster of `nodes` nodes. `giving_type` is the type of the client
+ * requests whose values are traced, such as "broadcast". Returns NULL on out of memory. */
 struct traffic *traffic_new(size_t nodes, struct slice giving_type, uint64_t payload_bytes);
 void traffic_free(struct traffic *t); /* NULL is allowed */
 
@@ -66,7 +66,8 @@ struct transit {
 void traffic_receive(struct traffic *t, const struct transit *m, struct slice line,
                      int64_t paused_us, int64_t now_us);
 
-/* Notes that the network has dropped a message, see stalls_drop. */
+/* Records that the network has dropped a message. `is_outage` is true if a partition blocked it or
+ * its receiver was down. */
 void traffic_drop(struct traffic *t, const struct transit *m, int is_outage);
 
 /* Records that a fault holds a message back. When the fault releases it, the message has the same

@@ -1,7 +1,7 @@
 /* code_lines.h - records which lines of the user's files have instructions, as Lua reports them.
  *
- * Lua lists the lines of one function at a time, so this knows only the functions that the recorder
- * meets: those that are called, and those that the script holds once it is loaded. */
+ * Lua lists the lines of one function at a time, so the record covers only the functions that the
+ * recorder sees: those that are called, and those that are reachable once the script is loaded. */
 #ifndef HEARSAY_SIM_RECORDER_CODE_LINES_H
 #define HEARSAY_SIM_RECORDER_CODE_LINES_H
 

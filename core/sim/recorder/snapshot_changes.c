@@ -76,8 +76,8 @@ static void add_pair(struct pairs *p, const struct snapshot_entry *old,
   p->count++;
 }
 
-/* Returns the fields that differ between two snapshots of a table. If a snapshot was truncated, a
- * field that it lacks may be in the omitted part, and so does not count as changed. */
+/* Returns the fields that differ between two snapshots of a table. A field that is missing from a
+ * truncated snapshot is not reported, because it may be in the omitted part. */
 static struct pairs changed_fields(struct comparison *c, const struct snapshot_entry *old,
                                    const struct snapshot_entry *new)
 {

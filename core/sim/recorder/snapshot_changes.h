@@ -8,8 +8,9 @@ struct snapshot_change {
   struct slice path;  /* the indexes that lead to the change; empty for the variable itself */
   struct slice value; /* the new value as text; "nil" if it was removed */
   int is_added;       /* the path leads to a set, and `value` lists its new members */
-  /* Identifies what has changed, whichever variable leads to its table or set. It is 0 if the
-   * variable itself got a new value. */
+  /* An id of the changed field, table or set. It is the same through every variable that refers to
+   * that object, so callers can detect duplicates. It is 0 if the variable itself got a new
+   * value. */
   uint64_t field;
 };
 

@@ -9,9 +9,9 @@
 
 #include <stdlib.h>
 
-/* Limits of the whole record. One unit of work costs about as much as copying one field. Lines are
- * no longer recorded beyond a LINES_ limit, variables beyond MAX_WORK, and nothing at all beyond
- * MAX_BYTES. */
+/* Limits of the whole record. One unit of work costs about as much as copying one field. Beyond
+ * LINES_BYTES or LINES_WORK we stop recording lines, beyond MAX_WORK we stop watching variables,
+ * and beyond MAX_BYTES we stop recording altogether. */
 enum { LINES_BYTES = 4 << 20, LINES_WORK = 8000000, MAX_BYTES = 7 << 20, MAX_WORK = 12000000 };
 enum { STEP_EVENTS = 3000, STEP_WORK = 1000000, LATER_PARTS = 10 };
 enum { HOOK_WORK = 2, ERROR_BYTES = 300 };
@@ -124,8 +124,8 @@ static void move_to(struct steps *s, lua_State *L, lua_Debug *call, int level)
   s->at.call = s->depth + (L == s->node->current->co ? 0 : serial_of(s, L) * LUAI_MAXSTACK);
 }
 
-/* Switches to watching the script's innermost call at stack level `level` or further out, if there
- * is such a call. */
+/* Starts to watch the innermost call of a script function, searching outwards from stack level
+ * `level`. If there is no such call, nothing is watched. */
 static void watch_caller(struct steps *s, lua_State *L, int level)
 {
   lua_Debug call;
@@ -175,9 +175,9 @@ static void follow_return(struct steps *s, lua_State *L, lua_Debug *event)
   watch_caller(s, L, 1);
 }
 
-/* Handles a return from code that is not the script's. After an error, a tail call or a switch of
- * coroutines, such code may return to a call of the script that we are not watching, so we switch
- * to that call. */
+/* Handles a return from a function outside the script, such as pcall. After an error, a tail call
+ * or a switch of coroutines, it may return to a different script call than the one we are watching.
+ * In that case we start to watch that call. */
 static void follow_other_return(struct steps *s, lua_State *L)
 {
   lua_Debug caller;
@@ -199,8 +199,8 @@ static int is_new_line(struct steps *s, const lua_Debug *event)
   return 1;
 }
 
-/* Starts or resumes tracing lines, with a budget of 1/`parts` of a step's limits on work and
- * events. */
+/* Starts or resumes recording the lines that run. The budget for this is STEP_WORK and STEP_EVENTS,
+ * each multiplied by the effort and divided by `parts`. */
 static void trace(struct steps *s, uint64_t parts)
 {
   s->is_traced = state_data(s->node->L)->follow != NULL;
@@ -279,8 +279,7 @@ static const struct step_place *place_of_action(struct steps *s)
   return s->at.line == 0 && frames_line(co).currentline < 0 ? &s->exit : &s->at;
 }
 
-/* Adds to the step the line at which a new task's function is defined, if the function is the
- * script's. */
+/* Records where a new task's function is defined, unless that function is outside the script. */
 static void write_function(struct steps *s, lua_State *co)
 {
   lua_Debug function;
@@ -368,7 +367,8 @@ static void note(struct node_observer *self, enum node_event event, const void *
     end_step(s, subject);
   else if (event == NODE_TASK_RAISES && s->is_open)
     note_error(s, subject);
-  /* The current task only passes the reply on, so discard its step. */
+  /* The current task only hands the reply to the task that waits for it, so discard the current
+   * step. */
   else if (event == NODE_REPLY_COMES)
     s->is_open = s->is_traced = 0;
   if (event != NODE_TASK_STOPS)

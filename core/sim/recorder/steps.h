@@ -23,9 +23,9 @@ struct steps_record {
   struct bytes text;
   struct code_lines code;
   uint64_t work, serial;
-  /* When a limit was reached, as the time plus 1; or 0 if it was not. From `coarse_us` on, lines
-   * are not recorded; from `blind_us` on, variables are not watched; and from `full_us` on, nothing
-   * is recorded. */
+  /* The times at which the recorder reached its limits, each plus 1 so that 0 can mean never. From
+   * `coarse_us` on, lines are not recorded. From `blind_us` on, variables are not watched. From
+   * `full_us` on, nothing is recorded. */
   int64_t coarse_us, blind_us, full_us;
   int has_large_tables; /* some table was too large to be watched completely */
 };

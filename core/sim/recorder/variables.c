@@ -87,9 +87,9 @@ static void note_extent(struct search *s, struct extent function)
     s->functions[s->function_count++] = function;
 }
 
-/* Returns whether another closure of the same function has its own upvalue with this name. Then the
- * upvalue is a local of a loop or of a call, and not a top-level variable, so this also removes the
- * variable that was added for the first closure. */
+/* Returns whether each closure of this function has its own copy of the upvalue `name`. Such an
+ * upvalue is a local of a loop or of a call, so it is not a top-level variable. We only notice this
+ * at the second closure, and then remove the variable that the first closure added. */
 static int is_per_closure(struct search *s, struct extent function, const char *name, void *id)
 {
   struct variables *v = s->found;
@@ -108,7 +108,7 @@ static int is_per_closure(struct search *s, struct extent function, const char *
 }
 
 /* Returns whether a known variable of this name already holds the table at the top of the stack.
- * This happens when a module and its user both name the same table. */
+ * For example, a module and the script that requires it may both call the same table `state`. */
 static int has_alias(const struct variables *v, const char *name)
 {
   int is_found = 0;
@@ -121,9 +121,9 @@ static int has_alias(const struct variables *v, const char *name)
   return is_found;
 }
 
-/* Adds the upvalues of the function at the top of the stack as variables. It skips a nested
- * function, whose upvalues are either those of the enclosing function or locals of one of its
- * calls. */
+/* Adds the upvalues of the function at the top of the stack as variables. It does nothing for a
+ * function that is nested in another. The upvalues of a nested function are either found through
+ * the enclosing function, or are only locals of one call. */
 static void take_upvalues(struct search *s, struct extent function)
 {
   lua_State *L = s->found->stack;

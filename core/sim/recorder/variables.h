@@ -34,10 +34,10 @@ struct variables {
  * of memory. */
 int variables_prepare(struct node *n);
 
-/* Finds the variables of a node's script. Call it between turns of the node's loop. Returns 0, or
- * -1 on out of memory; call variables_free in both cases. If a node has several searches, free the
- * latest first. Unless `code` is NULL, the lines of each script function that the search finds are
- * added to it. */
+/* Finds the variables of a node's script. Call it between iterations of the node's event loop.
+ * Unless `code` is NULL, the lines of each script function that the search finds are added to
+ * `code`. Returns 0, or -1 on out of memory; call variables_free in both cases. The results of one
+ * node share a stack, so free them in reverse order. */
 int variables_find(struct variables *v, struct node *n, struct code_lines *code);
 
 /* Takes a snapshot of the current value of all[index]. Returns 0, or -1 on out of memory. */

@@ -40,9 +40,9 @@ static int is_reported(struct watch *w, uint64_t field)
   return 0;
 }
 
-/* Returns whether a change outlives the call, and so changes the node's state. That includes
- * changes to a table argument, such as the state that Raft passes to `apply`, but not to the
- * handler's message. */
+/* Returns whether a change is part of the node's state, which means that it outlives the call. A
+ * change inside a table argument is state, as when Raft's `apply` updates the table that it is
+ * given. A change to the handler's message is not. */
 static int is_state(const struct look *l, struct snapshot_change change)
 {
   if (l->scope == SCOPE_ARGUMENT)
@@ -167,7 +167,8 @@ static void look_at_locals(struct watch *w, lua_State *L, lua_Debug *call,
       look_at((struct look){w, name, scope, at}, L, slot);
       continue;
     }
-    /* The local has left its scope, but the block's last line may have changed its table. */
+    /* This slot has no named local. If a local has just left its scope here, the last line of its
+     * block may have changed its table, so compare that table once more. */
     if (has_same_table(slot, L))
       look_at((struct look){w, slot->name, scope, at}, L, slot);
     else

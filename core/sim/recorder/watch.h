@@ -31,8 +31,8 @@ struct watch {
  * them, or NULL. */
 void watch_variables(struct watch *w, const struct step_place *at);
 
-/* Starts to watch another call. Unless `at` is NULL, it also writes the call's locals, which at the
- * start of a call are its arguments. */
+/* Starts to watch the locals and upvalues of another call. Unless `at` is NULL, it also writes the
+ * current locals as events. At the start of a call, those are the arguments. */
 void watch_enter(struct watch *w, lua_State *L, lua_Debug *call, const struct step_place *at);
 
 /* Writes the changes of the watched call's locals and upvalues. Call watch_variables first: a field
