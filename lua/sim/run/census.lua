@@ -1,5 +1,6 @@
---- Takes the census of a workload: it sends a request to all nodes at regular intervals, and turns
---- their replies into measures. These requests are not operations, so they are not in the history.
+--- Takes a workload's census: sends one request to all nodes at regular intervals, and turns their
+--- replies into measures. For example, the `membership` workload asks each node which peers it
+--- suspects. These requests are not operations, so they are not in the history.
 
 local format = require "sim.base.format"
 local topology_setup = require "sim.run.topology_setup"
@@ -21,15 +22,15 @@ local warnings = require "sim.base.warnings"
 ---@field settling? fun(memory: table): sim.Settling decides whether the run may end
 ---@field finish? fun(memory: table): table<string, any> returns the last measures of the run
 
---- The state of the latest replies: "wrong"; "unproven", if they are right but have not been for
---- long enough; or "settled".
+--- Whether the nodes' latest replies allow the run to end. "wrong" means that some are wrong,
+--- "unproven" that they became right too recently, and "settled" that they have stayed right.
 ---@alias sim.Settling "wrong"|"unproven"|"settled"
 
 ---@class sim.Moment
----@field time_us integer when the requests were sent, since the load began
+---@field time_us integer the time of this round's requests, since the load began
 ---@field nodes string[] the ids of all nodes
----@field answered string[] the nodes that replied, in the same order
----@field down table<string, integer> see Strikes:down_at
+---@field answered string[] the nodes that replied, in the order of `nodes`
+---@field down table<string, integer> for each node that is down, the time at which it went down
 ---@field faults sim.Strikes the faults that have taken effect so far
 ---@field memory table the workload's own state, which is kept between rounds and is new in each run
 
@@ -55,11 +56,12 @@ function census.why_not(given)
   return nil
 end
 
--- Adds what `measure` has returned to `run.census`.
+-- Adds `found`, the named numbers that the workload has computed from one round of replies, to
+-- `run.census`. A malformed result becomes a warning.
 ---@param run sim.Driver
 ---@param by_name table<string, sim.Series>
 ---@param found any
----@param time_us integer by the clock of the world
+---@param time_us integer the time of the round, on the world's clock
 local function record(run, by_name, found, time_us)
   local function refuse(text)
     warnings.add(run.warnings, "census", run.workload, time_us - run.start_us, text)
@@ -91,7 +93,7 @@ end
 -- Sends the request to every running node, and calls `done` with the replies by node id. A failed
 -- request is not retried, since the next round follows soon.
 ---@param run sim.Driver
----@param clients table<string, table> by the id of the node that each one asks
+---@param clients table<string, table> the client for each node id; missing clients are added
 ---@param done fun(replies: table<string, table>)
 local function ask_all(run, clients, done)
   local replies = {}
@@ -132,8 +134,8 @@ end
 
 --- Starts the census, if the workload has one. The runner calls this when the load begins.
 ---@param run sim.Driver
----@return fun() stop ends the census, perhaps after waiting for the replies to become right. It
----   raises a failure if the run ends meanwhile
+---@return fun() # a function that ends the census, perhaps after waiting for the replies to become
+---   right. It raises a failure if the run ends during that wait
 function census.start(run)
   local given, world, ids = run.rules.census, run.world, run.opts.client_nodes
   local clients, by_name, memory, is_over = {}, {}, {}, false

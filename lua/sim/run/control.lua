@@ -1,6 +1,6 @@
---- A control run has the same options and seed as a run in virtual time, but no faults. Recovery
---- checks compare the two. The control starts only when a check needs it, and has its own world.
---- The main run is paused meanwhile.
+--- A control run repeats a simulated run with the same options and seed, but without faults.
+--- Recovery checks compare the two runs. The control starts only when a check needs it. It has its
+--- own world, and the main run is paused while the control executes.
 
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
@@ -29,7 +29,7 @@ function control.describe(opts)
   return description.vary(opts, sources.none({ ["nemesis-interval"] = false }))
 end
 
----@param opts sim.Description of the run with faults
+---@param opts sim.Description the description of the run with faults
 ---@param steps sim.ControlSteps
 ---@return sim.Control
 function control.new(opts, steps)
@@ -39,7 +39,7 @@ end
 --- Calls `fn` with the control run. The first call executes the control's load and recovery checks.
 ---@generic T
 ---@param fn fun(run: sim.Driver): T
----@return T? result nil if the control has ended early, for example because a node died
+---@return T? # the result of `fn`; nil if the control has ended early, as when a node died
 function Control:try(fn)
   if self.ending then
     return nil

@@ -5,7 +5,7 @@ local description = require "sim.options.description"
 local escape = require "sim.base.escape"
 local system = require "sim.base.system"
 
---- The folder is made when a command first needs it. Closing it removes the files.
+--- A temporary folder, which is created when a node first needs it. Closing this object deletes it.
 ---@class sim.DataFolder
 ---@field path string?
 local Folder = {}
@@ -18,13 +18,13 @@ function data_folder.new()
   return setmetatable({}, Folder)
 end
 
---- The command of a node, with --data if it is a script that has none.
----@param opts sim.Description of the run, or of a group of a mixed cluster
+--- Returns the command that starts a node. A Lua script without --data gets this folder as --data.
+---@param opts sim.Description the description of the run, or of one --mix group
 ---@return string[]
 function Folder:command(opts)
   local command, data_at = description.command(opts), opts.program.data_at
   self.path = self.path or data_at and system.run("mktemp -d")
-  if data_at and self.path then -- without a folder, a script that opens a log says so
+  if data_at and self.path then -- if mktemp failed, the script reports the missing --data
     table.insert(command, data_at, "--data=" .. self.path)
   end
   return command

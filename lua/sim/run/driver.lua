@@ -10,18 +10,19 @@ local lists = require "sim.base.lists"
 local workloads = require "sim.workloads"
 
 ---@class sim.Driver: sim.Run
----@field generate function? returns the next operation, see sim.workloads
----@field observe fun(op: sim.Operation)? is called with each operation when it has ended
----@field when_free fun(worker: table) is called after `observe`, with the worker that is now idle
+---@field generate function? the workload's function that returns the next operation
+---@field observe fun(op: sim.Operation)? a callback for each operation that has ended
+---@field when_free fun(worker: table) a callback for a worker whose operation has just ended
 ---@field busy integer the number of operations in progress
----@field last_index integer counts the beginnings and ends of operations, to order them
----@field round integer? the number of the round, from 2, while the final reads are being repeated
+---@field last_index integer a counter that numbers each beginning and end of an operation
+---@field round integer? 2 during the first repeat of the final reads, 3 during the second, and so
+---   on
 ---@field serving string[]? the nodes that have answered every probe of --recovery
 ---@field unserved sim.Unserved? the probe of --recovery that a node has failed, if any
 ---@field probes sim.Operation[]? the operations of the recovery checks; they are recorded only if
 ---   the workload's checker can judge them
 ---@field has_finished boolean? a program has exited normally, so no further check can run
----@field has_whole_probes boolean? `probes` is ready for the checker, including any final reads
+---@field has_whole_probes boolean? true once `probes` is complete, so that the checker can judge it
 ---@field kinds_without_success string[]? the names of the operations that never succeeded, if that
 ---   is the run's most serious finding
 ---@field control sim.Control? the same run without faults
@@ -29,8 +30,8 @@ local workloads = require "sim.workloads"
 ---@field is_maelstroms boolean? Maelstrom supports this run's workload and faults
 ---@field is_control boolean? this run is the fault-free control of another run
 ---@field has_begun boolean? the load has begun
----@field without_spread boolean? skip computing `spread`, `picture` and `measures`
----@field budget sim.Budget? limits the quiet time, if this run repeats another with more time
+---@field without_spread boolean? true to skip computing `spread`, `picture` and `measures`
+---@field budget sim.Budget? the limit on the quiet time's work, if this is a repeat with more time
 ---@field uncounted {from: table, to: table}? the message counts before and after extra requests
 ---   that Maelstrom would not send
 local Driver = {}
@@ -39,7 +40,7 @@ Driver.__index = Driver
 local driver = {}
 
 local LONG_WAIT_US = 60000000
--- an operation may take this many time-outs, since it may send several requests
+-- an operation may send several requests, so it may last this many client time-outs
 local LAST_REPLIES = 4
 
 ---@param fields table the fields of the run's record that are known at the start
@@ -56,8 +57,8 @@ function Driver:wait(seconds)
   failure.need(self.world:run(seconds))
 end
 
---- Waits for the quiet time before the final reads. If the run has a budget, the wait ends early
---- when the budget is spent.
+--- Waits for the quiet time, the pause between the load and the final reads. If the run has a
+--- `budget`, the wait ends early once the simulator has done that much work.
 ---@param seconds number
 function Driver:be_quiet(seconds)
   local budget, passed = self.budget, 0
@@ -109,10 +110,10 @@ function Driver:time_us()
   return self.world:now_us() - self.start_us
 end
 
---- Records that a recovery check has waited for the nodes until now. The run keeps the first wait
---- of a minute or more, since later checks may only be waiting for their own writes. If there is no
---- such wait, it keeps the longest.
----@param from_us integer since the load began
+--- Records in `waited` that a recovery check has waited for the nodes from `from_us` until now.
+--- Only one wait is kept: the first that lasts a minute, or else the longest. After a long wait,
+--- later checks may only be waiting for their own writes, so they do not replace it.
+---@param from_us integer the start of the wait, since the load began
 function Driver:note_wait(from_us)
   local kept_us = self.waited and self.waited.to_us - self.waited.from_us or -1
   if kept_us < math.min(LONG_WAIT_US, self:time_us() - from_us) or self.waited.from_us == from_us
@@ -121,7 +122,7 @@ function Driver:note_wait(from_us)
   end
 end
 
---- How long an open operation may still take.
+--- Returns how long to wait for an operation that is still in progress.
 ---@return number seconds
 function Driver:longest_operation()
   return LAST_REPLIES * self.timeout
@@ -164,7 +165,7 @@ function Driver:complete(op, result, err)
   end
 end
 
--- Ends an operation. If its outcome is unknown, the worker continues as a new process.
+-- Ends an operation. If its outcome is unknown, the worker gets a new process id, as in Jepsen.
 ---@private
 ---@param worker table
 ---@param op sim.Operation
@@ -196,7 +197,7 @@ function Driver:invoke(worker, f, value, final)
   self.history[#self.history + 1] = op
   worker.busy = true
   self.busy = self.busy + 1
-  if worker.is_spent then -- until now the old client could receive late replies
+  if worker.is_spent then -- the old client stayed open until now, to receive late replies
     worker.client:close()
     worker.client, worker.is_spent = self.cluster:client(), false
   end
@@ -219,10 +220,10 @@ function Driver:worker_at(node)
     or self.workers[1]
 end
 
---- Records that a probe begins, as an operation of a new process.
+--- Adds a probe (a request of a recovery check) to `probes`, as an operation with a new process id.
 ---@param probe {f: string, value: any, node: string, final: true?}
 ---@param client string the id of the client that sends the probe
----@return fun(result: any, err: table?) complete
+---@return fun(result: any, err: table?) # the function to call when the probe has ended
 function Driver:begin_probe(probe, client)
   local probes, worker = assert(self.probes), self:worker_at(probe.node).index
   local op = { process = worker + self.opts.concurrency * (#self.history + #probes + 1),

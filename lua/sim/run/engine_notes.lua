@@ -1,10 +1,10 @@
---- Converts the notes in which an engine reports a node's exits, crashes and disk errors into
---- events.
+--- The engine that runs a node leaves a short text, a note, for each exit, crash and disk error.
+--- This module converts those notes into the run's events.
 
 local crashes = require "sim.program.crashes"
 local format = require "sim.base.format"
 
---- Reads the notes of one node, each of them once.
+--- Reads the engine's notes about one node, and remembers which notes it has already read.
 ---@class sim.NoteReader
 ---@field private world table
 ---@field private id string
@@ -18,7 +18,8 @@ local engine_notes = {}
 local LOG_BYTES, COLUMNS = 64 << 10, 200
 local STAYS_DOWN, LOOPS = "0", "2" -- see enum turn_sequel
 
---- Parses the note of an exit, see TURN_NOTE_EXIT in core/turn/turn.h.
+--- Converts the engine's note about a program's exit into an event. TURN_NOTE_EXIT in
+--- core/turn/turn.h describes the format of the note.
 ---@param id string
 ---@param note {text: string, time_us: integer}
 ---@return sim.NodeEvent
@@ -39,7 +40,7 @@ end
 
 ---@private
 ---@param kind string
----@return table[] notes the oldest first
+---@return table[] # the notes of this kind that have not been read yet, oldest first
 function Reader:unread(kind)
   local notes, unread = self.world:notes(self.id, kind), {}
   for i = #notes - (self.counts[kind] or 0), 1, -1 do

@@ -15,7 +15,7 @@ function exit_warnings.quote(event)
   return event.last_error and ": " .. event.last_error or ""
 end
 
---- An exit in a few words, for the verdict.
+--- Describes an exit for the verdict: the node, how its program ended, and its last logged error.
 ---@param run sim.Run
 ---@param exit sim.Exit
 ---@return string
@@ -30,7 +30,7 @@ function exit_warnings.summary(run, exit)
 end
 
 ---@param run sim.Run
----@param group sim.ExitGroup with at least one exit
+---@param group sim.ExitGroup a group with at least one exit
 ---@return sim.Warning
 local function warning_of(run, group)
   local exit = assert(exits.worst(group.list))
@@ -46,8 +46,9 @@ local function warning_of(run, group)
     summary = exit_warnings.summary(run, exit) }
 end
 
---- Adds one warning for each group of exits. The warning counts the exits and describes the worst.
----@param run sim.Run that has ended
+--- Adds one warning for each kind of exit, such as "restarts". The warning counts the exits of that
+--- kind, and describes the worst one.
+---@param run sim.Run a run that has ended
 function exit_warnings.collect(run)
   for _, group in ipairs(exits.groups(run)) do
     if group.list[1] then

@@ -1,4 +1,5 @@
---- The figures of each group of a mixed cluster. The page store/README.md describes them.
+--- Computes statistics for each group of nodes in a --mix cluster, such as its share of successful
+--- operations. The page store/README.md describes them.
 
 local histories = require "sim.record.history"
 local json = require "hearsay.json"
@@ -29,8 +30,8 @@ local function add_operations(run, figures)
   end
 end
 
--- Computes how many values reached each group from the final reads. This is the fallback when the
--- values cannot be traced through the messages.
+-- Uses the final reads to compute the share of values that reached each group. This is the fallback
+-- when the values cannot be traced through the messages.
 ---@param run sim.Run
 ---@param figures table<sim.Group, table>
 local function add_final_reads(run, figures)
@@ -62,10 +63,10 @@ local function add_loads(run, figures)
   end
 end
 
---- The groups of a run that has ended, with their figures.
+--- Returns the --mix groups of a run that has ended, each with its statistics.
 ---@param run sim.Run
----@param reaches table<sim.Group, table>? the figures of sim.spread.groups
----@param measured table<integer, table<string, sim.Measure>> by the number of the group
+---@param reaches table<sim.Group, table>? how the values spread to each group, if they were traced
+---@param measured table<integer, table<string, sim.Measure>> the measures, by group number
 ---@return table[]
 function groups.figures(run, reaches, measured)
   local figures = {}

@@ -1,5 +1,5 @@
---- Lists the ways in which the simulator was more lenient with a run's Lua nodes than Maelstrom or
---- a real host would be. These are not mistakes, so they do not change the mark.
+--- Lists what worked for a run's Lua nodes in the simulator, but might not under Maelstrom or on a
+--- real host, such as a file found by a relative path. These notes do not change the verdict.
 --- lua/docs/switching.md lists all differences.
 
 local declared = require "sim.graph.declared"
@@ -11,7 +11,8 @@ local policies = require "hearsay.gossip.policies"
 local script_files = require "hearsay.internal.script_files"
 local system = require "sim.base.system"
 
--- The first graph, policy or module that is in the working folder, and not beside the script.
+-- Returns the first graph file, gossip policy or module that the script found in the working folder
+-- and that is not beside the script. Maelstrom would not find it.
 ---@param run sim.Run
 ---@param policy sim.graph.Policy?
 ---@return string?
@@ -52,8 +53,8 @@ local function has_files(run)
   end) ~= nil
 end
 
----@param run sim.Run whose world is open
----@return string[] sentences
+---@param run sim.Run a run whose world is still open
+---@return string[] # one sentence for each difference
 return function(run)
   local cluster = run.cluster
   local notes = lists.map(old_programs.find(run.world, true), function(old) return old.text end)

@@ -10,14 +10,15 @@ local sorted = require "hearsay.sorted"
 local stats = require "sim.base.stats"
 local warnings = require "sim.base.warnings"
 
---- The numbers of one measure, see world:measures.
+--- The numbers that were recorded under one name, such as "detection ms".
 ---@class sim.Series
 ---@field name string
 ---@field values number[] all recorded values, or a sample of them
----@field times integer[]? of each value, by the clock of the world
----@field nodes string[]? who recorded each value
+---@field times integer[]? the time of each value, in microseconds on the world's clock
+---@field nodes string[]? the node that recorded each value
 ---@field group integer?
----@field count integer? this field and those below are set if `values` may be a sample
+---@field count integer? the count of all values; like `sum`, `min` and `max`, it is set if `values`
+---   may be only a sample
 ---@field sum number?
 ---@field min number?
 ---@field max number?
@@ -26,7 +27,7 @@ local warnings = require "sim.base.warnings"
 ---  p95: number, p99: number, max: number, last: table<string, number>?}
 
 local measures = {
-  --- The figures of a measure.
+  --- The statistics that summarise a measure.
   KEYS = { "mean", "count", "sum", "min", "median", "p95", "p99", "max" },
 }
 
@@ -34,7 +35,8 @@ local measures = {
 local BARS, STEPS, DOTS = 40, 60, 500
 local LARGEST = 1e100 -- as in core/sim/observers/measures.c
 
--- Our checkers list values under these keys, and a user's checker may build on them.
+-- A number in a checker's result becomes a measure, but a list under one of these keys does not.
+-- Our checkers list elements there, such as lost values, and custom checkers may reuse them.
 local NO_MEASURES = { errors = true, lost = true, stale = true, ["never-read"] = true,
   unexpected = true, ["final-reads"] = true, range = true, failures = true }
 
@@ -45,7 +47,7 @@ function measures.is_number(v)
   return type(v) == "number" and math.abs(v) <= LARGEST
 end
 
---- The numbers of a value that is one number or a list of them; nil for any other.
+--- Returns `v` as a list if it is a number or a non-empty list of numbers, and nil otherwise.
 ---@param v any
 ---@return number[]?
 function measures.numbers_of(v)
@@ -70,7 +72,8 @@ function measures.summary(series)
   return summary
 end
 
--- Counts values in bars of a round width. Whole numbers get bars that are centred on them.
+-- Builds a histogram whose bar width is 1, 2 or 5 times a power of ten. Integers in a small range
+-- get one bar each, centred on the integer.
 ---@param values number[]
 ---@return {from: number, width: number, counts: integer[]}
 local function histogram(values)
@@ -131,8 +134,8 @@ end
 
 --- Sets `measures` and `measure_pictures` of a run that has ended, if it has any.
 ---@param run sim.Run
----@return table<integer, table<string, sim.Measure>> by_group the measures of each --mix group, by
----   its number
+---@return table<integer, table<string, sim.Measure>> # the measures of each --mix group, by group
+---   number
 function measures.collect(run)
   local all, refused = run.world:measures()
   if refused then
@@ -160,7 +163,7 @@ function measures.collect(run)
   return by_group
 end
 
---- The numbers and the lists of numbers in the result of a checker.
+--- Returns a series for each field of a checker's result that is a number or a list of numbers.
 ---@param result table
 ---@param taken table<string, any> the names that other measures have
 ---@return sim.Series[]
@@ -179,9 +182,9 @@ function measures.of_checker(result, taken)
   end)
 end
 
---- All measures of a run by name, or nil if it has none.
----@param recorded table<string, sim.Measure>? those of its nodes and its census
----@param result table? of a checker whose numbers are measures
+--- Merges the recorded measures with those in a checker's result. Returns nil if there are none.
+---@param recorded table<string, sim.Measure>? the measures from the nodes and the census
+---@param result table? the checker's result, if its numbers should become measures
 ---@return table<string, sim.Measure>?
 function measures.with_checker(recorded, result)
   local all = {}

@@ -23,7 +23,7 @@ local own_topology = {
   FILE = "graph file",
 }
 
---- The graph that the nodes say they use, if it has a name.
+--- Returns the built-in graph or the graph file that the nodes say they use, if any.
 ---@param run sim.Run
 ---@return sim.spread.Chosen?
 function own_topology.chosen(run)
@@ -33,15 +33,15 @@ function own_topology.chosen(run)
     return nil
   elseif file then
     return { name = file.name, neighbours = file.graph.neighbours }
-  elseif name then -- any program can state that, so the name may be unknown
+  elseif name then -- any program can report a name, so it may be unknown
     local is_known, built = pcall(topology.build, name, run.opts.nodes)
     return is_known and { name = name, neighbours = built } or nil
   end
   return nil
 end
 
---- Adds the script's graph to the `spread` and the `picture` of a run. Under --mix there may be
---- several, so such a run gets none.
+--- Records the graph that the script chose, so that the results can name and draw it. A --mix run
+--- is skipped, because its scripts may choose different graphs.
 ---@param run sim.Driver
 ---@param chosen sim.spread.Chosen?
 function own_topology.record(run, chosen)
@@ -109,7 +109,7 @@ local function takes_argument(opts, name)
   return chosen and chosen.name == name or false
 end
 
---- Warns that a run has used another graph than that of --topology.
+--- Warns that the values travelled along the graph `used`, although --topology asked for `given`.
 ---@param run sim.Run
 ---@param given string
 ---@param used string
@@ -124,8 +124,9 @@ function own_topology.warn(run, given, used)
       used == "own graph" and "another graph" or used, advice))
 end
 
---- Warns if the values of a run that was measured did not follow an explicit --topology, or the
---- script's own. Faults and slow links move the hub of a star, so a star is not checked.
+--- Warns if a run's values did not travel along the graph of an explicit --topology, or along the
+--- graph that the script chose. A chosen star is not checked, because faults and slow links can
+--- move its hub.
 ---@param run sim.Run
 ---@param chosen sim.spread.Chosen?
 function own_topology.check(run, chosen)
@@ -159,7 +160,8 @@ function own_topology.warning(run)
   return nil
 end
 
---- The warnings about a script's own graph and options, for a command that shows no others.
+--- Returns warnings and notes about a script's graph, its gossip options and what the nodes logged.
+--- It is for commands that do not show a run's other warnings.
 ---@param run sim.Run
 ---@return string[]
 function own_topology.notes(run)

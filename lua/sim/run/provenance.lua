@@ -1,6 +1,6 @@
---- What a run depends on beside its options: the programs, libraries and Lua modules that its nodes
---- ran, and where they were looked for. Stored runs and findings record it, and `replay` compares
---- it.
+--- Records what a run depends on besides its options: the programs, libraries and Lua modules that
+--- its nodes ran, and search paths such as PATH. Stored runs and findings keep this record, so that
+--- `replay` can say what has changed.
 
 local escape = require "sim.base.escape"
 local format = require "sim.base.format"
@@ -16,9 +16,9 @@ local LUA_VARIABLES = { "LUA_PATH", "LUA_PATH_5_4" }
 local PATHS_AT_ONCE = 100 -- the number of paths in one cksum command
 
 ---@class sim.Provenance
----@field arguments string[] those of `test` that repeat the run
+---@field arguments string[] the arguments with which `test` repeats the run
 ---@field fingerprint string
----@field programs table<string, string> the hash of each file: its CRC and size, as cksum has them
+---@field programs table<string, string> each file's CRC and size, as cksum prints them, by path
 ---@field environment table<string, string>
 
 local provenance = {}
@@ -29,7 +29,7 @@ provenance.schema = schema.object({
 }, nil, schema.any)
 
 --- The real files that the nodes of a run have executed or loaded; nil if none are known.
----@param run sim.Run whose world is open
+---@param run sim.Run a run whose world is still open
 ---@return string[]?
 function provenance.programs(run)
   local modules = run.world:modules()
@@ -83,10 +83,10 @@ end
 
 ---@class sim.Change
 ---@field kind "variable"|"changed"|"gone"|"new"
----@field name string of the variable, or the path of the program
+---@field name string the name of the environment variable, or the path of the program
 ---@field before string? the old value of a variable
 
---- What differs between two records.
+--- Lists the environment variables and programs that differ between two runs.
 ---@param old sim.Provenance
 ---@param new sim.Provenance
 ---@return sim.Change[]

@@ -1,11 +1,11 @@
---- Repeats a run with a journal, and with a record of the steps of its scripts.
+--- Repeats a run while recording its messages and the lines that its scripts execute.
 
 local lists = require "sim.base.lists"
 local reruns = require "sim.run.reruns"
 
 local recording = {}
 
---- Whether a run has nodes whose steps the host can record.
+--- Whether any node of a run is a Lua script, whose executed lines the simulator can record.
 ---@param opts sim.Description
 ---@return boolean
 function recording.has_scripts(opts)
@@ -14,13 +14,13 @@ function recording.has_scripts(opts)
   end) ~= nil
 end
 
---- Repeats a run while recording its messages and the lines that its scripts execute. The line hook
---- changes when Lua allocates memory (core/sim/recorder/steps.h). If that changes the run, as it
---- can under `low-memory`, the run is recorded again without the hook.
+--- Repeats a run while recording its messages and the lines that its scripts execute. Recording
+--- lines needs a debug hook, which shifts Lua's memory allocations (core/sim/recorder/steps.h). If
+--- that changes the run, as it can under `low-memory`, the run is repeated without the hook.
 ---@param first sim.Run
----@param effort integer? multiplies the limits of the record
----@return sim.Run? run whose world is open
----@return string? why it could not run
+---@param effort integer? a factor for the limits on how much is recorded; default 1
+---@return sim.Run? run # the repeated run, whose world the caller must close
+---@return string? why # the reason why it could not run
 function recording.repeat_run(first, effort)
   local function record(has_lines)
     return reruns.open(first, {

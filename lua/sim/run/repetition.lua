@@ -10,8 +10,8 @@ local BEFORE, WIDTH = 30, 90 -- bytes shown before the first difference, and in 
 
 --- The first point at which two runs of one seed diverge.
 ---@class sim.Parting
----@field time integer in microseconds since the load began; negative before that
----@field first string what happens there in the first run
+---@field time integer the microseconds since the load began; negative during the set-up
+---@field first string a description of what happens there in the first run
 ---@field second string
 
 local repetition = {}
@@ -23,7 +23,8 @@ function repetition.needs_check(opts)
   return opts.engine.is_virtual and not opts.engine.is_exact
 end
 
---- An `on_start` for sim.run.runner: keeps the messages of a run, if it has to be checked.
+--- An `on_start` hook for sim.run.runner. If the program may be nondeterministic, it records the
+--- run's messages, so that they can be compared with those of a second run.
 ---@param world table
 ---@param opts sim.Description
 function repetition.record(world, opts)
@@ -40,7 +41,7 @@ local function first_difference(a, b)
   return at
 end
 
--- Reads a line of a journal. Returns nil at its end.
+-- Parses one line of a message log. Returns nil if `line` is nil, as at the end of the log.
 local function read_event(line, start_us)
   local step = line and value.decode(line)
   return step and { time = step.time - start_us, body = line:match('"body":(.*)}}$') or "",
@@ -48,7 +49,7 @@ local function read_event(line, start_us)
       or ("%s gets from %s"):format(step.message.dest, step.message.src) }
 end
 
--- Describes an event, with the part of its body that differs from the other's.
+-- Describes a message event. A long body is cut to the part where it first differs from `other`.
 local function describe(event, other)
   if not event then
     return "no more messages"
@@ -60,10 +61,10 @@ local function describe(event, other)
     from + WIDTH <= #event.body and ".." or ""))
 end
 
---- Compares two runs of one command line, which have their journals.
+--- Finds where two runs of one command diverge. Both must have recorded their messages.
 ---@param first table see sim.run.runner
 ---@param second table
----@return sim.Parting? parting nil if they are the same
+---@return sim.Parting? # nil if the runs are the same
 function repetition.compare(first, second)
   if first.fingerprint == second.fingerprint then
     return nil
@@ -84,9 +85,9 @@ function repetition.compare(first, second)
 end
 
 --- Repeats a run of a native program in virtual time, and compares the two runs.
----@param run table the first run, made with repetition.record. Its world must be closed
----@return sim.Parting? parting nil if no difference was found
----@return boolean is_known false if the second run did not finish
+---@param run table the first run, started with the hook repetition.record; its world must be closed
+---@return sim.Parting? parting # nil if no difference was found
+---@return boolean is_known # false if the second run did not finish
 function repetition.check(run)
   if not repetition.needs_check(run.opts) then
     return nil, true
@@ -98,7 +99,7 @@ function repetition.check(run)
   return repetition.compare(run, again), true
 end
 
---- Tells the user that a program does not repeat.
+--- Returns the lines that tell the user that the program is not deterministic.
 ---@param parting sim.Parting
 ---@return string[] lines
 function repetition.lines(parting)

@@ -9,9 +9,9 @@ local workloads = require "sim.workloads"
 ---@field pause number seconds before the next attempt
 ---@field max_pause number? the pause doubles up to this many seconds; by default it is constant
 ---@field left integer? the number of retries that remain; default: no limit
----@field until_us number? by the clock of the world; no attempt begins later
----@field hurry_us number? by the clock of the world; for a few seconds from then on, pauses are
----   short
+---@field until_us number? the latest time for an attempt, on the world's clock
+---@field hurry_us number? the time, on the world's clock, from which pauses are short for a few
+---   seconds
 
 --- A function that makes one attempt at a request. It calls `finish` with the name of the attempt's
 --- last operation, and that operation's error.
@@ -23,9 +23,9 @@ local requests = {}
 local FIRST_PAUSE, MAX_PAUSE = 0.25, 8 -- seconds
 local HURRY, SHORT_PAUSE = 5, 0.1 -- seconds
 
---- Returns retries with growing pauses.
+--- Returns a retry policy with exponential back-off.
 ---@param run sim.Driver
----@param seconds number? after which they end; default: never
+---@param seconds number? how long to keep retrying; by default there is no limit
 ---@return sim.Retries
 function requests.backoff(run, seconds)
   return { pause = FIRST_PAUSE, max_pause = MAX_PAUSE,
@@ -36,7 +36,7 @@ end
 --- most of its load may refuse a dozen requests by chance, so the retries become frequent in the
 --- last seconds before the deadline.
 ---@param run sim.Driver
----@param seconds number from now to the deadline
+---@param seconds number the time until the deadline
 ---@return sim.Retries
 function requests.until_deadline(run, seconds)
   local retries = requests.backoff(run)
@@ -45,7 +45,8 @@ function requests.until_deadline(run, seconds)
   return retries
 end
 
---- Repeats a question until it is answered, or no retry is left.
+--- Calls `question`, which makes one attempt at a request, until the node answers or the retries
+--- run out.
 ---@param run sim.Driver
 ---@param retries sim.Retries
 ---@param question sim.Question
@@ -68,8 +69,8 @@ function requests.until_answered(run, retries, question, done)
   end)
 end
 
---- Performs a probe, which is an operation outside the history, and records it if the run keeps
---- probes.
+--- Performs a probe: an operation that is not part of the history. If the run has a list `probes`
+--- for its checker, the operation is added to it.
 ---@param run sim.Driver
 ---@param client table see sim.run.client
 ---@param op {f: string, value: any, node: string, final: true?}

@@ -12,14 +12,14 @@ local system = require "sim.base.system"
 --- Limits the work of a repeat. Work is counted in events and bytes, not in real time, so the
 --- repeat ends at the same point on every machine.
 ---@class sim.Budget
----@field work number the quiet time ends early after this much work
+---@field work number the amount of work after which the wait before the final reads is cut short
 ---@field max_work integer the limit for the whole repeat, including its final reads
----@field quiet_time integer? set to the seconds that the quiet time lasted, if it ended early
+---@field quiet_time integer? how many seconds that wait lasted; set only if it was cut short
 
 ---@class sim.RepeatHow: sim.RunHow
----@field changes sim.Changes? of the options
+---@field changes sim.Changes? the options to change
 ---@field without_faults boolean?
----@field max_work integer? the work at which the repeat is given up; default: no limit
+---@field max_work integer? the amount of work at which the repeat is abandoned; default: no limit
 
 local reruns = {}
 
@@ -32,11 +32,11 @@ function reruns.budget(run)
   return { work = work, max_work = work + math.max(FLOOR, run.work) }
 end
 
---- Repeats a run. Returns as sim.run.runner does, so the caller closes the new world.
+--- Repeats a run. The new run's world stays open, so the caller must close it.
 ---@param run sim.Run
 ---@param how sim.RepeatHow
 ---@return sim.Run? other
----@return string? why it could not run
+---@return string? why # the reason why it could not run
 function reruns.open(run, how)
   local opts = how.changes and description.vary(run.opts, how.changes) or run.opts
   local other, why = runner.run(how.without_faults and controls.describe(opts) or opts, how)
@@ -46,7 +46,7 @@ end
 --- Like `reruns.open`, but closes the new world, and returns only a run that reached its end.
 ---@param run sim.Run
 ---@param how sim.RepeatHow
----@return sim.Run? other its world is closed; nil if it could not run to its end
+---@return sim.Run? other # the new run; nil if it did not reach its end
 ---@return sim.WaitGap? why
 function reruns.run(run, how)
   local second
@@ -79,7 +79,8 @@ function reruns.shows(run, found)
   return lists.find(run.findings, function(own) return finding.are_alike(own, found) end) ~= nil
 end
 
---- Returns the outlines of a run's findings that the extended run no longer has, except crashes.
+--- Returns the findings of `run` that disappear in `extended`, its repeat with more time. Each is
+--- reduced by finding.outline, and crashes are left out.
 ---@param run sim.Run
 ---@param extended sim.Run
 ---@return sim.Finding[]

@@ -1,4 +1,4 @@
---- Waits until the user saves a file that the last run has read or looked for, for `watch`.
+--- Lets `watch` wait until the user saves a file that the last run read or tried to read.
 
 local bundle = require "hearsay.bundle"
 local groups = require "sim.options.groups"
@@ -70,9 +70,10 @@ local function is_loaded_here(path)
   return path:sub(1, #library) == library and package.loaded[module] ~= nil
 end
 
---- Waits for a save.
----@param failed sim.Description? of a run that failed, whose program may lack a file
----@return string[]? paths nil after ^C
+--- Waits until a watched file is saved.
+---@param failed sim.Description? the last run's description, if that run failed. A file may have
+---   been missing, so a new file of its program then ends the wait too
+---@return string[]? # the saved files; nil after Ctrl-C
 function saves.await(failed)
   local search_at = machine.now() + SEARCH
   repeat
@@ -91,7 +92,7 @@ end
 
 --- Returns a note for the user if there is no file to edit, or if the simulator still uses the old
 --- version of a saved module.
----@param run sim.Run? the last one, if it could run
+---@param run sim.Run? the last run, if it could start
 ---@return string?
 function saves.note(run)
   if run and run.opts.engine.is_script and not saves.files()[1] then

@@ -7,7 +7,7 @@ local stage = {}
 
 local SHOWN = 3 -- the maximum number of nodes that the line names
 
----@param run sim.Driver? nil before it has its cluster
+---@param run sim.Driver? the run, or nil if its cluster does not exist yet
 ---@return string
 local function before_load(run)
   local servers = run and run.cluster.servers
@@ -22,8 +22,8 @@ local function before_load(run)
 end
 
 ---@param run sim.Driver?
----@return integer seconds of the load that have passed
----@return string? what the run is doing, if the load has not begun or is over
+---@return integer seconds # how much of the load has passed
+---@return string? activity # what the run is doing, if the load has not begun or is over
 function stage.of(run)
   if not (run and run.has_begun) then
     return 0, before_load(run)

@@ -14,7 +14,7 @@ local warnings = require "sim.base.warnings"
 
 local topology_setup = {}
 
---- The graph of a run, for workloads that were written for 0.3.0.
+--- Returns a run's graph. This function remains for custom workloads written for release 0.3.0.
 ---@param opts table the options that a workload gets
 ---@return {neighbours: table<string, string[]>}
 function topology_setup.graph(opts)
@@ -29,7 +29,7 @@ local function can_measure(run)
 end
 
 --- Applies the run's regions, loss and link latencies to a new cluster, and starts measuring.
----@param run sim.Driver its cluster gets the fields that faults need
+---@param run sim.Driver the run; this also sets the network fields of its cluster, which faults use
 function topology_setup.start(run)
   local cluster, world, opts, layout = run.cluster, run.world, run.opts, run.layout
   cluster.net, cluster.max_latency = layout.net, layout.max_latency
@@ -55,7 +55,7 @@ function topology_setup.start(run)
   if can_measure(run) and (opts.payload or not run.without_spread) then
     world:measure(opts.nodes, run.rules.spreads, opts.payload or 0)
   elseif layout.groups and not run.without_spread then
-    world:measure(opts.nodes, "", 0) -- for the load of each group
+    world:measure(opts.nodes, "", 0) -- to count each group's messages and bytes
   end
 end
 
@@ -74,9 +74,9 @@ function topology_setup.make_fast(run)
   end
 end
 
---- Sets the measures, `spread` and `picture` of a run that has ended, see sim.spread. The picture
---- also gets the `regions`, and in `region_of` the index of each node's region. If the graph comes
---- from a file, the picture gets its `neighbours` too.
+--- Computes the statistics of a run that has ended: its measures, how its values spread (`spread`),
+--- and the data for drawing that (`picture`). The picture includes each node's region, and the
+--- links of a graph that came from a file.
 ---@param run sim.Driver
 function topology_setup.finish(run)
   local opts, layout = run.opts, run.layout

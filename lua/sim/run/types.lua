@@ -3,12 +3,12 @@
 
 --- The hooks and settings that a caller passes to sim.run.runner, beside the run's description.
 ---@class sim.RunHow
----@field on_world? fun(world: table) before any node is loaded
----@field on_start? fun(world: table, opts: sim.Description, get_run: fun(): sim.Driver) before the
---- first message. From that message on, `get_run` returns the run
----@field without_spread boolean? skip tracing how values spread, and collecting the measures
----@field without_second_chance boolean? the caller ignores kinds of operations that never
---- succeeded, see sim.run.recovery.second_chance
+---@field on_world? fun(world: table) a hook that runs before any node is loaded
+---@field on_start? fun(world: table, opts: sim.Description, get_run: fun(): sim.Driver) a hook that
+---   runs before the first message. From that message on, `get_run` returns the run
+---@field without_spread boolean? true to skip tracing how values spread and collecting the measures
+---@field without_second_chance boolean? true to skip retrying the kinds of operations that never
+---   succeeded, because the caller ignores that finding
 ---@field budget sim.Budget?
 
 --- An operation of the history. lua/docs/extending.md explains the fields.
@@ -19,8 +19,9 @@
 ---@field f string
 ---@field value any
 ---@field final boolean?
----@field round integer? the number of the round, from 2, if this is a repeated final read
----@field probe true? a probe of --recovery. Probes join the history only if they show a wrong value
+---@field round integer? 2 in the first repeat of the final reads, 3 in the second, and so on
+---@field probe true? true for a probe of --recovery; probes join the history only if they show a
+---   wrong value
 ---@field planned boolean?
 ---@field invoke_us integer
 ---@field invoke_index integer
@@ -29,24 +30,26 @@
 ---@field outcome "ok"|"fail"|"info"|nil
 ---@field result any
 ---@field error table?
----@field commit table<string, integer>? of a failed poll: the offsets that it could not commit
+---@field commit table<string, integer>? the offsets that a failed kafka poll could not commit
 
 --- What ended a run early, such as a node that died. Detectors turn it into a finding.
 ---@class sim.Problem
 ---@field node string
----@field time integer nanoseconds
+---@field time integer the time in nanoseconds
 ---@field text string
----@field code string? see world:ending; or another sim.Code. Without it a node has not
---- answered its init or its setup
+---@field code string? the kind of problem, such as "exited" or "stuck"; nil if a node did not
+---   answer its init or setup request
 ---@field rule string? the rule of --strict or --recovery that was broken, if any
----@field summary string? for the verdict; it comes with `rule`
----@field headline string? for the verdict, if it has no `summary`; other reasons may follow
+---@field summary string? the sentence for the verdict; set together with `rule`
+---@field headline string? the start of the verdict if there is no `summary`; other reasons may
+---   follow
 ---@field crash string? the error with which the node ended, as "file:line: message"
----@field brief string? `text` without that error
----@field log string? the path of its log, below the folder of the run
----@field is_refusal true? the stuck node refuses an operation that another node answers
----@field needs_no_fault true? the same run without faults gets stuck too
----@field our-limit boolean? it is a limit of ours, see sim.diagnosis.our_limits
+---@field brief string? the same as `text`, but without the error in `crash`
+---@field log string? the path of the node's log, relative to the run's folder
+---@field is_refusal true? true if the stuck node refuses an operation that another node answers
+---@field needs_no_fault true? true if the same run without faults gets stuck too
+---@field our-limit boolean? true if the cause is a limit of the simulator, and not a bug in the
+---   node
 
 --- A warning for the user. A run keeps the first of each kind, and counts the rest. No finding
 --- depends on a warning.
@@ -54,81 +57,89 @@
 ---@field kind string
 ---@field count integer
 ---@field node string
----@field time integer? nanoseconds
+---@field time integer? the time in nanoseconds
 ---@field text string
----@field summary string? for the verdict
----@field rule string? of a broken fact, as in sim.Problem
----@field advice string? a further row
----@field excerpt string[]? further rows, with the script's line
----@field cause sim.ExitCause? of an exit
----@field same-count integer? of "node warnings": the nodes that logged this same text
----@field our-limit sim.Excuses? it is no mistake, see sim.diagnosis.our_limits
+---@field summary string? a short form for the verdict
+---@field rule string? the rule of --strict or --recovery that was broken, if any
+---@field advice string? a hint to print below the warning
+---@field excerpt string[]? the script's source line, as rows to print below the warning
+---@field cause sim.ExitCause? why the program exited, if the warning is about an exit
+---@field same-count integer? how many nodes logged this same text, for the kind "node warnings"
+---@field our-limit sim.Excuses? set if the cause is a limit of the simulator, and not a bug in the
+---   node
 
---- The record of a run (sim.record), and what has been concluded from it.
---- All times count from the beginning of the load. A stored run has no world and no cluster.
+--- The record of a run, and what has been concluded from it. Unless a type says otherwise, times
+--- count from the beginning of the load. A stored run has no world and no cluster.
 ---@class sim.Run: sim.Asker
 ---@field opts sim.Description
 ---@field layout sim.Layout
----@field workload string its name
+---@field workload string the name of the workload
 ---@field rules table the workload, see sim.workloads
 ---@field workload_opts table the copy of `opts` that the workload gets, with `layout`
 ---@field script string the name of the program, as it is shown to the user
 ---@field command string the command that repeats the run
----@field world table see hearsay.world
----@field cluster table see sim.run.cluster
+---@field world table the simulation, a hearsay.world
+---@field cluster table the nodes and their clients, a sim.run.cluster
 ---@field workers table[] the clients of the load
 ---@field timeout number seconds that a client waits for a reply
----@field client_of table<integer, string> only with servers: the clients, by `invoke_index`
----@field history sim.Operation[] see sim.record.frozen
+---@field client_of table<integer, string> each operation's client id, by `invoke_index`; set only
+---   for real servers
+---@field history sim.Operation[] the operations, in the order in which they began
 ---@field events sim.NodeEvent[] what happened to the nodes
 ---@field incidents sim.Incident[]
 ---@field faults sim.Window[]
----@field fault_origins table<integer, table> see sim.nemesis
----@field has_unknown_faults true? the run was read from a history that does not record its faults
+---@field fault_origins table<integer, table> details of each fault, such as the nodes that were
+---   named for it, by the fault's number
+---@field has_unknown_faults true? true if the run was read from a history without its faults
 ---@field policy sim.PolicyName
----@field findings sim.Finding[] in order of precedence
----@field decision sim.Decision under that policy and the run's options
----@field results table see sim.run.results
----@field details table see sim.run.results
----@field counts table of messages, see hearsay.world
+---@field findings sim.Finding[] the findings, the most serious first
+---@field decision sim.Decision the verdict under `policy` and the run's options
+---@field results table the checkers' results, see sim.run.results
+---@field details table further data for the screen and the report, see sim.run.results
+---@field counts table the numbers of messages, from world:counts
 ---@field problems sim.Problem[]
 ---@field warnings sim.Warning[]
----@field broken table see world:broken
----@field favours string[]? see sim.run.leniencies; a stored run has none
+---@field broken table the violations of the nodes' own invariants, from world:broken
+---@field favours string[]? notes on what might not work under Maelstrom; a stored run has none
 ---@field reloads sim.Reload[]
----@field interrupted boolean? the verdict is then unknown, since the nodes might have recovered
----@field judged_probes sim.Operation[]? not in the history, though the checker has accepted them
----@field waited {from_us: integer, to_us: integer}? when a recovery check waited for the nodes, see
----   sim.run.driver
----@field timers number[]? the nodes' timers in seconds; set only if the run may need a follow-up
+---@field interrupted boolean? true if the run was cut short, which makes the verdict unknown
+---@field judged_probes sim.Operation[]? recovery probes that the checker has accepted; they are not
+---   in the history
+---@field waited {from_us: integer, to_us: integer}? the period in which a recovery check waited for
+---   the nodes
+---@field timers number[]? the nodes' timers in seconds; set only if the run may need a longer
+---   repeat
 ---@field turns integer? how often the nodes woke up; set together with `timers`
----@field work integer? see `world_work` in core/sim/world.h; set together with `timers`
----@field logs table<string, string> by node. They outlast the world; a stored run has none
----@field pending sim.Pending[]? at the final read, or after a long wait for --recovery
----@field wait sim.Wait? see sim.run.follow_up
----@field slow_reply sim.SlowReply? see sim.run.follow_up
+---@field work integer? the simulator's cost in events and message bytes; set together with `timers`
+---@field logs table<string, string> each node's log, kept after the world closes; a stored run has
+---   none
+---@field pending sim.Pending[]? the timers and blocked handlers of scripts, at the final read or
+---   after a long wait for --recovery
+---@field wait sim.Wait? the outcome of repeating the run with more time
+---@field slow_reply sim.SlowReply? a reply that arrived in a repeat with a longer time-out
 ---@field challenge string? the name of the challenge whose limits apply
----@field has_recovered true? operations that always failed in the load are excused, see
----   sim.run.recovery
----@field has_no_read_back true? no node answered the last reads of --read-back
----@field contents sim.Contents[]? with --converge
+---@field has_recovered true? true if a recovery check has excused the kinds of operations that
+---   never succeeded in the load
+---@field has_no_read_back true? true if no node answered the last reads of --read-back
+---@field contents sim.Contents[]? each node's data at the end, with --converge
 ---@field stale_reads table[]? old answers of seq-kv that made a counter wrong
 ---@field journal string? the text of messages.jsonl, if `on_start` has called world:journal
 ---@field drops string? the text of drops.jsonl, see sim.record.drops; nil up to release 0.14.0
----@field start_us integer when the load began, by the clock of the journal
+---@field start_us integer when the load began, on the world's clock
 ---@field duration_us integer
 ---@field spread table? how the values of broadcast and sets really spread, see sim.spread
----@field picture table? see sim.run.topology_setup
----@field measures table<string, sim.Measure>? of the nodes and the census, see sim.run.measures
+---@field picture table? the data for drawing the cluster and the spread of its values
+---@field measures table<string, sim.Measure>? summaries of the numbers that the nodes and the
+---   workload's census recorded
 ---@field measure_pictures table<string, table>? the data for the charts of those measures
----@field groups table[]? of a mixed cluster, see sim.run.groups
----@field census sim.Series[]? see sim.run.census
+---@field groups table[]? the statistics of each --mix group
+---@field census sim.Series[]? the numbers that the workload computed by polling the nodes
 ---@field views sim.Views? which nodes considered which others dead, in the membership workload
----@field profile sim.Profile? with --profile
----@field programs string[]? see sim.run.provenance
----@field provenance sim.Provenance? once it is stored
----@field fingerprint string? nil in real time, which does not repeat
+---@field profile sim.Profile? the result of --profile
+---@field programs string[]? the paths of the files that the nodes executed or loaded
+---@field provenance sim.Provenance? the checksums of those files; set when the run is stored
+---@field fingerprint string? a hash of all messages and their times; nil for a run in real time
 ---@field dead_tasks sim.DeadTask[]?
----@field story sim.Event[]? see sim.show.story
----@field store string? its folder
+---@field story sim.Event[]? the timeline that explains a failure
+---@field store string? the folder in which the run is stored
 ---@field has_report boolean? whether its HTML report was written

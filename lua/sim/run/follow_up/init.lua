@@ -1,9 +1,9 @@
 --- Repeats a run with more time, if its nodes may only have been slow. The result is added to the
 --- run's record, and sim.verdict.detect.timing makes a finding from it.
 ---
---- A search (`explore`) may repeat a run several times, to measure the delay. So may a command with
---- --load, or with --strict and either --recovery or --operations. Any other command repeats it at
---- most once. Outside a search, the work of the longer run is always limited.
+--- A search (`explore`) may repeat a run several times, to measure the delay. Other commands do
+--- that only with --load, or with --strict plus --recovery or --operations; otherwise they try one
+--- longer run. Outside a search, the simulator's work on that longer run is limited.
 
 local decide = require "sim.verdict.decide"
 local extension = require "sim.base.extension"
@@ -17,23 +17,26 @@ local results = require "sim.run.results"
 local slow_replies = require "sim.run.follow_up.slow_replies"
 local sources = require "sim.nemesis.sources"
 
---- The settings of a follow-up. A search passes its own; other commands get defaults.
+--- The settings for repeating a run with more time. `explore` passes its own; other commands get
+--- defaults.
 ---@class sim.Terms
 ---@field timers integer[]? the slow timers that other runs of the program have set, in seconds
 ---@field patience number? the longest timer, in seconds, that a run can afford to wait for
----@field is_long boolean? the run has a long outage, after which nodes may back off
----@field has_recovery boolean? the user has given --recovery
----@field has_quiet_time boolean? the user has given --quiet-time
----@field budget sim.Budget? set if there is only one repeat, whose quiet time this limits
----@field max_work integer? outside a search: the work at which any repeat is given up
+---@field is_long boolean? true if the run has a long outage, after which nodes may back off
+---@field has_recovery boolean? true if the user has given --recovery
+---@field has_quiet_time boolean? true if the user has given --quiet-time
+---@field budget sim.Budget? the limit on the work of the repeat, if only one repeat is allowed
+---@field max_work integer? the amount of work at which a repeat is abandoned; nil in a search
 
 local follow_up = {}
 
--- outside a search, a run that cost more than this many script wake-ups is not repeated
+-- Outside a search, a run is not repeated if its nodes woke up more often than this. Each wake-up
+-- is weighted by the engine's `cost`.
 local MAX_WORK = 1e6
 
--- The extra work that a repeat gets if its delay is measured, in the units of `world:work`. A
--- search waits for several timers of up to 100,000 turns each, and its commands need that room.
+-- The extra work, in the units of `world:work`, that a repeat may do when its delay is measured. A
+-- search may wait for several timers, each costing up to 100,000 wake-ups. The commands that it
+-- prints must be able to wait as long.
 local MEASURING_WORK = 10000000
 
 ---@param run sim.Run
@@ -43,13 +46,15 @@ local function has_own_code(run)
     ~= nil
 end
 
--- Returns the settings for a command other than a search, or nil if the run is not repeated. A run
--- of a program that is not a script takes seconds, so it is repeated only with --strict or --load.
--- Servers take minutes, and are not repeated. The commands that a search prints rely on the options
--- in `measures_delay` to reproduce its verdict.
+-- Returns the settings for repeating a run outside a search, or nil if it is not repeated. Real
+-- servers are never repeated, because they take minutes. Other programs that are not scripts take
+-- seconds, so they are repeated only with --strict or --load.
+--
+-- `measures_delay` recognises the commands that a search prints. They must measure the delay as the
+-- search did, to reach the same verdict.
 ---@param run sim.Run
 ---@return sim.Terms?
----@return sim.Wait? reason why there is no repeat, to record if the run lacks values
+---@return sim.Wait? reason # why there is no repeat; the caller records it if values are missing
 local function terms_outside_search(run)
   local opts = run.opts
   local measures_delay = opts.load or (opts.strict and (opts.recovery or opts.operations))
@@ -69,11 +74,12 @@ local function terms_outside_search(run)
   return { budget = budget, max_work = budget.max_work }
 end
 
---- Returns the record of a run, with the results of any repeats. This may close the run's world.
+--- Repeats a run with more time if its nodes may only have been slow, and returns the run's record
+--- with the outcome added. This may close the run's world.
 ---@param run sim.Run
 ---@param terms sim.Terms? nil outside a search
 ---@return sim.Run run
----@return sim.Run? extended the run with more time, if the delay is one that a search allows
+---@return sim.Run? extended # the longer run, if it passed with a delay that the search tolerates
 function follow_up.of(run, terms)
   if not run.timers or run.interrupted then
     return run

@@ -6,8 +6,7 @@ local lists = require "sim.base.lists"
 
 local lacks = {}
 
--- These defects, and these errors of the kafka checker, only mean that a node lacks data in the
--- end.
+-- The names of the defects and kafka errors that mean missing data, as opposed to wrong data.
 local LACKS = { "hidden messages", "lost commits", "unseen", "lost-write" }
 
 ---@param found sim.Finding
@@ -17,10 +16,11 @@ function lacks.may_be(found)
     or found.code == "defect" and lists.contains(LACKS, found.location)
 end
 
---- Whether a finding may only mean that values had not arrived by the end of the run. A stale read
---- from seq-kv does not count, since it is random and more time would not change it. If the
---- workload has no `is_behind` we cannot be sure. We then assume so for Maelstrom's workloads,
---- unless they show a wrong result, and for any workload in a run with --idle.
+--- Whether a finding might only mean that values had not arrived by the end of the run. It is false
+--- after a stale read from seq-kv, which is random and would not change with more time.
+---
+--- Normally the workload's `is_behind` decides. Without that function we guess. Values may be late
+--- in any run with --idle, and in one of Maelstrom's workloads if no result was wrong.
 ---@param run sim.Run
 ---@param found sim.Finding?
 ---@return boolean

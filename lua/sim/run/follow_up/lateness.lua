@@ -18,8 +18,8 @@ local lateness = {}
 local MINUTE = 60
 local PRECISION = 1.05 -- bisection measures a delay to within this factor
 
--- Returns the delay that a search tolerates: the user's --recovery, or time to back off after a
--- long outage.
+-- Returns the delay that a search tolerates: the user's --recovery, or else time to back off after
+-- a long outage. It is 0 if `options` extend a limit that the user has set.
 ---@param run sim.Run
 ---@param terms sim.Terms
 ---@param options table<string, number> the options with which the run is extended
@@ -35,8 +35,8 @@ local function allowance(run, terms, options)
   return timing.had_long_outage(run) and math.ceil(math.max(MINUTE, 2 * timing.outage(run))) or 0
 end
 
--- Returns how long after the load the run was still waiting for its nodes, or 0 if that wait was no
--- longer than the default quiet time.
+-- Returns the time from the end of the load until the recorded wait for the nodes ended. Returns 0
+-- if that wait was no longer than the default quiet time.
 ---@param run sim.Run
 ---@return number seconds
 local function waited_in(run)
@@ -45,8 +45,9 @@ local function waited_in(run)
   return waited and is_long and waited.to_us / 1e6 - run.opts.time_limit or 0
 end
 
--- Whether handlers of probes are blocked without a time-out, and are still blocked in the extended
--- run. A later probe may succeed all the same, for example because it needs no locked key.
+-- Whether a handler that a recovery probe started is blocked without a time-out, in both the run
+-- and its longer repeat. That node is stuck even if a later probe succeeds, since the later probe
+-- may not need the same lock.
 ---@param run sim.Run
 ---@param extended sim.Run
 ---@return boolean
@@ -85,9 +86,8 @@ end
 ---@param run sim.Run
 ---@param cause sim.Finding
 ---@param options table<string, number> options with which the run is known to pass
----@param allowed number seconds
----@return number enough a quiet time in seconds; it is near the shortest only if it exceeds
----   `allowed`
+---@param allowed number the seconds of delay that are tolerated; the bisection stops there
+---@return number # a sufficient quiet time in seconds; near the shortest if it exceeds `allowed`
 local function bisect_quiet(run, cause, options, allowed)
   local low, high = run.opts.quiet_time or timing.QUIET, options["quiet-time"]
   while high > math.max(allowed, low + 2, low * PRECISION) do
@@ -117,15 +117,15 @@ local function only_timer(run)
     or nil
 end
 
--- Repeats a run with more time. If it then passes, this measures the delay; with a budget it may
--- only give an upper bound.
+-- Repeats a run with more time and, if it then passes, measures how late the nodes were. If
+-- `terms.budget` allows only one repeat, the result may be just an upper bound.
 ---@param run sim.Run
 ---@param cause sim.Finding
 ---@param options table<string, number>
 ---@param allowed number a delay up to this many seconds need not be measured precisely
 ---@param terms sim.Terms
 ---@return sim.Wait
----@return sim.Run? extended if it passes
+---@return sim.Run? # the longer run, if it passed
 local function wait_longer(run, cause, options, allowed, terms)
   local budget = terms.budget
   local extended, gap = reruns.run(run,
@@ -189,7 +189,7 @@ local function of_failure(run, decision, terms)
   return wait
 end
 
--- Whether the first final reads also lack values in the same run without faults.
+-- Repeats the run without faults, and returns whether its first final reads lack values too.
 ---@param run sim.Run
 ---@return boolean
 local function is_late_anyway(run)
@@ -202,9 +202,8 @@ local function is_late_anyway(run)
     or lacks.values(fault_free, lists.find(fault_free.findings, lacks.may_be))
 end
 
--- Reports a delay for a run that passed, but whose values arrived only in repeated final reads.
--- This applies only with --strict. It does not apply to servers, such as queues, which may use the
--- whole --recovery time.
+-- Reports a delay for a run that passed only because its final reads were repeated. This needs
+-- --strict. Real servers are exempt, because a queue, for example, may use all of --recovery.
 ---@param run sim.Run
 ---@param terms sim.Terms
 ---@return sim.Wait?
@@ -218,12 +217,13 @@ local function of_pass(run, terms)
   return { options = { recovery = run.opts.recovery }, delay = delay }
 end
 
---- Returns the result of waiting longer, or nil if no value or reply was missing.
+--- Repeats a run with more time if values or replies were missing, and says whether that helped.
+--- Returns nil if there is nothing to report.
 ---@param run sim.Run a run that has a finding, or has repeated its final reads
 ---@param decision sim.Decision
 ---@param terms sim.Terms
 ---@return sim.Wait?
----@return sim.Run? extended the run with more time, if a search allows the delay
+---@return sim.Run? extended # the longer run, if it passed with a delay that the search tolerates
 function lateness.find(run, decision, terms)
   if decision.cause then
     return of_failure(run, decision, terms)

@@ -14,7 +14,8 @@ local timers = require "sim.run.recovery.timers"
 local MARGIN = 20 -- extra seconds for the work that a timer starts
 local MINUTE = 60
 
--- Measuring how busy the nodes are advances the world, so this runs the test again to measure it.
+-- Estimates the longest timer that is cheap enough to wait for. The estimate advances a world, so
+-- it is made on a repeat of the run.
 ---@param run sim.Run
 ---@return number seconds
 local function longest_affordable_timer(run)
@@ -23,8 +24,8 @@ local function longest_affordable_timer(run)
   return copy and timers.patience(copy) or MINUTE
 end
 
--- Returns the time for a short timer to fire once for each node. A timer that serves one peer at a
--- time needs that long to reach all peers.
+-- Returns the time that the longest of the short timers needs to fire once for each node. If each
+-- firing serves one peer, as in round-robin gossip, it takes that long to reach all peers.
 ---@param run sim.Run
 ---@return integer seconds
 local function time_for_all_peers(run)
@@ -36,7 +37,7 @@ end
 ---@param lack sim.Lack
 ---@param terms sim.Terms
 ---@return number seconds
----@return integer? unreached the seconds of a timer that is too expensive to wait for
+---@return integer? unreached # the length in seconds of a timer that is too expensive to wait for
 local function extra_seconds(run, lack, terms)
   local engine = run.opts.engine
   local seen = lists.append(lists.append({}, run.timers), terms.timers or {})
@@ -70,8 +71,8 @@ end
 ---@param run sim.Run
 ---@param lack sim.Lack
 ---@param terms sim.Terms
----@return table<string, number> options empty if the run has had enough time already
----@return integer? unreached the seconds of a timer that does not fire even with these options
+---@return table<string, number> options # new values for --recovery and --quiet-time, if needed
+---@return integer? unreached # the length in seconds of a timer that is too expensive to wait for
 return function(run, lack, terms)
   local opts, options = run.opts, {}
   local recovery = opts.recovery or MINUTE

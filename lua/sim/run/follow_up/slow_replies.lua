@@ -10,9 +10,9 @@ local slow_replies = {}
 
 local LONG_TIMEOUT = 120 -- the clients' time-out in the repeat, in seconds
 
--- Returns the operations whose time-outs could have failed the run. A longer time-out during the
--- load changes the history and could hide a race, so operations of the load count only if a
--- fault-free run failed for low availability.
+-- Returns the operations whose time-outs could have failed the run; usually the final ones. A
+-- longer time-out during the load would change the history and could hide a race. So the load's
+-- operations are included only if the run had no faults and failed for low availability.
 ---@param run sim.Run
 ---@param cause sim.Finding
 ---@return sim.Operation[]

@@ -1,9 +1,11 @@
---- Generates the operations of probes, which follow the load. A workload may promise never to send
---- a value twice, and a node may rely on that. So the probes continue with the run's own generator.
+--- Generates the operations of probes, the requests that test recovery after the load. They come
+--- from the load's own generator, because a workload may promise never to send a value twice and a
+--- node may rely on that.
 
 local value = require "sim.base.value"
 
--- attempts to generate an operation of a given kind, plus one for each operation in the history
+-- To get an operation of a given kind, we call the generator up to this many times, plus once for
+-- each operation in the history.
 local DRAWS = 2000
 
 local continued = {}
@@ -19,7 +21,8 @@ local function marks_of(rules, f, v)
   return marks and marks(v) or { f .. " " .. value.text(v) }
 end
 
--- Returns a test for operations that repeat a value of --load, which the generator does not know.
+-- Returns a function that says whether an operation repeats a value from --load. The generator did
+-- not produce those values, so it cannot avoid them itself.
 ---@param run sim.Driver
 ---@return fun(f: string, v: any): boolean
 local function repeats_load(run)
@@ -41,12 +44,12 @@ end
 
 ---@alias sim.Step {f: string, value: any, process: table?}
 
---- Returns a function that generates the steps of one probe, which tests whether a node can still
---- perform the sample's kind of operation. That function returns nil if the workload generates no
---- more operations of that kind.
----@param run sim.Driver whose load has ended
----@return fun(sample: {f: string, value: any}, place: integer): sim.Step[]? `place` is that of the
---- node
+--- Returns a function that generates the operations of one probe. The probe tests whether a node
+--- can still perform operations like `sample`, such as writes. The function returns nil if the
+--- workload generates no more operations of that kind.
+---@param run sim.Driver a run whose load has ended
+---@return fun(sample: {f: string, value: any}, place: integer): sim.Step[]? # `place` is the index
+---   of the probed node
 function continued.generator(run)
   local repeats, count = repeats_load(run), 0
   return function(sample, place)
@@ -61,7 +64,7 @@ function continued.generator(run)
     for i = place - 1, place + DRAWS + #run.history do
       local f, v = run.generate(run.workers[i % #run.workers + 1], run:time_us())
       if f == sample.f then
-        -- if every value repeats one of --load, the workload does not promise unique values
+        -- kept as a fallback: if all values repeat those of --load, they need not be unique
         found = { { f = f, value = v } }
         if not repeats(f, v) then
           break

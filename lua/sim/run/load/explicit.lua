@@ -2,9 +2,9 @@
 
 local explicit_load = {}
 
---- Schedules the operations of a run.
----@param run sim.Driver at the start of its load
----@return fun() issue begins the operations that are due and whose clients are free
+--- Schedules the operations that --load lists.
+---@param run sim.Driver a run whose load is about to start
+---@return fun() # a function that begins each operation that is due and whose client is free
 function explicit_load.start(run)
   local due, end_us = {}, run.opts.time_limit * 1e6
   local function issue()

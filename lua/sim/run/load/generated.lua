@@ -18,13 +18,13 @@ local workloads = require "sim.workloads"
 local generated_load = {}
 
 local WAKING = 0.00015 -- seconds that Maelstrom needs to wake up for an operation
-local FASTEST = 1000 -- operations/s; Maelstrom reaches no more, so above it WAKING fades out
+local FASTEST = 1000 -- operations/s, Maelstrom's top rate; at higher rates WAKING is scaled down
 local DRAWS = 100 -- attempts to generate an operation that --leave-out does not exclude
 local CONTENTION_LATENCIES = 4 -- a competing operation starts at most this many latencies later
 
 --- Returns an error message if the workload does not support the load that the options ask for.
 ---@param opts sim.Description
----@param name string of the workload
+---@param name string the name of the workload
 ---@return string?
 function generated_load.why_not(opts, name)
   local rules = workloads.get(name)
@@ -40,7 +40,7 @@ function generated_load.why_not(opts, name)
   end
 end
 
---- The optional operation that always got the error not_supported, if there is one.
+--- Returns the name of an optional operation that got the error not_supported every time, if any.
 ---@param run sim.Run
 ---@return string?
 function generated_load.unsupported(run)
@@ -53,7 +53,7 @@ function generated_load.unsupported(run)
   end)
 end
 
---- Makes the generator of a run, see sim.workloads.
+--- Creates the function that generates a run's operations, obeying --load-style and --leave-out.
 ---@param run sim.Driver
 ---@return function generate
 ---@return function? observe
@@ -78,8 +78,8 @@ function generated_load.generator(run)
 end
 
 -- Returns a function that begins the next operation, at any node except `excluded`, and returns its
--- worker. As in Jepsen, free workers are chosen round-robin, and the nemesis has a slot in the
--- rotation too, so there is one more slot than there are workers. Some workloads choose at random.
+-- worker. Free workers take turns, unless the workload sets `at_random`. As in Jepsen, the nemesis
+-- gets a turn too, so a full cycle has one more turn than there are workers.
 ---@param run sim.Driver
 ---@return fun(spared: string?): table?
 local function round_robin(run)
@@ -163,10 +163,10 @@ local function start(run, is_over, is_resumed)
   return issue
 end
 
---- Paces the operations of a run.
----@param run sim.Driver at the start of its load
+--- Starts the generated load, at the rate that --rate sets.
+---@param run sim.Driver a run whose load is about to start
 ---@param is_over fun(): boolean
----@return fun() issue begins the operation that is due, if a client is free
+---@return fun() # a function that begins the operation that is due, if a client is free
 function generated_load.start(run, is_over)
   return start(run, is_over, false)
 end
@@ -174,7 +174,7 @@ end
 --- Like `start`, for the extra load after the faults. It ignores --operations and --idle.
 ---@param run sim.Driver
 ---@param is_over fun(): boolean
----@return fun() issue
+---@return fun() # a function that begins the operation that is due, if a client is free
 function generated_load.resume(run, is_over)
   return start(run, is_over, true)
 end

@@ -11,14 +11,15 @@ local targets = require "sim.nemesis.targets"
 local leader_load = {}
 
 local HOPS = 3 -- from a client's node to the leader, to the others, and back
--- the second operation starts at most this many seconds before the fault ends
+-- the read at the old leader starts at most this many seconds before the fault ends
 local LAST_MOMENT = 0.3
--- the chances that the first operation is a read, and that it goes to the leader
+-- the probabilities that the operation just before a fault is a read, and that it goes to the
+-- leader
 local READ_SHARE, AT_LEADER_SHARE = 0.8, 0.2
 local QUIET_SHARE = 0.7 -- the share of faults during which the load avoids the old leader
 
--- Returns a read of the latest successful write. If the workload has no `read_back`, it returns the
--- latest read that takes no value.
+-- Returns an operation that reads back the latest successful write. If the workload has no
+-- `read_back`, it returns the latest read that takes no argument.
 ---@param run sim.Driver
 ---@return string? f
 ---@return any value
@@ -53,10 +54,11 @@ local function invoke_at(run, node, prefers_read)
   end
 end
 
---- Schedules the operations.
----@param run sim.Driver at the start of its load
----@param may_begin fun(): boolean whether the load goes on
----@return fun(): string? avoided the node to which the rest of the load should send nothing now
+--- Schedules one operation just before each fault of the leader, and one just before the fault
+--- ends.
+---@param run sim.Driver a run whose load is about to start
+---@param may_begin fun(): boolean returns whether a new operation may begin now
+---@return fun(): string? # a function that returns the node that the load should avoid now, if any
 function leader_load.start(run, may_begin)
   local world, random, avoided = run.world, randoms.stream(run.opts.seed, "leader"), nil
   local function schedule_around(fault)

@@ -1,5 +1,5 @@
---- Implements --read-back during the load. After some writes, and after some faults of nodes have
---- ended, it reads the latest write at every node.
+--- Implements --read-back during the load: reads the latest successful write from all nodes. It
+--- does so at random, after a write or when a fault such as a kill or a partition ends.
 ---
 --- The workload says what to read, see `read_back` in sim.workloads. The reads are ordinary
 --- operations of the load, so --load can repeat them.
@@ -22,8 +22,9 @@ function read_back.has_room(run)
   return #run.history < (run.opts.operations or math.huge)
 end
 
---- Calls `fn` a few microseconds from now. A read that began at the very instant of a reply would
---- run after that instant's other events, but before them when --load replays it.
+--- Calls `fn` up to 97 microseconds from now, so that --load can replay the run exactly. A read at
+--- the very instant of a reply would follow that instant's other events here, but would precede
+--- them in the replay.
 ---@param run sim.Driver
 ---@param fn function
 function read_back.soon(run, fn)
@@ -56,10 +57,10 @@ local function ask_every_node(run, read, excluded)
 end
 
 --- Returns the two callbacks that schedule the reads during the load.
----@param run sim.Driver at the start of its load
+---@param run sim.Driver a run whose load is about to start
 ---@param observe fun(op: table)? the generator's own callback, which is still called
----@return fun(op: table) observe gets each operation when it has ended
----@return fun(window: sim.Window) on_heal gets each fault when it has ended
+---@return fun(op: table) observe # the callback for each operation that has ended
+---@return fun(window: sim.Window) on_heal # the callback for each fault that has ended
 function read_back.start(run, observe)
   local random, latest = randoms.stream(run.opts.seed, "read-back"), nil
   local function maybe_read(excluded)

@@ -2,8 +2,9 @@
 --- (sim.run.control). This finds a partial recovery, such as a connection pool that keeps some dead
 --- connections and so answers only some requests.
 ---
---- Both runs get the same rounds of probes. A group of requests passes as soon as it does as well
---- as the control in one round. So a server that sheds load, or is always slow, does not fail.
+--- Both runs get the same rounds of probes. Requests are compared in total, by node and by kind.
+--- Each such group passes once it does as well as the control in one round. So a server that always
+--- sheds load, or is always slow, does not fail.
 
 local answers = require "sim.record.answers"
 local format = require "sim.base.format"
@@ -26,8 +27,8 @@ local warnings = require "sim.base.warnings"
 
 local SLOW_US = 200000 -- a reply is slow if it takes this much more than twice the usual time
 local ROUND_TRIPS = 10 -- an operation of the load may take this many round trips without being slow
--- no probes are needed if the last LATEST operations were all answered quickly, and ENOUGH
--- succeeded
+-- No probes are needed if the last LATEST operations after the faults were all answered quickly,
+-- and at least ENOUGH of them succeeded.
 local ENOUGH, LATEST = 8, 20
 -- a success rate is far worse if it is at most this fraction of the control's
 local FAR_WORSE = 2 / 3
@@ -77,7 +78,7 @@ local function groups_of(plan)
   return groups
 end
 
--- Returns the replies that belong to a group. A group that compares speed has only successes.
+-- Returns the replies that belong to a group. If the group compares speed, failures are left out.
 ---@param group sim.RequestGroup
 ---@param replies sim.Reply[]
 ---@return sim.Reply[]
@@ -89,7 +90,7 @@ local function members(group, replies)
 end
 
 ---@param replies sim.Reply[]
----@return integer duration_us 0 without replies
+---@return integer # the median duration; 0 if there are no replies
 local function median_us(replies)
   local all = lists.map(replies, function(reply) return reply.duration_us end)
   table.sort(all)
@@ -120,7 +121,7 @@ end
 -- Sends the next round of probes to the control. Returns nil if the control cannot answer.
 ---@param run sim.Driver
 ---@param progress sim.Progress
----@param began_us integer when the round of the run began
+---@param began_us integer the time at which the main run began the same round
 ---@return sim.Reply[]?
 local function ask_control(run, progress, began_us)
   return run.control:try(function(control)
@@ -193,8 +194,8 @@ local function is_improving(group)
   return group.measure == "success" and shares.chance(early, late) < CHANCE_OF_TREND
 end
 
--- Whether another node does better than in the control, as when a standby has taken over. The nodes
--- have then swapped roles, so only groups that span all nodes can be compared.
+-- Whether a node outside this group does better than it does in the control, as when a standby has
+-- taken over. The nodes have then swapped roles, so comparing one node would be misleading.
 ---@param group sim.RequestGroup
 ---@param progress sim.Progress
 ---@return boolean

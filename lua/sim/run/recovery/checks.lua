@@ -1,6 +1,6 @@
---- Lists the recovery checks, which follow the faults, in order. Each entry says which runs get the
---- check, what it demands, and how long it may take. `make docs` copies the names and demands into
---- lua/sim/explore/README.md.
+--- Lists the recovery checks in the order in which they run, after all faults have ended. Each
+--- entry says which runs get the check, what it demands, and how long it may take. `make docs`
+--- copies the names and demands into lua/sim/explore/README.md.
 
 local culprits = require "sim.run.recovery.culprits"
 local ending = require "sim.diagnosis.ending"
@@ -21,7 +21,8 @@ local timeline = require "sim.record.timeline"
 ---@field applies fun(run: sim.Driver): any
 ---@field reviews string? if set, the check runs only after a problem with this code; other checks
 ---   run only while there is no problem
----@field seconds? fun(run: sim.Driver): number? default: 60, or --recovery if that is more
+---@field seconds? fun(run: sim.Driver): number? returns the check's time limit; by default that is
+---   60 s, or --recovery if that is longer
 ---@field pause number? seconds between two attempts; nil if there is only one attempt
 ---@field steps sim.CheckSteps
 

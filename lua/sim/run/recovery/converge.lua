@@ -1,4 +1,5 @@
---- For --converge: asks each node for its data after the run. sim.checkers.convergence judges them.
+--- Implements --converge: asks each node for its data, which sim.checkers.convergence then
+--- compares.
 ---
 --- The history of the load proves little here. A client that always talks to one node never learns
 --- that there are others, so nodes that replicate nothing still satisfy weak consistency models. So
@@ -16,8 +17,8 @@ local warnings = require "sim.base.warnings"
 
 ---@class sim.Contents
 ---@field node string
----@field values any[][] pairs of a name and a value
----@field error string? why it did not show all its data
+---@field values any[][] the node's data, as {name, value} pairs
+---@field error string? the error that kept the node from returning all its data
 
 local LIMIT = 1e6 -- seconds; each request has a time-out of its own
 
@@ -25,7 +26,7 @@ local LIMIT = 1e6 -- seconds; each request has a time-out of its own
 -- Retries a failed operation, since a node may refuse one at any time, or still be catching up.
 ---@param run sim.Driver
 ---@param found sim.Contents
----@param seconds number for each operation
+---@param seconds number how long each operation is retried
 ---@param done fun()
 local function ask_node(run, found, seconds, done)
   local asked, client, process = run.rules.contents, run.cluster:client(), {}

@@ -1,5 +1,5 @@
---- Finds a server that has visibly not recovered. Clients only see the node that they ask, which
---- may be healthy and wait for another role.
+--- Finds the server that is to blame when requests fail after the faults. It need not be the node
+--- that the client asked, which may be healthy but waiting for a broken database, for example.
 
 local exit_warnings = require "sim.run.exit_warnings"
 local lists = require "sim.base.lists"
@@ -35,7 +35,7 @@ end
 ---@param run sim.Driver
 ---@param id string
 ---@param fault_us integer when the first fault began
----@return integer? time_us since the load began
+---@return integer? # the start of the busy period, in microseconds since the load began
 local function spinning_since(run, id, fault_us)
   local since_us = run:time_us()
   for _, note in ipairs(run.world:notes(id, "busy")) do
@@ -53,7 +53,7 @@ end
 --- something during the load, and has sent nothing since `since_us`. The silence matters only if
 --- work has been waiting for that worker.
 ---@param run sim.Driver
----@param since_us integer since the load began
+---@param since_us integer a time, in microseconds since the load began
 ---@return sim.Culprit?
 function culprits.silent_worker(run, since_us)
   for _, id in ipairs(run.opts.roles and run.opts.nodes or {}) do
@@ -67,7 +67,7 @@ function culprits.silent_worker(run, since_us)
 end
 
 -- Finds a background worker that has been silent since the last accepted write, as when its queue
--- has filled up. A worker with a slow timer does not count, since it may only be asleep.
+-- has filled up. A worker with a slow timer is not reported, since it may only be asleep.
 ---@param run sim.Driver
 ---@return sim.Culprit?
 local function idle_worker(run)

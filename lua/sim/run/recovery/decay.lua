@@ -13,7 +13,7 @@ local probing = require "sim.run.recovery.probing"
 local rounds = require "sim.run.recovery.rounds"
 local shares = require "sim.run.recovery.shares"
 
--- the number of operations compared at the end of the load, and the minimum at its start
+-- The last SAMPLE operations of the load are compared with at least as many of its first ones.
 local SAMPLE = 20
 local PROBES, GAP = 60, 4 -- the maximum number of probes, and the seconds between two probes
 local IN_A_ROW = 5 -- the service passes after at least this many successes in a row
@@ -41,7 +41,7 @@ local function share_of(run, ops, first, last)
     good = #lists.filter(part, function(op) return not has_failed(run, op) end) }
 end
 
--- Whether the last probes have all succeeded, and are too many for that to be luck.
+-- Whether the service has recovered: the latest probes succeeded in a streak too long to be luck.
 ---@param run sim.Driver
 ---@param probes sim.Attempted[]
 ---@param late sim.Share the successes among the last requests before the probes
@@ -58,7 +58,7 @@ end
 
 ---@param run sim.Driver
 ---@param late sim.Share the successes among the run's latest requests
----@return sim.Attempted[] probes empty if the service has passed, or cannot be probed
+---@return sim.Attempted[] # the probes; empty if the service has recovered or cannot be probed
 local function probe_slowly(run, late)
   local plan, draw, probes = rounds.plan(run), continued.generator(run), {}
   for number = 0, plan.samples[1] and PROBES - 1 or -1 do
@@ -86,8 +86,8 @@ local function probe_slowly(run, late)
   return probes
 end
 
--- Counts the successes at the start of the load: up to the first failure, but over at least SAMPLE
--- requests.
+-- Returns the success rate at the start of the load. It covers all operations before the first
+-- failure, or the first SAMPLE operations if that is more.
 ---@param run sim.Driver
 ---@param ops sim.Attempted[]
 ---@return sim.Share

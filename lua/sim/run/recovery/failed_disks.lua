@@ -7,7 +7,8 @@ local disks = require "sim.nemesis.disks"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 
--- The last operation of each kind at a node; at any node, if it has no clients of its own.
+-- Returns the last operation of each kind that was sent to a node. For a node that no client talks
+-- to, such as a backend, it uses the operations of all nodes.
 ---@param run sim.Driver
 ---@param id string
 ---@return table<string, sim.Operation>
@@ -21,12 +22,12 @@ local function last_operations(run, id)
   return last
 end
 
--- Whether a node may be refusing requests since its disk failed. If it has had no operation since
--- then, we assume so only if it has synced data to disk. Other nodes may only have failed to write
--- a log file.
+-- Whether a node may be refusing requests because its disk failed. That is so if its last operation
+-- of some kind went unanswered. If a kind has not been tried since the failure, we assume so if the
+-- node has ever synced. A node that never syncs may only have failed to write its log.
 ---@param run sim.Driver
 ---@param id string
----@param failed_us integer since the load began
+---@param failed_us integer the time of the disk failure, since the load began
 ---@return boolean
 local function may_refuse(run, id, failed_us)
   local last = last_operations(run, id)

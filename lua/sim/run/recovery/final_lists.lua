@@ -1,7 +1,7 @@
---- Implements --converge for kafka: each node lists its committed offsets, before the final polls
---- commit them all again. With --recovery such requests are part of the history. Here they are kept
---- out of the history and the message counts, and are sent within the quiet time, so that the
---- figures stay the same as Maelstrom's.
+--- Implements --converge for kafka: asks each node for its committed offsets, before the final
+--- polls commit them all again. The requests are sent within the quiet time, and are left out of
+--- the history and the message counts, so that the figures match Maelstrom's. With --recovery this
+--- module is not used, because the history then has such requests.
 
 local commits = require "sim.checkers.kafka.commits"
 local ending = require "sim.diagnosis.ending"
@@ -25,8 +25,8 @@ function final_lists.applies(run)
 end
 
 ---@param run sim.Driver
----@return sim.Operation[] asked
----@return string? gap why some offsets were not compared
+---@return sim.Operation[] asked # the requests that were sent
+---@return string? gap # the reason why some offsets were not compared
 local function ask_nodes(run)
   local generate, observe = run.rules.before_final(run.workload_opts, run.history)
   local asked, limit_us, gap = {}, run:time_us() + LIMIT * 1e6, nil
@@ -56,7 +56,7 @@ local function ask_nodes(run)
 end
 
 ---@param run sim.Driver
----@param seconds number that are left of the quiet time
+---@param seconds number the rest of the quiet time
 function final_lists.check(run, seconds)
   local end_us, before = run:time_us() + seconds * 1e6, run.world:counts()
   local asked, gap = ask_nodes(run)

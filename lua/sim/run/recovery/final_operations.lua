@@ -1,7 +1,7 @@
 --- Performs the final operations of a workload, such as a last read at each node. Maelstrom
 --- performs them once, and so do we in any run that Maelstrom supports. For real servers, and in
---- other runs with --recovery, they are repeated while a value is missing, and after a fault also
---- until each node has answered.
+--- other runs with --recovery, we repeat them while a value is missing. After a fault we also
+--- repeat them until every node has answered.
 
 local ending = require "sim.diagnosis.ending"
 local final_lists = require "sim.run.recovery.final_lists"
@@ -59,8 +59,8 @@ local function perform(run, workers, generator)
   end)
 end
 
--- Whether each live node has answered a final operation. With --may-refuse, one success from index
--- `first` of the history on is enough.
+-- Whether each live node has answered a final operation. With --may-refuse, a single success is
+-- enough; the search for it starts at `run.history[first]`.
 ---@param run sim.Driver
 ---@param first integer
 ---@return boolean

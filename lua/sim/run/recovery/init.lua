@@ -1,17 +1,17 @@
 --- Runs the recovery checks that sim.run.recovery.checks lists. Each check is attempted until it
 --- passes or its deadline comes.
 ---
---- Each check has its own deadline, counted from its start. Some checks first make the network
---- fast, and a slow answer to one check must not fail the next.
+--- Each check has its own deadline, counted from its start. A shared deadline would let slow
+--- answers to an early check fail a later one, which may run on a faster network.
 
 local checks = require "sim.run.recovery.checks"
 
 --- The progress of one check in one run.
 ---@class sim.Progress
 ---@field seconds number the time that the check may take
----@field began_us integer since the load began
+---@field began_us integer the start of the check, since the load began
 ---@field first integer the index in the history of the check's first operation
----@field [string] any what the check keeps from one attempt to the next
+---@field [string] any any state that the check keeps between attempts
 
 ---@class sim.CheckSteps
 ---@field attempt fun(run: sim.Driver, progress: sim.Progress): boolean returns true if no further
@@ -40,9 +40,9 @@ local function run_check(run, check)
   end
 end
 
---- Runs the checks of a phase until one finds a problem, and then only the checks that review that
---- problem. Raises a failure if the run ends meanwhile.
----@param run sim.Driver with all faults healed
+--- Runs the checks of one phase in order. Once the run has a problem, such as a stuck node, it runs
+--- only the checks whose `reviews` names that problem. Raises a failure if the run ends meanwhile.
+---@param run sim.Driver a run whose faults have all healed
 ---@param phase sim.CheckPhase
 function recovery.run(run, phase)
   for _, check in ipairs(checks) do

@@ -12,9 +12,10 @@ local warnings = require "sim.base.warnings"
 local TIMERS = 3 -- the wait lets the longest timer fire this many times
 local USUAL_TIMER = 60 -- without --outlast-timers, timers of more seconds than this are ignored
 
--- Waits in two parts. The first part measures how busy the nodes are, which limits the second.
+-- Lets the nodes' timers fire. With --outlast-timers it then also waits for the long timers, as far
+-- as the nodes' activity during the first wait shows that to be affordable.
 ---@param run sim.Driver
----@return number seconds that it has waited
+---@return number # the seconds that it waited
 local function wait_for_timers(run)
   local seen = timers.of(run)
   local seconds = math.max(assert(run.opts.recovery), TIMERS * timers.longest(seen, USUAL_TIMER))

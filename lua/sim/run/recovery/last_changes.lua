@@ -1,6 +1,6 @@
---- The final check of --read-back reads every write once more, including writes with an unknown
---- outcome. If the answers to a read differ, the nodes are asked again: the first answers may all
---- be legal, if the write took effect between them.
+--- The final check of --read-back: reads every written item once more, even if the write's outcome
+--- is unknown. If nodes answer differently, they are asked again. The first answers alone prove
+--- nothing, because the write may have taken effect between them.
 
 local answers = require "sim.record.answers"
 local lists = require "sim.base.lists"
@@ -27,7 +27,7 @@ local function all_reads(run)
   return reads
 end
 
--- Returns the reads that got different answers, from index `first` of the history on.
+-- Returns the reads to which the nodes gave different answers, in `run.history[first]` and later.
 ---@param run sim.Driver
 ---@param first integer
 ---@return sim.Read[]
@@ -38,7 +38,7 @@ local function disputed_reads(run, first)
     if op.outcome and answers.of(run, op.f, op.error) == "done" then
       local read = { f = op.f, value = op.value }
       local text = value.text(read)
-      ---@type string|false false once the read is listed
+      ---@type string|false the answer, or false to mark a read that is already in `reads`
       local answer = op.error and op.error.name or value.text(op.result)
       if seen[text] and seen[text] ~= answer then
         reads[#reads + 1], answer = read, false
@@ -51,7 +51,8 @@ local function disputed_reads(run, first)
   return reads
 end
 
--- Distributes the reads round-robin over the nodes, each to as many nodes as LAST_READS allows.
+-- Assigns the reads to nodes, round-robin. Each read goes to at least one node, and to more while
+-- the total stays within LAST_READS.
 ---@param reads sim.Read[]
 ---@param nodes string[]
 ---@return table<string, sim.Read[]>

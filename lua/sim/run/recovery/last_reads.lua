@@ -1,6 +1,6 @@
---- Completes the probes of --recovery, so that the workload's checker can judge them. If the
---- workload has final operations, each node performs them once more. Values get as much time to
---- arrive as they did after the load.
+--- Repeats the workload's final operations after the probes of --recovery, so that the workload's
+--- checker can judge the probes too. For example, a last read shows whether a value that a probe
+--- added was lost. Values get as much time to arrive as they did after the load.
 
 local histories = require "sim.record.history"
 local lists = require "sim.base.lists"
@@ -16,9 +16,9 @@ local function all_operations(run)
   return lists.append(lists.append({}, run.history), run.probes)
 end
 
--- Returns whether every node has answered.
+-- Performs the final operations at each serving node, and returns whether all of them answered.
 ---@param run sim.Driver
----@param seconds number for each node
+---@param seconds number how long each node is retried
 ---@return boolean
 local function read_everywhere(run, seconds)
   local generate = run.rules.final(run.workload_opts, all_operations(run),
@@ -56,7 +56,7 @@ local function attempt(run, progress)
   local first_index = run.last_index
   run.round = (run.round or 1) + 1
   local is_answered = read_everywhere(run, progress.seconds)
-  -- a probe at a node that refused earlier may have succeeded during these reads
+  -- An earlier probe may still be retrying. If it succeeded during these reads, they may miss it.
   local is_disturbed = lists.find(run.probes, function(op)
     return not op.final and op.outcome == "ok" and op.complete_index > first_index
   end)

@@ -32,10 +32,10 @@ end
 ---@class sim.Probe one kind of operation at one node
 ---@field node string
 ---@field f string
----@field draw fun(): sim.Step[]? see sim.run.load.continued
----@field has_always_worked boolean this kind of operation always succeeded before the first fault
+---@field draw fun(): sim.Step[]? returns the operations of the next attempt, or nil if none is left
+---@field has_always_worked boolean true if this kind always succeeded before the first fault
 ---@field is_answered boolean?
----@field is_spent boolean? the workload has no more operations of this kind
+---@field is_spent boolean? true if the workload generates no more operations of this kind
 ---@field err table? the last error
 
 --- Performs the steps of one probe, up to the first that fails.
@@ -61,7 +61,7 @@ end
 -- Sends operations until one is answered, and calls `on_attempt` after each.
 ---@param run sim.Driver
 ---@param probe sim.Probe
----@param seconds number to the deadline
+---@param seconds number the time until the deadline
 ---@param on_attempt fun()
 local function repeat_probe(run, probe, seconds, on_attempt)
   local client = run.cluster:client()
@@ -111,8 +111,8 @@ end
 --- Probes every live node with each kind of operation, until `is_enough` returns true. Raises a
 --- failure if the run ends meanwhile.
 ---@param run sim.Driver
----@param samples sim.Operation[] one of each kind to probe
----@param seconds number at most
+---@param samples sim.Operation[] one example of each kind of operation to probe
+---@param seconds number the time limit
 ---@param is_enough fun(probes: sim.Probe[]): boolean
 ---@return sim.Probe[]
 function probing.run(run, samples, seconds, is_enough)
@@ -129,7 +129,7 @@ function probing.run(run, samples, seconds, is_enough)
     end
   end
   topology_setup.make_fast(run)
-  -- this distribution adds no pipe delay, so a round trip would now take no time
+  -- With --latency-dist exact, a round trip on the fast network would take no time at all.
   if run.opts.latency_dist == "exact" then
     run.world:pipe_time(MIN_PIPE_TIME)
   end
@@ -147,7 +147,7 @@ function probing.run(run, samples, seconds, is_enough)
   return probes
 end
 
---- Whether some node has answered each kind.
+--- Whether each kind of operation in `samples` was answered by at least one node.
 ---@param samples {f: string}[]
 ---@param probes sim.Probe[]
 ---@return boolean

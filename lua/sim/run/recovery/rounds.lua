@@ -12,8 +12,9 @@ local workloads = require "sim.workloads"
 
 ---@class sim.RoundPlan
 ---@field nodes string[]
----@field samples sim.Operation[] one of each kind
----@field is_together boolean the clients of a server send at the same moment, to reach a whole pool
+---@field samples sim.Operation[] one example of each kind of operation
+---@field is_together boolean true if all clients send at the same moment, which makes a server use
+---   all the connections of its pool
 
 ---@class sim.Reply
 ---@field node string the node in the plan, even if another node had to be asked
@@ -29,9 +30,9 @@ local PROBES, MIN_EACH = 40, 5 -- the probes in a round, and the minimum per cli
 local GAP_US = 400000 -- between two probes of a client
 local LIMIT = 1e6 -- seconds; each request has a time-out of its own
 
---- Plans the rounds of a run. Writes of a user's workload are left out, because a repeated write
---- may block by design, like taking a lock. If any operation was declined, the clients send at
---- different times, to avoid conflicts.
+--- Plans which probes to send to which nodes. The writes of a custom workload are left out, because
+--- a repeated write may block by design, like taking a lock. If a node has declined an operation,
+--- such as a conflicting cas, the clients send at different times to avoid conflicts.
 ---@param run sim.Driver
 ---@return sim.RoundPlan
 function rounds.plan(run)
@@ -47,8 +48,8 @@ end
 
 --- Returns a function that sends one round and returns its replies. That function raises a failure
 --- if the run ends meanwhile.
----@param run sim.Driver whose nodes have answered the first probes
----@param plan sim.RoundPlan has at least one node and one sample; it may come from another run
+---@param run sim.Driver a run whose nodes have answered the first probes
+---@param plan sim.RoundPlan a plan with at least one node and one sample, perhaps of another run
 ---@return fun(): sim.Reply[]
 function rounds.sender(run, plan)
   local draw, senders = continued.generator(run), {}
@@ -57,7 +58,7 @@ function rounds.sender(run, plan)
   for at = 0, count - 1 do
     local node = plan.nodes[at % #plan.nodes + 1]
     senders[at + 1] = { node = node, offset_us = plan.is_together and 0 or GAP_US * at // count,
-      -- in this run, a different node may be the leader
+      -- the plan may come from a run with another leader, so its node may not serve here
       target = lists.contains(run.serving, node) and node or run.serving[1] }
   end
   return function()

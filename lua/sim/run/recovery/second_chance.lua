@@ -1,5 +1,5 @@
---- Gives the kinds of operations that never succeeded a second chance. In a load of a few
---- operations, a correct node may well fail all of a kind.
+--- Retries each kind of operation that never succeeded during the load. In a very short load, even
+--- a correct node may fail every cas, for example.
 
 local ending = require "sim.diagnosis.ending"
 local lists = require "sim.base.lists"

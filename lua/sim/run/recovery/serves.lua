@@ -9,13 +9,14 @@ local timeline = require "sim.record.timeline"
 local timers = require "sim.run.recovery.timers"
 local warnings = require "sim.base.warnings"
 
---- The probes that a node has failed.
+--- A probe that a node has failed, with the state of the run when the probing began.
 ---@class sim.Unserved
----@field began_us integer since the load began
----@field timers number[] of all nodes at that time, see sim.run.recovery.timers
+---@field began_us integer the start of the probing, since the load began
+---@field timers number[] the timers of all nodes at that time, in seconds
 ---@field probe sim.Probe
 
--- An operation of a user's workload may wait or be refused by design, like taking a lock.
+-- Whether a failed probe may be intended. In a custom workload an operation may wait or be refused
+-- by design, like taking a lock.
 ---@param run sim.Driver
 ---@param probe sim.Probe
 ---@return boolean
@@ -25,8 +26,9 @@ local function may_fail_by_design(run, probe)
     or err ~= nil and err.definite and err.name ~= "temporarily_unavailable")
 end
 
--- Whether an unanswered probe is acceptable, because a related probe was answered or the workload
--- has no more such operations.
+-- Whether an unanswered probe is acceptable. An operation that may fail by design is excused if its
+-- node answered another kind. With --may-refuse, a refusal is excused if another node answered. A
+-- probe is also excused if the workload has no more operations of its kind.
 ---@param run sim.Driver
 ---@param probe sim.Probe
 ---@param probes sim.Probe[]

@@ -16,7 +16,7 @@ function shares.sum(list)
   return sum
 end
 
---- Whether a share is smaller than another. A share of no requests is neither smaller nor larger.
+--- Whether `a` has a lower success rate than `b`. It is false if either has no requests.
 ---@param a sim.Share
 ---@param b sim.Share
 ---@return boolean
@@ -36,7 +36,8 @@ local function log_choose(n, k)
   return sum
 end
 
---- The chance that `a` has so few good replies if both sets are alike, by Fisher's exact test.
+--- Returns the p-value of Fisher's one-sided exact test: the probability that `a` has this few good
+--- replies, or fewer, if both sets have the same success rate.
 ---@param a sim.Share
 ---@param b sim.Share
 ---@return number

@@ -16,11 +16,11 @@ local requests = require "sim.run.requests"
 
 local NOT_YET = { name = "not_visible" } -- makes sim.run.requests repeat a read
 
--- Reads, writes, and then reads until the write is visible. After each successful read of that last
--- step, it calls `on_read` with whether the write was visible.
+-- At one node: reads, writes, and then keeps reading until the write is visible. After each
+-- successful read that follows the write, `on_read` is told whether the write was visible.
 ---@param run sim.Driver
 ---@param id string
----@param draw fun(): any the value of a change
+---@param draw fun(): any returns the next value to write
 ---@param on_read fun(is_shown: boolean)
 ---@param done fun()
 local function try_node(run, id, draw, on_read, done)

@@ -1,4 +1,5 @@
---- Waits until no program of a server has exited for a while. One that keeps exiting is stuck.
+--- Waits until no server program has exited for a few seconds. If a program still keeps exiting at
+--- the deadline, its node is reported as stuck.
 
 local culprits = require "sim.run.recovery.culprits"
 local exit_warnings = require "sim.run.exit_warnings"

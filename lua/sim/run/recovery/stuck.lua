@@ -1,5 +1,5 @@
---- Determines whether a stuck node also gets stuck without faults. Such a node may have used up a
---- quota, so it is probed again after its longest timer has fired.
+--- Determines whether a stuck node also gets stuck without faults. If so, it may just have used up
+--- a quota, so a node that refuses requests is probed again after its longest timer has fired.
 
 local incidents = require "sim.record.incidents"
 local serves = require "sim.run.recovery.serves"
@@ -15,8 +15,8 @@ local function serves_now(run)
     { seconds = assert(run.opts.recovery), began_us = run:time_us(), first = #run.history + 1 })
 end
 
--- Whether the fault-free control is stuck too. It was probed after its load. If the main run failed
--- a later probe, the control is probed again at that time.
+-- Whether the same run without faults is stuck too. That control run was already probed after its
+-- load. If the main run got stuck later than that, the control is advanced and probed again.
 ---@param run sim.Driver
 ---@return boolean?
 local function is_control_stuck(run)
@@ -30,7 +30,8 @@ local function is_control_stuck(run)
   end)
 end
 
--- If the nodes serve again after a timer that outlasts --recovery, they are only degraded.
+-- Waits for a timer that is longer than --recovery, and probes again. If the nodes now answer, the
+-- run reports them as degraded instead of stuck.
 ---@param run sim.Driver
 ---@param unserved sim.Unserved
 local function wait_for_timer(run, unserved)
@@ -57,7 +58,7 @@ local function wait_for_timer(run, unserved)
   end
 end
 
----@param run sim.Driver whose first problem is a stuck node
+---@param run sim.Driver a run whose first problem is a stuck node
 ---@return boolean
 local function attempt(run)
   local problem = run.problems[1]

@@ -5,19 +5,19 @@ local lists = require "sim.base.lists"
 local timers = {
   MAX = 3600, -- seconds; a longer timer stands for "never"
   SLOW = 13, -- seconds; a shorter timer fires in an ordinary run anyway
-  --- How many times an outage or a wait lets a timer fire. A periodic clean-up may only act on an
-  --- item after it has seen that item several times.
+  --- A long outage or wait should let a timer fire this many times, because a periodic clean-up may
+  --- act on an item only after seeing it several times.
   FIRINGS = 4,
 }
 
--- the wake-ups of all nodes together that one long wait may cost
+-- one long wait may wake the nodes up this many times in total
 local MAX_TURNS = { scripts = 100000, programs = 10000 }
 local SAMPLE_SECONDS = 2 -- the time over which we measure how busy idle nodes are
 local MIN_PATIENCE = 60 -- seconds
 
 --- The pending timers of scripts, and the long waits that any program has begun.
 ---@param run sim.Run
----@return number[] seconds
+---@return number[] # their lengths in seconds
 function timers.of(run)
   local all = {}
   for _, id in ipairs(run.opts.nodes) do
@@ -32,7 +32,7 @@ end
 
 ---@param list number[]
 ---@param limit number
----@return number seconds 0 if none is within the limit
+---@return number # the longest timer in `list` that is at most `limit` seconds, or 0 if none is
 function timers.longest(list, limit)
   local seconds = 0
   for _, timer in ipairs(list) do
@@ -41,7 +41,8 @@ function timers.longest(list, limit)
   return seconds
 end
 
---- The longest slow timer within a limit; nil if there is none.
+--- Returns the longest timer of at most `limit` seconds, rounded up; nil if it is shorter than
+--- SLOW.
 ---@param list number[]
 ---@param limit number
 ---@return integer? seconds
@@ -61,11 +62,12 @@ function timers.turns(run)
   return turns
 end
 
---- Measures how busy the nodes are during a wait.
+--- Counts the nodes' wake-ups during a wait, to estimate how long a wait is affordable. Busy nodes
+--- make each simulated second expensive.
 ---@param run sim.Run
 ---@param seconds number
 ---@param wait fun() advances the world by `seconds`
----@return number seconds for how much longer the run can afford to wait
+---@return number # the seconds in which the nodes would reach MAX_TURNS wake-ups at that rate
 function timers.gauge(run, seconds, wait)
   local turns = timers.turns(run)
   wait()
@@ -73,17 +75,18 @@ function timers.gauge(run, seconds, wait)
   return seconds * budget / math.max(1, timers.turns(run) - turns)
 end
 
---- Returns the longest timer that a run can afford to wait for. This advances its world, without
---- load.
+--- Returns the longest timer that is cheap enough to wait for. To measure how busy the idle nodes
+--- are, it advances the run's world by SAMPLE_SECONDS.
 ---@param run sim.Run
 ---@return number seconds
----@return number affordable the same estimate, before it is clamped to MIN_PATIENCE and MAX
+---@return number affordable # the same estimate, before it is clamped to MIN_PATIENCE and MAX
 function timers.patience(run)
   local affordable = timers.gauge(run, SAMPLE_SECONDS, function() run.world:run(SAMPLE_SECONDS) end)
   return math.max(MIN_PATIENCE, math.min(timers.MAX, affordable)), affordable
 end
 
---- Waits, and returns as timers.gauge does. Raises a failure if the run ends meanwhile.
+--- Waits, and returns how many more seconds of waiting are affordable, given how busy the nodes
+--- were. Raises a failure if the run ends meanwhile.
 ---@param run sim.Driver
 ---@param seconds number
 ---@return number seconds

@@ -1,7 +1,8 @@
 --- Notices that Python compiles many modules at each start, and says how to do that only once.
 ---
---- A node cannot write __pycache__. Bytecode from an earlier seed would change a run's system
---- calls, and so its timing. Bytecode from `prepare` is the same for all seeds.
+--- A node cannot write __pycache__, because bytecode left by an earlier seed would change a run's
+--- system calls, and so its timing. The fix is to compile in the server file's `prepare` step,
+--- whose result is the same for all seeds.
 
 local lists = require "sim.base.lists"
 local roles = require "sim.server.roles"
@@ -34,7 +35,7 @@ local function packages_of(notes)
   return sorted.keys(is_found)
 end
 
---- Adds a warning for the first node that is slowed down.
+--- Adds a warning for the first node whose Python recompiles many modules at each start.
 ---@param run sim.Run
 function bytecode.review(run)
   for _, id in ipairs(run.opts.nodes) do

@@ -19,13 +19,13 @@ local setup = require "sim.run.servers.setup"
 local warnings = require "sim.base.warnings"
 
 ---@class sim.Servers: sim.ServerContext
----@field init_fields table<string, table> by host, see sim.server.launch
+---@field init_fields table<string, table> the extra fields of each host's init message, by host id
 ---@field roles sim.RoleNodes[]?
 ---@field client_host string? the id of the host of the client program, once it has started
----@field is_ready table<string, true> by node
+---@field is_ready table<string, true> the ids of the nodes that have become ready
 ---@field named_leader (fun(): string?)? returns the current leader, if the file defines `leader`
----@field private client_latency number seconds
----@field private images table<string, string> by node, the path of its prepared disk
+---@field private client_latency number the latency of the clients, in seconds
+---@field private images table<string, string> the path of each node's prepared disk, by node id
 ---@field private words string[] the command that starts a supervisor
 ---@field private starts_fast boolean
 local Servers = {}
@@ -37,7 +37,7 @@ local FAST_SYNC = 0.001 -- seconds
 
 ---@package
 ---@param node table
----@param init table the fields for its `prepare` commands
+---@param init table the fields of the init message that runs the node's `prepare` commands
 function Servers:prepare_disk(node, init)
   init.type, init.node_id, init.node_ids = "init", node.id, self.ids
   local path, failed = prepared.image(init, self.words)
@@ -84,7 +84,7 @@ function servers.new(world, opts, words)
   return self
 end
 
---- Notes a mistake in the file. The run then ends without a verdict.
+--- Records a mistake in the server file, and stops the run. Such a run has no verdict.
 ---@param text string
 function Servers:blame(text)
   self.mistake = self.mistake or text
@@ -114,7 +114,7 @@ function Servers:set_fast(is_fast)
   end
 end
 
---- Gets the nodes ready for their init.
+--- Attaches the prepared disks and applies other node settings, before the nodes get their init.
 function Servers:before_init()
   self:set_fast(true)
   for i, id in ipairs(self.ids) do
@@ -141,7 +141,7 @@ end
 
 --- Waits until all nodes are ready, sets them up, and syncs their disks. Raises a failure if the
 --- run ends meanwhile.
----@param cluster table whose nodes have had their init
+---@param cluster table a cluster whose nodes have received their init
 function Servers:after_init(cluster)
   if self.file.fields.client then
     self:start_client_host(cluster)
@@ -160,10 +160,10 @@ function Servers:after_init(cluster)
   end
 end
 
---- Reviews a run that has been judged. If it has failed, the errors that clients have swallowed
---- become a warning.
+--- Adds the warnings that apply to servers, after a run has been judged. For example, a failed run
+--- warns if a client reported success after an error from the server.
 ---@param run sim.Run
----@return string? mistake in the server file; then the run has no verdict
+---@return string? # a mistake in the server file, if any; the run then has no verdict
 function Servers:review(run)
   if run.decision.valid == false then
     for _, one in ipairs(self.swallowed) do

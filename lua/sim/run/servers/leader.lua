@@ -1,6 +1,6 @@
---- Polls each node for the current leader, with the server file's function `leader`. Every run of
---- that file polls, so a run stays the same when the shrinker replaces the word "leader" in a fault
---- by a node's id.
+--- Polls each node for the current leader, with the server file's function `leader`. It polls even
+--- if no fault targets the leader. So the run stays the same when the shrinker replaces the target
+--- "leader" with a node's id.
 
 local clients = require "sim.server.client"
 
@@ -11,7 +11,7 @@ local EVERY, TIMEOUT = 0.25, 1 -- seconds
 --- Starts polling all nodes.
 ---@param self sim.Servers
 ---@param cluster table
----@return fun(): string? named returns the leader that most nodes gave in their latest answers
+---@return fun(): string? # a function that returns the leader that most nodes have last reported
 function leader.poll(self, cluster)
   local answers = {} ---@type table<string, string?>
   local function ask(client, id)

@@ -1,4 +1,5 @@
---- Finds the mistakes of a server file that only a run shows. Such a run has no verdict.
+--- Finds mistakes in a server file that show only at run time, such as a command that exits at
+--- once. A run with such a mistake has no verdict.
 
 local crashes = require "sim.program.crashes"
 local engine_notes = require "sim.run.engine_notes"
@@ -11,9 +12,10 @@ local mistakes = {}
 
 local LOG_BYTES, LOG_LINES, COLUMNS = 8000, 8, 160
 
---- Quotes the end of a log in lines of its own, to follow a sentence; "" if the log is empty.
+--- Returns the last lines of a log, indented, to append to an error message; "" if the log is
+--- empty.
 ---@param log string
----@param whose string? default: "Its"
+---@param whose string? the words before "log ends:"; default "Its"
 ---@return string
 function mistakes.log_end(log, whose)
   local lines, text = lists.matches(log:sub(-LOG_BYTES), "[^\r\n]*%S"), ""
@@ -35,7 +37,7 @@ end
 ---@param self sim.Servers
 ---@param id string
 ---@param kind string
----@return string? texts the first few notes of this kind, joined by commas
+---@return string? # the texts of the node's first few notes of this kind, joined by commas
 local function notes_of(self, id, kind)
   local notes = self.world:notes(id, kind)
   return notes[1] and format.list(notes, 4, function(note) return format.clean(note.text) end)
@@ -103,7 +105,8 @@ local function of_client_program(self)
   end
 end
 
--- A program that ends before its node was ever ready has a wrong command or configuration.
+-- Reports a program that became a daemon, or that exited before its node was ever ready. Both mean
+-- that its command or configuration is wrong.
 ---@param self sim.Servers
 ---@return string?
 local function of_programs(self)
@@ -132,16 +135,16 @@ local function of_operations(self)
   end
 end
 
---- The mistake that a run has shown, if any.
+--- Returns the mistake in the server file that a run has revealed, if any.
 ---@param self sim.Servers
----@param run sim.Run that has been judged
+---@param run sim.Run a run that has been judged
 ---@return string?
 function mistakes.find(self, run)
   local certain = of_client_program(self) or self.mistake or of_programs(self)
   if certain or timeline.effective(run)[1] or run.decision.mark == "VALID" then
     return certain
   end
-  -- under faults, a correct client may show these symptoms too
+  -- These checks are only for runs without faults, since faults can trip them in a correct client.
   return self.loop or of_operations(self)
 end
 

@@ -5,7 +5,8 @@ local failure = require "sim.base.failure"
 local mistakes = require "sim.run.servers.mistakes"
 local roles = require "sim.server.roles"
 
---- Tries a node once, and calls `done` with nil, or with why it is not ready.
+--- Checks once whether a node is ready. It calls `done` with nil if so, and otherwise with a
+--- reason.
 ---@alias sim.ReadyProbe fun(done: fun(why: string?))
 
 local setup = {
@@ -60,7 +61,8 @@ local function probe_of(self, cluster, index)
   end, client
 end
 
--- Tries a node until it is ready, and then calls `done`.
+-- Polls a node until it is ready, and then calls `done`. If it is not ready within setup.LIMIT, the
+-- run stops with a mistake in the server file.
 ---@param self sim.Servers
 ---@param cluster table
 ---@param index integer
@@ -123,7 +125,7 @@ end
 --- Waits until all servers are ready, and then runs the set-up. Raises a failure if the run ends
 --- meanwhile, or if the server file has a mistake.
 ---@param self sim.Servers
----@param cluster table whose nodes have had their init
+---@param cluster table a cluster whose nodes have received their init
 function setup.run(self, cluster)
   failure.need(cluster:await(function(done)
     for index = 1, #self.ids do
