@@ -23,7 +23,7 @@ end
 
 --- Lists the files in a folder and below it.
 ---@param folder string
----@return string[] names sorted; each begins with the folder
+---@return string[] # the sorted paths, each of which begins with `folder`
 function assets.list(folder)
   local prefix, names = bundle.root .. "/" .. folder .. "/", {}
   local paths = bundle.is_embedded and bundle.paths()
@@ -59,7 +59,7 @@ end
 --- this writes a temporary file and then renames it.
 ---@param path string
 ---@param content string
----@return boolean is_there
+---@return boolean # whether the file now has this content
 local function unpack_file(path, content)
   if system.read(path) == content then
     return true
@@ -74,11 +74,11 @@ local function unpack_file(path, content)
   return is_there == true
 end
 
---- Returns a real path at which another program can read one of our files, with the other files of
---- its folder beside it. The single-file executable first unpacks them into ~/.cache/hearsay, and
---- raises a failure if it cannot.
+--- Returns a real path at which another program can read one of our files. The single-file
+--- executable first unpacks the file's whole folder, usually into ~/.cache/hearsay, and raises a
+--- failure if it cannot.
 ---@param name string
----@return string? path nil if there is no such file
+---@return string? # nil if there is no such file
 function assets.path(name)
   if not bundle.is_embedded then
     return system.exists(bundle.root .. "/" .. name) and bundle.root .. "/" .. name or nil

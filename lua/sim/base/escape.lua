@@ -11,7 +11,7 @@ local function hex_byte(byte)
   return ("\\x%02x"):format(byte:byte())
 end
 
--- Escapes the bytes that are not valid UTF-8 in a run of bytes above 127.
+-- Replaces each invalid UTF-8 byte with an escape such as `\xff`. `run` has only bytes above 127.
 local function valid_utf8(run)
   local pieces, from = {}, 1
   while true do
@@ -24,9 +24,9 @@ local function valid_utf8(run)
   end
 end
 
---- Escapes text for a terminal. Line feeds and tabs stay. Other control characters become `\u001b`,
---- so JSON keeps its meaning, and invalid UTF-8 becomes `\xff`. The characters that reorder text,
---- such as U+202E, count as control characters.
+--- Escapes text for a terminal. Line feeds and tabs stay, and CRLF becomes a line feed. Other
+--- control characters become JSON escapes such as `\u001b`, so JSON text keeps its meaning. So do
+--- characters that reorder text, such as U+202E. Invalid UTF-8 bytes become `\xff` and the like.
 ---@param text string
 ---@return string
 function escape.terminal(text)
@@ -38,7 +38,7 @@ function escape.terminal(text)
   return (text:gsub("[\0-\8\11-\31\127]", code_point):gsub("\xc2[\x80-\x9f]", code_point))
 end
 
---- Quotes a word for a shell, if necessary. kinds.command_words reads the result too.
+--- Quotes a word for a shell, if necessary. kinds.command_words must be able to parse the result.
 ---@param word string
 ---@return string
 function escape.shell(word)
@@ -50,7 +50,8 @@ function escape.shell(word)
   return "'" .. word:gsub("'", [['"'"']]) .. "'"
 end
 
---- Quotes a path for a shell, so that no program takes it for an option.
+--- Quotes a path for a shell. A leading "-" gets "./" in front, so that it is not read as an
+--- option.
 ---@param path string
 ---@return string
 function escape.path(path)
@@ -68,7 +69,7 @@ local function printable_word(word)
     .. (line_feeds ~= "" and "'" .. line_feeds .. "'" or "")
 end
 
---- Joins words to a command that is safe to print, and that a shell splits into the same words.
+--- Joins words into a command that is safe to print, and that a shell splits into the same words.
 ---@param words string[]
 ---@return string
 function escape.command(words)

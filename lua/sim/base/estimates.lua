@@ -11,7 +11,7 @@ local schema = require "sim.base.schema"
 ---@field seeds integer
 ---@field mean number
 ---@field sd number the standard deviation of the sample; 0 for one seed
----@field ci95 number? half the width of the interval; nil for a single seed
+---@field ci95 number? half the width of the 95 % confidence interval; nil for a single seed
 ---@field min number
 ---@field max number
 
@@ -70,7 +70,7 @@ function estimates.add(a, b)
     min = math.min(a.min, b.min), max = math.max(a.max, b.max) }
 end
 
---- How much the mean of `b` is above that of `a`, with Welch's interval.
+--- Returns the mean of `b` minus the mean of `a`, with Welch's 95 % confidence interval.
 ---@param a sim.Estimate
 ---@param b sim.Estimate
 ---@return {mean: number, ci95: number?}
@@ -88,10 +88,10 @@ end
 local FIELDS = schema.object({ seeds = schema.integer, mean = schema.number, sd = schema.number,
   min = schema.number, max = schema.number }, { ci95 = schema.number }, schema.any)
 
---- The schema of an estimate in a file.
+--- Checks an estimate that was read from a file, as a schema of sim.base.schema.
 ---@param v any
 ---@param path string
----@return string? problem
+---@return string? # what is wrong with it, if anything
 function estimates.schema(v, path)
   local problem = FIELDS(v, path)
   if problem then

@@ -8,10 +8,11 @@ local gauges = {}
 
 local NAMES = { ["raft role"] = true, ["raft term"] = true, ["raft commit"] = true }
 local PERIOD_US = 1000000 -- a running node records each gauge at least this often
--- after this long without a reading a node has stopped, even if its clock is slow
+-- A node that records nothing for this long has stopped. The margin allows for a slow clock.
 local SILENT_US = 2500000
 
----@alias sim.GaugeStep [integer, integer, number] from and to in microseconds, and the value
+---@alias sim.GaugeStep [integer, integer, number] a period's start and end in microseconds, and the
+---   gauge's value during it
 
 --- Whether a measure counts the committed entries that a node has not acknowledged to its leader.
 ---@param name string
@@ -27,7 +28,7 @@ function gauges.has(name)
   return NAMES[name] or gauges.is_lag(name)
 end
 
---- The names of measures, without those of gauges.
+--- Returns the names that are not gauges.
 ---@param names string[]
 ---@return string[]
 function gauges.without(names)
@@ -49,7 +50,7 @@ local function in_order(times)
 end
 
 --- Returns each node's intervals of constant value. There is a gap where a node recorded nothing.
----@param series sim.Series with `times` and `nodes`
+---@param series sim.Series a series that has `times` and `nodes`
 ---@param start_us integer when the load began
 ---@return table<string, sim.GaugeStep[]>
 function gauges.steps(series, start_us)
@@ -73,7 +74,8 @@ function gauges.steps(series, start_us)
   return by_node
 end
 
---- The last value of each node, except those that stopped recording it before the others.
+--- Returns each node's last value of a gauge. A node that stopped recording well before the others,
+--- for example because it crashed, is left out.
 ---@param by_node table<string, sim.GaugeStep[]>
 ---@return table<string, number>
 function gauges.last(by_node)

@@ -75,7 +75,7 @@ function reads.keeper()
   end
 end
 
---- The number of values that an operation shows; nil if its result is not a list.
+--- Returns the length of an operation's result without rebuilding it; nil if it is not a list.
 ---@param op table
 ---@return integer?
 function reads.count(op)
@@ -85,7 +85,7 @@ end
 
 --- Returns the values of a read without copying a shared list.
 ---@param op table
----@return any[] list only its first `count` values belong to the read
+---@return any[] list # a list whose first `count` values are the result of the read
 ---@return integer count
 function reads.values(op)
   local kept = getmetatable(op)
@@ -95,7 +95,8 @@ function reads.values(op)
   return op.result, #op.result
 end
 
---- Returns an operation as a plain table that includes `result`; a copy if it was compacted.
+--- Returns an operation whose `result` is an ordinary field, as `pairs` and json.encode need. A
+--- compacted operation is copied for that.
 ---@param op table
 ---@return table
 function reads.whole(op)

@@ -23,9 +23,9 @@ local copies = {}
 local modules = {}
 local has_rejected = false
 
---- Reads a file, as system.read does.
+--- Reads a file, or its copy from a stored run, and remembers the text.
 ---@param path string
----@param name? string its key in `texts`, if that is not its path
+---@param name? string the key under which the text is remembered; default: `path`
 ---@return string? text
 ---@return string? why
 function sources.read(path, name)
@@ -35,7 +35,7 @@ function sources.read(path, name)
     inputs.note(path)
     text, why = system.read(path)
   end
-  -- our own solutions are found from any working folder
+  -- the bundled challenge solutions can be read from any working folder
   if not text and path:find("^challenges/") then
     text = assets.read(path)
   end
@@ -88,8 +88,9 @@ rawset(noting_io, "lines", function(path, ...)
   return io.lines(path, ...)
 end)
 
--- Returns an environment whose `dofile`, `loadfile` and `require` read through this module.
----@param globals table? receives the globals that the files set; by default the environment does
+-- Returns an environment whose `dofile` and `loadfile` read with sources.read, so that the files
+-- are remembered. Its `require` does the same for the user's modules, but not for ours.
+---@param globals table? the table in which new globals are stored; default: the environment itself
 ---@param required table<string, any> caches the user's modules that have been loaded
 ---@return table
 local function new_environment(globals, required)
@@ -144,7 +145,7 @@ function sources.exists(path)
   return copies[path] ~= nil or system.exists(path)
 end
 
---- The texts that were read so far, by name.
+--- Returns the text of each file read so far, by its path, or by "require NAME" for a module.
 ---@return table<string, string>
 function sources.all()
   return texts
@@ -163,7 +164,7 @@ function sources.has_rejected()
 end
 
 --- Forgets all files read so far. Later reads use the `stored` copies in place of the files.
----@param stored? table<string, string> as sources.all returned them
+---@param stored? table<string, string> the copies, in the form that sources.all returns
 function sources.reset(stored)
   texts, copies, has_rejected = {}, stored or {}, false
   for module in pairs(modules) do

@@ -3,10 +3,10 @@
 
 local urls = {}
 
---- Splits a list at its commas.
+--- Splits a comma-separated list of server URLs.
 ---@param list string
 ---@return string[]? urls
----@return string? why an error message, which never quotes the list, since that may hold a password
+---@return string? why # an error message. It never quotes the list, which may hold a password
 function urls.split(list)
   local found = {}
   for url in list:gmatch("[^,%s][^,]*") do
@@ -19,7 +19,8 @@ function urls.split(list)
   return found[1] and found, not found[1] and "expected a URL" or nil
 end
 
---- Returns the list without user names, passwords and tokens. A cluster's name may follow it.
+--- Removes user names, passwords and tokens from a list of URLs: `nats://me:secret@a:4222` becomes
+--- `nats://a:4222`. The list may be followed by a cluster's name, which is kept.
 ---@param list string
 ---@return string
 function urls.hide(list)

@@ -8,7 +8,8 @@ local excerpt = require "hearsay.excerpt"
 
 local user_code = {}
 
---- The path of each user's file, by the name that Lua shows for it, which may be shortened.
+--- Maps the name that Lua shows in tracebacks, which may be shortened, to the path of a user's
+--- file.
 ---@type table<string, string>
 local paths = {}
 
@@ -26,7 +27,7 @@ function user_code.has(value)
   return type(value) == "function" and paths[debug.getinfo(value, "S").short_src] ~= nil
 end
 
--- Puts a place in a user's file before a message, and quotes the line at that place.
+-- Returns "mine.lua:3: message", followed by the source line at that place.
 ---@param place string such as "mine.lua:3"
 ---@param message string
 ---@return string
@@ -35,7 +36,8 @@ local function quoted(place, message)
   return text .. excerpt(place .. ": " .. message:match("^[^\n]*")):gsub("\n\t", "\n  ")
 end
 
---- Describes an error by the user's file, line and source text. Returns nil if it is ours.
+--- Describes an error with the file, line and source text of the user's code that caused it.
+--- Returns nil if none of the user's code was on the stack.
 ---@param traceback string a message, followed by at least one traceback
 ---@return string?
 function user_code.explain(traceback)
@@ -60,7 +62,8 @@ function user_code.explain(traceback)
   return nil
 end
 
---- A message handler for `xpcall`, for callers that report any error as the fault of a user's file.
+--- A message handler for `xpcall` that points to the user's line if it can, and otherwise returns
+--- the plain message. It is for callers that blame every error on a user's file.
 ---@param err any
 ---@return string
 function user_code.describe(err)
@@ -69,7 +72,7 @@ end
 
 local CALLER = "local fn, pass = ... return function(...) return pass(fn(...)) end"
 
---- The user's function behind each result of `keep_on_stack`.
+--- Maps each wrapper from `keep_on_stack` to the user's function that it wraps.
 ---@type table<function, function?>
 local originals = setmetatable({}, { __mode = "k" })
 
@@ -79,9 +82,9 @@ local function pass(...)
   return ...
 end
 
---- Wraps a user's function so that tracebacks always show it; any other value is returned as it is.
---- A tail call, as in `return partition.apply(..)`, removes the user's function from the stack. The
---- wrapper is therefore compiled with that function's file name and first line.
+--- Wraps a user's function so that tracebacks always show its file and first line. Without that, a
+--- tail call such as `return partition.apply(..)` would remove the function from the stack. Any
+--- value that is not a user's function is returned unchanged.
 ---@generic T
 ---@param fn T
 ---@return T
@@ -102,7 +105,8 @@ function user_code.is_method(fn)
   return user_code.has(fn) and debug.getlocal(originals[fn] or fn, 1) == "self"
 end
 
---- Describes a mistake in what a user's function has returned, at the first line of that function.
+--- Prefixes a message with the file and line at which a user's function is defined. It is for a
+--- wrong return value, which has no traceback.
 ---@param fn any
 ---@param message string
 ---@return string
