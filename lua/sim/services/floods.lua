@@ -1,5 +1,5 @@
 --- Ends the run of a program that resends a message without a pause, while no answer comes. Such a
---- loop takes little virtual time, so its run would need minutes or hours.
+--- loop hardly advances virtual time, so simulating the whole run would take minutes or hours.
 ---
 --- A loop that waits for each answer is not a flood, however quick it is: see sim.services.retries.
 
@@ -10,19 +10,19 @@ local floods = {}
 
 local MIN_COPIES = 3 -- a flood has at least this many copies of one message among the samples
 local MIN_RATE = 2000 -- copies a second; a loop with a pause of a millisecond sends half as many
--- the run ends after this many messages in consecutive flooded intervals; a shorter flood is
--- ignored
+-- The run ends once a continuous flood has sent this many messages. A shorter flood is ignored.
 local MAX_MESSAGES = 50000
 
 ---@class sim.Resent
 ---@field src string
 ---@field dest string
 ---@field type any
----@field line string one of its copies
----@field copies integer among the samples
+---@field line string the JSON text of one copy of the message
+---@field copies integer how often the message occurs in the sample of recent messages
 
--- Returns the most repeated message among the samples whose receiver has sent nothing back.
----@param lines string[] see world:samples
+-- Returns the message that is repeated most often in `lines`, among those whose receiver has sent
+-- nothing back. Returns nil if no such message has MIN_COPIES copies.
+---@param lines string[] a sample of the nodes' recent messages, as JSON
 ---@return sim.Resent?
 local function most_resent(lines)
   local all, by_text, is_used = {}, {}, {}
@@ -51,10 +51,9 @@ local function most_resent(lines)
   return most
 end
 
---- Returns a function that checks for a flood; sim.services.retries calls it at regular intervals.
---- It takes the number of messages that nodes have sent in the interval, and the interval's length
---- in seconds. The number must be at least as large as the range that world:samples covers, or else
---- 0.
+--- Returns a function that ends the run if a node floods a peer. Call it regularly with the number
+--- of messages that the nodes sent in an interval, and that interval's length. It inspects a sample
+--- of the last few thousand messages, so pass 0 if the interval had fewer than that.
 ---@param world table
 ---@return fun(sent: integer, seconds: number)
 function floods.watch(world)

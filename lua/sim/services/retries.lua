@@ -10,13 +10,14 @@ local value = require "sim.base.value"
 local retries = {}
 
 local MANY = 1000 -- the rate of identical errors is checked after each MANY of them
--- MANY errors within this time are a tight loop; a loop with a pause takes longer
+-- MANY errors within this time indicate a tight loop; a loop that pauses would take longer
 local WITHIN_US = 2000000
--- a loop must have this many times more messages than the clients sent requests
+-- traffic is a loop only if it has this many messages for each client request
 local PER_REQUEST = 10
 local DELAY = 0.25 -- seconds by which an error is delayed
-local SAMPLED = 4000 -- messages between nodes that world:samples covers
--- the share of errors among the samples that shows a loop; half are requests
+local SAMPLED = 4000 -- world:samples draws from this many recent messages between nodes
+-- This share of errors in the sample indicates a retry loop. A pure loop has 0.5, since its other
+-- messages are the requests.
 local ERROR_SHARE = 0.4
 local QUOTED = 100 -- the maximum width of a quoted request or error
 
@@ -33,7 +34,7 @@ end
 ---@param note sim.Note
 ---@param src string
 ---@param dest string
----@param body table of the request
+---@param body table the body of the request
 ---@param reply table
 local function report(note, src, dest, body, reply)
   local why = format.cut(tostring(reply.text or "no text"), QUOTED)
@@ -91,8 +92,8 @@ local function slow_down(world, src, dest)
   end)
 end
 
--- Returns the error replies among the sampled messages. If they are a large share of the samples,
--- it also returns a request on the link of the first error.
+-- Returns the error replies in a sample of recent messages. If they make up at least ERROR_SHARE of
+-- the sample, it also returns a request from the node that received the first of them.
 ---@param world table
 ---@return table[] errors
 ---@return table? request
@@ -132,7 +133,7 @@ function retries.watch_peers(world, note)
     look_for_flood(is_busy and sent or 0, (world:now_us() - before_us) / 1e6)
     for _, err in ipairs(request and errors or {}) do
       local link = ("%s %s"):format(err.src, err.dest)
-      -- A node may have written any src, and the world refuses one that it does not know.
+      -- A node may send a message with any `src`, and world:hold raises for an unknown one.
       is_slow[link] = is_slow[link] or pcall(slow_down, world, err.src, err.dest)
     end
     if request then

@@ -10,28 +10,30 @@ local BLAMED = 4
 ---@class sim.StaleAnswer
 ---@field node string
 ---@field time_us integer
----@field type string of the request
+---@field type string the type of the request
 ---@field key string
 ---@field seen string the value in the old state; "nothing" if the key did not exist
 ---@field newest string
----@field fresh_us integer? when the node next saw the newest value of the key
----@field is_overwritten boolean? the node then wrote the key without a cas
+---@field fresh_us integer? when the node stopped relying on this answer, usually by seeing a newer
+---   one
+---@field is_overwritten boolean? true if the node then wrote the key without a cas
 
 ---@class sim.StaleRead
 ---@field node string
----@field time_us integer since the load began
+---@field time_us integer the time of the stale answer, since the load began
 ---@field key string
 ---@field seen string
 ---@field newest string
----@field effect string "explains" the wrong final read, "may explain" it, or "overwrites"
----@field read {process: integer, time: integer}? that final read
+---@field effect string "explains" or "may explain" if the node still relied on the stale value at a
+---   wrong final read; "overwrites" if it wrote the key after reading the stale value
+---@field read {process: integer, time: integer}? the wrong final read
 
 local stale = {}
 
---- Returns a function that seq-kv calls for each request, and the list that it fills.
+--- Returns a callback that records the stale answers of seq-kv, and the list that it fills.
 ---@param now_us fun(): integer
----@return fun(node: string, request: table, seen: table?, newest: table?) watch takes the cell of
---- the key that the answer came from, and the newest one; see sim.services.kv
+---@return fun(node: string, request: table, seen: table?, newest: table?) watch # the callback for
+---   each request. `seen` is the key's version that the answer used, `newest` its latest
 ---@return sim.StaleAnswer[]
 function stale.recorder(now_us)
   local answers, open = {}, {} -- open: by node and key, the answer that the node still relies on
@@ -56,7 +58,8 @@ local function integer_of(text)
   return text == "nothing" and 0 or math.tointeger(tonumber(text))
 end
 
--- Whether a read would have been right with the newest values in place of the old ones.
+-- Whether the counter read `wrong` would have been in an acceptable range, had the node received
+-- the newest values instead of the stale `answers`.
 local function explains(answers, wrong, acceptable)
   local sum = wrong.value
   for _, answer in ipairs(answers) do
@@ -70,8 +73,8 @@ local function explains(answers, wrong, acceptable)
     ~= nil
 end
 
--- Whether a stale answer is wrong in the same direction as a wrong read. For values that are not
--- integers, this only assumes that the older value includes fewer adds.
+-- Whether a stale answer could have caused a wrong counter read, because both are too low or both
+-- too high. If the stored values are not integers, it assumes that the older one has fewer adds.
 local function errs_alike(answer, wrong, run)
   local seen, newest = integer_of(answer.seen), integer_of(answer.newest)
   local acceptable = run.results.workload.acceptable
@@ -82,13 +85,12 @@ local function errs_alike(answer, wrong, run)
     or not (seen and newest) and run.workload == "pn-counter"
 end
 
---- Finds the stale answers that made a counter wrong: the answers that a node still relied on when
---- it answered a final read, or else the first answer after which a node overwrote the key. An
---- answer counts only if the newest values would make the sum right, or if it is wrong in the same
---- direction as the sum.
----@param answers sim.StaleAnswer[] with the world's times
+--- Finds the stale answers of seq-kv that made a counter's final read wrong. It blames the answers
+--- that a node still relied on at that read, or else the first answer after which a node overwrote
+--- the key. An answer is blamed only if it could explain the error, as when both are too low.
+---@param answers sim.StaleAnswer[] the recorded answers, with times on the world's clock
 ---@param run table a judged run, see sim.run.runner
----@return sim.StaleRead[]? nil unless it finds one
+---@return sim.StaleRead[]? # nil if no stale answer is to blame
 function stale.blame(answers, run)
   local result, blamed = run.results.workload, {}
   if not result["final-reads"] or not (result.errors and result.errors[1]) then
@@ -129,7 +131,7 @@ local function cut(text)
   return format.cut(format.clean(text), 40)
 end
 
---- Describes an old answer in a few words, for a line below its message.
+--- Describes a stale answer in one short line, which is shown below the message.
 ---@param answer sim.StaleAnswer
 ---@return string
 function stale.brief(answer)
@@ -142,7 +144,7 @@ local function describe(read)
     :format(read.node, cut(read.key), cut(read.seen), cut(read.newest))
 end
 
---- Whether the old answers account for the wrong reads, and do not merely precede them.
+--- Whether the stale answers are known to have caused the wrong reads, and are not just suspected.
 ---@param reads sim.StaleRead[]
 ---@return boolean
 function stale.is_certain(reads)
@@ -155,9 +157,10 @@ local EFFECTS = {
   overwrites = " It then wrote the key without a cas, which loses the adds in between.",
 }
 
---- Shows the old answers that are to blame, and what helps.
+--- Adds a row for each stale answer that is to blame, and advice on the fix if the blame is
+--- certain.
 ---@param reads sim.StaleRead[]
----@param page table see sim.diagnosis.words
+---@param page table the page that receives the rows
 function stale.explain(reads, page)
   for i, read in ipairs(reads) do
     page:row(i == 1 and "Stale read" or "", ("At %s %s.%s"):format(
