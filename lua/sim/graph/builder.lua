@@ -14,7 +14,7 @@ rawset(arg, 0, table.remove(arg, 1))
 local folder = arg[0]:match("^.*/") or "./"
 local beside = ("%s?.lua;%s?/init.lua"):format(folder, folder)
 package.path = beside .. ";" .. package.path
--- the simulator's own build has already printed the file's output
+-- Discard the graph file's output, which was already printed when the simulator ran the file.
 rawset(io, "stdout", io.output("/dev/null"))
 
 local relative_path -- the first file that the graph file finds only through the working folder
@@ -57,8 +57,8 @@ rawset(node, "random", watched_random)
 
 local padding = {}
 
--- Makes this node differ from the others as real nodes do. `os` gets the node's clocks, and padding
--- moves later tables to different addresses.
+-- Makes this node differ from the others in the ways that real nodes would. `os` reads the node's
+-- own clocks, and `place` dummy tables shift the addresses of later tables.
 ---@param place integer
 local function imitate_real_node(place)
   local time, date = os.time, os.date
@@ -73,7 +73,7 @@ end
 
 -- Builds the graph. The reply omits it if its hash equals the hash that the simulator already has.
 node.on("build", function(msg)
-  -- forget what happened during init, which reads the script
+  -- init has read the script, which must not be attributed to the graph file
   relative_path, draws_random = nil, false
   imitate_real_node(assert(dispatch.place_of(node.id)))
   local reply, why = failure.catch(function()

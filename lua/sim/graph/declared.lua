@@ -1,5 +1,6 @@
---- The graphs that scripts say they use (see hearsay.gossip.graph). A simulated node has no files,
---- so the simulator reads a graph file for it, and sends each node its part in `init`.
+--- Collects the graphs that scripts say they use (see hearsay.gossip.graph). A simulated node
+--- cannot read real files, so the simulator reads a graph file for it, and sends it its neighbours
+--- in `init`.
 
 local checks = require "hearsay.internal.graph.checks"
 local failure = require "sim.base.failure"
@@ -16,26 +17,27 @@ local sources = require "sim.base.sources"
 ---@field name string? the name of a built-in graph
 ---@field nodes string[]? the nodes that the script's graph names, if that graph is a table
 ---@field files {name: string, script: string, node: string}[]
----@field is_own boolean? a script chooses its own graph, and ignores the topology message
----@field is_replaced boolean? a handler has set other neighbours
+---@field is_own boolean? true if a script chooses its own graph, and ignores the topology message
+---@field is_replaced boolean? true if a message handler has replaced the chosen neighbours
 ---@field policy sim.graph.Policy? the policy of hearsay.gossip that the script uses
 
 ---@class sim.graph.Policy
 ---@field name string the policy in use
 ---@field asked string? the policy that the script names, if the graph needed a different policy
 ---@field unused string[]? the script's options that this policy ignores
----@field caveat string? why it may lose values by design
+---@field caveat string? the reason why this policy may lose values by design, if it may
 
 ---@class sim.graph.ScriptFile
 ---@field name string the file's name as it is written in the script
 ---@field path string where it was found
 ---@field graph hearsay.internal.graph.Graph
----@field parts table<string, hearsay.gossip.graph.Part> by node
+---@field parts table<string, hearsay.gossip.graph.Part> what each node is told about the graph, by
+---   id
 ---@field rehearsal sim.graph.Rehearsal
 
 local declared = {}
 
----@param values table<string, string> by subject
+---@param values table<string, string> the scripts' declarations, by subject, such as "policy"
 ---@param unused string[]
 ---@return sim.graph.Policy?
 local function policy_of(values, unused)
@@ -44,7 +46,7 @@ local function policy_of(values, unused)
     unused = unused[1] and unused, caveat = values["policy caveat"] }
 end
 
---- What the scripts of a world have declared.
+--- Returns the graphs and the gossip policy that the scripts of a world say they use.
 ---@param world table
 ---@return sim.graph.Declared
 function declared.of(world)
@@ -76,7 +78,8 @@ function declared.is_set_aside(found)
   return found.is_replaced or found.policy and lists.contains(found.policy.unused or {}, "topology")
 end
 
---- The neighbours that each node has built from its script's first table or function.
+--- Returns the neighbours that each node has computed for itself, if its script gives the graph as
+--- a table or a function. If a script builds several graphs, this uses the first.
 ---@param world table
 ---@return sim.graph.Neighbours? # nil if no node has stated any
 function declared.neighbours(world)
@@ -104,7 +107,7 @@ function declared.graph_count(world)
   return count
 end
 
---- The nodes that a table or a file names; nil if there is none that can be read.
+--- Returns the node ids in a script's graph table or graph file; nil if neither can be read.
 ---@param found sim.graph.Declared
 ---@return string[]?
 function declared.nodes(found)
@@ -131,9 +134,9 @@ local function parts_of(builds, ids)
   return parts
 end
 
--- Builds a script's graph file, first in the simulator, which records the sources for the stored
--- run, and then as real nodes would. If real nodes would get a different graph, the simulated nodes
--- get that graph.
+-- Builds the graph from a script's graph file. The simulator builds it first, which saves the file
+-- for the stored run. Then it is built as each real node would build it. If those results differ
+-- from the simulator's, the simulated nodes get them instead.
 ---@param file {name: string, script: string, node: string}
 ---@param cluster table
 ---@param regions? table<string, string>
@@ -175,7 +178,7 @@ function declared.read_files(cluster, regions)
   end)
 end
 
---- The field `graphs` of a node's `init`.
+--- Returns the field `graphs` of a node's init message: the node's part of each graph file.
 ---@param files sim.graph.ScriptFile[]
 ---@param id string
 ---@return table<string, hearsay.gossip.graph.Part>

@@ -35,7 +35,8 @@ local function set_of(list)
   return set
 end
 
---- A link that only one of its ends has. A node that has restarted may have several choices.
+--- Finds a link that one end lists and the other does not. A node that has restarted may appear in
+--- `choices` several times.
 ---@param choices sim.graph.Choice[]
 ---@return sim.graph.Disagreement?
 function disagreement.at_ends(choices)
@@ -85,7 +86,7 @@ local function only_in(a, b, ids)
   return nil
 end
 
---- A link that only some of these graphs have.
+--- Finds a link that is in one node's copy of the graph, but not in another's.
 ---@param views sim.graph.View[]
 ---@param ids string[]
 ---@return sim.graph.Disagreement?

@@ -7,7 +7,7 @@ local figures = {}
 ---@alias sim.graph.Rows integer[][] the neighbours of each node
 
 --- Makes adjacency lists from pairs of node indices. It drops self-loops and duplicate links.
----@param count integer of nodes
+---@param count integer the number of nodes
 ---@param links integer[][]
 ---@return sim.graph.Rows
 function figures.rows(count, links)
@@ -76,7 +76,8 @@ local function count_bits(bits)
   return (bits + (bits >> 4) & 0x0f0f0f0f0f0f0f0f) * 0x0101010101010101 >> 56
 end
 
--- Searches breadth first from up to 64 nodes at once, with a bit for each.
+-- Runs a breadth-first search from each of up to 64 nodes, starting at index `first`. The searches
+-- run together, each as one bit of an integer.
 ---@param rows sim.graph.Rows
 ---@param first integer
 ---@param pairs_at integer[] counts the pairs of nodes at each distance; the search adds to it
@@ -116,7 +117,7 @@ local function search(rows, first, pairs_at, tick)
   end
 end
 
---- The longest and the mean of the shortest paths between all nodes that reach each other.
+--- Returns the longest and the mean distance, in hops, over all pairs of connected nodes.
 ---@param rows sim.graph.Rows
 ---@param tick? fun(done: integer) is called periodically with the number of nodes done
 ---@return integer diameter
@@ -135,7 +136,7 @@ end
 --- Returns the average clustering coefficient: the share of a node's pairs of neighbours that are
 --- linked, averaged over all nodes.
 ---@param rows sim.graph.Rows
----@param tick? fun(done: integer) as for figures.distances
+---@param tick? fun(done: integer) a progress callback, which gets the number of nodes done
 ---@return number
 function figures.clustering(rows, tick)
   local sum, neighbour_of = 0, {}

@@ -24,22 +24,22 @@ local NAMED = 8 -- the maximum number of nodes that a message lists
 graph.names = lists.append(lists.append({}, topology.names),
   { "random:4", "small-world", "watts-strogatz", "scale-free", "clusters" })
 
---- Whether a topology is a file. A built-in name comes before a file of that name.
+--- Whether a value of --topology names a file. A built-in graph wins over a file of the same name.
 ---@param name string
 ---@return boolean
 function graph.is_file(name)
   return not graphs.name_of(name)
 end
 
---- Whether a topology is an edge list, or another text file of hearsay.internal.graph_file.
+--- Whether a value of --topology names a text file, such as an edge list, and not a Lua file.
 ---@param name string
 ---@return boolean
 function graph.is_edge_list(name)
   return graph.is_file(name) and not name:find("%.lua$")
 end
 
---- Parses the value of --topology, as a kind of sim.base.kinds. It does not read a graph file,
---- since a stored run must open without that file.
+--- Parses the value of --topology for the option parser. It does not read a graph file, since a
+--- stored run must open even if that file is gone.
 ---@param text string
 ---@return string? name
 ---@return string? hint
@@ -94,8 +94,8 @@ local function stop_if_interrupted()
   end
 end
 
--- Calls the code of a graph file, which may loop for ever, so that Ctrl-C or a save can interrupt
--- it.
+-- Calls a function of a graph file with a hook that lets Ctrl-C, or a save under `watch`, interrupt
+-- it. The user's code might otherwise loop for ever.
 ---@param fn function
 ---@param ... any
 ---@return any ...
@@ -109,7 +109,7 @@ local function call_interruptibly(fn, ...)
 end
 
 ---@param path string
----@return any graph a table, or a function that returns one
+---@return any # the graph as a table, or a function that returns one
 local function run_file(path)
   local made = call_interruptibly(sources.run, path)
   if type(made) ~= "function" then
@@ -143,9 +143,9 @@ function graph.build(name, ids, seed, regions)
   return built
 end
 
---- About how many links a built-in graph has, without building it; nil for a file.
+--- Estimates the number of links in a built-in graph without building it. Returns nil for a file.
 ---@param name string
----@param count integer of nodes
+---@param count integer the number of nodes
 ---@return number?
 function graph.link_count(name, count)
   name = name:lower()
@@ -186,13 +186,13 @@ function graph.nodes_in(path)
   return graphs.nodes_in(path, graph.host())
 end
 
---- Returns the option that gives a run the nodes of a graph, for when the user has named no nodes.
---- The graph's ids are used if they are numbered without a gap, or are not of the form n0, n1.
---- Otherwise the default ids stay, so that a mistyped id is reported.
+--- Returns the option, --node-count or --nodes, that makes a run use the nodes of a graph. It is
+--- for runs where the user has given neither. Ids such as n0, n1, n7 have a gap that is probably a
+--- typo, so the default ids are kept, and the run then reports the unknown id.
 ---@param ids string[] the ids in the graph
 ---@param default string[] the default ids
----@return string name of the option
----@return string text of its value
+---@return string name # the option's name
+---@return string text # the option's value
 function graph.nodes_option(ids, default)
   local is_counted, has_default = true, false
   for i, id in ipairs(ids) do

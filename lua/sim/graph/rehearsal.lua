@@ -16,7 +16,7 @@ local system = require "sim.base.system"
 local worlds = require "hearsay.world"
 
 ---@class sim.graph.Stage
----@field path string of the graph file
+---@field path string the path of the graph file
 ---@field command string[] the script and its arguments
 ---@field ids string[]
 ---@field regions? table<string, string>
@@ -28,39 +28,41 @@ local worlds = require "hearsay.world"
 ---@field relative_path string?
 ---@field draws_random boolean
 
---- The result of a rehearsal. It is empty if real nodes get the same graph as the simulator.
+--- What was learnt by building a graph file as real nodes would.
 ---@class sim.graph.Rehearsal
----@field builds sim.graph.Build[]? set if a build differs from the simulator's: the builds of all
----   nodes, or only of the first few if there are more than MAX_NODES
+---@field builds sim.graph.Build[]? the nodes' graphs, if any differs from the simulator's. With
+---   more than MAX_NODES nodes, only the first few are built
 ---@field disagreement sim.graph.Disagreement?
----@field error {node: string, text: string}? a real node cannot build the graph
----@field needs_regions boolean? the graph is different without the regions of --network
----@field is_slow boolean? the file hit the instruction limit, so only a small cluster was compared
----@field relative_path string? of a file that it reads from the working folder
----@field draws_random boolean? it calls math.random or node.random
+---@field error {node: string, text: string}? the error, if a real node cannot build the graph
+---@field needs_regions boolean? true if the graph is different without the regions of --network
+---@field is_slow boolean? true if the file hit the instruction limit, so that only a small cluster
+---   was compared
+---@field relative_path string? a file that the graph file reads relative to the working folder
+---@field draws_random boolean? true if the graph file calls math.random or node.random
 
 local BUILDER = bundle.root .. "/lua/sim/graph/builder.lua"
--- limits on the number of first builds, and on their total size; at least two nodes always build
+-- At first, at most FIRST_BUILDS nodes build the graph, and fewer if their graphs would have more
+-- than FIRST_ENTRIES entries in total. The minimum is two nodes.
 local FIRST_BUILDS, FIRST_ENTRIES = 25, 20000
 local MAX_NODES = 300
 local SEED_EFFORT = 8 -- all seeds together may cost this many times the first builds
--- seconds between the clocks of two builds; the odd value makes minutes, seconds and fractions all
--- differ
+-- The clocks of two nodes differ by this many seconds when they build the graph. The odd value
+-- makes the minutes, seconds and fractions all differ.
 local START_GAP = 61.0137
 
--- Caches rehearsals for the further runs of a search. A result with builds is large, so only its
--- seed is kept. The outer key is the table of sources, so the cache ends when files are read again.
+-- Caches the results for later runs of a search. A result that includes the nodes' graphs is large,
+-- so only its seed is kept. The outer key is sources.all(), so sources.reset drops the cache.
 ---@type table<table, table<integer, {found: sim.graph.Rehearsal?, seed: integer}?>?>
 local caches = setmetatable({}, { __mode = "k" })
 
 ---@param stage sim.graph.Stage
 ---@param seed integer
----@param place integer of the node
+---@param place integer the index of the node
 ---@param known {hash: integer?, neighbours: sim.graph.Neighbours?}
 ---@param regions? table<string, string>
 ---@return sim.graph.Build? build
----@return string? why there is none
----@return boolean? is_slow the build hit the instruction limit
+---@return string? why # the reason why the build failed
+---@return boolean? is_slow # true if the build hit the instruction limit
 local function build_at(stage, seed, place, known, regions)
   local id = stage.ids[place]
   local world <close> = worlds.new({ seed = seed, limits = stage.limits, no_sandbox = true })
@@ -104,7 +106,7 @@ local function rehearse(stage, known, seed)
       break
     end
     local build, why, is_slow = build_at(stage, seed, place, known, stage.regions)
-    -- a real node counts instructions only after a second, so it may still succeed
+    -- This is not an error, since a real node starts to count instructions only after a second.
     if is_slow and known.hash then
       local few = { path = stage.path, command = stage.command, regions = stage.regions,
         limits = stage.limits, ids = { table.unpack(ids, 1, FIRST_BUILDS) } }
@@ -131,7 +133,8 @@ local function rehearse(stage, known, seed)
   return found
 end
 
--- Tries seeds until the nodes disagree, or SEED_EFFORT is spent.
+-- Builds the graph with one seed after another, until the nodes disagree or SEED_EFFORT is spent. A
+-- file that draws no random numbers needs only one seed.
 ---@param stage sim.graph.Stage
 ---@param known {hash: integer?, neighbours: sim.graph.Neighbours?}
 ---@return sim.graph.Rehearsal
@@ -149,7 +152,7 @@ local function search_seeds(stage, known)
 end
 
 ---@param stage sim.graph.Stage
----@param own sim.graph.Neighbours? the simulator's build, if that has worked
+---@param own sim.graph.Neighbours? the graph as the simulator built it, unless that failed
 ---@return sim.graph.Rehearsal
 return function(stage, own)
   local text = stage.path:find("%.lua$") and system.read(stage.path)
