@@ -1,5 +1,5 @@
---- Restores the functions and fields that the faults of earlier releases used. Users may have
---- copies of those faults.
+--- Restores functions and fields that built-in faults used in earlier releases, because a custom
+--- fault may be a copy of such a fault.
 
 local lifecycle = require "sim.nemesis.lifecycle"
 local stops = require "sim.nemesis.stops"
@@ -24,12 +24,12 @@ local function count_lost_writes(cluster)
   return count
 end
 
---- Puts the old functions into their modules, before a user's fault is loaded.
+--- Puts the old functions back into their modules. Call it before a custom fault is loaded.
 function faults.install()
   triggers.at_call, stops.count_lost_writes = at_call, count_lost_writes
 end
 
---- Wraps the `begin` of a user's fault, so that its cluster has the old field `churn_rate`.
+--- Wraps the `begin` of a custom fault, so that its cluster has the old field `churn_rate`.
 ---@param fault table
 ---@return table
 function faults.adapt(fault)

@@ -1,4 +1,4 @@
---- The module sim.show.findings of earlier releases, which gave the verdict as sentences.
+--- Replaces the former module sim.show.findings, which returned the verdict as sentences.
 
 local lists = require "sim.base.lists"
 local verdicts = require "sim.show.verdict"

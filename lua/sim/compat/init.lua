@@ -34,8 +34,8 @@ local MOVED = {
   ["sim.workloads.reads"] = "sim.base.reads",
 }
 
--- Users pass these two former modules as the third argument of the txn checker. That argument is
--- now a boolean, which says whether the keys hold lists.
+-- Old custom workloads pass one of these two former modules to the txn checker. That argument is
+-- now a boolean that says whether keys hold lists, so `require` returns the matching boolean.
 local VALUES = {
   ["sim.checkers.txn.list_versions"] = true,
   ["sim.checkers.txn.register_versions"] = false,

@@ -1,6 +1,6 @@
---- Guesses whether release 0.5.0 printed a command. In that release, servers started under the
---- run's latency and loss, and every printed command had a seed, a workload and its nodes.
---- --fast-start overrides the guess.
+--- Guesses whether a command was printed by release 0.5.0, so that it still repeats the same run.
+--- That release started servers under the run's latency and loss, and not on a fast network. Its
+--- commands always gave a seed, a workload and the nodes. --fast-start overrides the guess.
 
 ---@param opts sim.Description
 ---@return boolean

@@ -1,4 +1,4 @@
---- Brings the run.json of a release up to 0.8.0 into today's form.
+--- Converts a run.json that was written by release 0.8.0 or earlier to the current format.
 
 local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
@@ -43,8 +43,8 @@ function stored_runs.events(run)
   return events
 end
 
---- Rebuilds the incidents of a run that was stored without them. Up to 0.8.0 they were only
---- warnings.
+--- Rebuilds the `incidents` of a stored run that has none, such as malformed replies. Releases up
+--- to 0.8.0 stored them only as warnings.
 ---@param run sim.Run
 ---@return sim.Incident[]
 function stored_runs.incidents(run)

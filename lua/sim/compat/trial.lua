@@ -1,5 +1,5 @@
---- The module sim.run.trial of earlier releases, in which one plain table has the options of a
---- command and those of its run.
+--- Replaces the former module sim.run.trial. Its functions use one flat table for both the options
+--- of a command and the description of its run.
 
 local arguments = require "sim.cli.arguments"
 local description = require "sim.options.description"
@@ -11,7 +11,8 @@ local runner = require "sim.run.runner"
 
 local trial = {}
 
---- Parses a command line and finds what it runs.
+--- Parses a command line. Returns its options and the description of its run, merged into one
+--- table.
 ---@param args string[]
 ---@param command string? default: test
 ---@return table? opts
@@ -25,8 +26,8 @@ function trial.options(args, command)
 end
 
 --- Runs a test and judges it. Fields that the caller has changed in `opts` take effect.
----@param opts table from trial.options, or of a command
----@param on_start function? see sim.run.runner
+---@param opts table the result of trial.options, or the options of a command
+---@param on_start function? a hook that is passed on to sim.run.runner
 ---@return sim.Run? run
 ---@return string? why
 function trial.run(opts, on_start)
