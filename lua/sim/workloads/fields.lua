@@ -26,24 +26,25 @@
 --       end,
 --     }
 --
--- The file runs in the simulator, outside the nodes' sandbox. For a run to repeat, draw only from
--- the stream that the generator gets, see hearsay.random. `hearsay help extending` has a tutorial.
+-- The file runs in the simulator, outside the nodes' sandbox. To keep runs repeatable, take random
+-- numbers only from the generator's argument `random`, see hearsay.random. `hearsay help extending`
+-- has a tutorial.
 -- @module sim.workloads
 
 --- A workload. It needs `operations`, `generator` and `check`.
 -- @table workload
 -- @tfield table operations an `operation_type` for each name of an operation
--- @tfield fun(opts:table,random:random):function generator returns a function that draws the next
---   operation. That gets the worker (`index`, `process`, `node`) and the time in microseconds, and
---   returns a name and a value, or nil if the worker has nothing to do. The generator may return a
---   second function, which gets each `op` when it has ended
+-- @tfield fun(opts:table,random:random):function generator returns a function that generates the
+--   next operation. That function gets the worker (`index`, `process`, `node`) and the time in
+--   microseconds. It returns an operation's name and value, or nil if the worker has nothing to do.
+--   The generator may return a second function, which gets each `op` when it has ended
 -- @tfield fun(history:{op,...},opts:table,faults:{fault,...}):table check gets the operations in
 --   the order in which they began. It returns a table with `["valid?"]`: true, false or "unknown".
---   The first of its `errors` is the headline, and its numbers are measures.
---   `faults:down_at(time_us)` lists the nodes that were down at a time
+--   The first entry of that table's `errors` becomes the headline, and its numeric fields become
+--   measures. `faults:down_at(time_us)` returns the nodes that were down at a time, as keys
 -- @tfield[opt] fun(opts:table,history:{op,...},random:random):function final a generator for the
---   end of the run, after all faults. Each worker does its operations in turn, until it gets nil. A
---   third result is the seconds to wait before the operation
+--   end of the run, after all faults. Each worker performs one operation after another, until it
+--   gets nil. After the name and the value, it may return the seconds to wait before the operation
 -- @tfield[opt] fun(history:{op,...}):boolean is_behind whether the final reads lack something that
 --   may only be late. The nodes then get more time
 -- @tfield[opt] fun(opts:table):function setup returns a function from a node's id to a request that
@@ -52,73 +53,78 @@
 --   5
 -- @tfield[opt] table replies the schemas of the fields of further replies, by the type of the
 --   request
--- @tfield[opt] {string,...} declines the names of errors with which a working node says no
--- @tfield[opt] table styles other generators, by the names that `--load-style` takes. They should
---   let a lost or repeated change reach a client. `explore` draws them in most seeds
+-- @tfield[opt] {string,...} declines the names of errors that a working node may return, such as
+--   the error of a cas whose expected value is wrong
+-- @tfield[opt] table styles alternative generators, by the names that `--load-style` takes. They
+--   should make a lost or repeated write visible to a client. `explore` uses one in most seeds
 -- @tfield[opt] fun(op:op):any read_back for `--read-back`: the name and value of a read that shows
 --   what an operation may have changed; nil if it changes nothing
 -- @tfield[opt] table new_work for `--recovery`: a change that the operation `read` must show
 --   afterwards
 -- @tfield[opt] boolean checks_probes whether `check` can also judge the probes of `--recovery`.
 --   They are operations from the generator in any order, each by a new process
--- @tfield[opt] function before_final as `final`, for reads of what the final operations would
---   overwrite. With `--recovery`, one client of each node makes them first
--- @tfield[opt] table contents for `--converge`: how to read all data of a node. `noun` names a
---   part, such as "key". `operations(history, opts)` returns a function from the last operation,
---   nil at first, to the name and value of the next one. `shown(op)` lists the `{name, value}` of a
---   result
--- @tfield[opt] table census asks all nodes at intervals; see `hearsay help extending`
+-- @tfield[opt] function before_final a generator like `final`, for reading state that the final
+--   operations would overwrite. With `--recovery`, one client of each node runs it before `final`
+-- @tfield[opt] table contents for `--converge`: how to read all data of a node. `noun` names one
+--   item, such as "key". `operations(history, opts)` returns a function that gets the previous
+--   operation (nil at first) and returns the name and value of the next one. `shown(op)` returns
+--   the `{name, value}` pairs in a result
+-- @tfield[opt] table census a request to send to all nodes at intervals, and a function that turns
+--   the replies into measures; see `hearsay help extending`
 -- @tfield[opt] fun(f:string,value:any):table smaller lists simpler values of an operation, which
 --   the shrinker tries
--- @tfield[opt] fun(op:op,key:any):boolean is_about whether an operation uses the `key` of a case in
---   the result. A story leaves out the others
--- @tfield[opt] table words what the screen says of a result
+-- @tfield[opt] fun(op:op,key:any):boolean is_about whether an operation uses the `key` of an error
+--   that the checker found. The timeline that explains the error omits other operations
+-- @tfield[opt] table words the phrases that describe the checker's result on the screen
 -- @tfield[opt] fun(result:table,proof:table) defects reports what the history proves wrong although
 --   `check` accepts it. It calls `proof:defect(kind, summary)` for each defect, and then
 --   `proof:row(label, text)` for its evidence
--- @tfield[opt] fun(result:table):boolean has_too_little whether a result that is not valid only
---   lacks operations to judge. A run with `--load` then passes. By default each unknown result does
+-- @tfield[opt] fun(result:table):boolean has_too_little whether a result is not valid merely
+--   because there were too few operations to judge. A run with `--load` then passes. By default
+--   this is assumed for every unknown result
 -- @tfield[opt] fun(result:table):any excuse why an invalid result proves nothing about the nodes,
 --   or nil. With a reason the finding is "inconclusive"
 -- @tfield[opt] fun(result:table):table symptoms the names of the kinds of errors in a result
--- @tfield[opt] table explore `faults` lists further faults that a search draws. `needs_outages` is
---   true if faults must last for many seconds
--- @tfield[opt] string spreads the operation whose value must reach every node. The run's page plays
---   how it spreads. The result of every other operation is a list of such values
+-- @tfield[opt] table explore settings for `explore`. `faults` lists further faults to try.
+--   `needs_outages` is true if faults must last for many seconds
+-- @tfield[opt] string spreads the name of the operation whose value must reach every node. The
+--   run's report animates how those values spread. Every other operation must return a list of such
+--   values
 -- @tfield[opt] boolean has_topology whether it uses `--topology`, which the screen then shows
--- @tfield[opt] boolean is_vague whether every error leaves the outcome unknown
+-- @tfield[opt] boolean is_vague whether even a definite error leaves the outcome of a write unknown
 -- @tfield[opt] boolean is_patient whether a worker keeps its client after an unknown outcome. By
 --   default it gets a new one
 -- @tfield[opt] boolean at_random whether a random free worker takes the next operation. By default
 --   the workers take turns
--- @tfield[opt] boolean is_fallback whether it is inferred only for a script that fits no other
---   workload
+-- @tfield[opt] boolean is_fallback whether this workload is chosen automatically only for a script
+--   that matches no other workload
 
---- What a client can do. All fields are optional. Schemas are from sim.base.schema.
+--- One kind of operation, such as a read. All fields are optional. Schemas are from
+--- sim.base.schema.
 -- @table operation_type
 -- @tfield[opt] function value the schema of its value
 -- @tfield[opt] fun(value:any):table request returns the fields of the request, whose type is the
 --   name of the operation. By default they are the fields of the value
--- @tfield[opt] table reply a schema for each field of the reply, whose type is the name and `_ok`.
---   The operation's result is the only field, an object of several, or true if there is none. After
---   a malformed reply the outcome is unknown
+-- @tfield[opt] table reply a schema for each field of the reply. The reply's type is the
+--   operation's name plus `_ok`. With one field, the result is that field's value; with several, an
+--   object; with none, true. After a malformed reply the outcome is unknown
 -- @tfield[opt] boolean is_read whether it changes nothing, so that any error is a definite failure
--- @tfield[opt] fun(op:op,ask:function,done:function,process:table) perform replaces `request` if it
---   needs several requests. It calls `ask(body, function(reply, err))` for each, and in the end
---   `done(result)` or `done(nil, err)`. `process` is a table for the client's state
+-- @tfield[opt] fun(op:op,ask:function,done:function,process:table) perform replaces `request` for
+--   an operation that needs several requests. It calls `ask(body, function(reply, err))` for each,
+--   and finally `done(result)` or `done(nil, err)`. `process` is a table for the client's state
 -- @tfield[opt] function result the schema of its result, if `reply` does not give it
--- @tfield[opt] fun(value:any,result:any):any misfit returns a sentence if a reply of the right form
---   does not fit its request. That is a defect
+-- @tfield[opt] fun(value:any,result:any):any misfit returns a sentence if a well-formed reply does
+--   not match its request. That is reported as a defect
 -- @tfield[opt] {string,...} answers the names of errors that only a working node gives
--- @tfield[opt] boolean is_optional whether a node may lack it. `--leave-out` then takes it, and
---   `explore` leaves it out by itself
--- @tfield[opt] fun(history:{op,...},number:integer):table probe for `--recovery`: a list of `{f,
---   value, process}` that a working node does in turn without an error. `number` differs in each
---   call. By default the generator draws one operation
--- @tfield[opt] fun(value:any):table marks lists, as texts, the parts of a value that the generator
---   never repeats. By default that is the whole value
--- @tfield[opt] string message what reports call its request, if `perform` sends another type than
---   the operation's name. It does not change the request
+-- @tfield[opt] boolean is_optional whether a node need not implement it. `--leave-out` can then
+--   omit it, and `explore` omits it if the nodes do not support it
+-- @tfield[opt] fun(history:{op,...},number:integer):table probe for `--recovery`: returns a list of
+--   `{f, value, process}` that a working node can perform in order without an error. `number`
+--   differs in each call. By default the probe is one operation from the generator
+-- @tfield[opt] fun(value:any):table marks returns, as strings, the parts of a value that the
+--   generator never repeats. By default that is the whole value
+-- @tfield[opt] string message the name that reports use for its request, if `perform` sends a type
+--   other than the operation's name. It does not change the request
 -- @tfield[opt] fun(op:op):boolean is_local whether the client does it without asking a node
 
 --- An operation of the history.
@@ -134,8 +140,8 @@
 -- @tfield[opt] table error `code`, `name` and `text`
 -- @tfield integer invoke_us when it began, in microseconds
 -- @tfield[opt] integer complete_us when it ended
--- @tfield integer invoke_index the place of its beginning among all events, without ties
--- @tfield[opt] integer complete_index the place of its end
+-- @tfield integer invoke_index the position of its beginning among all beginnings and ends
+-- @tfield[opt] integer complete_index the position of its end, in the same order
 -- @tfield[opt] boolean final whether it belongs to the final phase
 -- @tfield[opt] boolean planned `perform` sets it if the operation fails on purpose
 
@@ -143,15 +149,16 @@
 -- @table fault
 -- @tfield string fault its name, such as "kill"
 -- @tfield string text a description
--- @tfield {string,...} nodes those that it affected; for a partition, those with a cut link
--- @tfield integer from_us by the clock of the history
--- @tfield number to_us `math.huge` if the nodes never return
+-- @tfield {string,...} nodes the nodes that it affected; for a partition, those with a cut link
+-- @tfield integer from_us when it began, on the same clock as `invoke_us`
+-- @tfield number to_us when it ended; `math.huge` if the nodes never return
 -- @tfield[opt] boolean is_down whether the nodes could not reply meanwhile. Churn has an entry for
 --   each absence
 -- @tfield[opt] boolean erases_memory whether those nodes lost their memory, as in a `kill`
--- @tfield[opt] table cut for each node, those that it did not hear
+-- @tfield[opt] table cut for each node, the nodes whose messages it could not receive
 
--- The names of the fields above, to find misspelt ones. A spec compares them with the reference.
+-- The names of the fields above, for detecting misspelt fields. A test checks that they match the
+-- comments.
 return {
   workload = { "operations", "generator", "check", "final", "is_behind", "setup", "timeout",
     "replies", "declines", "styles", "read_back", "new_work", "checks_probes", "before_final",

@@ -1,5 +1,6 @@
---- The loads and reads that a search adds to kafka. In Maelstrom's load most clients have no log to
---- poll, and the final polls commit every log again, which hides a lost commit.
+--- The extra load styles and reads that `explore` uses for kafka. Maelstrom's load misses bugs:
+--- most clients have no log to poll, and the final polls commit every log again, which hides a lost
+--- commit.
 
 local commits = require "sim.checkers.kafka.commits"
 local json = require "hearsay.json"
@@ -11,8 +12,8 @@ local search = {}
 local OWN_KEYS = 8 -- the load style own-logs uses at most this many logs at a time
 local AT_ONCE = 4 -- keys per list_committed_offsets request; a node may ask a service for each key
 
--- A load in which each client sends to one log and polls it. As in Maelstrom's load, a new log
--- replaces a full one.
+-- Returns a load in which each client sends to one log and polls it. As in Maelstrom's load, a log
+-- is replaced after --max-writes-per-key sends.
 ---@param slot_of fun(worker: table): integer clients with the same slot share a log
 ---@return function generator
 local function consumers(slot_of)

@@ -9,8 +9,8 @@ local styles = {}
 -- kept small, since many writes with an unknown outcome make a key slow to check
 local WRITES_PER_KEY = 24
 
---- One key at a time, and no value is written twice. A cas expects a value that the key had a
---- moment ago, or may have by now.
+--- Uses one key at a time, and never writes a value twice. A cas expects either the last value that
+--- a client saw, or one of the last two values that were sent.
 styles["unique-values"] = function(_, random)
   local read_share = ({ 0.3, 0.5, 0.7 })[random:upto(3)]
   local cas_share = ({ 0, 0.3, 0.7 })[random:upto(3)]
@@ -50,8 +50,8 @@ styles["write-once"] = function(_, random)
   end
 end
 
---- Like write-once, but without reads, for use with --read-back. In a system that puts reads
---- through its log, every log entry is then a write, whose loss can be detected.
+--- Writes each key once and never reads, for use with --read-back. Some systems put reads into
+--- their log, where a lost entry would go unnoticed. This load fills the log with writes instead.
 styles["writes-only"] = function()
   local keys = 0
   return function()
@@ -60,8 +60,8 @@ styles["writes-only"] = function()
   end, function() end
 end
 
---- Each key is changed two or three times in a row, and then never again. So --read-back shows
---- replicas that apply changes in different orders, and a change that is made again later.
+--- Changes each key two or three times in a row, and then never again. --read-back can then detect
+--- replicas that apply the changes in different orders, or that apply an old change again.
 styles["short-keys"] = function(_, random)
   local key, left, last = 0, 0, 0
   return function()

@@ -10,8 +10,8 @@ local workloads = require "sim.workloads"
 
 local IDS = schema.list(schema.text)
 
--- The words for each kind of error: the verdict, the label of its examples, the event whose time an
--- example mentions, and optionally a question that points to the usual cause.
+-- Up to four phrases for each kind of error: the verdict; the label of its examples; the event
+-- whose time an example gives, as in "it crashed at 2 s"; and a hint at the usual cause.
 local PHRASES = {
   mute = { "running nodes do not show their view", "No view" },
   ["unknown-id"] = { "views have unknown ids", "Unknown id" },
@@ -71,7 +71,7 @@ function words.bad(result, wrong)
 end
 
 ---@param result table
----@param page table see sim.diagnosis.words
+---@param page table the page that receives the rows of the explanation
 function words.explain(result, page)
   local kinds = kinds_in(result)
   for _, kind in ipairs(kinds) do

@@ -1,5 +1,5 @@
---- The census of the workload membership. Ten times a second it records which nodes each node
---- suspects or has marked dead (see sim.Views), and measures:
+--- Polls the nodes of the `membership` workload ten times a second. It records which peers each
+--- node suspects or has marked dead, and computes these measures:
 ---
 ---   first suspicion ms  from when a node went down until some node suspected it, or marked it dead
 ---   detection ms        from then until a node marked it dead, for each node
@@ -13,12 +13,12 @@ local schema = require "sim.base.schema"
 
 ---@class sim.MembershipMemory
 ---@field views sim.Views
----@field open table<string, sim.Belief[]> by observer, its beliefs at the last census
----@field noticed table<string, integer> by observer and subject, the start of the last outage
----   noticed
+---@field open table<string, sim.Belief[]> each node's beliefs about its peers at the last poll
+---@field noticed table<string, integer> the start of the last outage that a node has noticed in a
+---   peer, by "NODE PEER"
 ---@field is_marked_dead table<string, true> the nodes that any node had marked dead at the last
 ---   census
----@field is_right boolean all views were right at the last census
+---@field is_right boolean true if all views were right at the last poll
 ---@field agreed_us integer? since when every node has marked exactly the down nodes as dead
 ---@field relapsed_us integer? when a node last marked a live node dead, or a down node alive again
 ---@field healed_us integer? when the faults ended, if no other has begun since
@@ -26,7 +26,7 @@ local schema = require "sim.base.schema"
 local IDS = schema.list(schema.text)
 local VIEW = schema.object({ suspect = IDS, dead = IDS }, nil, schema.any)
 
-local STABLE_US = 10000000 -- correct views count as stable after this long without such a mistake
+local STABLE_US = 10000000 -- correct views are stable this long after `relapsed_us`
 
 local census = { every = 0.1, request = { type = "members" } }
 
@@ -38,7 +38,7 @@ function census.begin(memory)
   return memory.views
 end
 
--- Brings the beliefs of one node up to date.
+-- Updates the record of which peers `observer` suspects or has marked dead, from its latest reply.
 ---@param memory sim.MembershipMemory
 ---@param observer string
 ---@param reply {suspect: string[], dead: string[]}

@@ -20,9 +20,9 @@ local VERDICTS = { [true] = true, [false] = true, unknown = true }
 ---@field path string
 ---@field of_schemas string[] mistakes in schemas, which may make a correct reply look malformed
 ---@field others string[]
----@field unsent table<string, string> by operation, why its value was not sent in this run
+---@field unsent table<string, string> for each operation, why its value was not sent in this run
 
----@type table<table, sim.WorkloadMistakes?> by workload
+---@type table<table, sim.WorkloadMistakes?> the mistakes found in each workload
 local found_in = setmetatable({}, { __mode = "k" })
 
 local mistakes = {}
@@ -43,7 +43,7 @@ local function unknown_schema(name)
 end
 
 ---@param value any
----@return string? why it is no schema
+---@return string? # the reason why `value` is not a schema, if it is not
 local function why_no_schema(value)
   local builder = lists.find(BUILDERS, function(name) return schema[name] == value end)
   if builder then
@@ -65,8 +65,8 @@ local function names_in(t)
   return names
 end
 
--- Returns warnings about misspelt fields. Users may keep their own fields in these tables, so a
--- name counts only if it resembles a known field that is missing.
+-- Returns warnings about misspelt fields. Users may keep their own fields in these tables, so an
+-- unknown name is reported only if it resembles a known field that is missing.
 ---@param t table
 ---@param known string[]
 ---@param prefix string
@@ -178,7 +178,7 @@ function mistakes.inspect(workload, path)
   found_in[workload] = found
 end
 
---- The mistakes of a workload, for warnings.
+--- Returns the mistakes that were found when a workload was loaded, as texts for warnings.
 ---@param workload table
 ---@return string[]
 function mistakes.of(workload)
@@ -186,10 +186,11 @@ function mistakes.of(workload)
   return found and lists.append(lists.append({}, found.of_schemas), found.others) or {}
 end
 
---- Records a warning if a request lacks its operation's value by mistake, since the node would be
---- blamed otherwise. A value without any request is no mistake: it may be meant for the checker.
+--- Records a warning if an operation's value is missing from its request by mistake, because the
+--- node would otherwise get the blame. An operation without a `request` function may keep its value
+--- just for the checker, so that is not reported.
 ---@param workload table
----@param op table with `f` and `value`
+---@param op table the operation, with `f` and `value`
 ---@param returned any the result of the operation's `request`, if it has that function
 function mistakes.check_request(workload, op, returned)
   local found = found_in[workload]
@@ -206,7 +207,7 @@ function mistakes.check_request(workload, op, returned)
   found.unsent[op.f] = why and ("operations.%s %s"):format(op.f, why)
 end
 
---- The warnings of `check_request` since the last call.
+--- Returns the warnings that `check_request` has recorded, and clears them.
 ---@param workload table
 ---@return string[]
 function mistakes.take_unsent(workload)
@@ -234,7 +235,7 @@ function mistakes.of_empty_history(run)
   return nil
 end
 
---- Ends the command with an error of the workload.
+--- Ends the command with an error message that blames the workload.
 ---@param workload table
 ---@param text string
 function mistakes.raise(workload, text)
@@ -246,11 +247,12 @@ function mistakes.raise(workload, text)
     failure.BAD_OPTIONS)
 end
 
---- Checks a reply. If it seems malformed, but the workload's schemas are wrong, that is an error.
+--- Checks a reply with `check`. If the reply fails while the workload's own schemas have a mistake,
+--- this ends the command with that mistake, so that the node is not blamed.
 ---@param workload table
 ---@param check fun(reply: table): string?
 ---@param reply table
----@return string? wrong
+---@return string? # what is wrong with the reply, if anything
 function mistakes.check_reply(workload, check, reply)
   local mistake = found_in[workload] and found_in[workload].of_schemas[1]
   if not mistake then
@@ -263,11 +265,11 @@ function mistakes.check_reply(workload, check, reply)
   return nil
 end
 
---- Calls a generator, which must return a function.
+--- Calls one of a workload's generators, and checks that it returns functions.
 ---@param workload table
----@param field string its name
+---@param field string the generator's name for error messages, such as "final"
 ---@param generator any
----@param ... any its arguments
+---@param ... any the generator's arguments
 ---@return function generate
 ---@return function? observe
 function mistakes.call_generator(workload, field, generator, ...)
@@ -285,11 +287,11 @@ function mistakes.call_generator(workload, field, generator, ...)
     mistakes.raise(workload, user_code.at(generator,
       ("the second result of %s is a %s, not a function"):format(field, type(observe))))
   end
-  -- `refuse` fails only on use, since a run may need no operation
+  -- A generator that returned nothing is an error only once the run needs an operation.
   return user_code.keep_on_stack(generate) or refuse, observe
 end
 
---- The seconds that a client waits for a reply, if the workload says so.
+--- Returns the workload's client time-out in seconds, if it has one. Raises if it is invalid.
 ---@param workload table
 ---@param opts table
 ---@return number?
@@ -337,11 +339,11 @@ function mistakes.operation(workload, name)
   return operation
 end
 
---- Calls a function of an operation.
+--- Calls an operation's `request` or `perform`. Raises if that field is not a function.
 ---@param workload table
----@param name string of the operation
+---@param name string the name of the operation
 ---@param field "request"|"perform"
----@param ... any its arguments
+---@param ... any the function's arguments
 ---@return any
 function mistakes.call(workload, name, field, ...)
   local fn = workload.operations[name][field]
@@ -372,7 +374,7 @@ function mistakes.send(workload, request, body, answer)
   end
 end
 
---- Passes on the results of a checker. Raises if they have no verdict.
+--- Returns a checker's results unchanged. Raises if they have neither a verdict nor errors.
 ---@param result any
 ---@param ... any
 ---@return table result

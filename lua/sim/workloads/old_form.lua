@@ -1,5 +1,6 @@
---- Converts workloads that are written in the form of release 94863cd. That form has one `request`
---- and `result`, or one `perform`, for all operations, and the set `idempotent`.
+--- Converts custom workloads from the format of release 94863cd. In that format all operations
+--- share one `request` and `result` function, or one `perform`, and the set `idempotent` names the
+--- reads.
 -- @module sim.workloads.old_form
 
 local rename = require "hearsay.compat.rename"
@@ -7,7 +8,7 @@ local workloads = require "sim.workloads"
 
 local old = {}
 
---- The error for a reply that is not of the workload's form.
+--- Returns the error for a reply that does not have the expected type or fields.
 ---@param reply table
 ---@param expected string
 ---@return table
@@ -18,7 +19,7 @@ function old.malformed(reply, expected)
   }
 end
 
---- The `shown` of a read whose result is a list.
+--- Converts the list that a read returned into {name, value} pairs, for --converge.
 ---@param op table
 ---@return any[][]
 function old.elements(op)
@@ -39,7 +40,7 @@ local function by_request(workload)
   end
 end
 
---- In the old form a malformed reply makes the run invalid, whatever the checker says.
+--- Wraps a checker so that any malformed reply makes the run invalid, as it did in the old format.
 ---@param check function
 ---@return function check
 local function strictly(check)

@@ -1,8 +1,8 @@
 --- The load style write-skew: a transaction writes one key, and then reads others.
 ---
 --- In Maelstrom's load half of all steps go to one key. So concurrent transactions mostly write the
---- same key, and a database aborts one of them before it has to look at their reads. Here they
---- mostly write different keys, and miss each other's writes.
+--- same key, and a database aborts one of them before it has to look at their reads. In this style
+--- they mostly write different keys, so each may read a key without seeing the other's write.
 
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
