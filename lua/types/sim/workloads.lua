@@ -4,50 +4,51 @@
 ---A workload. It needs `operations`, `generator` and `check`.
 ---@class sim.workloads.workload
 ---@field operations table an `operation_type` for each name of an operation
----@field generator fun(opts:table,random:hearsay.random.random):function returns a function that draws the next operation. That gets the worker (`index`, `process`, `node`) and the time in microseconds, and returns a name and a value, or nil if the worker has nothing to do. The generator may return a second function, which gets each `op` when it has ended
----@field check fun(history:sim.workloads.op[],opts:table,faults:sim.workloads.fault[]):table gets the operations in the order in which they began. It returns a table with `["valid?"]`: true, false or "unknown". The first of its `errors` is the headline, and its numbers are measures. `faults:down_at(time_us)` lists the nodes that were down at a time
----@field final? fun(opts:table,history:sim.workloads.op[],random:hearsay.random.random):function a generator for the end of the run, after all faults. Each worker does its operations in turn, until it gets nil. A third result is the seconds to wait before the operation
+---@field generator fun(opts:table,random:hearsay.random.random):function returns a function that generates the next operation. That function gets the worker (`index`, `process`, `node`) and the time in microseconds. It returns an operation's name and value, or nil if the worker has nothing to do. The generator may return a second function, which gets each `op` when it has ended
+---@field check fun(history:sim.workloads.op[],opts:table,faults:sim.workloads.fault[]):table gets the operations in the order in which they began. It returns a table with `["valid?"]`: true, false or "unknown". The first entry of that table's `errors` becomes the headline, and its numeric fields become measures. `faults:down_at(time_us)` returns the nodes that were down at a time, as keys
+---@field final? fun(opts:table,history:sim.workloads.op[],random:hearsay.random.random):function a generator for the end of the run, after all faults. Each worker performs one operation after another, until it gets nil. After the name and the value, it may return the seconds to wait before the operation
 ---@field is_behind? fun(history:sim.workloads.op[]):boolean whether the final reads lack something that may only be late. The nodes then get more time
 ---@field setup? fun(opts:table):function returns a function from a node's id to a request that the node gets first
 ---@field timeout? fun(opts:table):number the seconds that a client waits for a reply; default 5
 ---@field replies? table the schemas of the fields of further replies, by the type of the request
----@field declines? string[] the names of errors with which a working node says no
----@field styles? table other generators, by the names that `--load-style` takes. They should let a lost or repeated change reach a client. `explore` draws them in most seeds
+---@field declines? string[] the names of errors that a working node may return, such as the error of a cas whose expected value is wrong
+---@field styles? table alternative generators, by the names that `--load-style` takes. They should make a lost or repeated write visible to a client. `explore` uses one in most seeds
 ---@field read_back? fun(op:sim.workloads.op):any for `--read-back`: the name and value of a read that shows what an operation may have changed; nil if it changes nothing
 ---@field new_work? table for `--recovery`: a change that the operation `read` must show afterwards
 ---@field checks_probes? boolean whether `check` can also judge the probes of `--recovery`. They are operations from the generator in any order, each by a new process
----@field before_final? function as `final`, for reads of what the final operations would overwrite. With `--recovery`, one client of each node makes them first
----@field contents? table for `--converge`: how to read all data of a node. `noun` names a part, such as "key". `operations(history, opts)` returns a function from the last operation, nil at first, to the name and value of the next one. `shown(op)` lists the `{name, value}` of a result
----@field census? table asks all nodes at intervals; see `hearsay help extending`
+---@field before_final? function a generator like `final`, for reading state that the final operations would overwrite. With `--recovery`, one client of each node runs it before `final`
+---@field contents? table for `--converge`: how to read all data of a node. `noun` names one item, such as "key". `operations(history, opts)` returns a function that gets the previous operation (nil at first) and returns the name and value of the next one. `shown(op)` returns the `{name, value}` pairs in a result
+---@field census? table a request to send to all nodes at intervals, and a function that turns the replies into measures; see `hearsay help extending`
 ---@field smaller? fun(f:string,value:any):table lists simpler values of an operation, which the shrinker tries
----@field is_about? fun(op:sim.workloads.op,key:any):boolean whether an operation uses the `key` of a case in the result. A story leaves out the others
----@field words? table what the screen says of a result
+---@field is_about? fun(op:sim.workloads.op,key:any):boolean whether an operation uses the `key` of an error that the checker found. The timeline that explains the error omits other operations
+---@field words? table the phrases that describe the checker's result on the screen
 ---@field defects? fun(result:table,proof:table) reports what the history proves wrong although `check` accepts it. It calls `proof:defect(kind, summary)` for each defect, and then `proof:row(label, text)` for its evidence
----@field has_too_little? fun(result:table):boolean whether a result that is not valid only lacks operations to judge. A run with `--load` then passes. By default each unknown result does
+---@field has_too_little? fun(result:table):boolean whether a result is not valid merely because there were too few operations to judge. A run with `--load` then passes. By default this is assumed for every unknown result
 ---@field excuse? fun(result:table):any why an invalid result proves nothing about the nodes, or nil. With a reason the finding is "inconclusive"
 ---@field symptoms? fun(result:table):table the names of the kinds of errors in a result
----@field explore? table `faults` lists further faults that a search draws. `needs_outages` is true if faults must last for many seconds
----@field spreads? string the operation whose value must reach every node. The run's page plays how it spreads. The result of every other operation is a list of such values
+---@field explore? table settings for `explore`. `faults` lists further faults to try. `needs_outages` is true if faults must last for many seconds
+---@field spreads? string the name of the operation whose value must reach every node. The run's report animates how those values spread. Every other operation must return a list of such values
 ---@field has_topology? boolean whether it uses `--topology`, which the screen then shows
----@field is_vague? boolean whether every error leaves the outcome unknown
+---@field is_vague? boolean whether even a definite error leaves the outcome of a write unknown
 ---@field is_patient? boolean whether a worker keeps its client after an unknown outcome. By default it gets a new one
 ---@field at_random? boolean whether a random free worker takes the next operation. By default the workers take turns
----@field is_fallback? boolean whether it is inferred only for a script that fits no other workload
+---@field is_fallback? boolean whether this workload is chosen automatically only for a script that matches no other workload
 
----What a client can do. All fields are optional. Schemas are from sim.base.schema.
+---One kind of operation, such as a read. All fields are optional. Schemas are from
+---sim.base.schema.
 ---@class sim.workloads.operation_type
 ---@field value? function the schema of its value
 ---@field request? fun(value:any):table returns the fields of the request, whose type is the name of the operation. By default they are the fields of the value
----@field reply? table a schema for each field of the reply, whose type is the name and `_ok`. The operation's result is the only field, an object of several, or true if there is none. After a malformed reply the outcome is unknown
+---@field reply? table a schema for each field of the reply. The reply's type is the operation's name plus `_ok`. With one field, the result is that field's value; with several, an object; with none, true. After a malformed reply the outcome is unknown
 ---@field is_read? boolean whether it changes nothing, so that any error is a definite failure
----@field perform? fun(op:sim.workloads.op,ask:function,done:function,process:table) replaces `request` if it needs several requests. It calls `ask(body, function(reply, err))` for each, and in the end `done(result)` or `done(nil, err)`. `process` is a table for the client's state
+---@field perform? fun(op:sim.workloads.op,ask:function,done:function,process:table) replaces `request` for an operation that needs several requests. It calls `ask(body, function(reply, err))` for each, and finally `done(result)` or `done(nil, err)`. `process` is a table for the client's state
 ---@field result? function the schema of its result, if `reply` does not give it
----@field misfit? fun(value:any,result:any):any returns a sentence if a reply of the right form does not fit its request. That is a defect
+---@field misfit? fun(value:any,result:any):any returns a sentence if a well-formed reply does not match its request. That is reported as a defect
 ---@field answers? string[] the names of errors that only a working node gives
----@field is_optional? boolean whether a node may lack it. `--leave-out` then takes it, and `explore` leaves it out by itself
----@field probe? fun(history:sim.workloads.op[],number:integer):table for `--recovery`: a list of `{f, value, process}` that a working node does in turn without an error. `number` differs in each call. By default the generator draws one operation
----@field marks? fun(value:any):table lists, as texts, the parts of a value that the generator never repeats. By default that is the whole value
----@field message? string what reports call its request, if `perform` sends another type than the operation's name. It does not change the request
+---@field is_optional? boolean whether a node need not implement it. `--leave-out` can then omit it, and `explore` omits it if the nodes do not support it
+---@field probe? fun(history:sim.workloads.op[],number:integer):table for `--recovery`: returns a list of `{f, value, process}` that a working node can perform in order without an error. `number` differs in each call. By default the probe is one operation from the generator
+---@field marks? fun(value:any):table returns, as strings, the parts of a value that the generator never repeats. By default that is the whole value
+---@field message? string the name that reports use for its request, if `perform` sends a type other than the operation's name. It does not change the request
 ---@field is_local? fun(op:sim.workloads.op):boolean whether the client does it without asking a node
 
 ---An operation of the history.
@@ -62,8 +63,8 @@
 ---@field error? table `code`, `name` and `text`
 ---@field invoke_us integer when it began, in microseconds
 ---@field complete_us? integer when it ended
----@field invoke_index integer the place of its beginning among all events, without ties
----@field complete_index? integer the place of its end
+---@field invoke_index integer the position of its beginning among all beginnings and ends
+---@field complete_index? integer the position of its end, in the same order
 ---@field final? boolean whether it belongs to the final phase
 ---@field planned? boolean `perform` sets it if the operation fails on purpose
 
@@ -71,12 +72,12 @@
 ---@class sim.workloads.fault
 ---@field fault string its name, such as "kill"
 ---@field text string a description
----@field nodes string[] those that it affected; for a partition, those with a cut link
----@field from_us integer by the clock of the history
----@field to_us number `math.huge` if the nodes never return
+---@field nodes string[] the nodes that it affected; for a partition, those with a cut link
+---@field from_us integer when it began, on the same clock as `invoke_us`
+---@field to_us number when it ended; `math.huge` if the nodes never return
 ---@field is_down? boolean whether the nodes could not reply meanwhile. Churn has an entry for each absence
 ---@field erases_memory? boolean whether those nodes lost their memory, as in a `kill`
----@field cut? table for each node, those that it did not hear
+---@field cut? table for each node, the nodes whose messages it could not receive
 
 ---Workloads: what clients ask of a cluster, and how the answers are judged.
 ---
@@ -106,8 +107,9 @@
 ---      end,
 ---    }
 ---
----The file runs in the simulator, outside the nodes' sandbox. For a run to repeat, draw only from
----the stream that the generator gets, see hearsay.random. `hearsay help extending` has a tutorial.
+---The file runs in the simulator, outside the nodes' sandbox. To keep runs repeatable, take random
+---numbers only from the generator's argument `random`, see hearsay.random. `hearsay help extending`
+---has a tutorial.
 ---@class sim.workloads
 local workloads = {}
 
