@@ -547,7 +547,7 @@ TEST_WITH(syncs_succeed_and_fail, struct fixture *p)
   failing_calls_set_all(CALL_SYNC, 0, EIO);
   assert_int_equal(a->vtable->sync(a, &of_a.sync, &e), 0);
   wait_for_syncs(p, &of_a, 21);
-  assert_non_null(strstr(of_a.why, "/n1/a: cannot sync: Input/output error; nobody knows"));
+  assert_non_null(strstr(of_a.why, "/n1/a: cannot sync: Input/output error; the contents"));
   (void)failing_calls_off();
   assert_int_equal(a->vtable->sync(a, &of_a.sync, &e), -1);
   assert_string_equal(e.text, of_a.why);

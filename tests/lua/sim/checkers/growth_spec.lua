@@ -1,3 +1,4 @@
+-- #slow
 -- The work of a checker must grow in proportion to a failing history. The work is counted in Lua
 -- instructions, so the results do not depend on the machine.
 
@@ -97,7 +98,7 @@ local CASES = {
   end) },
 }
 
-describe("the work of a checker grows in proportion to a history with #slow", function()
+describe("the work of a checker grows in proportion to a history with", function()
   for _, case in ipairs(CASES) do
     local name, check, make = table.unpack(case)
     it(name, function()
