@@ -7,14 +7,16 @@
  *
  * Finally, it pauses its input while MANY_TASKS are unfinished and the callers of a lock or a group
  * commit wait for the processor (see handover.h). Every PAUSE_US it takes the lines up to the first
- * that starts another waiting task, so that heartbeats still arrive. It does not pause while a
- * request is open, since the reply would time out behind the unread lines. */
+ * that starts another waiting task. It does not pause while a request is open, since the reply
+ * would time out behind the unread lines. Heartbeats would wait there too, so a node with peers
+ * pauses only at MANY_TASKS_WITH_PEERS, when its memory is the greater danger. */
 #include "node/loop.h"
 
 #include "node/task.h"
 
 enum { TURN_BYTES = 256 << 10, OUTPUT_HIGH = 64 << 20, DRAIN_US = 10 * 1000000 };
-enum { DISK_LAG_BYTES = 4 << 20, PAUSE_US = 100000, MANY_TASKS = 1024 };
+enum { DISK_LAG_BYTES = 4 << 20, PAUSE_US = 100000 };
+enum { MANY_TASKS = 1024, MANY_TASKS_WITH_PEERS = 32768 };
 
 /* Returns until when to take no input, given that time from the last turn; 0: the disk keeps up. */
 static int64_t pause_until(const struct node *n, int64_t now_us, int64_t until_us)
@@ -28,7 +30,8 @@ static int64_t pause_until(const struct node *n, int64_t now_us, int64_t until_u
 
 static int is_overloaded(const struct node *n)
 {
-  return n->is_behind && n->busy_count >= MANY_TASKS && n->rpcs.count == 0;
+  const size_t many_tasks = n->count > 1 ? MANY_TASKS_WITH_PEERS : MANY_TASKS;
+  return n->is_behind && n->busy_count >= many_tasks && n->rpcs.count == 0;
 }
 
 static void refuse_clients_if(struct node *n, int refuses)

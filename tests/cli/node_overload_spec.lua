@@ -53,8 +53,9 @@ describe("an overloaded node", function()
     return ('{"src":"c1","dest":"n0","body":{%s}}\n'):format(body)
   end
 
-  local function flood(script, count, last)
-    local lines = { line('"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]') }
+  local function flood(script, count, last, ids)
+    local lines = { line(('"type":"init","msg_id":1,"node_id":"n0","node_ids":[%s]')
+      :format(ids or '"n0"')) }
     for i = 1, count do
       table.insert(lines, line(('"type":"put","msg_id":%d'):format(i + 1)))
     end
@@ -74,6 +75,37 @@ describe("an overloaded node", function()
       assert.is_true(tonumber(between_ticks) <= (wait[3] or MAX_WAITING), ran.err)
     end)
   end
+
+  it("with peers reads a heartbeat before it has worked off the requests ahead of it", function()
+    local ran = flood([[
+      local node = require "hearsay"
+      local lock, has_heard = require("hearsay.tasks").lock(), false
+      local function work() for _ = 1, 20000 do end end
+      node.on_init(function()
+        node.spawn(lock.run, lock, node.sleep, 0)
+        for _ = 1, 2000 do node.spawn(function() while not has_heard do lock:run(work) end end) end
+      end)
+      local waiting, heard = 0, node.condition()
+      node.on("put", function()
+        waiting = waiting + 1
+        heard:wait(8)
+        waiting = waiting - 1
+        return { type = "put_ok" }
+      end)
+      node.on("heartbeat", function()
+        has_heard = true
+        node.log("%d requests were waiting", waiting)
+        heard:notify()
+      end)]], 10000, line('"type":"heartbeat"'), '"n0","n1"')
+    assert.matches("10000 requests were waiting", ran.err)
+  end)
+
+  it("with peers still bounds its memory #full", function()
+    local requests = 4 * REQUESTS
+    local ran = flood(SCRIPT:format(requests, WAITS[1][2]), requests, nil, '"n0","n1"')
+    assert.equal(requests, select(2, ran.out:gsub("put_ok", "")), ran.err)
+    assert.is_true(tonumber(ran.err:match("most (%d+)")) <= 32768 + MAX_WAITING, ran.err)
+  end)
 
   it("still takes input while its own tasks keep a lock busy for ever", function()
     local ran = flood([[
