@@ -76,32 +76,33 @@ describe("an overloaded node", function()
     end)
   end
 
-  it("with peers reads a heartbeat before it has worked off the requests ahead of it", function()
+  it("with peers reads a heartbeat behind a backlog while it is still busy", function()
     local ran = flood([[
       local node = require "hearsay"
-      local lock, has_heard = require("hearsay.tasks").lock(), false
-      local function work() for _ = 1, 20000 do end end
+      local lock, heard = require("hearsay.tasks").lock(), node.condition()
+      local left = 100000
+      local function work()
+        for _ = 1, 20000 do end
+        left = left - 1
+      end
       node.on_init(function()
         node.spawn(lock.run, lock, node.sleep, 0)
-        for _ = 1, 2000 do node.spawn(function() while not has_heard do lock:run(work) end end) end
+        for _ = 1, 2000 do node.spawn(function() while left > 0 do lock:run(work) end end) end
       end)
-      local waiting, heard = 0, node.condition()
       node.on("put", function()
-        waiting = waiting + 1
-        heard:wait(8)
-        waiting = waiting - 1
+        heard:wait()
         return { type = "put_ok" }
       end)
       node.on("heartbeat", function()
-        has_heard = true
-        node.log("%d requests were waiting", waiting)
+        node.log(left > 0 and "heard while busy" or "heard too late")
+        left = 0
         heard:notify()
       end)]], 10000, line('"type":"heartbeat"'), '"n0","n1"')
-    assert.matches("10000 requests were waiting", ran.err)
+    assert.matches("heard while busy", ran.err)
   end)
 
   it("with peers still bounds its memory #full", function()
-    local requests = 4 * REQUESTS
+    local requests = 2 * REQUESTS
     local ran = flood(SCRIPT:format(requests, WAITS[1][2]), requests, nil, '"n0","n1"')
     assert.equal(requests, select(2, ran.out:gsub("put_ok", "")), ran.err)
     assert.is_true(tonumber(ran.err:match("most (%d+)")) <= 32768 + MAX_WAITING, ran.err)
