@@ -266,7 +266,8 @@ function topology.main(opts)
   failure.need(not (graph.is_file(opts.operand) and maelstrom_run.is_in(opts.operand)),
     ("%s is a run of Maelstrom, whose history has no links; make the run with %s test"):format(
       opts.operand, program.sim))
-  local drawing = is_run(opts.operand) and of_run(opts.operand) or while_building(of_name, opts)
+  local is_stored = is_run(opts.operand)
+  local drawing = is_stored and of_run(opts.operand) or while_building(of_name, opts)
   if opts.dot then
     io.stdout:write(dot.write(drawing))
   elseif opts.json then
@@ -283,7 +284,7 @@ function topology.main(opts)
     io.stdout:flush()
     io.stderr:write(table.concat(lines, "\n"), "\n")
   end
-  local why = drawing.why_apart or is_run and graph.why_parted(drawing.rows, drawing.ids)
+  local why = drawing.why_apart or is_stored and graph.why_parted(drawing.rows, drawing.ids)
   if why then
     io.stderr:write("hearsay: ", format.clean(why), "\n")
   end
