@@ -106,6 +106,11 @@ describe("a fault whose begin returns", function()
     assert.matches("there is no node a.", (text:gsub("%s+", " ")), 1, true)
   end)
 
+  it("links whose receiver is a service gets no warning", function()
+    sh:write("mine.lua", FAULT:format('return "deaf", print, nil, { ["lin-kv"] = { "n1" } }'))
+    assert.not_matches("mistake", select(2, run("test --no-report", "--nemesis mine.lua")))
+  end)
+
   it("nothing after it has cut links gets a warning", function()
     sh:write("mine.lua", FAULT:format('partition.open_window(cluster, { n0 = { "n1" } }, "")'))
     local text = select(2, run("test --no-report", "--nemesis mine.lua")):gsub("%s+", " ")

@@ -95,14 +95,14 @@ describe("a workload's mistake", function()
   it("gets no clean mark if a valid result also reports an error", function()
     for fields, shown in pairs({ ['errors = { "two leaders" }'] = "errors: two leaders",
       ["errors = 3"] = "errors: 3", ['error = "stale"'] = "error: stale",
-      ["valid = false"] = "valid: false" }) do
+      ['errors = { lost = { 7 } }'] = "errors: .*lost", ["valid = false"] = "valid: false" }) do
       local status, text = run(
         ('w.check = function() return { ["valid?"] = true, %s } end'):format(fields))
       assert.equal(0, status)
       assert.matches("! WARNING .*" .. shown, text)
     end
     for _, fields in ipairs({ "errors = {}", "errors = 0", "errors = { timeouts = 0 }",
-      "valid = true" }) do
+      "errors = { lost = {}, stale = {} }", "error = 0.02", "valid = true" }) do
       assert.matches("✔ VALID", select(2, run(
         ('w.check = function() return { ["valid?"] = true, %s } end'):format(fields))))
     end
@@ -133,8 +133,8 @@ describe("a workload's mistake", function()
       ["put.request = tostring"] = "does not send its value, since its request does not return",
       ["function w:check() return { ['valid?'] = true } end"] = "check is written as a method",
       ["w.generator = function() return function() end end"] = "generator returned no operation",
-      ["w.finall = print"] = "finall has no effect; did you mean final",
-      ["put.is_raed = true"] = "operations.put.is_raed has no effect" }) do
+      ["w.finall = print"] = "does not read finall; did you mean final",
+      ["put.is_raed = true"] = "does not read operations.put.is_raed" }) do
       local status, text = run(change, "test --no-report --strict")
       assert.equal(0, status)
       assert.matches("✔ VALID.*" .. warning, text)
@@ -152,6 +152,16 @@ describe("a workload's mistake", function()
     for _, change in ipairs({ "put.request = nil", "put.request = function() end" }) do
       assert.not_matches("mistake", select(2, run(change)))
     end
+  end)
+
+  it("is not seen in a table of operations that refuses unknown names", function()
+    assert.equal(0, (run("setmetatable(w.operations, { __index = function() error('no') end })")))
+  end)
+
+  it("is not seen in a missing value if any value is allowed", function()
+    assert.not_matches("mistake", select(2, run("put.value, put.request = schema.any, nil\n"
+      .. 'w.generator = function() return function() return "put" end end', nil,
+      "env -u HEARSAY_CHECK_STORE ")))
   end)
 
   it("is not seen in a correct workload with fields of its own", function()

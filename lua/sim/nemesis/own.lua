@@ -5,6 +5,7 @@
 local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"
 local partition = require "sim.nemesis.partition"
+local services = require "sim.services"
 local sorted = require "hearsay.sorted"
 local user_code = require "sim.base.user_code"
 
@@ -47,6 +48,13 @@ local function why_unusable(text, finish, cut, more)
   return nil
 end
 
+---@param cut table the links to cut, as a list of senders for each receiver
+---@param ids string[]
+---@return boolean # whether one of the ids is a receiver
+local function has_receiver(cut, ids)
+  return lists.find(ids, function(id) return cut[id] end) ~= nil
+end
+
 -- Checks the results of `begin` for likely mistakes that the run can survive. Returns a warning, or
 -- nil.
 ---@param text any
@@ -62,7 +70,8 @@ local function why_doubtful(text, finish, cut, ids)
       .. "return the function that ends it too"
   elseif cut and cut[1] then
     return "a list of groups cuts no link; give a table from each receiver to a list of senders"
-  elseif cut and next(cut) and not lists.find(ids, function(id) return cut[id] end) then
+  elseif cut and next(cut) and not has_receiver(cut, ids)
+    and not has_receiver(cut, services.names) then
     return ("no receiver in the links to cut is a node: there is no node %s. If that is a "
       .. "variable, put it in brackets, as in { [a] = { b } }"):format(sorted.keys(cut)[1])
   end

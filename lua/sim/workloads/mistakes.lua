@@ -75,7 +75,7 @@ local function misspelt(t, known, prefix)
   return lists.map(names_in(t), function(name)
     local meant = not lists.contains(known, name) and command_line.nearest(name, known)
     return meant and t[meant] == nil and name:sub(1, 1) == meant:sub(1, 1)
-      and ("%s%s has no effect; did you mean %s?"):format(prefix, name, meant) or nil
+      and ("Hearsay does not read %s%s; did you mean %s?"):format(prefix, name, meant) or nil
   end)
 end
 
@@ -161,7 +161,7 @@ function mistakes.inspect(workload, path)
     check_fields(workload.replies[name], "replies." .. name)
   end
   local operations = type(workload.operations) == "table" and workload.operations or {}
-  if operations[1] ~= nil and type(operations[1]) ~= "table" then
+  if rawget(operations, 1) ~= nil and type(operations[1]) ~= "table" then
     error("operations is a list; expected a table for each name, as in { read = {} }", 0)
   end
   for _, name in ipairs(names_in(operations)) do
@@ -198,7 +198,8 @@ function mistakes.check_request(workload, op, returned)
     return
   end
   local operation, why = workload.operations[op.f], nil
-  if op.value == nil and operation.value and not why_no_schema(operation.value)
+  if op.value == nil and operation.value and operation.value ~= schema.any
+    and not why_no_schema(operation.value)
     and schema.object({ value = operation.value })({}) then
     why = "has a schema for its value, but the generator gave it no value"
   elseif returned and op.value ~= nil and type(returned) ~= "table" then

@@ -20,6 +20,22 @@ local function has_too_little(workload, result)
   return result["valid?"] == "unknown"
 end
 
+-- Whether a value of a checker's result reports an error. A count of 0 does not, and neither do
+-- empty lists, such as those in { lost = {}, stale = {} }.
+---@param value any
+---@return boolean
+local function reports_error(value)
+  if type(value) ~= "table" or value == json.null then
+    return value and value ~= 0 and value ~= "" and value ~= json.null
+  end
+  for _, entry in pairs(value) do
+    if reports_error(entry) then
+      return true
+    end
+  end
+  return false
+end
+
 -- Looks for a field that contradicts a checker's "valid?" = true, such as a non-empty `errors`.
 -- Returns the name of that field, or nil.
 ---@param result table
@@ -29,14 +45,8 @@ local function contradicting_field(result)
     return "valid"
   end
   return lists.find({ "errors", "error" }, function(name)
-    local field = result[name]
-    for _, entry in pairs(type(field) == "table" and field or { field }) do
-      -- 0 is no failure, since the field may be a count of errors
-      if entry and entry ~= 0 and entry ~= "" and entry ~= json.null then
-        return true
-      end
-    end
-    return false
+    local is_metric = name == "error" and type(result.error) == "number"
+    return not is_metric and reports_error(result[name])
   end)
 end
 
