@@ -120,11 +120,6 @@ describe("an adjacency list", function()
     { "0 1 2\n1 0 2\n2 0 1\n", "0-1 0-2 1-0 1-2 2-0 2-1", "adjacency list" },
     { "a b c d\nb c d\nc d\nd\n", "a-b a-c a-d b-c b-d c-d", "adjacency list" },
     { "a: b, c\nb: d\n", "a-b a-c b-d", "adjacency list" },
-    { "Paris: New York, London\nLondon: New York\n",
-      "Paris-New York Paris-London London-New York", "adjacency list" },
-    { 'York: "New York", Ely\nNew York: Ely\n', "York-New York York-Ely New York-Ely", "list" },
-    { "a: b, c and d\nb: e f\n", "a-b a-c a-d b-e b-f", "adjacency list" },
-    { "a: b c, n1 n2\nb: c\nc:\n", "a-b a-c a-n1 a-n2 b-c", "adjacency list" },
     { "a 2\nb {'weight': 5}\nc {'weight': 6}\nb 0\nc 0\n", "a-b:5 a-c:6", "multiline" },
   })
 

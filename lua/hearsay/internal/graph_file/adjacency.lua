@@ -8,68 +8,19 @@
 local failure = require "hearsay.internal.failure"
 local latencies = require "hearsay.internal.graph_file.latencies"
 local lists = require "hearsay.internal.lists"
-local sorted = require "hearsay.sorted"
 
 local NOTE = "read as an adjacency list: a node and its neighbours on each line"
 
 local adjacency = {}
 
-local JOINER = "\1" -- stands for the spaces inside a name while a line is split
-
--- Whether the words between two commas are one name, as "New York" is. They are not if a word is an
--- id or a number, or if each word is a node of its own.
----@param item string
----@param is_node table<string, true?> the texts that stand alone before a colon or between commas
----@return boolean
-local function is_spaced_name(item, is_node)
-  local words = lists.matches(item, "%S+")
-  return words[2] ~= nil
-    and not lists.find(words, function(word) return word:find("^n?%d") or word:find("^%p") end)
-    and lists.find(words, function(word) return not is_node[word] end) ~= nil
-end
-
--- Finds the names with spaces. Only a line that separates its neighbours by commas can show them.
----@param rows sim.graph.Row[]
----@return string[] names the longest first
-local function spaced_names(rows)
-  local is_listed, is_node = {}, {}
-  for _, row in ipairs(rows) do
-    local node, rest = row.text:gsub("%s#.*", ""):match("^%s*([^:,;]-)%s*:(.*)$")
-    is_node[node or ""] = true
-    if rest and rest:find(",") then
-      for item in rest:gsub("%sand%s", ","):gmatch("[^,;%[%]]+") do
-        local name = item:match("^[%s'\"]*(.-)[%s'\"]*$")
-        is_listed[name], is_node[name] = true, true
-      end
-    end
-  end
-  local names = lists.filter(sorted.keys(is_listed), function(item)
-    return is_spaced_name(item, is_node)
-  end)
-  table.sort(names, function(a, b) return #a > #b or (#a == #b and a < b) end)
-  return names
-end
-
 -- The node and the neighbours of a line such as "a: b, c", or nil if it has no colon.
 ---@param row sim.graph.Row
----@param names string[] the names with spaces in the file
 ---@return string[]?
-local function after_colon(row, names)
-  local text = row.text:gsub("%s#.*", "")
-  for _, name in ipairs(names) do
-    if text:find(name, 1, true) then
-      text = text:gsub("%f[^%s\0:,;%['\"]" .. name:gsub("%p", "%%%0") .. "%f[%s\0:,;%]'\"]",
-        function(found) return (found:gsub("%s", JOINER)) end)
-    end
-  end
-  text = text:gsub('"([^%s"]+)"', "%1"):gsub("'([^%s']+)'", "%1")
+local function after_colon(row)
+  local text = row.text:gsub("%s#.*", ""):gsub('"([^%s"]+)"', "%1"):gsub("'([^%s']+)'", "%1")
   local node, rest = text:gsub("%sand%s", " "):match("^%s*([^%s:,;]+)%s*:(.*)$")
-  if not (node and (rest == "" or rest:find("^%s") or not rest:find(":"))) then
-    return nil
-  end
-  return lists.map(lists.append({ node }, lists.matches(rest, "[^%s,;%[%]]+")), function(word)
-    return (word:gsub(JOINER, " "))
-  end)
+  return node and (rest == "" or rest:find("^%s") or not rest:find(":"))
+    and lists.append({ node }, lists.matches(rest, "[^%s,;%[%]]+")) or nil
 end
 
 -- Whether lines without colons list neighbours. Each node must have one line, and something must
@@ -149,15 +100,14 @@ function adjacency.read(rows, text)
   if has_blocks(rows) then
     return read_blocks(rows)
   end
-  local names = spaced_names(rows)
-  local has_colons = not lists.find(rows, function(row) return not after_colon(row, names) end)
+  local has_colons = #lists.filter(rows, after_colon) == #rows
   local is_of_networkx = text:find("^#[^\n]*\n%s*# GMT ") ~= nil
   if not (has_colons or is_of_networkx or lists_neighbours(rows)) then
     return nil
   end
   local nodes, edges = {}, {}
   for i, row in ipairs(rows) do
-    local cells = has_colons and after_colon(row, names) or row.cells
+    local cells = has_colons and after_colon(row) or row.cells
     failure.need(not row.attributes, ("line %d: expected a node and its neighbours; is a line of "
       .. "this multiline adjacency list missing?"):format(row.number))
     nodes[i] = { name = cells[1], line = row.number }
