@@ -50,8 +50,7 @@ describe("the screen", function()
     local screen, results = test(with('type = "news"', 'type = "nwes"'))
     assert.matches(('%d messages of the type "nwes" had no handler.* nearest name is "news"')
       :format(results.net.servers["send-count"]), screen)
-    assert.matches('INVALID %d+ messages of the type "nwes" had no handler, and %d+ values',
-      screen)
+    assert.matches("INVALID %d+ values lost", screen) -- the run does not prove the cause
     assert.is_true(has_finding(results, "no handler"))
   end)
 

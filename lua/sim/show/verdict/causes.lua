@@ -70,15 +70,4 @@ function causes.find(run, decision)
   return script_error(run, decision) or disconnected_graph(run, decision)
 end
 
---- Returns a phrase about refused messages with which to begin the headline. It applies if a run
---- has lost or wrong data, and a script refused messages for lack of a handler or a field. Such a
---- refusal may be harmless, so the screen still shows all other evidence.
----@param decision sim.Decision
----@return string?
-function causes.refused_messages(decision)
-  local refusal = finding.first(decision.findings, "no handler", "bad field")
-  return finding.first({ finding.symptom(decision.cause) }, "history", "diverged") and refusal
-    and refusal.evidence.summary
-end
-
 return causes

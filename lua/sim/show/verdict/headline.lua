@@ -175,17 +175,16 @@ end
 ---@return string
 local function invalid(run, decision)
   local known = causes.find(run, decision)
-  local lead = known and known.phrase or causes.refused_messages(decision)
-  if not lead then
+  if not known then
     return symptoms(run, decision)
-  elseif known and known.explains then
-    return lead
+  elseif known.explains then
+    return known.phrase
   end
   local text, lost = symptoms(run, decision, known), run.results.workload["lost-count"]
   if math.type(lost) == "integer" and text == format.count(lost, "value") .. " lost" then
-    return ("%s, and %s lost"):format(lead, format.count(lost, "value was", "values were"))
+    return ("%s, and %s lost"):format(known.phrase, format.count(lost, "value was", "values were"))
   end
-  return lead .. "; " .. text
+  return known.phrase .. "; " .. text
 end
 
 ---@param run sim.Run
