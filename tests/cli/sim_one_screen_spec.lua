@@ -232,6 +232,18 @@ describe("in a terminal", function()
     assert.matches("does not have it; no read ever showed it", (test("hides.lua" .. SHORT)))
   end)
 
+  it("the timeline shows that a node had a value and dropped it", function()
+    sh:write("replaces.lua", [[
+      local node, seen = require "hearsay", require "hearsay.seen"
+      local set = seen.new()
+      node.every(2, function() node.send(node.peers[1], { type = "state", value = set }) end)
+      node.on("state", function(msg) set = seen.new(msg.body.value) end)
+      node.on("add", function(msg) set:add(msg.body.element) return { type = "add_ok" } end)
+      node.on("read", function() return { type = "read_ok", value = set } end)]])
+    assert.matches("disappeared from (n%d): .* a read at %1 no longer shows it",
+      (test("replaces.lua -w g-set --node-count 3 --rate 30" .. SHORT)))
+  end)
+
   it("the timeline of a late value does not say never", function()
     sh:write("late.lua", (WARNED:gsub("== 5", "== -1"):gsub("node.send%(id, (%b{})%)",
       "node.after(20, function() node.send(id, %1) end)")))

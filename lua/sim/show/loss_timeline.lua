@@ -190,6 +190,24 @@ local function add_path(run, lost, way, is_late, add)
     :format(read.node)
 end
 
+-- Adds the events of a node that once showed the value and later did not, such as a node that
+-- replaces its set with a peer's. Returns whether the last node to show the value did so.
+---@param run sim.Run
+---@param seen table the last read that showed the value
+---@param add sim.AddLossEvent
+---@return boolean
+local function add_disappearance(run, seen, add)
+  local later = lists.find(run.history, function(op)
+    return op.f == "read" and op.outcome == "ok" and op.node == seen.node
+      and op.invoke_index > seen.index
+  end)
+  if later then
+    add(seen.time // 1000, "a read at %s still shows it", seen.node)
+    add(later.invoke_us, "a read at %s no longer shows it", seen.node)
+  end
+  return later ~= nil
+end
+
 -- Merges a node's acknowledgement of a value and its sending of that value into one event, if both
 -- happened in the same millisecond.
 ---@param events sim.LossEvent[]
@@ -231,6 +249,9 @@ function loss_timeline.of(run, lost, is_late)
     add_stops(run, read.node, known.time // 1000, add)
   else
     ending = add_path(run, lost, way, is_late, add)
+  end
+  if seen and seen.node ~= read.node and add_disappearance(run, seen, add) then
+    ending = "disappeared from " .. seen.node
   end
   local op = lists.find(run.history, function(of) return of.invoke_index == read.index end)
   add(read.time // 1000, "%s read at %s does not have it%s", op and op.final and "the final" or "a",
