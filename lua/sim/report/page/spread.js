@@ -86,9 +86,9 @@ hearsay.panel({
       return `A client gave value ${value} to ${origin < 0 ? "a node" : name(origin)} at `
         + `${seconds(start)}. ${half === undefined ? "" : `Half of the nodes knew it after ${
           took(half)}, `}${known.length === servers ? `all ${servers} after ${took(known.at(-1))}`
-          : `${servers - known.length} of ${servers} never learned it`}. `
-        + `${count(flights.length, "message")} between nodes carried it`
-        + (lost ? `, of which ${lost} never arrived.` : ".");
+          : `${servers - known.length} of ${servers} never learned it`}.`
+        + (flights.length === 0 ? "" : ` ${count(flights.length, "message")} between nodes carried it`
+          + (lost ? `, of which ${lost} never arrived.` : "."));
     }
 
     function table({ value, start, learned }) {
