@@ -202,8 +202,11 @@ function a_world:fault(name, amount) end
 
 ---Counts the messages so far. `longest` describes the longest message between servers, if there
 ---was any. `journal_full_us` is the time when the journal reached its limit of 40 MiB; nil before
----that. If scripts have sent a chain of 32 messages or more, each while handling the one before,
----`chain_hops` is the length of the latest such chain, and `chain_us` the time of its last message.
+---that.
+---
+---In a chain of messages, each message is sent by the handler of the previous one. If scripts have
+---made a chain of 32 messages or more, `chain_hops` is the length of the latest such chain, and
+---`chain_us` is the time of its last message.
 ---@return table # {clients = {sent, received}, servers = {sent, received}, longest = {bytes, src, dest}, journal_full_us, chain_hops, chain_us}
 function a_world:counts() end
 
@@ -232,25 +235,28 @@ function a_world:log(id, skipped) end
 ---@return table # array of `{time_us, text}`
 function a_world:timed_log(id) end
 
----Returns the warning about a node: its first mistake that did not end the run. A mistake that
----makes the world ignore the node replaces an earlier warning.
+---Returns a node's first mistake that did not end the run, such as writing a line that cannot be
+---delivered. If a later mistake makes the world stop reading the node's output, that mistake is
+---returned instead.
 ---@param id string
 ---@return string|nil # the text of the warning; or if there is no warning
 ---@return integer|nil # its time, on the clock of `now_us`
 ---@return boolean|nil # whether the world stopped reading the node's output because of the mistake
----@return boolean|nil # whether the node sent a message to a node that had not yet received its init
----@return boolean|nil # whether the mistake concerns a client that had disconnected
+---@return boolean|nil # whether the mistake was a message to a node that had not yet received its init
+---@return boolean|nil # whether the mistake was a message to a client that had disconnected
 function a_world:warning(id) end
 
----Returns the notes of one kind that an engine has made about its program, newest first.
+---Returns the notes of one kind that an engine has made about its program, newest first. A note
+---reports something that the program did. For example, a note of kind "refusal" with the text
+---"called mkfifo" says that the engine refused that call.
 ---@param id string
----@param kind string "refusal" (a refused call), "survived" (a refusal while the program started), "unreachable" (an address), "exit" (how the program ended), "crash" (of a child process), "busy" (in the last second), "timer" (the seconds of a long wait), "listens" or "listens locally" (a port), "input" (of `prepare`), "disk failed", "daemon", "shut down", "reset", "core" or "dump failed". These kinds have the path of a file: "program", "wrote", "sought", "locked", "bytecode", "read back", and after a power failure "lost writes", "lost name" and "lost removal"
+---@param kind string the kind of note: "refusal", "survived", "unreachable", "exit", "crash", "busy", "timer", "listens", "listens locally", "input", "disk failed", "daemon", "shut down", "reset", "core", "dump failed", "program", "wrote", "sought", "locked", "bytecode", "read back", "lost writes", "lost name" or "lost removal". The enum turn_note in core/turn/turn.h explains each kind and its text
 ---@return table # array of `{text, time_us, log_bytes}`; `log_bytes` is the size of the node's log at that time
 function a_world:notes(id, kind) end
 
 ---Counts what a node has done so far.
 ---@param id string
----@return table # `syncs` of its disk, `stalls` of its threads, `turns` of its program, and the `timeouts` of a script's requests since its start
+---@return table # `syncs`: how often it synced its disk. `stalls`: how often one of its threads was stalled. `turns`: how often its program or script was run. `timeouts`: how many requests of its script have timed out since the node last started
 function a_world:activity(id) end
 
 ---Returns the simulator's work so far, as a cost computed from its events and message bytes.
@@ -258,7 +264,7 @@ function a_world:activity(id) end
 ---@return integer
 function a_world:work() end
 
----Interrupts the run once `work` exceeds a limit.
+---Interrupts the run once the simulator's cost, as world:work returns it, exceeds a limit.
 ---@param max integer the limit; 0 for none
 function a_world:limit_work(max) end
 
@@ -270,8 +276,8 @@ function a_world:limit_work(max) end
 function a_world:timers(id) end
 
 ---Returns the memory that a script uses: its Lua state with its sets and logs, and its messages
----that have not arrived yet. This runs the garbage collector, which a script that looks at
----addresses can notice.
+---that have not arrived yet. This runs the garbage collector, so it can change the behaviour of a
+---script that depends on the addresses of objects.
 ---@param id string
 ---@return integer? # bytes; nil if the node is not a script, or is not running
 function a_world:memory(id) end
@@ -288,7 +294,7 @@ function a_world:samples() end
 ---Returns who ended the run and why. Call it after world:run has failed.
 ---@return string? # the id of the node that caused the end, if a node did
 ---@return boolean # whether it was an interrupt (^C)
----@return table # empty while the run goes on. `code` is "interrupted"; for a bug in the program "exited", "endless loop", "long line", "broken fact", "storm" or "standstill"; and for a limit of the simulator or the machine "not started", "blocked call", "busy thread", "engine" or "no memory". `reason` is the explanation, worded to follow the node's id. `example` is one message of a storm
+---@return table # `{code, reason, example}`, or an empty table while the run goes on. For an interrupt, `code` is "interrupted". For a bug in the program, it is "exited", "endless loop", "long line", "broken fact", "storm" or "standstill". For a limit of the simulator or the machine, it is "not started", "blocked call", "busy thread", "engine" or "no memory". `reason` explains the end, as in "exited with status 3". `example` is one message of a storm
 function a_world:ending() end
 
 ---Clears an interrupt that has ended the run, so that world:run can continue.
@@ -304,18 +310,19 @@ function a_world:end_in_storm(sign, line) end
 ---@return string[]
 function a_world:types(id) end
 
----The Lua files that nodes have required.
+---Returns the Lua files that nodes have required. The list is empty if the world loads its files
+---through a shared cache.
 ---@return string[] # paths
 function a_world:sources() end
 
 ---Returns the numbers that nodes have recorded with node.measure.
----@return table # array of `{name, count, sum, min, max, values, times, nodes}`. Beyond 100,000 numbers, the three lists hold a random sample of that size. Times are on the clock of `now_us`. If the cluster mixes programs, each name appears once more for each `group`
----@return table? # `{count, node, text}` if some numbers were refused: how many, and the node and the reason of the first
+---@return table # array of `{name, count, sum, min, max, values, times, nodes}`, one for each name. `values`, `times` and `nodes` are parallel lists; beyond 100,000 numbers, they hold a random sample of that size. Times are on the clock of `now_us`. If the cluster mixes programs, each program's nodes also get their own entry, which has the field `group`
+---@return table? # `{count, node, text}` if some numbers were refused: how many, the node that sent the first, and why it was refused
 function a_world:measures() end
 
 ---Sets the latencies between regions, and the jitter and loss of all messages between servers.
----@param latencies table for each region a list of the seconds that a message takes to each region
----@param jitter number each message takes from 0 to this many seconds longer
+---@param latencies table a matrix: `latencies[a][b]` is the seconds from region a to region b
+---@param jitter number the maximum random delay that is added to a message, in seconds
 ---@param loss number the probability that a message is lost
 function a_world:regions(latencies, jitter, loss) end
 
@@ -349,7 +356,7 @@ function a_world:wall(receivers, senders) end
 
 ---Injects a fault only into the messages from a set of senders to a set of receivers.
 ---@param name string loss or spike
----@param amount number as for `fault`. It also replaces the amount of earlier `weaken` calls with this name
+---@param amount number the probability of a loss, or the added latency of a spike as a multiple of the usual latency. All active `weaken` faults of this name use the latest amount
 ---@param receivers string[]
 ---@param senders string[]
 ---@return integer # a number for `restore`
@@ -373,32 +380,33 @@ function a_world:remove_wall(number) end
 ---@param payload integer bytes that each value adds to a message between servers
 function a_world:measure(ids, giving_type, payload) end
 
----The traffic so far, as lists of rows of integers. Times are as `now_us` has them.
+---Returns the traffic so far. Each field but `problem` is a list of rows of integers. A node is
+---given by its index in the list that world:measure got, and times are on the clock of `now_us`.
 ---
----- loads: for each node {messages sent, received, bytes sent, received}
----- links: {node, node, messages that arrived, those of them that seemed to have values}
----- changes: {node, time}; a node is killed and started in turns
+---- loads: for each node, {messages sent, messages received, bytes sent, bytes received}
+---- links: {node, node, messages that arrived, how many of them seemed to carry values}
+---- changes: {node, time} for each kill and restart; a node's rows alternate between the two
 ---- values: {value, the node that got it from a client, time}
----- fields: those of messages that may carry values: {its bit in a mask, a hash of the type of the
----  message, 1 for a list or else 0, how many values it has carried, the mask of the fields that
----  were in one message with it}. Nil if values could not be followed
----- problem: why they could not: "out-of-memory", "unreadable-message", "unclear-values" or
----  "too-many-fields"
+---- fields: for each message field that may carry values, {its bit in a mask, a hash of the message
+---  type, 1 for a list or else 0, how many values it has carried, the mask of the fields that have
+---  shared a message with it}. Nil if the values could not be traced
+---- problem: why the values could not be traced: "out-of-memory", "unreadable-message",
+---  "unclear-values" or "too-many-fields"
 ---@return table
 function a_world:traffic() end
 
 ---Traces how a value reached the nodes, assuming that the message fields in `mask` carry the
 ---values.
----@param value integer one of `values`, see `traffic`
----@param mask integer the sum of the fields' bits
----@param by_node? boolean (default false) also return the lists `times`, `senders` and `network_us`: for each node, when the value first arrived, from which node, and how long that message was in the network. A node that the value did not reach has false
----@return table|nil # `took`: the microseconds until the value reached each node, in ascending order. `hops`: the largest number of hops to a node. `copies`: how often the value arrived. `teachers`: the mask of the fields that were the first to bring it to some node; or if a node sent the value before these fields had brought it to that node
+---@param value integer a value that a client has given to a node
+---@param mask integer the sum of the fields' bits, which world:traffic lists in `fields`
+---@param by_node? boolean (default false) whether to also return the lists `times`, `senders` and `network_us`. They say for each node when the value first arrived, from which node, and how long that message was in the network. A node that the value did not reach has false
+---@return table|nil # `took`: the microseconds until the value reached each node, in ascending order. `hops`: the largest number of hops to a node. `copies`: how often the value arrived. `teachers`: the mask of the fields that were the first to bring it to some node; or if the mask cannot be right, because a node sent the value before these fields had brought it to that node
 function a_world:trace(value, mask, by_node) end
 
----Returns the times at which the message fields in `mask` first brought each value to a node, in
+---Returns the time at which each value first reached one node in a message from another node, in
 ---ascending order.
----@param place integer the node's index, see `measure`
----@param mask integer the sum of the fields' bits
+---@param place integer the node's index in the list that world:measure got
+---@param mask integer the message fields that carry values, as the sum of their bits
 ---@return integer[]
 function a_world:arrivals(place, mask) end
 
@@ -417,9 +425,9 @@ function a_world:stalled_us(from, to, got_us, sent_us) end
 ---- sent, delivered: a message that the network duplicates counts once
 ---- replies: the delivered messages between two nodes that had an `in_reply_to`
 ---
----With a mask, the delivered messages between two nodes are divided into `new`, `resent`,
----`sent_back`, `duplicate` and `without_values`. `has_lookalikes` says that a message without
----values had a number that may repeat a value.
+---With a mask, a row also divides the delivered messages between two nodes into `new`, `resent`,
+---`sent_back`, `duplicate` and `without_values`. `has_lookalikes` is true if a message without
+---values had a number that looks like a client's value, in a field outside the mask.
 ---@param mask? integer the sum of the bits of the fields that hold values, see `traffic`
 ---@return table[]? # nil if memory ran out
 function a_world:message_types(mask) end
@@ -437,15 +445,17 @@ function a_world:hold(src, dest, which, kind) end
 ---@param fn fun(body:string):string? gets the body as JSON. It returns nil, or a word that needs no JSON escapes
 function a_world:label(fn) end
 
----Ends a hold. The held messages arrive at once.
+---Ends a hold that world:hold has started. The held messages arrive at once, unless the hold was
+---of the kind "drop".
 ---@param number integer the result of world:hold
 ---@return integer? # the journal id of the first message that the hold has caught
 ---@return integer # how many messages it has caught
 function a_world:release(number) end
 
----Calls a function once, right after a node has sent a message that is unusual for that node. The
----function finds the message in world:sightings, and may call world:watch again.
----@param gap number seconds. A message is always unusual if its sender has sent none of the same shape for this long. Of steady traffic, one message in this time is picked on average
+---Calls a function once, right after a node has sent a message that is unusual for that node,
+---such as its first vote. The function can get the message from world:sightings, and may call
+---world:watch again.
+---@param gap number a time in seconds. A message is always unusual if its sender has sent no message with the same type and fields for this long. Frequent messages are picked at random, on average once in this time
 ---@param fn function
 function a_world:watch(gap, fn) end
 
@@ -459,12 +469,12 @@ function a_world:sightings() end
 function a_world:tap(fn) end
 
 ---Returns the messages that world:tap has recorded since the last call.
----@return table # array of `{src, dest, shape, kind}`, see world:sightings and world:hold
+---@return table # array of `{src, dest, shape, kind}`. `shape` is an integer that is equal for messages with the same type and fields. `kind` is the body's field `kind`, or else its `type`
 function a_world:tapped() end
 
 ---Sets how long the disk of a node takes for a sync.
 ---@param id string
----@param seconds? number by default, the sync time in the world's options
+---@param seconds? number the duration of a sync; the default comes from the world's options
 function a_world:sync_time(id, seconds) end
 
 ---Removes the configured delays: the network's mean latency becomes 0, busy nodes no longer batch
@@ -478,8 +488,8 @@ function a_world:calm() end
 ---@return integer # how many allocations have failed since the node started; 0 if the node is not a running script
 function a_world:low_memory(id, one_in) end
 
----Returns, for each subject, the first statement of one kind that a node has made about it,
----oldest first.
+---Returns the statements of one kind that nodes have made, for example with node.claim. Each
+---subject appears once, with the first statement about it. The oldest statement comes first.
 ---@param kind string "claim", "sometimes", "try" or "has"
 ---@return table # array of `{kind, subject, value, file, line, node, time_us, count, has_held}`
 function a_world:facts(kind) end
@@ -516,18 +526,19 @@ function a_world:spare(id) end
 ---@param is_fast boolean true turns them off
 function a_world:fast_network(is_fast) end
 
----Sets the outcome of one kind of call to a node's disk.
+---Sets how one kind of call to a node's disk turns out from now on. For example, every sync of
+---the files "*.log" can be made to fail.
 ---@param id string
 ---@param call string "overwrite", "append", "truncate", "sync" or "rename"
----@param outcome string "works" or "watched". An overwrite or append also allows "fails" or "full", and a sync "fails" or "hangs". With "full", the whole disk is full
----@param file? string limits the rule to paths that end with this pattern. A star matches any part of a name. Each pattern has its own rule; if several match, the worst outcome wins
+---@param outcome string "works", or "watched", which works and also triggers `watch_disk`. An overwrite or append also allows "fails" or "full", and a sync "fails" or "hangs". With "full", the whole disk is full
+---@param file? string a pattern that limits the rule to the paths that end with it. A star matches any part of a name. Each pattern has its own rule; if several match, the worst outcome wins
 function a_world:disk_rule(id, call, outcome, file) end
 
 ---Counts the calls of one kind to a node's disk that have had the given outcome so far.
 ---@param id string
----@param call string as for `disk_rule`
----@param outcome string as for `disk_rule`; "works" is counted only for syncs
----@param file? string as for `disk_rule`
+---@param call string the kind of call, such as "append" or "sync"
+---@param outcome string an outcome of `disk_rule`, such as "fails". "works" is counted only for syncs
+---@param file? string a pattern that selects the files, such as "*.log"
 ---@return integer
 function a_world:disk_count(id, call, outcome, file) end
 
@@ -545,8 +556,8 @@ function a_world:disk_files(id, call, outcome, file) end
 ---@return table # `has_failed`: a disk call has failed since the node started. `has_given_up`: after a failed call or a damaged file, the program has exited or the script has raised an error. `zero_tails`: how many files power failures have left with zeros at the end
 function a_world:disk_status(id) end
 
----Calls a function once, right after the node makes a disk call whose rule is "watched", or when
----the node gives up (see `disk_status`).
+---Calls a function once, right after the node makes a disk call that `disk_rule` has marked as
+---"watched". The function is also called if the node exits or raises an error after a disk fault.
 ---@param id string
 ---@param fn function
 function a_world:watch_disk(id, fn) end
@@ -566,8 +577,8 @@ function a_world:damage_disk(id, kind, file, bit, pattern) end
 ---@return string
 function a_world:unexcused_log(id) end
 
----Makes the world record more details from now on: the calls to disks, the latest crash of each
----node, and whole network segments in the journal.
+---Makes the world record more details from now on: every disk call, and the stack trace of each
+---script's latest error. The journal also stops truncating the long TCP segments of servers.
 function a_world:inspect() end
 
 ---Returns the calls to a node's disk since `inspect` was called.
@@ -581,15 +592,16 @@ function a_world:disk_trace(id) end
 ---@return string|nil # the trace of the latest task that has raised an error since `inspect`, or empty
 function a_world:stacks(id) end
 
----Returns the status that a script's node prints at SIGUSR1 under `hearsay node`, followed by the
----script's variables.
+---Describes a running script: its status, as `hearsay node` prints it on SIGUSR1, and then its
+---variables.
 ---@param id string
 ---@return string? # lines of text; nil if the node is not a script, or is not running
 function a_world:describe(id) end
 
----Copies the files of a program in virtual time into a folder. For a native program it also
----writes core files; see core/supervisor/main/dump.h. Call it before any other event of an instant,
----or after the run. It reports through the notes "core" and "dump failed".
+---Copies the files of a program that runs in virtual time into a real folder. For a native
+---program it also writes core files; see core/supervisor/main/dump.h. Call it after the run, or
+---before any other event at the current virtual time. Afterwards, the `notes` of kind "core" name
+---the core files, and those of kind "dump failed" report problems.
 ---@param id string
 ---@param folder string an existing folder
 ---@return boolean|nil # true
@@ -606,9 +618,10 @@ function a_world:modules() end
 ---@return table # maps each stack to its count. A stack is the name of a task and the source lines of its calls, separated by zero bytes
 function a_world:profile() end
 
----Records the steps of all scripts from now on; see core/sim/recorder/steps.h.
----@param has_lines boolean whether to also record the lines that run, and so the line of each change
----@param effort integer a factor from 1 to 100 for the recorder's limits on size and work
+---Records the steps of all scripts from now on. A step is the work of one task from when it wakes
+---until it waits again or ends.
+---@param has_lines boolean whether to also record each line that runs, which shows the line at which a variable changed
+---@param effort integer a factor from 1 to 100 that multiplies the recorder's limits on size and work
 function a_world:record_steps(has_lines, effort) end
 
 ---Returns the steps that were recorded since `record_steps`.
