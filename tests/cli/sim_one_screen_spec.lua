@@ -236,11 +236,13 @@ describe("in a terminal", function()
     sh:write("replaces.lua", [[
       local node, seen = require "hearsay", require "hearsay.seen"
       local set = seen.new()
-      node.every(2, function() node.send(node.peers[1], { type = "state", value = set }) end)
+      node.every(1, function()
+        if node.id == "n0" then node.send("n1", { type = "state", value = seen.new() }) end
+      end)
       node.on("state", function(msg) set = seen.new(msg.body.value) end)
       node.on("add", function(msg) set:add(msg.body.element) return { type = "add_ok" } end)
       node.on("read", function() return { type = "read_ok", value = set } end)]])
-    assert.matches("disappeared from (n%d): .* a read at %1 no longer shows it",
+    assert.matches("disappeared from n1: .* a read at n1 no longer shows it",
       (test("replaces.lua -w g-set --node-count 3 --rate 30" .. SHORT)))
   end)
 
