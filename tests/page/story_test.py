@@ -15,6 +15,11 @@ class Story(PageCase):
         self.assertIn("promise", self.all(".sequence .flight text"))
         self.assertEqual([], browser.complaints())
 
+    def test_comes_before_the_graph_of_a_shrunk_broadcast(self):
+        self.open(runs.page("lost story"))
+        self.assertEqual(1, self.count("#story ~ #spread"))
+        self.assertNotIn("0 messages", self.text("#spread"))
+
     def test_shows_the_lines_and_variables_of_a_script(self):
         self.open(runs.page("story"))
         self.assertRegex(" ".join(self.all(".story .lines .place")), r"\d+")

@@ -129,11 +129,18 @@
     return why && h("p", { class: "muted" }, why);
   }
 
+  /**
+   * Whether the first screen shows the graph and the figures. A shrunk run has too few operations
+   * for them to say much, so its page opens with the cause and the story, except under `watch`.
+   * @param {any} data
+   */
+  shared.opensWithGraph = (data) => data.spread && (data.saves || !(data.story?.length > 0));
+
   shared.panel({
     name: "overview", bare: true,
     title: (/** @type {any} */ data) => data.saves ? "Your saves" : "Time and messages",
     when: (/** @type {any} */ data) => data.saves || data.spread,
-    isOnFirstScreen: (/** @type {any} */ data) => data.problem || data.spread,
+    isOnFirstScreen: (/** @type {any} */ data) => data.problem || shared.opensWithGraph(data),
     /** @param {HTMLElement} root @param {any} data */
     draw(root, data) {
       const { figures, time, messages } = data.overview ?? {};

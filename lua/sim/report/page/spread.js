@@ -7,7 +7,7 @@ hearsay.panel({
   name: "spread", bare: true,
   title: (data) => data.spread ? "How a value spread" : "Messages between nodes",
   when: (data) => data.between.length > 0 || data.spread && data.servers > 1,
-  isOnFirstScreen: (data) => data.spread,
+  isOnFirstScreen: (data) => hearsay.opensWithGraph(data),
   draw(root, data, shared) {
     const { h, s, whole, milliseconds, seconds, frame, steps, shade, responsive, count,
       button } = shared;
