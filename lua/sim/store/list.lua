@@ -37,6 +37,9 @@ local function describe(listed, meta, built)
   local record = built[verdicts.KEY] -- releases up to 0.4.0 stored only the verdict line
   listed.text = type(record) == "table" and text_of(record.headline)
     or (text_of(meta.verdict) or ""):gsub("^%u+: ", "")
+  if built["valid?"] == true and listed.verdict ~= "VALID" then -- "in Maelstrom, but .."
+    listed.text = "Valid " .. listed.text
+  end
   local has_figures, figures = pcall(results.figures, built)
   listed.figures = has_figures and not figures.is_empty and figures or nil
   local has_arguments, arguments = pcall(escape.command, meta.arguments)
