@@ -2,6 +2,7 @@
 
 local challenges = require "sim.options.challenges"
 local format = require "sim.base.format"
+local frozen = require "sim.record.frozen"
 local lists = require "sim.base.lists"
 
 local key_figures = {}
@@ -68,9 +69,13 @@ function key_figures.add(page, run)
   if not task then
     lists.append(rows, { delivery_row(run) })
   end
-  if not task or counts["ok-count"] < counts.count then
+  -- A workload may fail some operations on purpose, as kafka does when it crashes a client.
+  local tried = counts.count - #lists.filter(frozen.original(run.history), function(op)
+    return op.planned and op.outcome ~= "ok"
+  end)
+  if not task or counts["ok-count"] < tried then
     table.insert(rows, { name = "successful operations", unit = "",
-      value = ("%s of %s"):format(format.whole(counts["ok-count"]), format.whole(counts.count)) })
+      value = ("%s of %s"):format(format.whole(counts["ok-count"]), format.whole(tried)) })
   end
   page:line(page:paint("bold", line_of(page, task and "Challenge " .. run.challenge or "Figures",
     "this run", task and "limit" or nil)))
