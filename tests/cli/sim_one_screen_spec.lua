@@ -246,6 +246,23 @@ describe("in a terminal", function()
       (test("replaces.lua -w g-set --node-count 3 --rate 30" .. SHORT)))
   end)
 
+  it("a handler that never replies is named before any lost value", function()
+    sh:write("mute.lua", (WARNED:gsub('return { type = "broadcast_ok" }', "")))
+    local screen = test("mute.lua --challenge 3c")
+    assert.matches("values? lost, no broadcast succeeded No broadcast: ", screen)
+  end)
+
+  it("the crashes that kafka plans for its clients are no failed operations", function()
+    assert.matches("successful operations (%d+) of %1 ",
+      (test("challenges/kafka_5a.lua --node-count 1" .. SHORT)))
+  end)
+
+  it("the list of runs says that a run with a warning is valid", function()
+    test(COSTLY .. "deep_graph.lua --challenge 3d" .. SHORT)
+    local runs = require("sim.store.list")(sh:path("store"))
+    assert.matches("^Valid in Maelstrom, but too slow", runs[1].text)
+  end)
+
   it("the timeline of a late value does not say never", function()
     sh:write("late.lua", (WARNED:gsub("== 5", "== -1"):gsub("node.send%(id, (%b{})%)",
       "node.after(20, function() node.send(id, %1) end)")))

@@ -89,8 +89,10 @@ function explanation.of(run, decision)
       known.incident.node)
   end
   local is_late = finding.first(decision.findings, "late", "late recovery") ~= nil
+  -- If a kind of operation never succeeded, that matters more than the route of one value.
+  local wants_timeline = not finding.first(decision.findings, "no success")
   for _, rows in ipairs(verdicts.blocks(run, decision)) do
-    local timeline = not built.timeline and is_lost_value(rows[1])
+    local timeline = wants_timeline and not built.timeline and is_lost_value(rows[1])
       and loss_timeline.of(run, rows[1].case, is_late)
     if timeline and (not known or timeline.has_drop) then -- a dropped message is a separate cause
       built.timeline = timeline
