@@ -55,7 +55,7 @@ local function statements_by_graph(cluster)
 end
 
 ---@param cluster table
----@param built table a node's report of a graph that has a name
+---@param built table what a node reported about its topology, which has a name such as "ring"
 ---@return sim.graph.View?
 local function view_of(cluster, built)
   local file = lists.find(cluster.graph_files, function(one) return one.name == built.name end)

@@ -225,8 +225,8 @@ local function describe_run(opts, command)
     opts[key], opts.given[name] = nil, nil
   end
   opts.run = description.new(values, given)
-  -- If the user has not chosen the nodes, a fault on n0 later makes them start at n0. So accept n0
-  -- here.
+  -- By default the nodes are numbered from n1. If the user has not chosen the nodes and a fault
+  -- names n0, a later step numbers them from n0 instead, so n0 is accepted here.
   local may_count = not (given.nodes or given["node-count"])
   limits.check_named_nodes(opts.run, may_count and append({ "n0" }, opts.run.nodes) or nil)
 end

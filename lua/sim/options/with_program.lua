@@ -1,4 +1,5 @@
---- Completes the description of a run whose nodes are processes or WebAssembly.
+--- Finds a run's program and chooses its engine, and adds both to the run's options. This is for
+--- programs that run as processes or as WebAssembly modules, not for scripts inside the simulator.
 
 local description = require "sim.options.description"
 local engines = require "sim.engines"

@@ -79,7 +79,7 @@ end
 local SHORT_OUTCOMES = { ["too many messages"] = "too many",
   ["too slow and too many messages"] = "over limits" }
 
---- Summarises a run as one row of the table in which the page of `watch` lists its latest runs.
+--- Summarises a run as one row of the table of recent runs, which the report shows under `watch`.
 ---@param run sim.Run
 ---@param challenge string? the challenge whose limits apply to the run
 ---@return sim.PageSave

@@ -56,8 +56,9 @@ function own_topology.record(run, chosen)
   end
 end
 
--- Whether a run has the workload, node count and latency of a challenge. This compares options, so
--- that a printed command without --challenge gets the same answer.
+-- Whether a run has the workload, node count and latency of a challenge. It compares those options
+-- instead of looking for --challenge, because the printed command that repeats the run omits that
+-- flag.
 ---@param opts sim.Description
 ---@return boolean
 local function is_challenge(opts)

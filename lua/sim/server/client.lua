@@ -86,7 +86,8 @@ function Client:last_reply()
   return self.sockets.exchanges:last_reply()
 end
 
---- Prefixes a message with the file and line at which the latest call has stopped.
+--- Prefixes a text with the file and line of the client's code where its latest call is waiting or
+--- has failed.
 ---@param text string
 ---@return string
 function Client:at_line(text)

@@ -73,8 +73,9 @@ local function keep_journal(world)
   world:journal() -- turns it on
 end
 
--- Returns a variant that probably passes: the best scenario without its last fault or, if it has no
--- faults, with its operations spread apart. Also returns the story's phrase for that change.
+-- Changes the smallest failing scenario so that it probably passes, for comparison. It removes the
+-- last fault or, if there is no fault, spreads the operations apart. The second result describes
+-- the change to the user, as in "Without the partition at 0.500 s".
 local function harmless_variant(trials)
   local best, rest, last = trials.best, lists.append({}, trials.best.faults or {}), 1
   for at, fault in ipairs(rest) do
@@ -117,8 +118,9 @@ local function fails_without_reloads(trials)
   return run and trials:shows_bug(run)
 end
 
--- Builds the story. If time is left, it repeats the best run to record its messages and steps. If
--- that repeat has another fingerprint, it also returns where the two runs diverged.
+-- Builds the timeline that explains the smallest failing run. If time is left, it repeats that run
+-- to record its messages and steps. If the repeat behaves differently, it also returns where the
+-- two runs diverged.
 local function story_of(trials, needs_reloads)
   local passing = passing_run(trials)
   local run = not interrupts.is_pending() and recording.repeat_run(trials.run)

@@ -1,4 +1,5 @@
---- Validates the figures and the report data of sim.spread in a stored run.
+--- Validates what a stored run says about how its values spread: the statistics, and the data from
+--- which the report draws them.
 -- @module sim.spread.schema
 
 local schema = require "sim.base.schema"

@@ -1,4 +1,4 @@
--- Finds and builds programs in C. sim.program.languages describes the fields.
+-- Finds and builds programs in C. For the fields, see sim.program.languages.
 
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"

@@ -1,4 +1,4 @@
---- Clojure. sim.program.languages describes the fields.
+--- Describes how to find and start a program in Clojure. For the fields, see sim.program.languages.
 
 local jars = require "sim.program.find.jars"
 

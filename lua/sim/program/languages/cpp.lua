@@ -1,4 +1,4 @@
---- C++. sim.program.languages describes the fields.
+--- Describes how to find and start a program in C++. For the fields, see sim.program.languages.
 
 local SOURCES = { "c", "h", "cpp", "cc", "cxx", "hpp" }
 

@@ -1,4 +1,4 @@
---- Elixir. sim.program.languages describes the fields.
+--- Describes how to find and start a program in Elixir. For the fields, see sim.program.languages.
 
 ---@type sim.Language
 return {

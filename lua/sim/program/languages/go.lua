@@ -1,4 +1,4 @@
--- Finds and builds programs in Go. sim.program.languages describes the fields.
+-- Finds and builds programs in Go. For the fields, see sim.program.languages.
 
 local lists = require "sim.base.lists"
 local system = require "sim.base.system"

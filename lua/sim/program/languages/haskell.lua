@@ -1,4 +1,4 @@
---- Haskell. sim.program.languages describes the fields.
+--- Describes how to find and start a program in Haskell. For the fields, see sim.program.languages.
 
 -- The output folders of both Stack and Cabal, since a project may have the files of both tools.
 local PLACES = {

@@ -1,4 +1,4 @@
---- Java. sim.program.languages describes the fields.
+--- Describes how to find and start a program in Java. For the fields, see sim.program.languages.
 
 local jars = require "sim.program.find.jars"
 local system = require "sim.base.system"

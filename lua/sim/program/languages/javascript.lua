@@ -1,4 +1,5 @@
---- JavaScript. sim.program.languages describes the fields.
+--- Describes how to find and start a program in JavaScript. For the fields, see
+--- sim.program.languages.
 
 local traces = require "sim.program.traces"
 

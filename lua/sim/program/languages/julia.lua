@@ -1,4 +1,4 @@
---- Julia. sim.program.languages describes the fields.
+--- Describes how to find and start a program in Julia. For the fields, see sim.program.languages.
 
 ---@type sim.Language
 return {

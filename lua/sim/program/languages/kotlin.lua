@@ -1,4 +1,4 @@
---- Kotlin. sim.program.languages describes the fields.
+--- Describes how to find and start a program in Kotlin. For the fields, see sim.program.languages.
 
 ---@type sim.Language
 return {

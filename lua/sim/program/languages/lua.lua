@@ -1,4 +1,4 @@
---- Lua. sim.program.languages describes the fields.
+--- Describes how to find and start a program in Lua. For the fields, see sim.program.languages.
 
 local program = require "cli.program"
 local traces = require "sim.program.traces"

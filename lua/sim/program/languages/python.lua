@@ -1,4 +1,4 @@
---- Python. sim.program.languages describes the fields.
+--- Describes how to find and start a program in Python. For the fields, see sim.program.languages.
 
 local traces = require "sim.program.traces"
 

@@ -1,4 +1,4 @@
---- Ruby. sim.program.languages describes the fields.
+--- Describes how to find and start a program in Ruby. For the fields, see sim.program.languages.
 
 local traces = require "sim.program.traces"
 

@@ -1,4 +1,4 @@
--- Finds and builds programs in Rust. sim.program.languages describes the fields.
+-- Finds and builds programs in Rust. For the fields, see sim.program.languages.
 --
 -- Cargo knows which programs a package has and what they are called, so this module asks it.
 

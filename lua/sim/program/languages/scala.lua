@@ -1,4 +1,4 @@
---- Scala. sim.program.languages describes the fields.
+--- Describes how to find and start a program in Scala. For the fields, see sim.program.languages.
 
 local jars = require "sim.program.find.jars"
 

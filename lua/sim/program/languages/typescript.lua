@@ -1,4 +1,5 @@
---- TypeScript. sim.program.languages describes the fields.
+--- Describes how to find and start a program in TypeScript. For the fields, see
+--- sim.program.languages.
 
 local failure = require "sim.base.failure"
 local json = require "hearsay.json"

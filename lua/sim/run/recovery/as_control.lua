@@ -27,8 +27,8 @@ local warnings = require "sim.base.warnings"
 
 local SLOW_US = 200000 -- a reply is slow if it takes this much more than twice the usual time
 local ROUND_TRIPS = 10 -- an operation of the load may take this many round trips without being slow
--- No probes are needed if the last LATEST operations after the faults were all answered quickly,
--- and at least ENOUGH of them succeeded.
+-- No probes are needed if the newest operations after the faults (LATEST of them) were all answered
+-- quickly, and at least ENOUGH of them succeeded.
 local ENOUGH, LATEST = 8, 20
 -- a success rate is far worse if it is at most this fraction of the control's
 local FAR_WORSE = 2 / 3

@@ -1,4 +1,5 @@
---- Turns the evidence of a run's findings, and its warnings, into rows (sim.diagnosis.rows).
+--- Builds the rows that appear below a verdict: the evidence for each finding, and the run's
+--- warnings. A row has a label and a text; see sim.diagnosis.rows.
 
 local causes = require "sim.show.verdict.causes"
 local convergence = require "sim.checkers.convergence"
@@ -230,7 +231,8 @@ local function lacks_results(run, decision)
     or lists.find(decision.findings, function(found) return found.class == "hang" end)
 end
 
--- Returns the rows about timers and waiting tasks, if values or replies are missing.
+-- Lists the timers and tasks that were still waiting when the run ended. They are shown only if the
+-- run lost values or left requests unanswered, since they may explain that.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return sim.Row[]
