@@ -39,7 +39,8 @@ static int find(lua_State *L)
   return fd >= 0 ? push_path(L, fd) : 0;
 }
 
-/*** Keeps a file open under a key, for all threads. The caller may close its own handle afterwards.
+/*** Keeps a file open under a key, for all threads, unless the key already has a file. The caller
+ * may close its own handle afterwards.
  * @tparam string key
  * @tparam file file
  * @return true, or nil and a message */

@@ -40,9 +40,9 @@ static const char *opt_pattern(lua_State *L, int index)
  * @tparam string outcome "works", or "watched", which works and also triggers `watch_disk`. An
  *   overwrite or append also allows "fails" or "full", and a sync "fails" or "hangs". With "full",
  *   the whole disk is full
- * @tparam[opt] string file a pattern that limits the rule to the paths that end with it. A star
- *   matches any part of a name. Each pattern has its own rule; if several match, the worst outcome
- *   wins */
+ * @tparam[opt] string file a pattern that limits the rule to the paths whose last names match it. A
+ *   star matches any part of a name. Each pattern has its own rule; if several match, the worst
+ *   outcome wins */
 static int disk_rule(lua_State *L)
 {
   struct member *m = check_virtual_node(L);
@@ -171,7 +171,8 @@ static int damage_disk(lua_State *L)
   return 1;
 }
 
-/*** Returns the log of a node, without the parts that followed a disk error or a damaged file.
+/*** Returns the log of a node, without the parts that a fault may explain. Those are what it logged
+ * after a file was damaged, between a disk error and its next start, or while `low_memory` was on.
  * @tparam string id
  * @treturn string */
 static int unexcused_log(lua_State *L)

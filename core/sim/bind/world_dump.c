@@ -1,4 +1,5 @@
-/*** The methods of hearsay.world that look inside the nodes. None of them changes the run.
+/*** The methods of hearsay.world that look inside the nodes. They are meant to leave the run
+ * unchanged.
  * @module hearsay.world */
 #include "bind/bind.h"
 #include "node/inspect/describe.h"
@@ -96,7 +97,8 @@ static void push_names(lua_State *L, const struct tally *t)
   }
 }
 
-/*** Returns the modules that scripts have required, except Hearsay's own.
+/*** Returns the modules that scripts have required, except Hearsay's own. They are recorded only
+ * if the world has a module path.
  * @treturn {string,...} the files that were loaded
  * @treturn {string,...} the names that were not found */
 static int modules(lua_State *L)
@@ -107,8 +109,8 @@ static int modules(lua_State *L)
   return 2;
 }
 
-/*** Returns how many Lua instructions scripts have run, by call stack. The first call turns the
- * profiler on.
+/*** Returns how many Lua instructions scripts have run, by call stack, as estimated from samples.
+ * The first call turns the profiler on.
  * @treturn table maps each stack to its count. A stack is the name of a task and the source lines
  *   of its calls, separated by zero bytes */
 static int profile(lua_State *L)

@@ -74,7 +74,7 @@ static int fingerprint(lua_State *L)
 }
 
 /*** The message journal since the last call: a line of JSON for each message sent or
- * received. The first call turns it on.
+ * received, until the journal reaches its limit. The first call turns it on.
  * @treturn string */
 static int journal(lua_State *L)
 {
@@ -113,7 +113,8 @@ static int log_of(lua_State *L)
   return 1;
 }
 
-/*** Returns the lines that a node has logged while the journal was on, each with its time.
+/*** Returns the lines that a node has logged while the journal was on, each with its time. Of a
+ * very long log, it returns only the beginning.
  * @tparam string id
  * @treturn table array of `{time_us, text}` */
 static int timed_log(lua_State *L)
@@ -261,7 +262,7 @@ static int activity(lua_State *L)
 }
 
 /*** Returns the simulator's work so far, as a cost computed from its events and message bytes.
- * Unlike CPU time, it is the same on every machine.
+ * Unlike CPU time, it does not depend on the machine's speed, if the run is in virtual time.
  * @treturn integer */
 static int work(lua_State *L)
 {
@@ -335,7 +336,8 @@ static void append_task_wait(void *ctx, const struct task *t)
  * @treturn {number,...} for each timer, its period in seconds; or the seconds until it fires, if it
  *   does not repeat
  * @treturn {number,...} the durations in seconds of the long timers, sleeps and time-outs that the
- *   script has used since it started
+ *   script has used since it started. Of similar durations, only the longest is listed; see
+ *   core/node/long_waits.h
  * @treturn {table,...} for each timer and waiting task, its `kind` ("timer", "handler" or "task"),
  *   `file` and `line`, and where they apply `left_us`, `period_us` and a handler's `age_us` */
 static int timers(lua_State *L)

@@ -87,8 +87,8 @@ static int label(lua_State *L)
   return 0;
 }
 
-/*** Ends a hold that world:hold has started. The held messages arrive at once, unless the hold was
- * of the kind "drop".
+/*** Ends a hold that world:hold has started. The held messages are due at once, unless the hold was
+ * of the kind "drop". Another hold or a partition can still stop them.
  * @tparam integer number the result of world:hold
  * @treturn ?integer the journal id of the first message that the hold has caught
  * @treturn integer how many messages it has caught */
@@ -106,12 +106,12 @@ static int release(lua_State *L)
   return holds_end(h, number) == 0 ? 2 : luaL_error(L, "out of memory");
 }
 
-/*** Calls a function once, right after a node has sent a message that is unusual for that node,
- * such as its first vote. The function can get the message from world:sightings, and may call
+/*** Calls a function once, right after a node has sent a server a message that is unusual for that
+ * node, such as its first vote. The function can get the message from world:sightings, and may call
  * world:watch again.
  * @tparam number gap a time in seconds. A message is always unusual if its sender has sent no
- *   message with the same type and fields for this long. Frequent messages are picked at random, on
- *   average once in this time
+ *   message of the same shape (see world:sightings) for this long. Frequent messages are picked at
+ *   random, on average once in this time
  * @tparam function fn */
 static int watch(lua_State *L)
 {
@@ -124,8 +124,8 @@ static int watch(lua_State *L)
 }
 
 /*** Returns the unusual messages that world:watch has noticed since the last call, at most eight.
- * @treturn table array of `{src, dest, shape}`; messages with the same type and fields have the
- *   same shape, an integer */
+ * @treturn table array of `{src, dest, shape}`. `shape` is an integer hash of features such as the
+ *   message's type and field names; see core/sim/network/shape.h */
 static int sightings(lua_State *L)
 {
   struct lookout *l = &world_check(L)->world->lookout;
@@ -158,9 +158,8 @@ static int tap(lua_State *L)
 }
 
 /*** Returns the messages that world:tap has recorded since the last call.
- * @treturn table array of `{src, dest, shape, kind}`. `shape` is an integer that is equal for
- *   messages with the same type and fields. `kind` is the body's field `kind`, or else its
- *   `type` */
+ * @treturn table array of `{src, dest, shape, kind}`. `shape` is as in world:sightings. `kind` is
+ *   the body's field `kind`, or else its `type`; it is empty if that text is too long */
 static int tapped(lua_State *L)
 {
   struct bytes *messages = &world_check(L)->world->tap.messages;
@@ -195,7 +194,7 @@ static int sync_time(lua_State *L)
   return 0;
 }
 
-/*** Removes the configured delays: the network's mean latency becomes 0, busy nodes no longer batch
+/*** Cuts some configured delays: the network's mean latency becomes 0, busy nodes no longer batch
  * their messages, and a disk sync takes at most 1 ms. */
 static int calm(lua_State *L)
 {

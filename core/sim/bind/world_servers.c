@@ -25,8 +25,8 @@ static int instruct(lua_State *L)
   return 0;
 }
 
-/*** Treats a server as a client of the other servers: its messages have no latency, and no fault
- * affects them.
+/*** Treats a server as a client of the other servers. The network's latency, loss and duplication
+ * then do not apply to its messages, although world:client_latency can delay them.
  * @tparam string id */
 static int make_client(lua_State *L)
 {
@@ -55,7 +55,8 @@ static int spare(lua_State *L)
   return 0;
 }
 
-/*** Turns off the latency, the bandwidth limits and the loss of all links, or turns them back on.
+/*** Turns off the latency, the bandwidth limits and the loss of the links between servers, or turns
+ * them back on.
  * @tparam boolean is_fast true turns them off */
 static int fast_network(lua_State *L)
 {

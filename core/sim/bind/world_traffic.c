@@ -98,7 +98,7 @@ static void push_fields(lua_State *L, const struct carriers *c)
  *
  * - loads: for each node, {messages sent, messages received, bytes sent, bytes received}
  * - links: {node, node, messages that arrived, how many of them seemed to carry values}
- * - changes: {node, time} for each kill and restart; a node's rows alternate between the two
+ * - changes: {node, time} for each kill and restart, and for world:power_off of a killed program
  * - values: {value, the node that got it from a client, time}
  * - fields: for each message field that may carry values, {its bit in a mask, a hash of the message
  *   type, 1 for a list or else 0, how many values it has carried, the mask of the fields that have
@@ -279,7 +279,7 @@ static void set_classes(lua_State *L, struct message_classes classes)
 
 /*** Counts the messages between servers so far by type, in no particular order. Each row has:
  *
- * - name: the type; absent in the row that sums up the types after the first hundred
+ * - name: the type; absent in the row that sums up a route's types after its first hundred
  * - route: "nodes", "service" (to or from a service), or "self" (from a node to itself)
  * - sent, delivered: a message that the network duplicates counts once
  * - replies: the delivered messages between two nodes that had an `in_reply_to`

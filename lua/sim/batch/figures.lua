@@ -1,5 +1,5 @@
---- The default task of a batch (see sim.batch.worker). It reports only the verdict and the figures
---- of each run.
+--- The default task of a batch (see sim.batch.worker). It reports the verdict and the figures of
+--- each run, and a few details such as its command.
 
 local decide = require "sim.verdict.decide"
 local keys = require "sim.store.keys"

@@ -1,9 +1,9 @@
 --- Executes many runs on several threads, and passes their outcomes to the caller, by default in
 --- order. Each run has a number, which for explore is its seed.
 ---
---- Threads do not wait for each other. Without a deadline or `min_seconds`, the outcomes do not
---- depend on the machine's speed. With `min_seconds`, a run that is far slower than the others is
---- abandoned.
+--- A slow run does not hold up the other threads. With `min_seconds`, a run that is far slower than
+--- the others is abandoned. So `min_seconds`, like a deadline, makes the outcomes depend on the
+--- machine's speed even in virtual time.
 
 local build = require "sim.program.build"
 local failure = require "sim.base.failure"
@@ -27,8 +27,8 @@ local printer = require "sim.options.printer"
 ---@field count integer
 ---@field threads integer?
 ---@field deadline number? when the sweep ends, on the clock of machine.now
----@field min_seconds number? a run gets at least this many seconds before it is abandoned as too
----   slow. If nil, no run is abandoned
+---@field min_seconds number? a run is abandoned as too slow once it has taken this many seconds,
+---   and far longer than its thread's earlier runs. It needs a `deadline`
 ---@field first_grace number? how many seconds the first run may continue past the deadline
 ---@field stops boolean? the sweep ends at the first invalid outcome, unless that outcome has
 ---   `goes_on`. A `checker_error` ends it even without `stops`. Neither applies with `is_eager`
@@ -41,10 +41,11 @@ local printer = require "sim.options.printer"
 
 local sweep = {}
 
--- After a failure, the sweep waits this many seconds for runs with lower numbers, and then abandons
--- them. Without `min_seconds`, it waits until they finish.
+-- With `stops` and `min_seconds`, the sweep waits this many seconds after a failure for runs with
+-- lower numbers, and then abandons them.
 local GRACE = 2
-local STALL = 0.7 -- seconds after Ctrl-C; core/sim/interrupt.c ends the process after twice as long
+-- seconds after Ctrl-C; core/sim/interrupt.c may end the process after about twice as long
+local STALL = 0.7
 
 --- Whether an outcome ends a sweep that stops at its first failure.
 ---@param outcome table
@@ -54,14 +55,15 @@ function sweep.ends_at(outcome)
     or outcome.verdict ~= nil and outcome.verdict.valid == false and not outcome.goes_on
 end
 
---- Runs a job until its end, its deadline or an interrupt. Raises a failure if a run cannot start.
+--- Runs a job until its end, its deadline or an interrupt. Raises a failure if a run cannot start,
+--- unless `range.is_eager` is set.
 ---@param job sim.Job
 ---@param range sim.Range
 ---@param take fun(number: integer, outcome: table) the callback for each outcome, in order unless
 ---   `range.is_eager` is set. The outcome of an abandoned run has only `is_slow`, and perhaps
 ---   `command`
----@param tick? fun(done: integer) called at least five times a second, with the count of finished
----   runs
+---@param tick? fun(done: integer) called with the count of finished runs, after each run and about
+---   five times a second while none finishes
 function sweep.run(job, range, take, tick)
   local waiting, next_number, last_number, done = {}, range.first, range.first - 1, 0
   local problem, status, failed_at, is_over

@@ -1,5 +1,5 @@
 --- Measures how fast a program is, so that a search can scale its runs to match. It measures the
---- time until the first request succeeds, and the time to recover from losing the busiest node.
+--- time until the first write succeeds, and the time to recover from losing the busiest node.
 
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
@@ -7,7 +7,8 @@ local lists = require "sim.base.lists"
 local roles = require "sim.server.roles"
 
 ---@class sim.Clock
----@field first number? seconds until the first success, if there was one
+---@field first number? seconds until the first successful write (or read, if the run has only
+---   reads), if there was one
 ---@field busiest string? the node that sends the most messages; set only if calibration tried to
 ---   cut it off
 ---@field failover number? seconds from cutting off that node until a write succeeds, if one did
@@ -85,7 +86,8 @@ local function update_scale(self)
   self.warm_up = (self.first or 0) > QUICK and math.ceil(1.25 * self.first) or 0
 end
 
---- Measures the time until the first request succeeds, and returns the program's clock.
+--- Measures the time until the first write succeeds, and returns the program's clock. In a run with
+--- only reads, a read counts instead.
 ---@param run sim.Run a short fault-free run that may already contain a success
 ---@param run_fault_free sim.FaultFreeRunner
 ---@return sim.Clock

@@ -27,8 +27,8 @@ local FILES = { "^readme", "makefile$", "^justfile$", "^taskfile", "^package%.js
   "%.txt$", "%.org$", "%.mk$", "%.%a*sh$", "%.ps1$", "%.bat$", "^run[^.]*$", "^test[^.]*$" }
 local SMALL = "-size -256k" -- for find(1)
 
--- These options distinguish the parts of a challenge, such as 3a to 3e. The defaults are
--- Maelstrom's.
+-- These options distinguish the parts of a challenge, such as 3a to 3e. `default` stands in for an
+-- option that a command omits. It is Maelstrom's default for the numbers, and "" for the lists.
 local DISTINGUISHING = {
   { name = "node-count", default = "5", weight = 2 },
   { name = "nemesis", default = "", weight = 1 },

@@ -10,8 +10,9 @@ local sources = require "sim.nemesis.sources"
 local challenge_runs = {}
 
 --- Returns the runs of a challenge. The first run decides the pass. It is the official command, to
---- which many challenges add --converge to compare the nodes' final data. Some challenges, such as
---- 3d, have a second run with faults. That run is omitted if the user has chosen faults.
+--- which many challenges add --converge to compare the nodes' final data, unless the user has
+--- changed the workload. Some challenges, such as 3d, have a second run with faults. That run is
+--- omitted if there is only one node, or if the user has chosen faults.
 ---@param task table the challenge, from sim.options.challenges
 ---@param opts sim.Description the challenge's official command, with the user's changes
 ---@return sim.Description[]

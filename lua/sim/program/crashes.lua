@@ -20,7 +20,7 @@ local function report_forms()
 end
 
 -- Patterns for error lines in any language. They are loose, so we apply them only to the last lines
--- of a dead program's log.
+-- of a log, to explain a failure such as an exit or a missing reply to init.
 local ERRORS = { "^[Ee]rror[:%[]", "^[%w.]*Error[: ]", "^[%w.]*Exception[: ]", "^%*%* %(",
   "^Unhandled exception", "^Fatal error", "^escript: ", "^terminate called", "^Can't locate " }
 local NEAR_THE_END = 60 -- lines

@@ -144,7 +144,8 @@ local function describe(read)
     :format(read.node, cut(read.key), cut(read.seen), cut(read.newest))
 end
 
---- Whether the stale answers are known to have caused the wrong reads, and are not just suspected.
+--- Whether the first of the blamed stale answers is known to have caused a wrong read, and is not
+--- just suspected.
 ---@param reads sim.StaleRead[]
 ---@return boolean
 function stale.is_certain(reads)

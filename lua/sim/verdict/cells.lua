@@ -70,7 +70,8 @@ local LONG_US = 5000000 -- a fault is long if it lasts longer than an operation'
 -- from least to most informative
 local MARKS = { "untried", "unknown", "idle", "passed", "doubt", "failed" }
 ---@type sim.CellMark[]
--- a cell gets the first of these marks that one of its variants has
+-- a cell gets the first of these marks that one of its variants has, except that "passed" becomes
+-- "partial" if another variant is "idle"
 local OF_CELL = { "failed", "doubt", "unknown", "untried", "passed", "idle" }
 
 local RANKS = {}

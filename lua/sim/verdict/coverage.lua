@@ -18,8 +18,8 @@ local lists = require "sim.base.lists"
 ---@field survey sim.SurveyGap?
 
 ---@class sim.Coverage
----@field cells sim.Cell[] the result for each role and fault. A fault that caused a failure in any
----   seed is marked as failed, even if its own seeds passed
+---@field cells sim.Cell[] the result for each role and fault. A cell that has passed in its own
+---   seeds is marked as failed if its fault caused a failure in another seed
 ---@field idle string[] the requested faults that never had an effect
 ---@field survey sim.SurveyGap?
 ---@field is_complete boolean true if the search has tried everything that it planned

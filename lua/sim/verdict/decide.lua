@@ -50,10 +50,9 @@ local function obstacle_in(findings, policy)
 end
 
 -- Returns the findings on which the verdict is based. After an interrupt, that is only the
--- interrupt, since the nodes might have recovered. If a simulator limit may have caused a crash or
--- hang, only that limit and the violations are kept, since the rest may be consequences. If the
--- limit may have caused any finding, only the limit is kept. Limits that explain no failure are
--- dropped.
+-- interrupt, since the nodes might have recovered. If obstacle_in finds a simulator limit, only
+-- that limit and the violations are kept, since the rest may be consequences. If the limit may have
+-- caused any finding, only the limit is kept. All other limits are dropped.
 ---@param findings sim.Finding[]
 ---@param policy sim.Policy
 ---@return sim.Finding[]
@@ -72,8 +71,8 @@ local function counted(findings, policy)
 end
 
 -- Handles a finding that explains others; for example, "late" explains lost values. If the policy
--- maps that finding to SAME, it gets the mark of the findings that it explains. Otherwise it keeps
--- its own mark, and the findings that it explains are removed.
+-- maps that finding to SAME, it gets the mark of the findings that it explains, but at least DOUBT.
+-- Otherwise it keeps its own mark, and the findings that it explains are removed.
 ---@param findings sim.Finding[]
 ---@param policy sim.Policy
 ---@return sim.Finding[]

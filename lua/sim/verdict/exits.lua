@@ -18,7 +18,8 @@ local timeline = require "sim.record.timeline"
 ---@field has_bad_disk boolean? whether a disk operation had failed, or a file was damaged
 ---@field is_memory_fault boolean? whether SIGSEGV, SIGBUS or SIGILL ended the program
 ---@field is_abort boolean? whether SIGABRT, SIGTRAP, SIGFPE or SIGSYS ended the program
----@field is_fault_free boolean? whether the exit came before any fault took effect
+---@field is_fault_free boolean? whether the exit came before any fault took effect; --loss counts
+---   as a fault
 ---@field is_late boolean? whether the exit came after the recovery time, while --outlast-timers
 ---   kept the run going
 
@@ -82,8 +83,8 @@ function exits.is_crash(event)
 end
 
 -- Returns each exit together with the state of its node at that time. The exit of a child process
--- is included only if the child crashed. It is left out if its parent program then exited with the
--- same signal, so that one crash is not reported twice.
+-- is included only if the child crashed. It is left out if a program of the same node exited with
+-- the same signal just afterwards, so that one crash is not reported twice.
 ---@param events sim.NodeEvent[]
 ---@return {event: sim.NodeEvent, state: sim.NodeState}[]
 local function moments_of(events)

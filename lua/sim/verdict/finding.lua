@@ -1,5 +1,5 @@
---- A finding is one thing that a run shows, such as lost values or a crashed node. Its code is the
---- same under every policy and command. sim.verdict.policy maps the code to a verdict.
+--- A finding is one thing that a run shows, such as lost values or a crashed node. It has a code,
+--- which sim.verdict.policy maps to a verdict.
 
 local lists = require "sim.base.lists"
 
@@ -54,7 +54,7 @@ local lists = require "sim.base.lists"
 
 --- The findings that a simulator limit may have caused. "node": the crashes and hangs of the node
 --- that hit the limit. "run": the crashes and hangs of any node. "all": every finding, since the
---- limit has changed what the nodes read.
+--- limit may have changed what the nodes read.
 ---@alias sim.Excuses "nothing"|"node"|"run"|"all"
 
 --- The class of a finding. A "gap" means that the run has too little evidence for a verdict.

@@ -5,17 +5,17 @@ local workloads = require "sim.workloads"
 
 --- The names of the base policies. "maelstrom" judges nodes in one of Maelstrom's workloads.
 --- "hearsay" judges real servers and all other workloads. "jepsen" judges an imported history that
---- Maelstrom did not write.
+--- is not known to come from Maelstrom.
 ---@alias sim.PolicyName "maelstrom"|"hearsay"|"jepsen"
 
 --- An amendment changes a few entries of a policy under some condition.
 ---
 --- "strict" applies with --strict, and "short" with --load or --operations. "search" applies to
---- every seed of `explore`. If the search itself has added --converge, "challenge" applies in a
---- challenge and "compared" elsewhere. "latency" applies if latency was added to a challenge that
---- has none, and "slowed" if the search has chosen a latency or a size. "deadline" applies if the
---- user has said how long nodes may take. "hopeless" applies if a challenge has stopped the run for
---- sending too many messages.
+--- every seed of `explore`. "challenge" applies in a challenge, and "compared" in any other search;
+--- a search omits both if the user has set --converge. "latency" applies if latency was added to a
+--- challenge that has none, and "slowed" if the search has chosen a latency, a size or a load.
+--- "deadline" applies if the user or a challenge has said how long nodes may take. "hopeless"
+--- applies if a challenge has stopped the run for sending too many messages.
 ---@alias sim.Amendment "strict"|"short"|"search"|"challenge"|"compared"|"latency"
 ---| "slowed"
 ---| "deadline"

@@ -11,7 +11,7 @@ local schema = require "sim.base.schema"
 --- A fault that was left out, or a check that was off.
 ---@class sim.Omission
 ---@field name string
----@field why string the reason, which also says how to enable the fault or the check
+---@field why string the reason, which may also say how to enable the fault or the check
 ---@field seeds integer? the number of seeds to which this applies; nil means all seeds
 
 --- The seeds that were unknown for one kind of reason.

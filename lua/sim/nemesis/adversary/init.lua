@@ -1,9 +1,9 @@
---- Implements --adversary. The adversary sees every message that a node sends, and decides what
---- happens to it.
+--- Implements --adversary. The adversary watches the messages that nodes send, and decides what
+--- happens to them.
 ---
---- It knows no protocol. It tells messages apart by their "shape", a hash of their type and field
---- names (core/sim/network/shape.h). Each of its decisions is an ordinary fault with a time and
---- nodes, so --faults can repeat it and the shrinker can remove it.
+--- It knows no protocol. It tells messages apart by their "shape", a hash of features such as their
+--- type and field names (core/sim/network/shape.h). Each of its decisions is an ordinary fault with
+--- a time and nodes, so --faults can repeat it and the shrinker can remove it.
 
 local faults = require "sim.nemesis.faults"
 local injectors = require "sim.nemesis.adversary.injector"
@@ -28,7 +28,8 @@ function adversary.load(path)
   return fault, why
 end
 
---- Starts the adversary, which watches messages and injects faults until the load ends.
+--- Starts the adversary, which watches messages and injects faults until the load ends or it
+--- reaches its limit of faults.
 ---@param cluster table see sim.run.cluster
 ---@param opts sim.Description
 ---@param switch sim.Switch

@@ -24,8 +24,8 @@ local injectors = {}
 
 local MOMENT = 1e-6 -- seconds; a fault begins after the event that sent the message
 local LEAST_LATENCY = 0.001 -- seconds
--- A load of up to SHORT_LOAD seconds gets at most MAX_FAULTS faults. A longer load gets
--- proportionally more.
+-- A load of up to SHORT_LOAD seconds times --fault-scale gets at most MAX_FAULTS faults. A longer
+-- load may get proportionally more.
 local MAX_FAULTS, SHORT_LOAD = 2000, 20
 
 ---@param cluster table see sim.run.cluster

@@ -2,16 +2,16 @@
 ---
 --- It often lets a broadcast reach only a bare majority in time, and now and then fewer nodes. The
 --- other nodes get the message a few operations later, or never. It may also delay, lose or copy
---- any other message, and it prefers rare messages.
+--- any other message between two nodes, and it prefers rare messages.
 ---
---- It often times a delayed message or a copy to cause confusion. An old reply arrives just after
---- its receiver has sent the same kind of request again. Other messages arrive just after a newer
---- message of the same kind.
+--- It often times a delayed message or a copy to cause confusion. It aims for an old reply to
+--- arrive just after its receiver has sent the same kind of request again, and for other messages
+--- to arrive just after a newer message of the same kind.
 
 local lists = require "sim.base.lists"
 local targets = require "sim.nemesis.targets"
 
---- A message that is held back until a certain other message is sent.
+--- A message that is held back until a certain other message is sent, or its hold runs out.
 ---@class sim.HeldMessage
 ---@field skips integer how many matching messages to let pass before one releases the held message
 ---@field release fun()
@@ -30,7 +30,7 @@ Moves.__index = Moves
 local messages = {}
 
 local ROLES = { "lost", "late", "copied" }
-local MAX_HOLD = 12 -- a message is held for at most this many gaps between operations
+local MAX_HOLD = 12 -- a hold runs out after the travel time plus this many gaps between operations
 
 ---@param src string
 ---@param dest string
@@ -51,7 +51,7 @@ end
 function messages.new(injector)
   local has_quorums = not injector:has("cut") or injector:happens(0.2)
   local swarm = {
-    -- The chance that a broadcast reaches only a bare majority.
+    -- The chance that a broadcast reaches only a bare majority, if `short` has not struck it.
     bare = has_quorums and injector:any({ 0.7, 1, 1, 1 }) or 0,
     -- The chance that a broadcast reaches less than a majority.
     short = has_quorums and injector:any({ 0, 0.1, 0.25 }) or 0,
@@ -60,8 +60,8 @@ function messages.new(injector)
     reach = injector:any({ 2, 2, 5 }), -- roughly the longest delay, in gaps between operations
     level = has_quorums and injector:any({ 0, 0, 0.05, 0.15 }) or injector:any({ 0.02, 0.1, 0.3 }),
     is_by_shape = injector:happens(0.5),
-    -- The chance that a delayed message is held until a matching message is sent, rather than for a
-    -- fixed time.
+    -- The chance that a delayed message or a copy is held until a matching message is sent, rather
+    -- than for a fixed time.
     held_share = injector:any({ 0.2, 0.5, 0.5, 1 }),
   }
   return setmetatable({ injector = injector, swarm = swarm, chances = {}, held = {},
@@ -120,7 +120,7 @@ function Moves:inject(message, role)
   local injector = self.injector
   local fault = { name = injector:fault_for(role), nodes = { message.src },
     others = { message.dest }, kind = message.kind }
-  local travel_time = 2 * injector.latency -- long enough for the message to arrive
+  local travel_time = 2 * injector.latency -- usually long enough for the message to arrive
   if role == "lost" then
     injector:inject(fault, travel_time)
   elseif injector:happens(self.swarm.held_share) then
@@ -135,8 +135,9 @@ function Moves:inject(message, role)
   end
 end
 
--- Releases the held messages that were waiting for the message that is being sent now. They arrive
--- after that message, and before the reply to it.
+-- Releases the held messages that wait for the message that is being sent now, unless they have
+-- `skips` left. The release is delayed so that they are likely to arrive after that message, and
+-- before the reply to it.
 ---@private
 ---@param awaited string
 function Moves:wake(awaited)

@@ -26,16 +26,17 @@ local nodes = {}
 -- The most pauses and kills in a run, spread over its load. They are few because a restart is
 -- costly to simulate.
 local STOPS = 7
-local LATE_RANGE = 6 -- held messages wait from a sixth of a second to a whole one
+local LATE_RANGE = 6 -- the first hold of a cut lasts from 1/6 s to 1 s, times --fault-scale
 local BLINK = 0.002 -- seconds
 
 ---@param injector sim.Injector
 ---@return sim.NodeMoves
 function nodes.new(injector)
   local swarm = {
-    span = injector:any({ 0.6, 1.2 }) * injector.scale, -- mean seconds from one cut to the next
-    early_cut = injector:any({ 0, 0.2 }), -- the chance that a rare message causes an early cut
-    stop = injector:any({ 0.03, 0.1, 0.3 }), -- the chance that a rare message triggers a stop
+    -- roughly the mean seconds from one cut to the next
+    span = injector:any({ 0.6, 1.2 }) * injector.scale,
+    early_cut = injector:any({ 0, 0.2 }), -- the mean chance that a rare message causes an early cut
+    stop = injector:any({ 0.03, 0.1, 0.3 }), -- the mean chance that a rare message triggers a stop
   }
   local has_slow_disks = injector:has("slow") and injector:happens(2 / 3)
   for _, id in ipairs(has_slow_disks and injector.nodes or {}) do
@@ -81,13 +82,13 @@ function Moves:cut_off(center)
     side[2] = injector:any(targets.others(injector.nodes, side))
   end
   local span = injector.random:unit() * 2 * self.swarm.span
-  -- The cut usually waits until the triggering message has arrived.
+  -- The cut usually waits a moment, so that the triggering message can arrive.
   local wait = injector:happens(0.8) and 1.5 * injector.latency or 0
   self.heals, self.next_cut_us = {}, injector.world:now_us() + span * 1e6
   for _, fault in ipairs(self:draw_cut(side)) do
     local start = wait
-    -- A link that holds messages gets a short hold first, so that the messages now in flight arrive
-    -- late. The long hold follows.
+    -- A link that holds messages gets two holds in a row. The end of the first lets the messages
+    -- that it has caught arrive late.
     if fault.name and faults.get(fault.name).adversary == "held" then
       local late = injector.scale / LATE_RANGE ^ injector.random:unit()
       table.insert(self.heals, injector:inject(fault, late, wait))

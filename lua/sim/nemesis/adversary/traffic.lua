@@ -1,9 +1,9 @@
 --- Classifies each message for the adversary, using the messages before it: whether it is part of a
 --- broadcast, which message it answers, and how rare it is.
 
---- Messages of the same type and fields that a node sends to different nodes at nearly the same
---- time. The times may differ slightly, since the threads of a native program do not send at the
---- same instant.
+--- Messages of the same shape that a node sends to different nodes at nearly the same time. The
+--- times may differ slightly, since the threads of a native program do not send at the same
+--- instant.
 ---@class sim.Burst
 ---@field at_us integer
 ---@field receivers table<string, true>
@@ -38,7 +38,8 @@ Traffic.__index = Traffic
 
 local traffic = {}
 
-local RARE_US = 300000 -- a shape that a link has not carried for this long has rarity 1
+-- a shape has rarity 1 if its link has not carried it for this long, times --fault-scale
+local RARE_US = 300000
 local BURST_US = 3000
 
 ---@param nodes string[]

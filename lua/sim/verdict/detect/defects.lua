@@ -18,7 +18,7 @@ local words = require "sim.diagnosis.words"
 local workloads = require "sim.workloads"
 
 ---@class sim.Defect
----@field kind string the rule that is broken; the shrinker keeps only runs that break the same rule
+---@field kind string the rule that is broken, which becomes the `location` of the finding
 ---@field summary string a few words for the headline
 ---@field evidence {label: string, text: string, case: table?}[]? the rows that show the defect; nil
 ---   if a warning already shows it

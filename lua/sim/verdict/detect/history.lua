@@ -10,6 +10,7 @@ local sorted = require "hearsay.sorted"
 local workloads = require "sim.workloads"
 
 -- Returns whether the checker withheld a pass merely because the history has too few operations.
+-- Unless the workload has its own test for that, every "unknown" result is taken to mean so.
 ---@param workload table
 ---@param result table
 ---@return boolean

@@ -1,5 +1,5 @@
---- Turns a run into findings. Detectors read only what a stored run contains, so `check` gets the
---- same findings as the live run. Detectors know nothing of policies and commands.
+--- Turns a run into findings. Detectors should read only what a stored run contains, so that
+--- `check` gets the same findings as the live run.
 
 local finding = require "sim.verdict.finding"
 
