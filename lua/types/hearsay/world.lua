@@ -215,7 +215,7 @@ function a_world:counts() end
 function a_world:fingerprint() end
 
 ---The message journal since the last call: a line of JSON for each message sent or
----received. The first call turns it on.
+---received, until the journal reaches its limit. The first call turns it on.
 ---@return string
 function a_world:journal() end
 
@@ -230,7 +230,8 @@ function a_world:drops() end
 ---@return string
 function a_world:log(id, skipped) end
 
----Returns the lines that a node has logged while the journal was on, each with its time.
+---Returns the lines that a node has logged while the journal was on, each with its time. Of a
+---very long log, it returns only the beginning.
 ---@param id string
 ---@return table # array of `{time_us, text}`
 function a_world:timed_log(id) end
@@ -260,7 +261,7 @@ function a_world:notes(id, kind) end
 function a_world:activity(id) end
 
 ---Returns the simulator's work so far, as a cost computed from its events and message bytes.
----Unlike CPU time, it is the same on every machine.
+---Unlike CPU time, it does not depend on the machine's speed, if the run is in virtual time.
 ---@return integer
 function a_world:work() end
 
@@ -271,7 +272,7 @@ function a_world:limit_work(max) end
 ---Returns the pending timers and waiting tasks of a script.
 ---@param id string
 ---@return number[] # for each timer, its period in seconds; or the seconds until it fires, if it does not repeat
----@return number[] # the durations in seconds of the long timers, sleeps and time-outs that the script has used since it started
+---@return number[] # the durations in seconds of the long timers, sleeps and time-outs that the script has used since it started. Of similar durations, only the longest is listed; see core/node/long_waits.h
 ---@return table[] # for each timer and waiting task, its `kind` ("timer", "handler" or "task"), `file` and `line`, and where they apply `left_us`, `period_us` and a handler's `age_us`
 function a_world:timers(id) end
 
@@ -385,7 +386,7 @@ function a_world:measure(ids, giving_type, payload) end
 ---
 ---- loads: for each node, {messages sent, messages received, bytes sent, bytes received}
 ---- links: {node, node, messages that arrived, how many of them seemed to carry values}
----- changes: {node, time} for each kill and restart; a node's rows alternate between the two
+---- changes: {node, time} for each kill and restart, and for world:power_off of a killed program
 ---- values: {value, the node that got it from a client, time}
 ---- fields: for each message field that may carry values, {its bit in a mask, a hash of the message
 ---  type, 1 for a list or else 0, how many values it has carried, the mask of the fields that have
@@ -420,7 +421,7 @@ function a_world:stalled_us(from, to, got_us, sent_us) end
 
 ---Counts the messages between servers so far by type, in no particular order. Each row has:
 ---
----- name: the type; absent in the row that sums up the types after the first hundred
+---- name: the type; absent in the row that sums up a route's types after its first hundred
 ---- route: "nodes", "service" (to or from a service), or "self" (from a node to itself)
 ---- sent, delivered: a message that the network duplicates counts once
 ---- replies: the delivered messages between two nodes that had an `in_reply_to`
@@ -445,22 +446,22 @@ function a_world:hold(src, dest, which, kind) end
 ---@param fn fun(body:string):string? gets the body as JSON. It returns nil, or a word that needs no JSON escapes
 function a_world:label(fn) end
 
----Ends a hold that world:hold has started. The held messages arrive at once, unless the hold was
----of the kind "drop".
+---Ends a hold that world:hold has started. The held messages are due at once, unless the hold was
+---of the kind "drop". Another hold or a partition can still stop them.
 ---@param number integer the result of world:hold
 ---@return integer? # the journal id of the first message that the hold has caught
 ---@return integer # how many messages it has caught
 function a_world:release(number) end
 
----Calls a function once, right after a node has sent a message that is unusual for that node,
----such as its first vote. The function can get the message from world:sightings, and may call
+---Calls a function once, right after a node has sent a server a message that is unusual for that
+---node, such as its first vote. The function can get the message from world:sightings, and may call
 ---world:watch again.
----@param gap number a time in seconds. A message is always unusual if its sender has sent no message with the same type and fields for this long. Frequent messages are picked at random, on average once in this time
+---@param gap number a time in seconds. A message is always unusual if its sender has sent no message of the same shape (see world:sightings) for this long. Frequent messages are picked at random, on average once in this time
 ---@param fn function
 function a_world:watch(gap, fn) end
 
 ---Returns the unusual messages that world:watch has noticed since the last call, at most eight.
----@return table # array of `{src, dest, shape}`; messages with the same type and fields have the same shape, an integer
+---@return table # array of `{src, dest, shape}`. `shape` is an integer hash of features such as the message's type and field names; see core/sim/network/shape.h
 function a_world:sightings() end
 
 ---Calls a function once, right after a node has sent any message. The function finds the messages
@@ -469,7 +470,7 @@ function a_world:sightings() end
 function a_world:tap(fn) end
 
 ---Returns the messages that world:tap has recorded since the last call.
----@return table # array of `{src, dest, shape, kind}`. `shape` is an integer that is equal for messages with the same type and fields. `kind` is the body's field `kind`, or else its `type`
+---@return table # array of `{src, dest, shape, kind}`. `shape` is as in world:sightings. `kind` is the body's field `kind`, or else its `type`; it is empty if that text is too long
 function a_world:tapped() end
 
 ---Sets how long the disk of a node takes for a sync.
@@ -477,7 +478,7 @@ function a_world:tapped() end
 ---@param seconds? number the duration of a sync; the default comes from the world's options
 function a_world:sync_time(id, seconds) end
 
----Removes the configured delays: the network's mean latency becomes 0, busy nodes no longer batch
+---Cuts some configured delays: the network's mean latency becomes 0, busy nodes no longer batch
 ---their messages, and a disk sync takes at most 1 ms.
 function a_world:calm() end
 
@@ -507,8 +508,8 @@ function a_world:be_strict() end
 ---@param order string the command as one line of JSON, see core/supervisor/main/orders.h
 function a_world:instruct(id, order) end
 
----Treats a server as a client of the other servers: its messages have no latency, and no fault
----affects them.
+---Treats a server as a client of the other servers. The network's latency, loss and duplication
+---then do not apply to its messages, although world:client_latency can delay them.
 ---@param id string
 function a_world:make_client(id) end
 
@@ -522,7 +523,8 @@ function a_world:client_latency(id, mean) end
 ---@param id string
 function a_world:spare(id) end
 
----Turns off the latency, the bandwidth limits and the loss of all links, or turns them back on.
+---Turns off the latency, the bandwidth limits and the loss of the links between servers, or turns
+---them back on.
 ---@param is_fast boolean true turns them off
 function a_world:fast_network(is_fast) end
 
@@ -531,7 +533,7 @@ function a_world:fast_network(is_fast) end
 ---@param id string
 ---@param call string "overwrite", "append", "truncate", "sync" or "rename"
 ---@param outcome string "works", or "watched", which works and also triggers `watch_disk`. An overwrite or append also allows "fails" or "full", and a sync "fails" or "hangs". With "full", the whole disk is full
----@param file? string a pattern that limits the rule to the paths that end with it. A star matches any part of a name. Each pattern has its own rule; if several match, the worst outcome wins
+---@param file? string a pattern that limits the rule to the paths whose last names match it. A star matches any part of a name. Each pattern has its own rule; if several match, the worst outcome wins
 function a_world:disk_rule(id, call, outcome, file) end
 
 ---Counts the calls of one kind to a node's disk that have had the given outcome so far.
@@ -572,7 +574,8 @@ function a_world:watch_disk(id, fn) end
 ---@return string? # the name of the changed file; nil if no file has changed
 function a_world:damage_disk(id, kind, file, bit, pattern) end
 
----Returns the log of a node, without the parts that followed a disk error or a damaged file.
+---Returns the log of a node, without the parts that a fault may explain. Those are what it logged
+---after a file was damaged, between a disk error and its next start, or while `low_memory` was on.
 ---@param id string
 ---@return string
 function a_world:unexcused_log(id) end
@@ -608,13 +611,14 @@ function a_world:describe(id) end
 ---@return string|nil # why the program's engine did not answer
 function a_world:dump(id, folder) end
 
----Returns the modules that scripts have required, except Hearsay's own.
+---Returns the modules that scripts have required, except Hearsay's own. They are recorded only
+---if the world has a module path.
 ---@return string[] # the files that were loaded
 ---@return string[] # the names that were not found
 function a_world:modules() end
 
----Returns how many Lua instructions scripts have run, by call stack. The first call turns the
----profiler on.
+---Returns how many Lua instructions scripts have run, by call stack, as estimated from samples.
+---The first call turns the profiler on.
 ---@return table # maps each stack to its count. A stack is the name of a task and the source lines of its calls, separated by zero bytes
 function a_world:profile() end
 
