@@ -277,8 +277,12 @@ function changes.render(before, now, style)
     table.insert(lines,
       paint(style, "dim", "No change: every message is the same as in the last run."))
   elseif now.figures[1] then
+    local was_major = {} -- such a figure stays, since its change may show that a fix has worked
+    for _, figure in ipairs(before and before.figures or {}) do
+      was_major[figure.label] = not figure.is_minor
+    end
     lists.append(lines, table_lines(before, lists.filter(now.figures, function(figure)
-      return not (needs_room and figure.is_minor)
+      return not (needs_room and figure.is_minor) or was_major[figure.label]
     end), style))
   end
   for _, breakdown in ipairs(breakdowns) do

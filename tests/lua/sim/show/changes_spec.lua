@@ -26,6 +26,16 @@ local function run(column, verdict, evidence)
 end
 
 describe("./sim watch", function()
+  it("keeps a figure that has just become perfect, also if the run still fails", function()
+    local failed = { mark = "INVALID", valid = false, headline = "1 value lost" }
+    local before, now = run(3, failed), run(4, failed)
+    for _, figure in ipairs(now.figures) do
+      figure.name, figure.is_minor = figure.label, figure.label == "operations ok"
+    end
+    assert.matches("operations ok", changes.render(before, now, { is_terminal = true }))
+    assert.not_matches("operations ok", changes.render(nil, now, { is_terminal = true }))
+  end)
+
   it("shows how much each figure has changed", function()
     local text = changes.render(run(3), run(4)):gsub(" +", " ")
     assert.matches("^ before now\n.*\n ✔ VALID every echo came back\n$", text)
