@@ -152,7 +152,7 @@ local function table_of(challenge, jobs)
   local lines, count = {
     ("| %s | messages per operation | %s: median ms | max ms | no faults |%s partitions: "
       .. "messages | verdict | long outage | broken by |")
-      :format(challenge.title, challenge.unit, if_timed("busy: max ms")),
+      :format(challenge.title, challenges.latency_name(challenge), if_timed("busy: max ms")),
     "| --- | --- | --- | --- | --- | --- | --- | --- | --- |" .. if_timed("---"),
   }, 0
   for _, row in ipairs(challenge.rows) do

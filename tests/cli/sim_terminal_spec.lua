@@ -138,6 +138,7 @@ describe("in a terminal", function()
       assert(utf8.len(row) <= 80, row)
     end
     assert.matches("✔ 3e .* limit .*partition lost %d+ messages.*✔ VALID .*Next:", output)
+    assert.matches("median stable latency.*maximum stable latency", output)
     local page = sh:read("store/latest/report.html")
     assert.matches('"star with detours"', page)
     assert.not_matches('"challenge":', page) -- its limits are for runs without faults
