@@ -85,7 +85,7 @@ describe("the runs of a challenge", function()
 
   it("are named by test, which makes only the first", function()
     local ran = sim("test challenges/broadcast_3d.lua --challenge 3d --time-limit 2 --no-report")
-    assert.matches("challenge 3d adds more seeds, .* a run with partitions",
+    assert.matches('challenge 3d", which adds more seeds, .* a run with partitions',
       (ran.out:gsub("%s+", " ")))
   end)
 

@@ -18,8 +18,8 @@ describe("./sim challenge", function()
     assert.matches("^ ✔ 3d ", ran.out)
     local yours, ours = ran.out:match("\n +messages per operation +([%d.]+) +30 +([%d.]+) +5.86\n")
     assert.equal(ours, yours)
-    assert.matches("\n +2 of 2 seeds passed · 100%% of operations ok · the nodes agree in the "
-      .. "end\n", ran.out)
+    assert.matches("\n +2 of 2 seeds passed · 100%% of operations ok · final node states "
+      .. "agree\n", ran.out)
     assert.matches("\n  ./sim explore %-%-challenge 3d challenges/broadcast_3d.lua\n$", ran.out)
     ran = challenge("3e challenges/broadcast_3d.lua window=3 --seeds 1")
     assert.equal(1, ran.status)
@@ -78,7 +78,7 @@ describe("./sim challenge", function()
         return { type = "echo_ok", echo = msg.bdoy or msg.body.echo }
       end)
     ]])
-    assert.matches('^ ✔ 1  Echo\n.*g_counter.new.*typo.lua:4 read "bdoy"',
+    assert.matches('^ ✔ 1  Echo\n.*g_counter.new.*typo.lua:4 uses the field "bdoy"',
       challenge("1 typo.lua").out)
   end)
 

@@ -119,8 +119,9 @@ describe("./sim check", function()
   end)
 
   it("shows the read that used up a cas of unknown outcome", function()
-    assert.matches("also needs: .*process 2's read of 3", check(edn("1 cas [4 3] | info [4 3]",
-      "0 write 4 | ok 4", "2 read nil | ok 3", "0 write 4 | ok 4", "3 read nil | ok 3")).out)
+    assert.matches("lead to this contradiction: .*process 2's read of 3",
+      check(edn("1 cas [4 3] | info [4 3]", "0 write 4 | ok 4", "2 read nil | ok 3",
+        "0 write 4 | ok 4", "3 read nil | ok 3")).out)
   end)
 
   it("names the line and the cause of a damage", function()

@@ -184,7 +184,7 @@ describe("a failing run", function()
   end)
 
   it("counts the requests that timed out in a storm", function()
-    assert.matches("The latest are 100%% news. [%d,]+ requests of the nodes timed out.", sim("test",
+    assert.matches("messages are 100%% news. [%d,]+ requests of the nodes timed out.", sim("test",
       NODE .. [[node.after(1, function() while true do
         node.rpc(node.peers[1], { type = "news", values = { 0 } }, 0.0005) end end)]]).text)
   end)

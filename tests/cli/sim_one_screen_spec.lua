@@ -147,7 +147,7 @@ describe("in a terminal", function()
   end)
 
   it("stable latency stands beside the delivery time, which can be longer", function()
-    assert.matches("median stable latency 0 ms .* time to reach every node 50 ms",
+    assert.matches("median stable latency 0 ms .* median time to all nodes 50 ms",
       (test(BROKEN .. "broadcast_fire_and_forget.lua --latency 50 --rate 50" .. SHORT)))
   end)
 
@@ -319,8 +319,9 @@ describe("in a terminal", function()
   it("challenge gives the missed limit as its reason, and not a warning #full", function()
     sh:write("warned.lua", WARNED)
     local screen = flat(in_terminal("./sim challenge 3e warned.lua --seeds 1"))
-    assert.matches("✘ 3e .* too many messages for challenge 3e .*this run limit .*We measured "
-      .. "https://.* Messages between nodes .* thanks .* Warning: 1 value is twice", screen)
+    assert.matches("✘ 3e .* too many messages for challenge 3e .*this run limit .*Best public "
+      .. "solution, .* https://.* Messages between nodes .* thanks .* Warning: 1 value "
+      .. "appears more than once", screen)
     local graded = json.decode(sh:run("./sim challenge 3e warned.lua --seeds 1 --json",
       { cwd = sh.folder }).out).challenges[1]
     assert.matches("^too many messages for challenge 3e: messages per operation [%d.]+ "

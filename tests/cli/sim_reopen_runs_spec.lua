@@ -135,6 +135,7 @@ describe("a stored run", function()
     sh:write("old/results.json", (results:gsub("%[%]", '[{"node":"n0","time":1,"text":"died"}]')))
     assert.equal(1, sim(".", "check old").status)
     sh:write("old/results.json", (results:gsub('"start%-us"', '"start"')))
-    assert.equal("hearsay: old: results.json: it has no start-us\n", sim(".", "check old").err)
+    assert.equal('hearsay: old: results.json: the field "start-us" is missing\n',
+      sim(".", "check old").err)
   end)
 end)

@@ -34,14 +34,14 @@ local CASES = {
     ONE_NODE, 1, { "value 0: .- n0 still showed it at .- misses it%." } },
   { "a value that it has twice, which Maelstrom allows", STORE:format("array(values)", KEEP
     .. "if value == 5 then " .. KEEP .. "end"),
-    ONE_NODE, 0, { "twice in one read Duplicate value 5 appears 2 times in the read at n0" } },
+    ONE_NODE, 0, { "than once in one read Duplicate value 5 appears 2 times in the read at n0" } },
   { "a value that nobody sent, which Maelstrom allows",
     STORE:format('array(table.move(values, 1, #values, 2, { "made up" }))', KEEP), ONE_NODE, 0,
     { '1 value was read that nobody sent Never sent "made up"' } },
   { "values that stay with one node of several", STORE:format("array(values)", KEEP),
     "--rate 20 --time-limit 5", 1, { "INVALID %d+ values lost" } },
   { "a reply without its value", STORE:format("nil", ""), ONE_NODE, 1,
-    { 'answered read with {"in_reply_to":1,"type":"read_ok"}: it has no messages' } },
+    { 'answered read with {"in_reply_to":1,"type":"read_ok"}: the field "messages" is missing' } },
   { "an object in place of an empty list", STORE:format("{}", ""), ONE_NODE, 1,
     { "messages is {}, not a list; an empty list is %[%], which a Lua script writes as "
       .. "json.array%(%)" } },

@@ -48,7 +48,7 @@ describe("the screen", function()
 
   it("counts the messages without a handler, and names the nearest type", function()
     local screen, results = test(with('type = "news"', 'type = "nwes"'))
-    assert.matches(('%d messages of the type "nwes" had no handler.* nearest name is "news"')
+    assert.matches(('%d messages of the type "nwes" had no handler.* similar name is "news"')
       :format(results.net.servers["send-count"]), screen)
     assert.matches("INVALID %d+ values lost", screen) -- the run does not prove the cause
     assert.is_true(has_finding(results, "no handler"))
@@ -71,9 +71,10 @@ describe("the screen", function()
   end)
 
   it("names the line that reads a misspelt field", function()
-    assert.matches('mine.lua:7 read "mesage", which is nil; the message has "message"',
+    assert.matches('mine.lua:7 uses the field "mesage", which does not exist; '
+      .. 'the message has "message" instead',
       test(with("value = msg.body.message", "value = msg.body.mesage")), 1, true)
-    assert.matches('✔ VALID.* mine.lua:14 read "widnow".* the parameters have "window"',
+    assert.matches('✔ VALID.* mine.lua:14 uses the field "widnow".* the parameters have "window"',
       (test(FLOOD .. "node.every(parameters.widnow or 1, function() end)")))
   end)
 

@@ -46,7 +46,7 @@ describe("a stale read of seq-kv", function()
 
   it("is named when a node writes on top of it", function()
     local fresh = '(kv.seq:write(node.id, node.now()) and kv.seq:read("n", 0))'
-    assert.matches("It then wrote the key without a cas",
+    assert.matches("The node then wrote the key without a cas",
       sim("test " .. counter('kv.seq:write("n", kv.seq:read("n", 0) + delta)', fresh)))
   end)
 

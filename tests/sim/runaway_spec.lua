@@ -159,7 +159,7 @@ describe("a message storm", function()
   end
 
   it("ends the run if it grows, and is a warning if it does not", function()
-    assert.matches("^false .*a message storm: half a million .* Journal: .* it is full", storm(2))
+    assert.matches("^false .*a message storm: half a million .* Journal: .* log is full", storm(2))
     assert.matches("^true Message storm: .* are 100%% ball.", storm(1))
   end)
 

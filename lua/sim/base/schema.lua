@@ -184,7 +184,8 @@ function schema.object(fields, optional, others)
     end
     for i = 1, #names do
       if v[names[i]] == nil then
-        return ("%s has no %s"):format(path or "it", names[i])
+        return path and ("%s has no %s"):format(path, names[i])
+          or ('the field "%s" is missing'):format(names[i])
       end
     end
     local first, fault -- the first wrong field by name, whatever order pairs() has

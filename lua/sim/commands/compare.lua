@@ -85,12 +85,12 @@ local compare = {
         .. "delivery times, the swept values and the groups of --mix" },
     { name = "json", is_neutral = true, help = "Print the results as JSON and nothing else" },
     { name = "page", takes = "FILE", shown = "none", is_neutral = true,
-      help = "Also write an HTML page that plots each figure against the parameter, and cost "
-        .. "against latency" },
+      help = "Also write an HTML page that charts the results: each measurement against the "
+        .. "parameter that you vary, and messages against latency" },
     { name = "merge", is_neutral = true, help = "Combine the --json files of several machines" },
   },
-  status = "0 all rows are valid (with limits: some row meets them), 1 otherwise, 2 interrupted or "
-    .. "no verdict, 254 bad options, 255 could not run",
+  status = "0 all rows are valid (or, if there are limits, at least one row meets them), "
+    .. "1 otherwise, 2 interrupted or no verdict, 254 bad options, 255 could not run",
 }
 
 --- The tables as text, for rows as --json writes them.

@@ -61,10 +61,10 @@ local explore = {
       .. "from services are not lost. --also kill,loss adds both.",
   },
   examples = {
-    { "a thousand seeds, or a minute", "explore challenges/broadcast_3d.lua" },
+    { "try 1,000 seeds, for at most a minute", "explore challenges/broadcast_3d.lua" },
     { "only what a challenge asks for", "explore challenges/broadcast_3b.lua --challenge 3b" },
-    { "ten seconds, with five nodes each", "explore challenges/broadcast_3c.lua --for 10 "
-      .. "--node-count 5" },
+    { "search for ten seconds, with five nodes in every run",
+      "explore challenges/broadcast_3c.lua --for 10 --node-count 5" },
     { "list all failures", "explore challenges/broadcast_3b.lua --seeds 100 --collect" },
     { "the second thousand, on another machine",
       "explore challenges/broadcast_3d.lua --seed 1001 --seeds 1000 --json" },

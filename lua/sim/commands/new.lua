@@ -72,9 +72,9 @@ local new = {
   about = {
     "Writes a script for a Gossip Glomers challenge, with the task, the messages and the next "
       .. "command in its header. A variant is another way to solve a challenge. For a server, such "
-      .. "as etcd, it writes the file that starts it and talks to it. With the word policy, it "
-      .. "writes a gossip policy and a node that runs it; add NAME to copy a built-in policy. "
-      .. "Without arguments it lists everything that it can write.",
+      .. "as etcd, it writes a Lua file that tells Hearsay how to start that server and send it "
+      .. "requests. With the word policy, it writes a gossip policy and a node that runs it; add "
+      .. "NAME to copy a built-in policy. Without arguments it lists everything that it can write.",
     "It never overwrites a file. If the script's folder has no .luarc.json, the command adds that "
       .. "file and the types "
       .. "in " .. TYPES .. ", for completion in editors with the Lua language server. It also adds "

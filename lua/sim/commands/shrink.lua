@@ -29,8 +29,8 @@ local shrink = {
   about = {
     "Takes the options of a failing run, and finds the fewest nodes, faults and operations with "
       .. "which it still fails. Prints the events that lead to the failure, and the command that "
-      .. "repeats the smaller run. The folder of a stored run, such as store/latest, can stand for "
-      .. "its program and options.",
+      .. "repeats the smaller run. In place of a program and options, you can give the folder of "
+      .. "a stored run, such as store/latest.",
   },
   examples = {
     { "why it loses values", "shrink challenges/broadcast_3b.lua --node-count 5 "

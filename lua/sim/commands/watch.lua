@@ -40,7 +40,7 @@ local watch = {
   examples = {
     { "edit a gossip policy, and see its messages and latency",
       "watch challenges/broadcast_3d.lua --latency 100" },
-    { "edit a topology, against the limits of 3e",
+    { "edit the topology, and check each save against the limits of challenge 3e",
       "watch challenges/broadcast_3e.lua --challenge 3e --open" },
     { "under faults", "watch mine.lua --nemesis partition,loss --time-limit 20" },
   },

@@ -127,8 +127,8 @@ local function collect_warnings(run)
   local sent, links = run.counts.servers.sent, (#run.opts.nodes) ^ 2
   local is_storm = sent > math.max(STORM, STORM_ON_LINK * links * #run.history)
   if not run.problems[1] and is_storm and not run.opts.engine.server then
-    warnings.add(list, "message storm", "the cluster", nil, format.whole(sent) .. " messages for "
-      .. format.count(#run.history, "operation") .. ". " .. storms.explain(run))
+    warnings.add(list, "message storm", "the cluster", nil, "its nodes sent " .. format.whole(sent)
+      .. " messages for " .. format.count(#run.history, "operation") .. ". " .. storms.explain(run))
   end
   local circling = not run.problems[1] and storms.circling(run)
   if circling and not is_storm then
@@ -137,7 +137,8 @@ local function collect_warnings(run)
   local full_us = world:counts().journal_full_us
   if full_us then
     warnings.add(list, "journal", "messages.jsonl", full_us - start_us,
-      "it is full, so the report cannot show later messages. The totals still count them")
+      "this message log is full, so the report cannot show later messages. The totals still "
+        .. "include them")
   end
 end
 

@@ -70,8 +70,8 @@ function misreads.collect(run)
     local read = statement.subject:find("^misread ") and json.decode(statement.value)
     if is_read(read) and not is_assigned(run, read) then
       local kind = read.owner == "message" and misreads.FIELDS or misreads.NAMES
-      local text = ('%s read "%s", which is nil; %s "%s"'):format(facts.place(read), read.name,
-        OWNERS[read.owner], read.near)
+      local text = ('%s uses the field "%s", which does not exist; %s "%s" instead'):format(
+        facts.place(read), read.name, OWNERS[read.owner], read.near)
       firsts[kind] = firsts[kind] or { node = statement.node, excerpt = excerpt_of(read) }
       if not lists.contains(texts[kind], text) then
         table.insert(texts[kind], text)

@@ -59,7 +59,7 @@ end
 local function advice(word, names, lead)
   local meant = command_line.nearest(word, names)
   if meant then
-    return ('the nearest name is "%s"'):format(meant)
+    return ('the most similar name is "%s"'):format(meant)
   end
   return ("%s %s"):format(lead, names[1] and format.list(names, NAMES) or "none")
 end

@@ -29,7 +29,7 @@ local function why_idle(run, of)
   elseif is_of_messages and run.counts.servers.sent == 0 then
     return "the nodes sent messages only to clients"
   elseif of.windows == 0 then
-    return "it never found a node to affect"
+    return "it never started: the run was too short, or no node was a possible target"
   elseif fault.strikes == "disks" and opts.engine.is_script
     and not run.world:files(opts.nodes[1])[1] then
     return "the nodes have no disk"

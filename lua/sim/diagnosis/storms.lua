@@ -81,7 +81,8 @@ function storms.explain(run)
   local shares = lists.map(types, function(of)
     return ("%.0f%% %s"):format(100 * of.count / #lines, of.name)
   end, SHOWN)
-  return types[1] and table.concat({ ("The latest are %s."):format(format.join(shares, " and ")),
+  return types[1] and table.concat({
+    ("By type, the latest messages are %s."):format(format.join(shares, " and ")),
     detail(lines, types[1], timed_out_requests(run)) }, " ") or ""
 end
 

@@ -97,7 +97,8 @@ local function print_tried(totals, verdict, look)
     end
   end
   if (totals["longest-outage"] or 0) > 0 then
-    print_wrapped(("The longest outage lasted %d s."):format(totals["longest-outage"]), look)
+    print_wrapped(("The longest period of continuous faults lasted %d s."):format(
+      totals["longest-outage"]), look)
   end
   if totals["challenge-seeds"] then
     print_wrapped(("The challenge's own test also ran for %s, with your options added."):format(
@@ -202,7 +203,8 @@ function screen.totals(totals, verdict, opts, caveat)
     totals["invalid-count"], totals["unknown-count"], totals.operations, totals.messages,
     totals.fingerprint))
   if totals["slow-seeds"] then
-    io.stdout:write("Seeds stopped as too slow: ", format.list(totals["slow-seeds"], 8), ".\n")
+    io.stdout:write("Stopped for taking too long: ",
+      totals["slow-seeds"][2] and "seeds " or "seed ", format.list(totals["slow-seeds"], 8), ".\n")
   end
   if totals.seeds > 0 and not (failed and failed.style == "survey") then
     print_checklist(totals, look)

@@ -153,7 +153,7 @@ function screen.new(states, opts, has_program, shows_problems)
 
   function self.more(seconds)
     if has_briefs then
-      io.stderr:write(("More seeds follow%s; Ctrl-C prints what is known.\n"):format(
+      io.stderr:write(("More seeds follow%s; press Ctrl-C for the results so far.\n"):format(
         seconds and (" for at most %.0f s"):format(math.ceil(seconds)) or ""))
     end
   end

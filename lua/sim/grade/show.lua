@@ -21,7 +21,7 @@ local REMARKS = { DOUBT = " (passed, with warnings)", UNKNOWN = " (cannot judge)
 
 local HEADINGS = { { "", "", "Hearsay's", "best public" },
   { "this run", "limit", "solution", "solution" } }
-local CREDIT = "We measured %s under Maelstrom."
+local CREDIT = "Best public solution, measured under Maelstrom: %s"
 local PLAIN_TABLE = { label = 28, cells = { 11, 11, 11, 13 } }
 local TERMINAL_TABLE = { label = 22, cells = { 13, 11, 12, 14 } }
 
@@ -43,14 +43,14 @@ local function agreement(attempts, faulty)
     return lists.filter(attempts, test)[1] ~= nil
   end
   if any(function(attempt) return attempt.agree == false and attempt.has_diverged end) then
-    return "the nodes differ in the end"
+    return "final node states differ"
   elseif faulty and faulty.verdict.mark ~= "VALID" then
     return nil
   elseif not any(function(attempt)
     return not attempt.agree or attempt.verdict.valid ~= true or attempt.has_defects
       or attempt.verdict["checks-off"][1] ~= nil
   end) then
-    return "the nodes agree in the end"
+    return "final node states agree"
   end
 end
 

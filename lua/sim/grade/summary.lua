@@ -78,7 +78,8 @@ return function(all, style)
     table.insert(lines, ("Found no program for %s."):format(table.concat(all.missing, ", ")))
   end
   if urgent and urgent.verdict.kind == "over the limits" and urgent.shown.verdict.valid == true then
-    table.insert(lines, program.sim .. " help variants shows ways to cut messages and latency.")
+    table.insert(lines, "For ways to cut messages and latency:  " .. program.sim
+      .. " help variants")
   end
   lists.append(lines, next_step.lines(urgent and step_of(urgent), style.width or WIDTH))
   if all.not_run then

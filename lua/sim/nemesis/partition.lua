@@ -193,7 +193,8 @@ function partition.apply(cluster, grudge)
 end
 
 --- What the faults that cut links count, see sim.nemesis.record.
-partition.EFFECT = { verb = "lost", noun = "message", idle = "no message crossed the cut links" }
+partition.EFFECT = { verb = "lost", noun = "message",
+  idle = "no node sent a message across the partition" }
 
 --- Cuts links, and returns all that the `begin` of a fault returns.
 -- @tparam cluster cluster

@@ -35,7 +35,8 @@ function challenge_runs.additions(name, opts)
   if task.also then
     table.insert(parts, ("a run with %ss"):format(task.also.fault))
   end
-  return ("%s challenge %s adds %s."):format(program.sim, name, format.join(parts, " and "))
+  return ('For a stricter test, give this program to "%s challenge %s", which adds %s.'):format(
+    program.sim, name, format.join(parts, " and "))
 end
 
 return challenge_runs

@@ -39,9 +39,9 @@ end
 local function report(note, src, dest, body, reply)
   local why = format.cut(tostring(reply.text or "no text"), QUOTED)
   note({ kind = "endless retries", node = src,
-    text = ("it sent %s to %s thousands of times, without a pause, and got error %s (%s). From "
-      .. "then on each such error took up to %g s"):format(without_id(body), dest,
-      value.text(reply.code), why, DELAY),
+    text = ("it sent %s to %s thousands of times, without a pause, and got error %s (%s). To "
+      .. "keep the run short, the simulator then delayed each such error by up to %g s"):format(
+      without_id(body), dest, value.text(reply.code), why, DELAY),
     summary = format.clean(("%s retries a failing %s without a pause (%s)"):format(src,
       format.cut(tostring(body.type), QUOTED), why)) })
 end

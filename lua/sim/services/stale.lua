@@ -140,8 +140,9 @@ function stale.brief(answer)
 end
 
 local function describe(read)
-  return ("seq-kv answered %s from an old state, in which key %s had %s; the newest value was %s")
-    :format(read.node, cut(read.key), cut(read.seen), cut(read.newest))
+  return ("seq-kv answered %s from an old state, in which key %s %s; the newest value was %s")
+    :format(read.node, cut(read.key),
+      read.seen == "nothing" and "did not exist" or "had " .. cut(read.seen), cut(read.newest))
 end
 
 --- Whether the first of the blamed stale answers is known to have caused a wrong read, and is not
@@ -154,8 +155,8 @@ end
 
 local EFFECTS = {
   explains = "",
-  ["may explain"] = " It saw no newer value before its final read.",
-  overwrites = " It then wrote the key without a cas, which loses the adds in between.",
+  ["may explain"] = " The node saw no newer value before its final read.",
+  overwrites = " The node then wrote the key without a cas, which loses the adds in between.",
 }
 
 --- Adds a row for each stale answer that is to blame, and advice on the fix if the blame is
@@ -171,10 +172,10 @@ function stale.explain(reads, page)
   if not stale.is_certain(reads) then
     return
   end
-  page:row("To fix it", "seq-kv may answer from an old state: a read, a repeated read, and a cas "
-    .. "that changes nothing. " .. (reads[1] and reads[1].effect == "overwrites"
+  page:row("To fix it", "seq-kv may use stale data to answer any read, or a cas that changes "
+    .. "nothing. " .. (reads[1] and reads[1].effect == "overwrites"
       and "Change the key with cas, and try again when that fails."
-      or "Write a value that nobody wrote before, to any key, and then read."))
+      or "To get the newest data, write a unique value to any key before you read."))
 end
 
 return stale

@@ -52,7 +52,7 @@ end
 local function delivery_row(run)
   local spread = run.results.spread
   local median = spread and run.opts.node_count > 1 and spread["all-ms"] and spread["all-ms"]["0.5"]
-  return median and { name = "time to reach every node", value = format.milliseconds(median),
+  return median and { name = "median time to all nodes", value = format.milliseconds(median),
     unit = " ms" } or nil
 end
 

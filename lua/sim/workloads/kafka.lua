@@ -327,7 +327,7 @@ local kinds = {
   { "duplicate", "message at several offsets", "messages at several offsets", "Duplicate",
     "{message} is at offsets {offsets}" },
   { "inconsistent-offsets", "offset with several messages", "offsets with several messages",
-    "Inconsistent", "offset {offset} of {key} has messages {values}" },
+    "Inconsistent", "offset {offset} of {key} holds the different messages {values}" },
   { "G1a", "message polled whose send failed", "messages polled whose sends failed", "Aborted read",
     "{message}: {writer} failed, and yet {reader} shows it" },
   { "G1c-process", "message polled before its own process sent it",

@@ -138,6 +138,17 @@ local EXAMPLES = 3 -- keys that are explained
 local OPEN = 8 -- operations under way that are named
 
 -- "n1's write of 4 (1.100 to 1.110 s)"
+-- Says when an operation ran. An operation that began and ended in the same millisecond gets a
+-- single time.
+local function period(op)
+  local from = format.seconds(op["invoke-time"])
+  local to = op["complete-time"] and format.seconds(op["complete-time"])
+  if not to then
+    return from .. " onwards, outcome unknown"
+  end
+  return from == to and "at " .. to or ("%.3f to %s"):format(op["invoke-time"] / 1e9, to)
+end
+
 local function operation(op)
   local what = ("%s of %s"):format(op.f, format.short(op.value))
   if op.f == "cas" then
@@ -145,10 +156,7 @@ local function operation(op)
   elseif op.error and op.f == "read" then
     what = op.f
   end
-  local from = ("%.3f"):format(op["invoke-time"] / 1e9)
-  local to = op["complete-time"] and "to " .. format.seconds(op["complete-time"])
-    or "s onwards, outcome unknown"
-  return ("%s's %s (%s %s)%s"):format(op.node, what, from, to,
+  return ("%s's %s (%s)%s"):format(op.node, what, period(op),
     op.error and ", which failed with " .. op.error or "")
 end
 
@@ -157,8 +165,8 @@ local function possible(failure)
   local parts = {}
   for i, state in ipairs(failure.possible) do
     local giver = state["given-by"]
-    local text = state.value == "null" and "nothing yet" or format.cut(state.value, 40)
-    parts[i] = giver and ("%s, from %s"):format(text, operation(giver)) or text
+    local text = state.value == "null" and "no value" or format.cut(state.value, 40)
+    parts[i] = giver and ("%s, set by %s"):format(text, operation(giver)) or text
   end
   return table.concat(parts, ", or ")
 end
@@ -178,11 +186,18 @@ end
 local function explain_key(failure, page)
   local op, expected = failure.op, format.cut(failure.expected or "", 40)
   local label = failure.key == nil and "Register" or "Key " .. format.short(failure.key)
-  page:row(label, ("No order of its operations explains %s. When that ended, the %s can only have "
-    .. "been %s."):format(operation(op), failure.key == nil and "register" or "key",
+  local noun = failure.key == nil and "register" or "key"
+  local claim = ("No valid order of the operations on this %s gives the result of %s."):format(noun,
+    operation(op))
+  if op.f == "read" and not op.error then
+    local when = period(op):gsub("^%d.*", "(%0)")
+    claim = ("%s read the value %s %s, but no valid order of the operations on this %s gives that "
+      .. "result."):format(op.node, format.short(op.value), when, noun)
+  end
+  page:row(label, ("%s When the %s ended, the %s must have held %s."):format(claim, op.f, noun,
     possible(failure)), nil, failure)
   if failure["overwritten-by"] then
-    page:row("", ("It was last set to %s by %s, and then overwritten by %s."):format(expected,
+    page:row("", ("The value %s came from %s, but %s overwrote it."):format(expected,
       operation(failure["given-by"]), operation(failure["overwritten-by"])), nil,
       failure)
   elseif failure["refused-by"] then
@@ -194,7 +209,7 @@ local function explain_key(failure, page)
       is_usual and "" or " A definite error must mean that nothing happened; a node that is not "
         .. "sure must answer timeout or crash."), nil, failure)
   elseif failure["ever-given?"] == false then
-    page:row("", ("Nobody ever set it to %s."):format(expected), nil, failure)
+    page:row("", ("Nobody ever set the %s to %s."):format(noun, expected), nil, failure)
   end
   if failure.open[1] then
     page:row("", ("In progress then, or with an unknown outcome: %s."):format(
@@ -202,8 +217,8 @@ local function explain_key(failure, page)
   end
   local rest = unnamed(failure)
   if rest[1] then
-    page:row("", ("Also involved: %s."):format(format.list(rest, 2 * OPEN, operation, "; ")),
-      nil, failure)
+    page:row("", ("Other operations that lead to this contradiction: %s."):format(
+      format.list(rest, 2 * OPEN, operation, "; ")), nil, failure)
   end
 end
 

@@ -121,7 +121,7 @@ local function defects(result, proof)
   if result["duplicated-count"] > 0 then
     proof:defect("values twice",
       format.count(result["duplicated-count"], "value appears", "values appear")
-      .. " twice in one read")
+      .. " more than once in one read")
     examples(proof, "Duplicate", result["worst-duplicated"], function(twice)
       return ("value %s appears %d times in the read at %s at %s."):format(
         format.short(twice.element), twice.count, twice.read.node, format.seconds(twice.read.time))

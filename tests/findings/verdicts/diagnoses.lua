@@ -8,7 +8,7 @@ local diagnoses = {}
 -- The words of each diagnosis, and patterns for the names of the programs that have this cause.
 diagnoses.ALL = {
   { "because seq-kv answered from an old state" },
-  { "It then wrote the key without a cas" },
+  { "The node then wrote the key without a cas" },
   { "it wrote bytes without a newline" },
   { "which must be spelt in_reply_to" },
   { "must be the request's msg_id" },

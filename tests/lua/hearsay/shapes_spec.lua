@@ -166,10 +166,10 @@ describe("hearsay.testing", function()
 
   it("fails a strict test for a message without a handler or a declared field", function()
     assert.error_matches(function() relays(start(), { type = "vaule" }) end,
-      'n1: 1 message of the type "vaule" had no handler, the first from n0; the nearest name is '
-      .. '"value"', 1, true)
+      'n1: 1 message of the type "vaule" had no handler, the first from n0; the most similar '
+      .. 'name is "value"', 1, true)
     assert.error_matches(function() relays(start(), { type = "value", valeu = 1 }) end,
-      'lacked the field "value", the first from n0; the nearest name is "valeu"', 1, true)
+      'lacked the field "value", the first from n0; the most similar name is "valeu"', 1, true)
     assert.error_matches(function() relays(start(), { type = "value", value = "1" }) end,
       'had a wrong "value".*expected the type integer, got "1"')
   end)

@@ -33,7 +33,7 @@ for line in sys.stdin:
 
   it("that answers itself for ever ends the run", function()
     local results = sh.test("-w echo --node-count 1 --bin cat")
-    assert.matches("storm: .* The latest are 100%% init", results.exceptions.exceptions[1].text)
+    assert.matches("storm: .* messages are 100%% init", results.exceptions.exceptions[1].text)
   end)
 
   it("cannot be judged when the machine has too few descriptors", function()

@@ -166,18 +166,23 @@ end
 -- Sentences for anomalies that are not cycles. T1 is the transaction `txn` and T2 the `writer`.
 local SENTENCES = {
   ["internal"] = "T1 read {read op}; after its own operations it had to {must} {values known}",
-  ["future-read"] = "T1 read {value version} of {key version} before it wrote that",
-  ["G1a"] = "T1 read {value version} of {key version}, which T2 tried to write, but T2 failed",
-  ["G1b"] = "T1 read {value version} of {key version}, which T2 itself overwrote later",
+  ["future-read"] = "T1 read the value {value version} from key {key version} before T1 itself "
+    .. "wrote that value",
+  ["G1a"] = "T1 read the value {value version} from key {key version}. T2 tried to write that "
+    .. "value, but failed",
+  ["G1b"] = "T1 read the value {value version} from key {key version}, but that was not T2's last "
+    .. "write to the key",
   ["lost-update"] = "each of them read {state version} and then wrote to it: all but one update is "
     .. "lost",
-  ["cyclic-versions"] = "values {values versions} of {key version} replaced each other in a cycle",
+  ["cyclic-versions"] = "values {values versions} of key {key version} replaced each other in a "
+    .. "cycle",
   ["duplicate-elements"] = "T1 read {value version} twice in {operation op}",
   ["incompatible-order"] = "T1's {operation op} and T2's {operation longest}: neither list begins "
     .. "with the other",
   ["dirty-update"] = "T1 appended {value later} to {key later} on top of {value version}, which T2 "
     .. "tried to append, but T2 failed",
-  ["unwritten-read"] = "T1 read {value version} of {key version}, which nobody wrote",
+  ["unwritten-read"] = "T1 read the value {value version} from key {key version}, but nobody wrote "
+    .. "that value",
   ["fractured-read"] = "T1 read {state seen}, which T2 wrote, but also {state missed}, although T2 "
     .. "had written {value written}",
 }

@@ -180,8 +180,10 @@ local function note_unchecked(page, run)
   local failed = ending.unchecked(run)
   local op = failed[1]
   if op and not (finding.fatal(run.findings) or run.interrupted or silence.of(run, op.node)) then
-    page:row("Not checked", ("%sthe last %s at %s got %s."):format(
-      failed[2] and format.count(#failed, "node") .. "; for example, " or "", op.f, op.node,
+    local lead = failed[2] and format.count(#failed, "node")
+      .. ", because their last requests failed. For example," or "1 node, because"
+    page:row("Not checked", ("the final state of %s the last %s at %s got %s."):format(
+      lead, op.f, op.node,
       op.error and op.error.name or "no reply"), "warning", witness.case(op))
   end
 end

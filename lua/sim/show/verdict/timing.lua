@@ -105,13 +105,13 @@ function words.rows(run)
   local gap = GAPS[wait.is_too_large and "bound" or wait.gap]
   if late then
     add("If intended", "options", ("%sTo allow this delay, add %s%s."):format(
-      late.code == "late" and ("Maelstrom waits %d s. "):format(timing.QUIET) or "", options,
-      late.evidence.effects[1] and "" or " to explore"))
+      late.code == "late" and ("Maelstrom waits %d s before the final reads. "):format(timing.QUIET)
+        or "", options, late.evidence.effects[1] and "" or " to explore"))
   elseif gap then
     local is_stuck = finding.first(run.findings, "stuck")
     add("Not tried", "options", ("%s: %s%s. To find out, raise %s."):format(
       is_stuck and "The nodes may recover later" or "The values may be late",
-      options and options .. " is not enough, and " or "", gap,
+      options and ("a repeat with %s failed too, and "):format(options) or "", gap,
       is_stuck and "--recovery" or "--quiet-time"), "not waited")
   elseif wait.unreached then
     add("Not tried", "options", ("Waiting for the nodes' timer of %d s would take too long to "

@@ -7,8 +7,10 @@ local any, integer, list = schema.any, schema.integer, schema.list
 
 -- The schema of a field x; the JSON text of the field, or of a whole reply; what is wrong with it.
 local cases = {
-  { any, "null" }, { any, "false" }, { any, "{}" }, { any, '{"type":"ok"}', "it has no x" },
-  { any, '{"type":"add","x":1}', 'type is "add", not "ok"' }, { any, "{}{}", "it has no type" },
+  { any, "null" }, { any, "false" }, { any, "{}" },
+  { any, '{"type":"ok"}', 'the field "x" is missing' },
+  { any, '{"type":"add","x":1}', 'type is "add", not "ok"' },
+  { any, "{}{}", 'the field "type" is missing' },
   { any, '{"type":"ok","x":1,"in_reply_to":1,"msg_id":2}' },
   { any, '{"type":"ok","x":1,"y":5}', "y does not belong there" },
   { any, '{"type":"ok","x":1,"msg_id":"2"}', 'msg_id is "2", not a whole number' },

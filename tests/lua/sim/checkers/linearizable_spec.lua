@@ -205,24 +205,32 @@ describe("the words on lin-kv", function()
 
   it("tell of a stale read what was overwritten by what", function()
     assert.equal("1 key is not linearizable\n"
-      .. "Key 0: No order of its operations explains n3's read of 1 (0.030 to 0.031 s). When that "
-      .. "ended, the key can only have been 2, from n2's write of 2 (0.020 to 0.021 s).\n"
-      .. ": It was last set to 1 by n1's write of 1 (0.010 to 0.011 s), and then overwritten by "
-      .. "n2's write of 2 (0.020 to 0.021 s).", say("w1 10-11 w2 20-21 r1 30-31"))
+      .. "Key 0: n3 read the value 1 (0.030 to 0.031 s), but no valid order of the operations on "
+      .. "this key gives that result. When the read ended, the key must have held 2, set by n2's "
+      .. "write of 2 (0.020 to 0.021 s).\n"
+      .. ": The value 1 came from n1's write of 1 (0.010 to 0.011 s), but "
+      .. "n2's write of 2 (0.020 to 0.021 s) overwrote it.", say("w1 10-11 w2 20-21 r1 30-31"))
+  end)
+
+  it("give one time for an operation that begins and ends in the same millisecond", function()
+    assert.matches("n2 read the value 2 at 0.030 s, but .* write of 1 %(at 0.010 s%)",
+      say("w1 10-10 r2 30-30"))
   end)
 
   it("tell of a value from nowhere", function()
     assert.equal("1 key is not linearizable\n"
-      .. "Key 0: No order of its operations explains n1's cas from 4 to 5 (0.010 to 0.011 s). "
-      .. "When that ended, the key can only have been nothing yet.\n: Nobody ever set it to 4.",
+      .. "Key 0: No valid order of the operations on this key gives the result of n1's cas from 4 "
+      .. "to 5 (0.010 to 0.011 s). When the cas ended, the key must have held no value.\n"
+      .. ": Nobody ever set the key to 4.",
       say("c4>5 10-11"))
   end)
 
   it("name the write of a value that is taken twice", function()
     assert.equal("1 key is not linearizable\n"
-      .. "Key 0: No order of its operations explains n3's cas from 1 to 3 (0.021 to 0.031 s). When "
-      .. "that ended, the key can only have been 2, from n2's cas from 1 to 2 (0.020 to 0.030 s)."
-      .. "\n: Also involved: n1's write of 1 (0.010 to 0.011 s).",
+      .. "Key 0: No valid order of the operations on this key gives the result of n3's cas from 1 "
+      .. "to 3 (0.021 to 0.031 s). When the cas ended, the key must have held 2, set by n2's cas "
+      .. "from 1 to 2 (0.020 to 0.030 s).\n"
+      .. ": Other operations that lead to this contradiction: n1's write of 1 (0.010 to 0.011 s).",
       say("w1 10-11 c1>2 20-30 c1>3 21-31"))
   end)
 

@@ -12,11 +12,12 @@ describe("a storm", function()
 
   it("is one of replies only if in_reply_to has a value", function()
     assert.matches("All are replies", explain(" 7"))
-    assert.equal("The latest are 100% gossip.", explain("null"))
-    assert.equal("The latest are 100% gossip.", explain(" null"))
+    assert.equal("By type, the latest messages are 100% gossip.", explain("null"))
+    assert.equal("By type, the latest messages are 100% gossip.", explain(" null"))
   end)
 
   it("may be a burst of replies to requests that have timed out", function()
-    assert.equal("The latest are 100% gossip. 6 requests of the nodes timed out.", explain("7", 3))
+    assert.equal("By type, the latest messages are 100% gossip. 6 requests of the nodes timed out.",
+      explain("7", 3))
   end)
 end)

@@ -154,7 +154,7 @@ describe("the screen", function()
     h:did(20, "n2", "read", nil, { 1, 1, 99 })
     local text = render(h.ops)
     has(text, "! WARNING VALID in Maelstrom, which overlooks a defect: "
-      .. "1 value appears twice in one read, 1 value was read that nobody sent Duplicate")
+      .. "1 value appears more than once in one read, 1 value was read that nobody sent Duplicate")
     has(text, "value 1 appears 2 times in the read at n2 at 0.021 s.")
     has(text, "Never sent 99")
   end)

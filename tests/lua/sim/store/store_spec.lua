@@ -127,7 +127,7 @@ describe("a damaged file", function()
     for _, case in ipairs({
       { '"format":2', '"format":3', "format is 3, and this program knows formats 1 to 2" },
       { '"format":2', '"format":"2"', 'format is "2", not 2' },
-      { '"arguments"', '"argument"', "it has no arguments" },
+      { '"arguments"', '"argument"', 'the field "arguments" is missing' },
       { '"echo"', '"ech"', 'workload is "ech"; did you mean echo?' },
       { '"faults":[]', '"faults":[{"number":1,"fault":"x","text":"x","from_us":0,"to_us":1,'
         .. '"cut":{"n0":[1]}}]', 'faults[0].cut.n0[0] is 1, not a string' },
@@ -146,7 +146,7 @@ describe("a damaged file", function()
       one[1].invoke_index, one[1].complete_index }) -- lines may be moved and removed
     for _, case in ipairs({
       { '"process":0', '"process":0.5', ", line 2: process is 0.5, not a whole number" },
-      { '"node":"n0",', "", ", line 2: it has no node" },
+      { '"node":"n0",', "", ', line 2: the field "node" is missing' },
       { '"invoke_us":1', '"invoke_us":-1', ", line 2: invoke_us is below 0" },
       { '"outcome":"ok",', "",
         ", line 2: it has only some of complete_us, complete_index and outcome" },
@@ -154,7 +154,7 @@ describe("a damaged file", function()
       { '"outcome":"ok"', '"outcome":"OK"',
         ', line 2: outcome is "OK"; expected one of ok, fail, info' },
       { '"f":"echo"', '"f":"ech"', ', line 2: f is "ech", not one of echo' },
-      { ',"result":"a"', "", ", line 2: it has no result" },
+      { ',"result":"a"', "", ', line 2: the field "result" is missing' },
       { "}\n", "", ": cut off: its last line is not complete" },
     }) do
       assert.equal("history.jsonl" .. case[3],

@@ -86,7 +86,8 @@ describe("a counter", function()
       'if node.now() - started > 5 then return nil, errors.new("abort") end')
       :gsub("local sum = 0", "local sum, started = 0, node.now()"), OPTIONS)
     assert.same({}, kinds)
-    assert.matches("but no final read succeeded.*\nNot checked: the last read at n0 got", text)
+    assert.matches("but no final read succeeded.*\nNot checked: the final state of 1 node, "
+      .. "because the last read at n0 got", text)
   end)
 end)
 

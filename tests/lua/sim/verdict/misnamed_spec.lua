@@ -102,7 +102,7 @@ describe("a reused checker", function()
       local done = run_reads("single" .. i, read)
       assert.equal("INVALID", done.decision.mark)
       assert.equal("the register is not linearizable", headline.of(done, done.decision))
-      assert.matches("explains n0's read of 1", require("sim.show.verdict").of(done).rows[1].text)
+      assert.matches("n0 read the value 1 ", require("sim.show.verdict").of(done).rows[1].text)
     end)
   end
 

@@ -52,7 +52,8 @@ describe("the words on workload kafka", function()
   it("name messages that are where they should not be", function()
     says('1 message at several offsets\nDuplicate: message 1 of key "a" is at offsets 0, 4.',
       "n1 send a 1 @0\nn2 poll a 4:1")
-    says('1 offset with several messages\nInconsistent: offset 0 of key "a" has messages 1, 2.',
+    says('1 offset with several messages\nInconsistent: offset 0 of key "a" holds the '
+      .. 'different messages 1, 2.',
       "n1 send a 1 @0\nn2 send a 2 info\nn3 poll a 0:1\nn4 poll a 0:2")
     says('\n'
       .. 'Never sent: message 9 of key "a": shown at offset 4 by the poll of process 2 at n2 at '

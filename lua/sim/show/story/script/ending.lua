@@ -62,7 +62,7 @@ local function start_of(steps)
       return ("%s = %s"):format(action.name, action.value)
     end
   end)
-  return texts[1] and ("%s began with %s"):format(steps[1].node, table.concat(texts, ", "))
+  return texts[1] and ("At startup, %s had %s"):format(steps[1].node, table.concat(texts, ", "))
 end
 
 --- Returns a sentence with the initial values, and one with the final state of each of the first

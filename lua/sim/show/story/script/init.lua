@@ -230,7 +230,7 @@ local function closing(self, chosen, left_out)
   local events = lists.map(ending.states(record, involved(self, chosen), end_us), function(text)
     return { kind = "state", text = format.clean(text) }
   end)
-  local notes = lists.append({ left_out, "replay --steps shows them all." },
+  local notes = lists.append({ left_out, "run replay with --steps to see every line." },
     ending.gaps(record, end_us))
   table.insert(events, { kind = "note", text = table.concat(notes, " "),
     files = files_of(record, self.source) })
