@@ -132,11 +132,16 @@ local function find_null_reads(ops)
   return reads, first
 end
 
--- Returns a field of a read among operations without a key. Such a field selects what is read, so
--- the operations are not those of one register.
+-- Returns a field that both a read and a change have, among operations without a key. Such a field
+-- may be the key under another name, and then the operations are not those of one register.
 local function field_of_reads(ops)
   local read = lists.find(ops, function(op) return op.f == "read" and next(fields_of(op)) end)
-  return read and tostring(sorted.keys(read.value)[1])
+  for _, name in ipairs(read and sorted.keys(read.value) or {}) do
+    if lists.find(ops, function(op) return op.f ~= "read" and fields_of(op)[name] ~= nil end) then
+      return tostring(name)
+    end
+  end
+  return nil
 end
 
 --- Judges a history.

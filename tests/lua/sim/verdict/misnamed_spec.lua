@@ -73,7 +73,7 @@ describe("a reused checker", function()
   end
 
   -- The node answers each read with 1, although the workload writes only 2.
-  local function run_reads(name, read, check)
+  local function run_reads(name, read, check, write)
     return run_file(sh:write(name .. ".lua", ([[local calls = 0
       local check = require("sim.checkers.linearizable").check
       return { check = %s,
@@ -83,21 +83,21 @@ describe("a reused checker", function()
           return function()
             calls = calls + 1
             if calls %% 2 == 0 then return "read", %s end
-            return "write", { value = 2 }
+            return "write", %s
           end
-        end }]]):format(check or "check", read)))
+        end }]]):format(check or "check", read, write or "{ value = 2 }")))
   end
 
   for i, check in ipairs({ "check", "function(...) return check(...) end" }) do
     it("only warns if the key has another name, with " .. check, function()
-      local done = run_reads("named" .. i, "{ name = 1 }", check)
+      local done = run_reads("named" .. i, "{ name = 1 }", check, "{ name = 2, value = 2 }")
       assert.same({ "DOUBT", true }, { done.decision.mark, done.results["valid?"] })
       assert.matches('needs the field "key".*The reads have "name"',
         headline.of(done, done.decision))
     end)
   end
 
-  for i, read in ipairs({ "{}", "nil" }) do
+  for i, read in ipairs({ "{}", "nil", '{ consistency = "quorum" }' }) do
     it("shows the read that does not fit one register, if its value is " .. read, function()
       local done = run_reads("single" .. i, read)
       assert.equal("INVALID", done.decision.mark)
