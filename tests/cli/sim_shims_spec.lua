@@ -88,6 +88,12 @@ describe("a shim", function()
     assert.equal(1 + 3, starts())
   end)
 
+  it("is not asked for its interpreter if there are only two nodes #slow", function()
+    local ran = sh:run(("env PATH=%s %s/sim test -w echo --node-count 2 --rate 50 --time-limit 0.1 "
+      .. "--no-report app/node.py"):format(shell.quote(path), sh.root), { cwd = sh.folder })
+    assert.same({ 0, 2 }, { ran.status, starts() })
+  end)
+
   it("runs for each node behind a wrapper script #slow", function()
     assert.matches("two words None 1", test("app/node.py", sh:path("own") .. ":"))
     assert.equal(3, starts())

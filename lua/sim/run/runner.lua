@@ -169,7 +169,8 @@ end
 -- Returns the command that starts the nodes of a run, or of one group of a mixed cluster.
 local function node_command(opts, folder)
   local command = folder:command(opts)
-  if opts.engine.name ~= "process" then
+  -- Asking a shim for its interpreter costs as much as starting two nodes through it.
+  if opts.engine.name ~= "process" or opts.node_count <= 2 then
     return command
   end
   return require("sim.program.shims").bypass(command, limits.WORDS)
