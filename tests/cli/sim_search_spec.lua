@@ -132,7 +132,7 @@ describe("a search", function()
       end)]])
     local ran = sim("explore alone.lua --seed 121 --seeds 200")
     assert.matches("^seed 1%d%d: [^\n]*alone.*search continues.*\nseed %d+: [^\n]*seven", ran.out)
-    assert.matches("Smallest failing run: 7 nodes", ran.out)
+    assert.matches("Smallest failing run found: 7 nodes", ran.out)
   end)
 
   it("says how to go on when the time ends first", function()

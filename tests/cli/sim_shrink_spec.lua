@@ -29,7 +29,7 @@ describe("./sim shrink", function()
     assert.equal(1, ran.status)
     local found, lines = {}, shell.lines(ran.out)
     for i, name in ipairs({ "nodes", "faults", "operations" }) do
-      found[name] = tonumber((select(i, lines[1]:match("^Smallest failing run: "
+      found[name] = tonumber((select(i, lines[1]:match("^Smallest failing run found: "
         .. "(%d+) nodes?, (%d+) faults?, (%d+) operations?%.$"))))
     end
     assert.matches("^ +%d+%.%d%d%d s  %S", lines[3])

@@ -83,7 +83,8 @@ end
 ---@return string
 function shrunk.render(found, style, shows_all)
   local width = math.max(style.width or COLUMNS, 40)
-  local lines = { ("Smallest failing run: %s, %s, %s."):format(format.count(found.nodes, "node"),
+  local lines = { ("Smallest failing run found: %s, %s, %s."):format(
+    format.count(found.nodes, "node"),
     format.count(found.faults, "fault"), format.count(found.operations, "operation")), "" }
   if found["from-seed"] then
     table.insert(lines, 1, ("Seed %d fails in the same way, and shrinks further."):format(
