@@ -182,7 +182,8 @@ describe("a name", function()
   it("such as node1 is not taken for a heading", function()
     local text = "node1 node2\nnode2 node3\n"
     assert.equal("node1-node2 node2-node3", (read(text)))
-    assert.matches("line 1: node1 node2 is read as a link", parse(text).warning)
+    assert.is_nil(parse(text).warning)
+    assert.matches("line 1: node1 node2 is read as a link", parse("node1 node2\na b\n").warning)
   end)
 end)
 
