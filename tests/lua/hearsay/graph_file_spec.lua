@@ -183,7 +183,7 @@ describe("a name", function()
     local text = "node1 node2\nnode2 node3\n"
     assert.equal("node1-node2 node2-node3", (read(text)))
     assert.is_nil(parse(text).warning)
-    assert.matches("line 1: node1 node2 is read as a link", parse("node1 node2\na b\n").warning)
+    assert.equal("a-b", (read("node1 node2\na b\n")))
   end)
 end)
 

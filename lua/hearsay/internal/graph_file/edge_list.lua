@@ -170,24 +170,6 @@ local function warning_of_counts(edges)
     :format(first.line, first.from, first.to)
 end
 
--- Warns if the first row looks like a header, such as "node1,node2", and no later row uses either
--- of its names.
----@param rows sim.graph.Row[] the rows of a file without a header
----@return string?
-local function warning_of_headings(rows)
-  local row = rows[1]
-  for i = 2, #rows do
-    local from, to = table.unpack(rows[i].cells)
-    if lists.contains(row.cells, from) or lists.contains(row.cells, to) then
-      return nil
-    end
-  end
-  local is_like_header = not row.cells[3] and row.cells[1]:find("%d$")
-    and edge_list.names_both_ends(row.cells)
-  return is_like_header and ("line %d: %s is read as a link. If it is a header, delete it")
-    :format(row.number, rows_of.shown(row.text)) or nil
-end
-
 --- Reads the rows as edges. Raises a failure that names a bad line.
 ---@param rows sim.graph.Row[]
 ---@param header sim.graph.Header?
@@ -216,7 +198,7 @@ function edge_list.read(rows, header)
     notes[#notes + 1] = latencies.take(edges, texts_of(3), "the third column")
   end
   return { nodes = {}, edges = edges, notes = notes,
-    warning = not header and (warning_of_counts(edges) or warning_of_headings(rows)) or nil }
+    warning = not header and warning_of_counts(edges) or nil }
 end
 
 return edge_list
