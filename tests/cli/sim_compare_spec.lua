@@ -27,7 +27,7 @@ describe("./sim compare", function()
       return { help = "nothing", begin = function() return "only a description" end }]])
     local ran = sh:run(("./sim compare challenges/echo_1.lua -w %s --nemesis %s --seeds 2%s")
       :format(workload, fault, OPTIONS))
-    assert.matches("^hearsay: warning: workload mistakes: [^\n]*finall has no effect[^\n]*\n"
+    assert.matches("^hearsay: warning: workload mistakes: [^\n]*does not read finall[^\n]*\n"
       .. "hearsay: warning: fault mistakes: [^\n]*fault.lua[^\n]*\n$", ran.err)
   end)
 
