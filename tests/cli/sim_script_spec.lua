@@ -37,7 +37,7 @@ local CASES = {
     ONE_NODE, 0, { "than once in one read Duplicate value 5 appears 2 times in the read at n0" } },
   { "a value that nobody sent, which Maelstrom allows",
     STORE:format('array(table.move(values, 1, #values, 2, { "made up" }))', KEEP), ONE_NODE, 0,
-    { '1 value was read that nobody sent Never sent "made up"' } },
+    { '1 value was read that nobody sent Sent by no client "made up"' } },
   { "values that stay with one node of several", STORE:format("array(values)", KEEP),
     "--rate 20 --time-limit 5", 1, { "INVALID %d+ values lost" } },
   { "a reply without its value", STORE:format("nil", ""), ONE_NODE, 1,

@@ -25,7 +25,7 @@ local function cause_of(found)
     return ("Check the client first: it reported an operation as ok after an error (%s).")
       :format(format.clean(found.swallowed))
   elseif found.faults == 0 then
-    return "It fails without faults, too."
+    return "This failure needs no faults."
   elseif challenge and not challenge["has-faults"] then
     return ("The load of challenge %s gives such a failure even without faults.")
       :format(challenge.name)

@@ -131,7 +131,7 @@ local function defects(result, proof)
     proof:defect("invented values",
       format.count(result["unexpected-count"], "value was", "values were")
       .. " read that nobody sent")
-    proof:row("Never sent", format.list(result.unexpected, INVENTED))
+    proof:row("Sent by no client", format.list(result.unexpected, INVENTED))
   end
   local refused = proof.details.refused
   if refused[1] then

@@ -181,7 +181,7 @@ describe("anomalies", function()
     local h = history.new()
     h:did(10, "n1", "broadcast", 7)
     h:did(20, "n1", "read", nil, { 7, 9 })
-    assert.same({ { label = "Never sent", texts = { "9" }, proofs = {} } },
+    assert.same({ { label = "Sent by no client", texts = { "9" }, proofs = {} } },
       build("broadcast", h.ops).anomalies)
     assert.same({}, build("kafka", kafka.parse("n1 send a 1 @0\nn2 poll a 0:1")).anomalies)
   end)

@@ -156,7 +156,7 @@ describe("the screen", function()
     has(text, "! WARNING VALID in Maelstrom, which overlooks a defect: "
       .. "1 value appears more than once in one read, 1 value was read that nobody sent Duplicate")
     has(text, "value 1 appears 2 times in the read at n2 at 0.021 s.")
-    has(text, "Never sent 99")
+    has(text, "Sent by no client 99")
   end)
 
   it("says what else is wrong", function()
