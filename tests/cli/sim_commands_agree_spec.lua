@@ -61,7 +61,8 @@ describe("one judge:", function()
     assert.same({ kind, kind }, { verdict.kind, compared.kind }, command)
     assert.matches(verdict.headline, watch_once(options), 1, true)
     local listed = list_runs(sh:path("store"))[1]
-    assert.same({ verdict.mark, verdict.headline }, { listed.verdict, listed.text })
+    local lead = verdict.valid == true and verdict.mark ~= "VALID" and "Valid " or ""
+    assert.same({ verdict.mark, lead .. verdict.headline }, { listed.verdict, listed.text })
     local page = sim("report").out:match("store/%S+/report.html")
     assert.matches(('"kind":"%s"'):format(kind), sh:read(page), 1, true)
     assert.matches("results.json has the same", sim("check").out)
@@ -142,7 +143,10 @@ describe("one judge:", function()
       BROADCAST:format('if value ~= 7 or id ~= "n3" then tell(id, { value }) end', ""))
     local grade, status = challenge("3e", path)
     assert.same({ 1, "defect" }, { status, grade[KEY].kind })
-    assert.not_matches("be quicker", sim("challenge 3e --seeds 1 skips.lua").out)
+    local screen = sim("challenge 3e --seeds 1 skips.lua").out
+    assert.matches("n3 lacks 1 of .* shrink skips.lua", screen)
+    assert.not_matches("too slow", screen)
+    assert.not_matches("ever showed", screen)
   end)
 
   for name, tag in pairs({ ["3d"] = "", ["3e"] = " #full" }) do

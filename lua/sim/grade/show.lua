@@ -188,9 +188,13 @@ local function details(result, style, is_alone)
   end
   local table_lines = figures(result, style, width)
   if not result.is_passed then
-    local misses_limit = shown.verdict.valid == true and table_lines[1] and shown.brief_shortfall
-    say((#result.attempts > 1 and ("seed %d: "):format(shown.seed) or "") .. (misses_limit
-      or shown.verdict.valid == true and shown.shortfall or verdicts.line(shown.verdict)))
+    local why = verdicts.line(shown.verdict)
+    if shown.verdict.valid == true and shown.verdict.kind == "defect" then
+      why = shown.doubt
+    elseif shown.verdict.valid == true then
+      why = table_lines[1] and shown.brief_shortfall or shown.shortfall or why
+    end
+    say((#result.attempts > 1 and ("seed %d: "):format(shown.seed) or "") .. why)
     if style.is_terminal then
       lists.append(lines, explanation.cause(shown.explanation, width - INDENT, 0))
     end
@@ -200,7 +204,7 @@ local function details(result, style, is_alone)
     lists.append(lines, evidence(shown, style, width - INDENT, closing.room(lines) - FRAME))
   end
   if not result.is_passed and shown.verdict.valid == true
-    and shown.verdict.kind ~= "over the limits" then
+    and shown.verdict.kind ~= "over the limits" and shown.verdict.kind ~= "defect" then
     say("Warning: " .. shown.doubt)
   end
   if not (result.is_passed or result.opts.engine.is_script) and shown.step ~= "report" then

@@ -259,8 +259,10 @@ local function attempt_of(run, has_fallen_back)
   local missed = finding.first(findings, "over the limits")
   if missed then
     attempt.shortfall, attempt.brief_shortfall = words.limits(missed), words.brief_limits(missed)
-    -- A valid run can fail only by missing a limit, so suggest the report, which explains that.
-    attempt.step = decision.valid == true and "report" or attempt.step
+    -- The report explains a missed limit. A defect comes first, since it may be the cause.
+    if decision.valid == true and attempt.verdict.kind ~= "defect" then
+      attempt.step = "report"
+    end
   end
   if attempt.passes ~= true then
     attempt.explanation = given_up and { source = {}, blocks = {} } or explanation.of(run, decision)

@@ -89,8 +89,10 @@ function explanation.of(run, decision)
       known.incident.node)
   end
   local is_late = finding.first(decision.findings, "late", "late recovery") ~= nil
-  -- If a kind of operation never succeeded, that matters more than the route of one value.
-  local wants_timeline = not finding.first(decision.findings, "no success")
+  -- If a kind of operation never succeeded although the nodes still answer, that matters more than
+  -- the route of one value.
+  local wants_timeline = finding.first(decision.findings, "hung")
+    or not finding.first(decision.findings, "no success")
   for _, rows in ipairs(verdicts.blocks(run, decision)) do
     local timeline = wants_timeline and not built.timeline and is_lost_value(rows[1])
       and loss_timeline.of(run, rows[1].case, is_late)
@@ -100,7 +102,8 @@ function explanation.of(run, decision)
       table.insert(built.blocks, block_of(rows, run.store))
     end
   end
-  local limits = not known and finding.first(decision.findings, "over the limits")
+  local limits = not known and not finding.first(decision.findings, "defect")
+    and finding.first(decision.findings, "over the limits")
   if limits then
     -- nil if the run was stopped early for sending too many messages
     local missed = limits.evidence.missed

@@ -254,8 +254,9 @@ function loss_timeline.of(run, lost, is_late)
     ending = "disappeared from " .. seen.node
   end
   local op = lists.find(run.history, function(of) return of.invoke_index == read.index end)
+  -- A value that only one final read lacks has no `outcome`, and its other reads are not recorded.
   add(read.time // 1000, "%s read at %s does not have it%s", op and op.final and "the final" or "a",
-    read.node, seen and "" or "; no read ever showed it")
+    read.node, lost.outcome and not seen and "; no read ever showed it" or "")
   join_first_send(events, events[1], known.node)
   events = lists.filter(events, function(event) return event.time_us < math.huge end)
   table.sort(events, function(a, b)
