@@ -194,6 +194,6 @@ describe("challenge", function()
     sh:write("repo/scripts/go", "#!/bin/sh\nmaelstrom test -w echo --bin first.lua\n")
     local said = here("./sim challenge repo --seeds 1").err
     assert.matches("first.lua is for 1", said)
-    assert.matches("left out.*other.lua", said)
+    assert.matches("skipped.*other.lua", said)
   end)
 end)

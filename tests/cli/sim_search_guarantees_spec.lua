@@ -138,7 +138,7 @@ describe("the judgement", function()
   it("of a challenge includes its limits #full", function()
     local out, status = sim("explore", "challenges/broadcast_3e.lua", "--challenge 3d --seeds 1")
     assert.equal(1, status)
-    assert.matches("too slow for challenge 3d: .*limit 400.* the challenge fails", out)
+    assert.matches("too slow for challenge 3d: .*limit 400.* The challenge's own test fails", out)
     assert.matches("Not checked: the limits of 3d",
       (sim("explore", "challenges/broadcast_3e.lua", "--challenge 3d --seeds 1 --node-count 2")))
   end)

@@ -48,7 +48,7 @@ describe("./sim", function()
     ["challenge 3f x.lua"] = { 254, 'there is no challenge "3f"; ./sim challenge lists ' },
     ["compare"] = { 254, "expected a script, as in ./sim compare " },
     ["compare challenges/echo_1.lua nosuch.lua"] = { 254, "no such script: nosuch.lua" },
-    ["compare challenges/echo_1.lua -w nosuch.lua"] = { 254, "--workload nosuch.lua: expected " },
+    ["compare challenges/echo_1.lua -w nosuch.lua"] = { 254, "--workload nosuch.lua: cannot open" },
     ["compare challenges/echo_1.lua --topology line --topology rung"] = { 254,
       "--topology rung: " },
     ["report a b"] = { 254, 'unexpected word "b"; expected one DIR, which is a\n' },

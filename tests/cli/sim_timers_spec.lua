@@ -71,7 +71,7 @@ describe("a search", function()
     assert.matches("mine.lua:4: a task waiting up to 8%d%d s more", verdicts.pending(late)[1])
     local busy = explore(SLEEPER .. " node.on_init(function() node.every(0.005, node.now) end)",
       ALONE)
-    assert.matches("too busy .* timer of 900 s", json.encode(busy.failures[1]))
+    assert.matches("timer of 900 s would take too long", json.encode(busy.failures[1]))
   end)
 
   it("accepts a backoff of up to twice a long outage", function()
