@@ -62,8 +62,8 @@ describe("a native program", function()
   it("that does not repeat is named as such, and its failure is shown", function()
     local ran = sh.sim("explore --seeds 1 " .. LEAKY)
     assert.equal(1, ran.status)
-    assert.matches("^seed 1: INVALID: .*\n  %S+ test .*%-%-virtual%-time.*\nThis program does not "
-      .. "repeat", ran.out)
+    assert.matches("^seed 1: INVALID: .*\n  %S+ test .*%-%-virtual%-time.*\nThis program is not "
+      .. "deterministic", ran.out)
     local first, second = ran.out:match('first run: +at [%d.]+ s n0 sends c%d+ [^\n]*"inode (%d+)'
       .. '.*second run: at [%d.]+ s n0 sends c%d+ [^\n]*"inode (%d+)')
     assert.not_equal(assert(first, ran.out), second)

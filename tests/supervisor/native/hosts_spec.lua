@@ -63,7 +63,7 @@ except ChildProcessError:
   end)
 
   it("is allowed in the container of the GitHub workflow", function()
-    assert.matches("options: %-%-security%-opt seccomp=unconfined",
+    assert.matches("options: %-%-privileged", -- which also lifts the seccomp filter
       shell.read(".github/workflows/test.yml"))
   end)
 end)
