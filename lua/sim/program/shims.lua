@@ -92,7 +92,7 @@ local function resolve(command)
   local name, arguments = split(command)
   local query = name and QUERIES[name:match("^(%l+)[%d.]*$")]
   local manager = name and query and manager_of(name)
-  if not (name and manager) then
+  if not (name and query and manager) then
     return nil
   end
   -- "-" makes the interpreter read the query from its input. The node's arguments follow, because

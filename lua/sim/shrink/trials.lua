@@ -49,10 +49,9 @@ function Trials:has_budget(part)
 end
 
 --- Calls a function with a fresh budget, whose runs do not count against the current budget.
----@generic T
 ---@param share number the size of the fresh budget, as a multiple of the standard budget
----@param fn fun(): T
----@return T
+---@param fn function
+---@return any # the result of `fn`
 function Trials:with_budget(share, fn)
   local work, budget = self.work, self.budget
   self.work, self.budget = 0, BUDGET * share
