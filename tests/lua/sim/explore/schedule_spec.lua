@@ -113,7 +113,7 @@ local function commands_of(plan, opts)
   return table.concat(commands, "\n")
 end
 
-describe("the dealer", function()
+describe("the schedule", function()
   it("nests faults for the roles that talk to each other, and counts them for a cell", function()
     local function nestings(callers, wanted)
       local plan, opts = plan_of(PROGRAMS[#PROGRAMS], wanted)
