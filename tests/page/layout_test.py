@@ -36,7 +36,8 @@ class LayoutTest(DiagramCase):
         self.open("chosen")
         self.assertIn("The script chose the topology random:4.", self.text(".about"))
         self.assertIn("too slow for 3d", self.text(".verdict"))
-        self.assertEqual(["verdict", "figures", "spread"], self.all("main > section", "e.id")[:3])
+        self.assertEqual(["verdict", "spread", "overview"], self.all("main > section", "e.id")[:3])
+        self.assertIn("median stable latency", self.text("#overview"))
         self.assertIn("Messages per operation", self.text(".measure"))
 
     def test_the_box_has_room_for_a_long_value(self):

@@ -112,7 +112,8 @@ class PlaygroundTest(PageCase):
         b = self.open()
         self.assertEqual(fingerprint("challenges/variants/broadcast_push_pull.lua", RUNS[0][1]),
                          self.shown_fingerprint())
-        self.assertIn("Valid", self.in_result("return page.querySelector('h1').innerText"))
+        self.assertIn("Correct, but too slow for 3e",
+                      self.in_result("return page.querySelector('h1').innerText"))
         self.assertEqual([], [u for u in b.requests()
                               if not u.startswith(("file://" + PAGE, "data:", "blob:", "about:"))])
 

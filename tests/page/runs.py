@@ -47,9 +47,9 @@ COMMANDS = {
                 "--latency", "50", "--time-limit", "3", "--faults", "crash:n1@0-0.1"],
     "measured": ["--bin", "tests/sim/programs/teller.lua", "--rate", "20", "--time-limit", "3",
                  "--latency", "10", "--mix", "40%:share=0.5"],
-    "lost story": ["--bin", "tests/sim/broken/broadcast_fire_and_forget.lua", "--node-count", "2",
-                   "--time-limit", "2", "--load", '[[0.7,0,"broadcast",11]]',
-                   "--faults", "partition:n0@0.5-1.5", "--strict"],
+    "shrunk": ["--bin", "tests/sim/broken/broadcast_fire_and_forget.lua", "--node-count", "2",
+               "--time-limit", "2", "--load", '[[0.7,0,"broadcast",11]]',
+               "--faults", "partition:n0@0.5-1.5", "--strict"],
     "story": ["--bin", "challenges/examples/caspaxos.lua bug=accept_keeps_promise",
               "--node-count", "3", "--time-limit", "2", "--latency", "1", "--latency-dist", "exact",
               "--load", '[[0.5,2,"write",{"key":0,"value":1}],[1.6,1,"write",{"key":1,"value":2}],'

@@ -16,7 +16,7 @@ class Story(PageCase):
         self.assertEqual([], browser.complaints())
 
     def test_comes_before_the_graph_of_a_shrunk_broadcast(self):
-        self.open(runs.page("lost story"))
+        self.open(runs.page("shrunk"))
         self.assertEqual(1, self.count("#story ~ #spread"))
         self.assertNotIn("0 messages", self.text("#spread"))
 
