@@ -184,7 +184,7 @@ describe("the load", function()
     local function why(words)
       return select(2, runner.run(options.describe(lists.matches(words, "%S+"))))
     end
-    assert.matches("echo has no read", why("challenges/echo_1.lua --read-back 1"))
+    assert.matches("echo cannot read back", why("challenges/echo_1.lua --read-back 1"))
     assert.matches("echo has none", why("challenges/echo_1.lua --load-style write-once"))
     assert.matches("did you mean write%-once", why(PAXOS .. "--load-style write-onec"))
   end)
