@@ -53,8 +53,9 @@ CORE_SPECS = $(call specs_at,$(shell grep '^tests/' tests/core.txt))
 POSIX_SPECS = $(call specs_at,tests/cli/node_ tests/sim/real_time_)
 
 # Specs of what runs threads: sweeps over seeds, logs that a thread syncs, worlds of processes.
-THREADED_SPECS = $(call specs_at,tests/cli/sim_explore_ tests/cli/sim_compare_ tests/cli/node_data_ \
-  tests/lua/sim/explore/task_ tests/lua/sim/batch/long_sweep_ tests/sim/real_time_)
+THREADED_SPECS = $(call specs_at,tests/cli/sim_explore_spec tests/cli/sim_compare_ \
+  tests/cli/node_data_ tests/lua/sim/explore/task_ tests/lua/sim/batch/long_sweep_ \
+  tests/sim/real_time_)
 
 # The unit tests that start threads, except test_watchdog: ThreadSanitizer holds signals back from
 # code that calls nothing, as the loops that the watchdog is to end.
