@@ -263,6 +263,27 @@ describe("in a terminal", function()
     assert.matches("^Valid in Maelstrom, but too slow", runs[1].text)
   end)
 
+  it("the timeline shows the kill in which a value disappeared", function()
+    sh:write("forgets.lua", [[
+      local node, set, neighbors = require "hearsay", require("hearsay.seen").new(), {}
+      node.on("topology", function(msg)
+        neighbors = msg.body.topology[node.id]
+        return { type = "topology_ok" }
+      end)
+      local function take(msg)
+        for _, id in ipairs(set:add(msg.body.message) and neighbors or {}) do
+          node.send(id, { type = "gossip", message = msg.body.message })
+        end
+      end
+      node.on("gossip", take)
+      node.on("broadcast", function(msg) take(msg) return { type = "broadcast_ok" } end)
+      node.on("read", function() return { type = "read_ok", messages = set } end)]])
+    local screen = test("forgets.lua --node-count 3 --time-limit 5 "
+      .. "--faults kill:n0@3-3.5,kill:n1@3-3.5,kill:n2@4-4.5")
+    local node = assert(screen:match("disappeared from (n%d):"), screen)
+    assert.equal(1, select(2, screen:gsub(" s " .. node .. " is killed, and loses", "")), screen)
+  end)
+
   it("the timeline of a late value does not say never", function()
     sh:write("late.lua", (WARNED:gsub("== 5", "== -1"):gsub("node.send%(id, (%b{})%)",
       "node.after(20, function() node.send(id, %1) end)")))

@@ -130,17 +130,27 @@ local function add_follow_up(run, lost, arrival, add)
   end
 end
 
+-- Adds the first kill of a node between two times.
+---@param run sim.Run
+---@param node string
+---@param from_us integer
+---@param to_us number
+---@param add sim.AddLossEvent
+local function add_kill(run, node, from_us, to_us, add)
+  local killed_us = losses.killed_between(run, node, from_us, to_us)
+  if killed_us then
+    add(killed_us, "%s is killed, and loses its memory", node)
+  end
+end
+
 -- Adds the first kill of a node since `from_us`, and the time when the node stopped answering.
 ---@param run sim.Run
 ---@param node string
 ---@param from_us integer
 ---@param add sim.AddLossEvent
 local function add_stops(run, node, from_us, add)
-  local killed_us = losses.killed_between(run, node, from_us, math.huge)
   local stopped = silence.of(run, node)
-  if killed_us then
-    add(killed_us, "%s is killed, and loses its memory", node)
-  end
+  add_kill(run, node, from_us, math.huge, add)
   if stopped then
     add(stopped.last_us, "%s answers for the last time", node)
   end
@@ -203,6 +213,7 @@ local function add_disappearance(run, seen, add)
   end)
   if later then
     add(seen.time // 1000, "a read at %s still shows it", seen.node)
+    add_kill(run, seen.node, seen.time // 1000, later.invoke_us, add)
     add(later.invoke_us, "a read at %s no longer shows it", seen.node)
   end
   return later ~= nil
@@ -233,9 +244,13 @@ function loss_timeline.of(run, lost, is_late)
   local known, seen, read = lost.known, lost["last-present"], lost["last-absent"]
   local events, order = {}, {}
   ---@type sim.AddLossEvent
-  local function add(time_us, text, ...)
-    table.insert(events, { time_us = time_us, text = format.clean(text:format(...)) })
-    order[events[#events]] = #events
+  local function add(time_us, template, ...)
+    local text = format.clean(template:format(...))
+    local function is_same(event) return event.time_us == time_us and event.text == text end
+    if not lists.find(events, is_same) then
+      table.insert(events, { time_us = time_us, text = text })
+      order[events[#events]] = #events
+    end
   end
   add(known.time // 1000, known.f == "read" and "a read at %s shows the value"
     or "%s acknowledges the value", known.node)
