@@ -12,7 +12,8 @@ local user_code = require "sim.base.user_code"
 local own = {}
 
 local NO_RETURN = "begin cut links but returned nothing, so the partition is not counted, and "
-  .. "Hearsay cannot heal it; write return before partition.open_window or partition.apply"
+  .. "Hearsay cannot heal it; write return partition.open_window(..), or return a description "
+  .. "and the result of partition.apply"
 
 ---@param value any
 ---@return boolean
