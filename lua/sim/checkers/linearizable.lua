@@ -132,16 +132,39 @@ local function find_null_reads(ops)
   return reads, first
 end
 
--- Returns a field that both a read and a change have, among operations without a key. Such a field
--- may be the key under another name, and then the operations are not those of one register.
-local function field_of_reads(ops)
+-- Returns the names of the fields that both a read and a change have.
+local function shared_fields(ops)
   local read = lists.find(ops, function(op) return op.f == "read" and next(fields_of(op)) end)
-  for _, name in ipairs(read and sorted.keys(read.value) or {}) do
-    if lists.find(ops, function(op) return op.f ~= "read" and fields_of(op)[name] ~= nil end) then
+  return lists.filter(read and sorted.keys(read.value) or {}, function(name)
+    return lists.find(ops, function(op) return op.f ~= "read" and fields_of(op)[name] ~= nil end)
+  end)
+end
+
+-- Returns whether the operations may be linearizable if the fields `names` select their register.
+local function fits_with_key(ops, names, budget)
+  local by_key = {}
+  for _, op in ipairs(ops) do
+    local parts = lists.map(names, function(name) return value.text(fields_of(op)[name]) end)
+    lists.add(by_key, table.concat(parts, " "), op)
+  end
+  for _, key in ipairs(sorted.keys(by_key)) do
+    if register_search.run(by_key[key], budget) == false then
+      return false
+    end
+  end
+  return true
+end
+
+-- Takes operations without a key that do not fit one register. Returns a field that may be the key
+-- under another name, or the first of several fields that may form the key together.
+local function misnamed_key(ops, budget)
+  local names = shared_fields(ops)
+  for _, name in ipairs(names) do
+    if fits_with_key(ops, { name }, budget) then
       return tostring(name)
     end
   end
-  return nil
+  return #names > 1 and fits_with_key(ops, names, budget) and tostring(names[1]) or nil
 end
 
 --- Judges a history.
@@ -161,8 +184,8 @@ end
 --     later one (overwritten-by); `witness`, see sim.checkers.register_witness
 --   - null-read-count: reads of null after a change of the key was acknowledged; null-read, the
 --     first of them. Knossos accepts them
---   - unknown-field: the operations without a key do not fit one register, but their reads have
---     this field, which may be the key under another name. They are not judged
+--   - unknown-field: the operations without a key do not fit one register, but they fit several
+--     if this field is the key under another name, or a part of that key. They are not judged
 function linearizable.check(history, options)
   local budget = options and options.search_budget or linearizable.budget
   local by_key, keys = split(history)
@@ -177,7 +200,7 @@ function linearizable.check(history, options)
       name = json.null
     end
     local verdict, configurations, obstacle = register_search.run(ops, budget)
-    local field = verdict == false and is_keyless and field_of_reads(ops)
+    local field = verdict == false and is_keyless and misnamed_key(ops, budget)
     if field then
       verdict, unknown_field = "unknown", field
     end

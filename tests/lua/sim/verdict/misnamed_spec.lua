@@ -72,8 +72,8 @@ describe("a reused checker", function()
     end)
   end
 
-  -- The node answers each read with 1, although the workload writes only 2.
-  local function run_reads(name, read, check, write)
+  -- The node answers each read with 1. The workload takes its writes from `writes` in turn.
+  local function run_reads(name, read, check, writes)
     return run_file(sh:write(name .. ".lua", ([[local calls = 0
       local check = require("sim.checkers.linearizable").check
       return { check = %s,
@@ -83,17 +83,34 @@ describe("a reused checker", function()
           return function()
             calls = calls + 1
             if calls %% 2 == 0 then return "read", %s end
-            return "write", %s
+            local writes = { %s }
+            return "write", writes[calls // 2 %% #writes + 1]
           end
-        end }]]):format(check or "check", read, write or "{ value = 2 }")))
+        end }]]):format(check or "check", read, writes or "{ value = 2 }")))
   end
 
   for i, check in ipairs({ "check", "function(...) return check(...) end" }) do
     it("only warns if the key has another name, with " .. check, function()
-      local done = run_reads("named" .. i, "{ name = 1 }", check, "{ name = 2, value = 2 }")
+      local done = run_reads("named" .. i, "{ name = 1 }", check,
+        "{ name = 1, value = 1 }, { name = 2, value = 2 }")
       assert.same({ "DOUBT", true }, { done.decision.mark, done.results["valid?"] })
       assert.matches('needs the field "key".*The reads have "name"',
         headline.of(done, done.decision))
+    end)
+  end
+
+  it("only warns if two fields form the key", function()
+    local done = run_reads("pair", "{ a = 1, b = 1 }", nil,
+      "{ a = 1, b = 1, value = 1 }, { a = 1, b = 2, value = 2 }, { a = 2, b = 1, value = 3 }")
+    assert.equal("DOUBT", done.decision.mark)
+  end)
+
+  for i, field in ipairs({ 'consistency = "quorum"', "request = calls" }) do
+    it("fails one register whose reads and writes all have " .. field, function()
+      local done = run_reads("option" .. i, "{ " .. field .. " }", nil,
+        "{ value = 2, " .. field .. " }")
+      assert.equal("INVALID", done.decision.mark)
+      assert.equal("the register is not linearizable", headline.of(done, done.decision))
     end)
   end
 
