@@ -112,6 +112,14 @@ describe("a change at a Raft follower", function()
     assert.same({}, host:take("raft_forward"))
   end)
 
+  it("names a log that cannot be written, in place of the missing leader", function()
+    local host, server = bench.start()
+    server.log.failure = "full"
+    local call = host:change("a")
+    host:run(0.91)
+    assert.equal("this node cannot write its log: full", call.err.text)
+  end)
+
   it("is refused at once if too many wait", function()
     local host = bench.follower({ backlog = 600 })
     host:change("a")

@@ -174,6 +174,14 @@ describe("a Raft server's status", function()
     assert.equal(1, #host.lines)
   end)
 
+  it("raises the error of a sync, unless the disk has failed", function()
+    local _, server = bench.start()
+    function server.log.sync() error("broken", 0) end
+    assert.has_error(function() server.status:try_sync() end, "broken")
+    server.log.failure = "full"
+    assert.is_false(server.status:try_sync())
+  end)
+
   it("says why it does not serve", function()
     local host, server = bench.start({}, { before = function(own) own.has_started = false end })
     host:run(3)
