@@ -4,6 +4,7 @@
 
 local extension = require "sim.base.extension"
 local format = require "sim.base.format"
+local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 local workloads = require "sim.workloads"
@@ -71,6 +72,17 @@ local function missing_field(history)
   return nil
 end
 
+--- Operations without a key share one register. If that register fails while other operations have
+--- a key, the key is probably missing by mistake. Returns a phrase that says so.
+---@param result table the result of the linearizability checker
+---@return string? need
+local function missing_key(result)
+  if lists.contains(result.failures or {}, json.null) and result["key-count"] > 1 then
+    return 'the field "key" to tell registers apart, and some operations lack it'
+  end
+  return nil
+end
+
 ---@param run sim.Run
 ---@param checked sim.Checked
 ---@return sim.CheckerName? checker
@@ -79,7 +91,7 @@ local function find_need(run, checked)
   local workload, field = workloads.get(run.workload), checked.workload["unknown-field"]
   local checker = reused_checker(workload)
   local need = checker and missing_operations(checker, workload)
-    or checker == "linearizable" and missing_field(run.history)
+    or checker == "linearizable" and (missing_field(run.history) or missing_key(checked.workload))
   if need then
     return checker, need
   elseif type(field) == "string" then -- this also covers a custom checker that calls ours

@@ -99,6 +99,13 @@ describe("a reused checker", function()
     end)
   end
 
+  it("names the key if only the writes have it", function()
+    local done = run_reads("bare", '"x"', nil, '{ key = "x", value = 1 }')
+    assert.equal("INVALID", done.decision.mark)
+    assert.matches('needs the field "key".*some operations lack it',
+      headline.of(done, done.decision))
+  end)
+
   it("only warns if two fields form the key", function()
     local done = run_reads("pair", "{ a = 1, b = 1 }", nil,
       "{ a = 1, b = 1, value = 1 }, { a = 1, b = 2, value = 2 }, { a = 2, b = 1, value = 3 }")
