@@ -189,7 +189,7 @@ local function details(result, style, is_alone)
   local table_lines = figures(result, style, width)
   if not result.is_passed then
     local why = verdicts.line(shown.verdict)
-    if shown.verdict.valid == true and shown.verdict.kind == "defect" then
+    if shown.verdict.valid == true and shown.is_refuted then
       why = shown.doubt
     elseif shown.verdict.valid == true then
       why = table_lines[1] and shown.brief_shortfall or shown.shortfall or why
@@ -204,7 +204,7 @@ local function details(result, style, is_alone)
     lists.append(lines, evidence(shown, style, width - INDENT, closing.room(lines) - FRAME))
   end
   if not result.is_passed and shown.verdict.valid == true
-    and shown.verdict.kind ~= "over the limits" and shown.verdict.kind ~= "defect" then
+    and shown.verdict.kind ~= "over the limits" and not shown.is_refuted then
     say("Warning: " .. shown.doubt)
   end
   if not (result.is_passed or result.opts.engine.is_script) and shown.step ~= "report" then

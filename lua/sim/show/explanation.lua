@@ -102,7 +102,7 @@ function explanation.of(run, decision)
       table.insert(built.blocks, block_of(rows, run.store))
     end
   end
-  local limits = not known and not finding.first(decision.findings, "defect")
+  local limits = not known and not lists.find(decision.findings, finding.refutes_history)
     and finding.first(decision.findings, "over the limits")
   if limits then
     -- nil if the run was stopped early for sending too many messages
