@@ -226,10 +226,13 @@ describe("in a terminal", function()
         .. SHORT)))
   end)
 
-  it("the timeline says that no read ever showed a value", function()
+  it("the screen says that no read ever showed a value, and which message brought it", function()
     sh:write("hides.lua", (WARNED:gsub("messages = values", 'messages = require("hearsay.json")'
       .. ".array({ values[1] })")))
-    assert.matches("does not have it; no read ever showed it", (test("hides.lua" .. SHORT)))
+    assert.matches("; no read ever showed it; .* got that number from ",
+      (test("hides.lua" .. SHORT)))
+    assert.matches("does not have it; no read ever showed it",
+      (test("hides.lua --node-count 1" .. SHORT)))
   end)
 
   it("the timeline shows that a node had a value and dropped it", function()
@@ -261,6 +264,22 @@ describe("in a terminal", function()
     test(COSTLY .. "deep_graph.lua --challenge 3d" .. SHORT)
     local runs = require("sim.store.list")(sh:path("store"))
     assert.matches("^Valid in Maelstrom, but too slow", runs[1].text)
+  end)
+
+  it("a value that a wrong merge ignores is shown with the message that brought it", function()
+    sh:write("larger.lua", [[
+      local node, seen = require "hearsay", require "hearsay.seen"
+      local set = seen.new()
+      node.every(1, function()
+        for _, id in ipairs(node.peers) do node.send(id, { type = "state", value = set }) end
+      end)
+      node.on("state", function(msg)
+        if #msg.body.value > #set then set = seen.new(msg.body.value) end
+      end)
+      node.on("add", function(msg) set:add(msg.body.element) return { type = "add_ok" } end)
+      node.on("read", function() return { type = "read_ok", value = set } end)]])
+    assert.matches('got that number from n%d .*"state"',
+      (test("larger.lua -w g-set --node-count 3 --time-limit 8")))
   end)
 
   it("the timeline shows the kill in which a value disappeared", function()

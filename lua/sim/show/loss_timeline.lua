@@ -235,11 +235,13 @@ local function join_first_send(events, known, node)
   end
 end
 
---- Returns the timeline of a lost value. It is plain data, so it can cross threads.
+--- Returns the timeline of a lost value. It is plain data, so it can cross threads. Returns nil if
+--- it would omit messages and have no event between the acknowledgement and the read. The verdict's
+--- row then says more, since it quotes the message that has the same number.
 ---@param run sim.Run
 ---@param lost table an entry of `worst-lost`, see sim.checkers.set_full
 ---@param is_late boolean? true if the value would arrive in a run that waits longer
----@return sim.LossTimeline
+---@return sim.LossTimeline?
 function loss_timeline.of(run, lost, is_late)
   local known, seen, read = lost.known, lost["last-present"], lost["last-absent"]
   local events, order = {}, {}
@@ -259,7 +261,9 @@ function loss_timeline.of(run, lost, is_late)
   end
   local way = losses.way(run, lost)
   local ending
-  if (run.results.spread or {}).untraced and (way.arrival or way.tries[1] or way.dead_end) then
+  local omits_messages = (run.results.spread or {}).untraced
+    and (way.arrival or way.tries[1] or way.dead_end)
+  if omits_messages then
     -- values could not be traced, so omit the messages: their numbers may match by chance
     add_stops(run, read.node, known.time // 1000, add)
   else
@@ -267,6 +271,9 @@ function loss_timeline.of(run, lost, is_late)
   end
   if seen and seen.node ~= read.node and add_disappearance(run, seen, add) then
     ending = "disappeared from " .. seen.node
+  end
+  if omits_messages and not events[2] then
+    return nil
   end
   local op = lists.find(run.history, function(of) return of.invoke_index == read.index end)
   -- A value that only one final read lacks has no `outcome`, and its other reads are not recorded.
