@@ -1,3 +1,4 @@
+-- #slow
 -- Interpreters behind the shim of a version manager, here a mock that counts its starts.
 
 local caches = require "sim.base.caches"
@@ -75,32 +76,32 @@ describe("a shim", function()
   end)
 
   for _, bin in ipairs({ "app/node.py", "'python3 app/node.py'" }) do
-    it("runs once for " .. bin .. ", and nodes get its choice and environment #slow", function()
+    it("runs once for " .. bin .. ", and nodes get its choice and environment", function()
       assert.matches("/versions/b/bin/python3 ['x'] two words None 0",
         test("--bin " .. bin .. " -- x"), 1, true)
       assert.equal(1, starts())
     end)
   end
 
-  it("runs for each node if it leads to a wrapper script #slow", function()
+  it("runs for each node if it leads to a wrapper script", function()
     sh:write("app/.version", "wrapped")
     assert.matches("two words None 1", test("app/node.py"))
     assert.equal(1 + 3, starts())
   end)
 
-  it("is not asked for its interpreter if there are only two nodes #slow", function()
+  it("is not asked for its interpreter if there are only two nodes", function()
     local ran = sh:run(("env PATH=%s %s/sim test -w echo --node-count 2 --rate 50 --time-limit 0.1 "
       .. "--no-report app/node.py"):format(shell.quote(path), sh.root), { cwd = sh.folder })
     assert.same({ 0, 2 }, { ran.status, starts() })
   end)
 
-  it("runs for each node behind a wrapper script #slow", function()
+  it("runs for each node behind a wrapper script", function()
     assert.matches("two words None 1", test("app/node.py", sh:path("own") .. ":"))
     assert.equal(3, starts())
   end)
 
   if not dofile("tests/supervisor/native/lab.lua").obstacle() then
-    it("stays a part of the node in virtual time, where it affects the run #slow", function()
+    it("stays a part of the node in virtual time, where it affects the run", function()
       test("app/node.py --virtual-time")
       assert.matches(sh:path("shims/python3"), shell.read(sh:path("store/latest/run.json")), 1,
         true)
