@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum { MESSAGE_BYTES = 4096, VALUE_BYTES = 1024 };
@@ -22,6 +23,7 @@ void unit_fail(struct assertion at, const char *format, ...)
   va_end(arguments);
   callers_append(message, sizeof message);
   _assert_true(0, message, at.file, at.line);
+  abort(); /* not reached: cmocka jumps out of a failed assertion */
 }
 
 /* The type of the value is lost, so a large number also appears in hexadecimal. */
@@ -79,12 +81,6 @@ static void fail_unequal(struct assertion at, struct shown got, struct shown exp
 static void fail_equal(struct assertion at, struct shown value)
 {
   unit_fail(at, "%s is %s, expected another value", at.got, value.text);
-}
-
-void unit_holds(struct assertion at, bool holds, const char *value)
-{
-  if (!holds)
-    unit_fail(at, "%s is %s, expected %s", at.got, value, at.expected);
 }
 
 void unit_pointers(struct assertion at, uintptr_t got, uintptr_t expected)

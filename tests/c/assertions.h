@@ -54,7 +54,6 @@ struct assertion {
   unit_slices(ASSERTION("the first of (" #__VA_ARGS__ ")", ""), __VA_ARGS__)
 #define assert_slice(slice, text) unit_slices(ASSERTION(#slice, #text), slice, slice_of(text))
 
-void unit_holds(struct assertion at, bool holds, const char *value);
 void unit_pointers(struct assertion at, uintptr_t got, uintptr_t expected);
 void unit_integers(struct assertion at, uintmax_t got, uintmax_t expected, bool must_be_equal);
 void unit_range(struct assertion at, uintmax_t got, uintmax_t min, uintmax_t max);
@@ -63,6 +62,14 @@ void unit_memory(struct assertion at, const void *got, const void *expected, siz
 void unit_slices(struct assertion at, struct slice got, struct slice expected);
 
 /* Ends the running test with a message. */
-__attribute__((format(printf, 2, 3))) void unit_fail(struct assertion at, const char *format, ...);
+__attribute__((noreturn, format(printf, 2, 3))) void unit_fail(struct assertion at,
+                                                               const char *format, ...);
+
+/* This function is inline so that the static analyzer knows that the condition holds after it. */
+static inline void unit_holds(struct assertion at, bool holds, const char *value)
+{
+  if (!holds)
+    unit_fail(at, "%s is %s, expected %s", at.got, value, at.expected);
+}
 
 #endif
