@@ -368,6 +368,29 @@ describe("in a terminal", function()
       .. "%(limit 20%)", graded["verdict-record"].headline)
   end)
 
+  it("test and challenge name a misspelt handler before the timeline of a lost value", function()
+    sh:write("misspelt.lua", [[
+      local node = require "hearsay"
+      local values = require("hearsay.seen").new()
+      node.on("topology", function() return { type = "topology_ok" } end)
+      node.on("broadcast", function(msg)
+        values:add(msg.body.message)
+        for _, id in ipairs(node.ids) do
+          if id ~= node.id then node.send(id, { type = "gossip", message = msg.body.message }) end
+        end
+        return { type = "broadcast_ok" }
+      end)
+      node.on("gosip", function(msg) values:add(msg.body.message) end)
+      node.on("read", function() return { type = "read_ok", messages = values } end)]])
+    for _, screen in ipairs({
+      (test("misspelt.lua -w broadcast --faults partition:n1@0-3" .. SHORT)),
+      flat(in_terminal("./sim challenge 3c misspelt.lua --seeds 1")),
+    }) do
+      assert.matches('No handler: .* "gosip" For example, value %d+ .* does not have it', screen)
+      assert.not_matches("No handler: .*No handler: ", screen)
+    end
+  end)
+
   it("challenge tells a lost value as test does", function()
     assert.matches("For example, value %d+ never reached n%d: .* the partition heals",
       flat(in_terminal("./sim challenge 3c --seeds 1 " .. BROKEN

@@ -123,8 +123,7 @@ end
 ---@param room integer
 ---@return string[]
 local function explained_lines(explained, style, width, room)
-  local errors = explained.timeline and loss_timeline.lines(explained.timeline, style, width) or {}
-  local warnings = {}
+  local errors, warnings = explanation.loss(explained, style, width), {}
   for _, block in ipairs(explained.blocks) do
     if block.severity ~= "figure" then
       explanation.shorten(block)

@@ -7,7 +7,6 @@ local format = require "sim.base.format"
 local gauges = require "sim.base.gauges"
 local key_figures = require "sim.show.key_figures"
 local lists = require "sim.base.lists"
-local loss_timeline = require "sim.show.loss_timeline"
 local next_step = require "sim.show.next_step"
 local sorted = require "hearsay.sorted"
 local terminal = require "cli.terminal"
@@ -256,7 +255,7 @@ end
 ---@return string[][]
 local function evidence_of(explained, style)
   local width = (style.width or math.maxinteger) - 2
-  local blocks = { explained.timeline and loss_timeline.lines(explained.timeline, style, width) }
+  local blocks = { explained.timeline and explanation.loss(explained, style, width) }
   return lists.append(blocks, lists.map(explained.blocks, function(block)
     return block.severity ~= "figure" and explanation.block(block, style, width) or nil
   end))

@@ -12,6 +12,7 @@ local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 local loss_timeline = require "sim.show.loss_timeline"
 local pages = require "sim.show.page"
+local refusals = require "sim.diagnosis.refusals"
 local terminal = require "cli.terminal"
 local verdicts = require "sim.show.verdict"
 
@@ -25,6 +26,8 @@ local verdicts = require "sim.show.verdict"
 ---@field headline string the verdict's headline, without the figures of missed limits
 ---@field source string[] the source line of the script's error, and advice about it
 ---@field cause string? a sentence about the known cause
+---@field refusals sim.EvidenceBlock[]? the messages that the script refused, if there is a
+---   timeline. They are shown before the timeline, since they name a mistake in the script
 ---@field timeline sim.LossTimeline?
 ---@field blocks sim.EvidenceBlock[] the evidence that the cause and the timeline do not cover
 ---@field is_too_slow boolean? true if a latency limit was missed, so the time table should be shown
@@ -75,6 +78,12 @@ local function block_of(rows, store)
     texts = lists.map(rows, function(row) return verdicts.text(row, store) end) }
 end
 
+---@param block sim.EvidenceBlock
+---@return boolean
+local function is_refusal(block)
+  return lists.contains(refusals.KINDS, block.kind)
+end
+
 ---@param run sim.Run
 ---@param decision sim.Decision? the decision under a command's own policy; default: the run's
 ---   decision
@@ -101,6 +110,10 @@ function explanation.of(run, decision)
     elseif not (known and follows_from(rows[1], known)) then
       table.insert(built.blocks, block_of(rows, run.store))
     end
+  end
+  if built.timeline then
+    built.refusals = lists.filter(built.blocks, is_refusal)
+    built.blocks = lists.filter(built.blocks, function(block) return not is_refusal(block) end)
   end
   local limits = not known and not lists.find(decision.findings, finding.refutes_history)
     and finding.first(decision.findings, "over the limits")
@@ -174,6 +187,23 @@ function explanation.block(block, style, width)
       .. lines[1]:sub(#label + 1)
   end
   return lines
+end
+
+--- Returns the lines that tell how a value was lost: the messages that the script refused, and then
+--- the timeline. The list is empty if there is no timeline.
+---@param explained sim.Explanation
+---@param style {color: boolean?}
+---@param width integer the columns that a line may take
+---@return string[]
+function explanation.loss(explained, style, width)
+  if not explained.timeline then
+    return {}
+  end
+  local lines = {}
+  for _, block in ipairs(explained.refusals) do
+    lists.append(lines, explanation.block(block, style, width))
+  end
+  return lists.append(lines, loss_timeline.lines(explained.timeline, style, width))
 end
 
 return explanation

@@ -15,7 +15,6 @@ local header = require "sim.show.header"
 local headline = require "sim.show.verdict.headline"
 local key_figures = require "sim.show.key_figures"
 local lists = require "sim.base.lists"
-local loss_timeline = require "sim.show.loss_timeline"
 local measures = require "sim.show.measures"
 local next_step = require "sim.show.next_step"
 local pages = require "sim.show.page"
@@ -144,7 +143,7 @@ local function evidence_parts(page, run, explained, more)
   end
   if explained.timeline then
     add(CAUSE, "how a value was lost", function(part)
-      part:add(loss_timeline.lines(explained.timeline, page, width))
+      part:add(explanation.loss(explained, page, width))
     end)
   end
   local cause = run.decision.cause
