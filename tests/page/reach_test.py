@@ -30,6 +30,10 @@ class ReachTest(DiagramCase):
             x, y, circle = (left + right) / 2, (top + bottom) / 2, circles[i % 8]
             self.assertTrue(circle[0] < x < circle[2] and circle[1] < y < circle[3], i)
 
+    def test_the_nodes_of_regions_have_their_names(self):
+        self.open("world")
+        self.assertEqual([f"n{i}" for i in range(48)], self.all(".cluster .node .id"))
+
     def test_no_link_or_message_is_drawn_over_a_name(self):
         self.open("world")
         are_names = self.all(".cluster :is(line, path, text)", "e.tagName === 'text'")

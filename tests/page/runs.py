@@ -37,7 +37,7 @@ COMMANDS = {
     "short": ["--bin", "challenges/broadcast_3c.lua", "--rate", "20", "--time-limit", "3"],
     "digests": ["--bin", "challenges/variants/broadcast_anti_entropy.lua", "--node-count", "9",
                 "--rate", "50", "--time-limit", "8", "--latency", "50"],
-    "world": ["--bin", "challenges/broadcast_3b.lua", "--node-count", "24", "--network", "world",
+    "world": ["--bin", "challenges/broadcast_3b.lua", "--node-count", "48", "--network", "world",
               "--time-limit", "3"],
     "many": ["--bin", "challenges/broadcast_3b.lua", "--node-count", "600", "--latency", "10",
              "--time-limit", "2"],

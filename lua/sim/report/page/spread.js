@@ -133,7 +133,8 @@ hearsay.panel({
       }
       const nearest = Math.min(...spots.flatMap((p, i) =>
         spots.slice(0, i).map((q) => Math.hypot(p.x - q.x, p.y - q.y))));
-      const radius = Math.max(3, Math.min(16, nearest * 0.36));
+      const fill = layout.regions.length ? 0.42 : 0.36; // in a region, names can only be inside
+      const radius = Math.max(3, Math.min(16, nearest * fill));
       const room = (id) => 3.6 * id.length; // the radius of a circle that has room for a name
       const areInside = data.nodes.slice(0, servers).every((_, i) => radius >= room(name(i)));
       // The place of a node's texts: below it, or outside of the circle.
