@@ -18,6 +18,7 @@ linearizable.budget = 200000
 
 local SHARP_SHARE = 10 -- a sharp search gets this part of the budget, and one for each operation
 local DETAILED = 8 -- keys whose failure is described
+local VALUE_FIELDS = { value = true, from = true, to = true }
 
 -- The fields of an operation's request. The read of a single register may have none.
 local function fields_of(op)
@@ -132,39 +133,31 @@ local function find_null_reads(ops)
   return reads, first
 end
 
--- Returns the names of the fields that both a read and a change have.
-local function shared_fields(ops)
-  local read = lists.find(ops, function(op) return op.f == "read" and next(fields_of(op)) end)
-  return lists.filter(read and sorted.keys(read.value) or {}, function(name)
-    return lists.find(ops, function(op) return op.f ~= "read" and fields_of(op)[name] ~= nil end)
-  end)
-end
-
--- Returns whether the operations may be linearizable if the fields `names` select their register.
-local function fits_with_key(ops, names, budget)
-  local by_key = {}
+-- Returns whether a field has several values, of which at least one repeats. An option that never
+-- changes and a request number do not, so they cannot be a key.
+local function looks_like_key(ops, name)
+  local is_seen, distinct, total = {}, 0, 0
   for _, op in ipairs(ops) do
-    local parts = lists.map(names, function(name) return value.text(fields_of(op)[name]) end)
-    lists.add(by_key, table.concat(parts, " "), op)
-  end
-  for _, key in ipairs(sorted.keys(by_key)) do
-    if register_search.run(by_key[key], budget) == false then
-      return false
+    if fields_of(op)[name] ~= nil then
+      local text = value.text(fields_of(op)[name])
+      distinct, total = distinct + (is_seen[text] and 0 or 1), total + 1
+      is_seen[text] = true
     end
   end
-  return true
+  return distinct > 1 and distinct < total
 end
 
--- Takes operations without a key that do not fit one register. Returns a field that may be the key
--- under another name, or the first of several fields that may form the key together.
-local function misnamed_key(ops, budget)
-  local names = shared_fields(ops)
-  for _, name in ipairs(names) do
-    if fits_with_key(ops, { name }, budget) then
-      return tostring(name)
+-- Takes operations without a key. Returns a field that may be the key under another name.
+local function misnamed_key(ops)
+  local names = {}
+  for _, op in ipairs(ops) do
+    for name in pairs(fields_of(op)) do
+      if type(name) == "string" and not VALUE_FIELDS[name] then
+        names[name] = true
+      end
     end
   end
-  return #names > 1 and fits_with_key(ops, names, budget) and tostring(names[1]) or nil
+  return lists.find(sorted.keys(names), function(name) return looks_like_key(ops, name) end)
 end
 
 --- Judges a history.
@@ -184,8 +177,8 @@ end
 --     later one (overwritten-by); `witness`, see sim.checkers.register_witness
 --   - null-read-count: reads of null after a change of the key was acknowledged; null-read, the
 --     first of them. Knossos accepts them
---   - unknown-field: the operations without a key do not fit one register, but they fit several
---     if this field is the key under another name, or a part of that key. They are not judged
+--   - unknown-field: the operations without a key do not fit one register, and this field of
+--     theirs may be the key under another name. It is only a hint, and changes no verdict
 function linearizable.check(history, options)
   local budget = options and options.search_budget or linearizable.budget
   local by_key, keys = split(history)
@@ -200,9 +193,8 @@ function linearizable.check(history, options)
       name = json.null
     end
     local verdict, configurations, obstacle = register_search.run(ops, budget)
-    local field = verdict == false and is_keyless and misnamed_key(ops, budget)
-    if field then
-      verdict, unknown_field = "unknown", field
+    if verdict == false and is_keyless then
+      unknown_field = misnamed_key(ops)
     end
     results[key] = {
       ["valid?"] = verdict, ["op-count"] = #ops, configurations = configurations,
@@ -211,7 +203,7 @@ function linearizable.check(history, options)
     null_count = null_count + #nulls
     null_read = null_read or nulls[1] and { key = name, op = describe(nulls[1]),
       ["given-by"] = describe(first_change) }
-    if verdict == "unknown" and not field then
+    if verdict == "unknown" then
       given_up[#given_up + 1] = name
     elseif not verdict then
       failures[#failures + 1] = name

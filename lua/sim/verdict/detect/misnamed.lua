@@ -95,8 +95,8 @@ local function find_need(run, checked)
   if need then
     return checker, need
   elseif type(field) == "string" then -- this also covers a custom checker that calls ours
-    return "linearizable", ('the field "key" to tell registers apart. The reads have "%s" instead, '
-      .. "so they were not judged"):format(field)
+    return "linearizable", ('the field "key" to tell registers apart, so it saw only one. Is "%s" '
+      .. "the key?"):format(field)
   end
   return nil, nil
 end

@@ -90,14 +90,25 @@ describe("a reused checker", function()
   end
 
   for i, check in ipairs({ "check", "function(...) return check(...) end" }) do
-    it("only warns if the key has another name, with " .. check, function()
+    it("names the field that may be the key, with " .. check, function()
       local done = run_reads("named" .. i, "{ name = 1 }", check,
         "{ name = 1, value = 1 }, { name = 2, value = 2 }")
-      assert.same({ "DOUBT", true }, { done.decision.mark, done.results["valid?"] })
-      assert.matches('needs the field "key".*The reads have "name"',
-        headline.of(done, done.decision))
+      assert.same({ "INVALID", false }, { done.decision.mark, done.results["valid?"] })
+      assert.matches('needs the field "key".*Is "name" the key', headline.of(done, done.decision))
     end)
   end
+
+  it("fails one register that would be linearizable for each client alone", function()
+    local done = run_reads("client", "{ client = 1 }", nil,
+      "{ client = 1, value = 1 }, { client = 2, value = 2 }")
+    assert.same({ "INVALID", false }, { done.decision.mark, done.results["valid?"] })
+  end)
+
+  it("names the field that may be the key also if the node has a bug", function()
+    local done = run_reads("buggy", "{ name = 1 }", nil,
+      "{ name = 1, value = 2 }, { name = 2, value = 3 }")
+    assert.matches('Is "name" the key', headline.of(done, done.decision))
+  end)
 
   it("names the key if only the writes have it", function()
     local done = run_reads("bare", '"x"', nil, '{ key = "x", value = 1 }')
@@ -106,10 +117,10 @@ describe("a reused checker", function()
       headline.of(done, done.decision))
   end)
 
-  it("only warns if two fields form the key", function()
+  it("names a field if two fields form the key", function()
     local done = run_reads("pair", "{ a = 1, b = 1 }", nil,
       "{ a = 1, b = 1, value = 1 }, { a = 1, b = 2, value = 2 }, { a = 2, b = 1, value = 3 }")
-    assert.equal("DOUBT", done.decision.mark)
+    assert.matches('Is "a" the key', headline.of(done, done.decision))
   end)
 
   for i, field in ipairs({ 'consistency = "quorum"', "request = calls" }) do
