@@ -42,6 +42,31 @@ local RING = [[function(ids)
   return g
 end]]
 
+-- The arguments of its handler for gossip are left open.
+local GOSSIP = [[
+local node = require "hearsay"
+local values = require("hearsay.seen").new()
+node.on("topology", function() return { type = "topology_ok" } end)
+node.on("broadcast", function(msg)
+  values:add(msg.body.message)
+  for _, id in ipairs(node.peers) do
+    node.send(id, { type = "gossip", value = msg.body.message })
+  end
+  return { type = "broadcast_ok" }
+end)
+node.on(%s)
+node.on("read", function() return { type = "read_ok", messages = values } end)
+]]
+-- With these lines, GOSSIP loses no value, but is too slow for 3e if its handler does not work.
+local SLOW_REPAIR = [[
+node.on("repair", function(msg) values:merge(msg.body.all) end)
+node.every(3, function()
+  for _, id in ipairs(node.id == node.ids[1] and node.peers or { node.ids[1] }) do
+    node.send(id, { type = "repair", all = values })
+  end
+end)
+]]
+
 -- It sends too many messages for 3e, and shows one value twice.
 local WARNED = [[
 local node = require "hearsay"
@@ -368,28 +393,35 @@ describe("in a terminal", function()
       .. "%(limit 20%)", graded["verdict-record"].headline)
   end)
 
-  it("test and challenge name a misspelt handler before the timeline of a lost value", function()
-    sh:write("misspelt.lua", [[
-      local node = require "hearsay"
-      local values = require("hearsay.seen").new()
-      node.on("topology", function() return { type = "topology_ok" } end)
-      node.on("broadcast", function(msg)
-        values:add(msg.body.message)
-        for _, id in ipairs(node.ids) do
-          if id ~= node.id then node.send(id, { type = "gossip", message = msg.body.message }) end
-        end
-        return { type = "broadcast_ok" }
-      end)
-      node.on("gosip", function(msg) values:add(msg.body.message) end)
-      node.on("read", function() return { type = "read_ok", messages = values } end)]])
-    for _, screen in ipairs({
-      (test("misspelt.lua -w broadcast --faults partition:n1@0-3" .. SHORT)),
-      flat(in_terminal("./sim challenge 3c misspelt.lua --seeds 1")),
-    }) do
-      assert.matches('No handler: .* "gosip" For example, value %d+ .* does not have it', screen)
-      assert.not_matches("No handler: .*No handler: ", screen)
-    end
-  end)
+  for label, handler in pairs({
+    ["No handler"] = '"gosip", function(msg) values:add(msg.body.value) end',
+    ["Absent fields"] = '"gossip", function(msg) values:merge(msg.body.values or {}) end',
+  }) do
+    it(('test and challenge show "%s" before the timeline of a loss'):format(label), function()
+      sh:write("misspelt.lua", GOSSIP:format(handler))
+      local challenge = "./sim challenge 3c misspelt.lua --seeds 1"
+      for _, screen in ipairs({
+        (test("misspelt.lua -w broadcast --faults partition:n1@0-3" .. SHORT)),
+        flat(in_terminal(challenge)),
+        flat(sh:run(challenge, { cwd = sh.folder }).out),
+      }) do
+        assert.matches(label .. ": .* For example, value %d+ .* does not have it", screen)
+        assert.not_matches(label .. ": .*" .. label .. ": ", screen)
+      end
+    end)
+  end
+
+  for kind, handler in pairs({
+    ["no handler"] = '"gosip", function(msg) values:add(msg.body.value) end',
+    ["script error"] = '"gossip", function(msg) values:add(msg.bdy.value) end',
+  }) do
+    it(('challenge gives "%s" as its reason before a missed limit #full'):format(kind), function()
+      sh:write("repaired.lua", GOSSIP:format(handler) .. SLOW_REPAIR)
+      local ran = sh:run("./sim challenge 3e repaired.lua --seeds 1 --json", { cwd = sh.folder })
+      assert.equal(1, ran.status)
+      assert.equal(kind, json.decode(ran.out).challenges[1]["verdict-record"].kind)
+    end)
+  end
 
   it("challenge tells a lost value as test does", function()
     assert.matches("For example, value %d+ never reached n%d: .* the partition heals",

@@ -219,7 +219,7 @@ local function verdict_of(result, state, tally)
     local rest = result.skipped and ("; no time for %d more"):format(result.skipped) or ""
     return verdicts.new(mark, code,
       code == "doubt" and result.doubts[1].text or seeds .. " passed" .. rest)
-  elseif shown.verdict.valid == true and shown.is_refuted then -- it may be why a limit is missed
+  elseif shown.verdict.valid == true and shown.is_doubt_first then
     return verdicts.new(mark, shown.verdict.kind, assert(shown.doubt))
   elseif shown.verdict.valid == true then -- only a missed limit fails a valid run
     return verdicts.new(mark, "over the limits", assert(shown.shortfall))

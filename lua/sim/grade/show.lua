@@ -149,11 +149,12 @@ local function evidence(attempt, style, width, room)
   end
   if is_replaced then
     return lists.append(lines, explained_lines(explained, style, width, room - #lines))
-  elseif explained.timeline then
-    lists.append(lines, loss_timeline.lines(explained.timeline, style, width))
   end
   for _, note in ipairs(attempt.notes) do
     lists.append(lines, format.wrap(note, width))
+  end
+  if explained.timeline then
+    lists.append(lines, loss_timeline.lines(explained.timeline, style, width))
   end
   return lines
 end
@@ -188,7 +189,7 @@ local function details(result, style, is_alone)
   local table_lines = figures(result, style, width)
   if not result.is_passed then
     local why = verdicts.line(shown.verdict)
-    if shown.verdict.valid == true and shown.is_refuted then
+    if shown.verdict.valid == true and shown.is_doubt_first then
       why = shown.doubt
     elseif shown.verdict.valid == true then
       why = table_lines[1] and shown.brief_shortfall or shown.shortfall or why
@@ -203,7 +204,7 @@ local function details(result, style, is_alone)
     lists.append(lines, evidence(shown, style, width - INDENT, closing.room(lines) - FRAME))
   end
   if not result.is_passed and shown.verdict.valid == true
-    and shown.verdict.kind ~= "over the limits" and not shown.is_refuted then
+    and shown.verdict.kind ~= "over the limits" and not shown.is_doubt_first then
     say("Warning: " .. shown.doubt)
   end
   if not (result.is_passed or result.opts.engine.is_script) and shown.step ~= "report" then

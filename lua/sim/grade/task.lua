@@ -52,8 +52,8 @@ local OVERLOADED = "It failed in real time, but this machine was overloaded. Try
 ---@field verdict sim.Verdict the verdict by the rules of the command `challenge`
 ---@field passes sim.Validity whether the run is valid, and within the limits of its challenge
 ---@field doubt string? the warning for which the run is marked "!"
----@field is_refuted boolean whether the history breaks the workload's guarantee. This may be true
----   of a valid run, for example if one final read lacks a value
+---@field is_doubt_first boolean whether `doubt` comes before a missed limit, since it may be why
+---   the limit is missed. That holds for lost values, script errors and refused messages
 ---@field shortfall string? the challenge's limits that the run misses, with its figures
 ---@field brief_shortfall string? those limits without the figures
 ---@field explanation sim.Explanation? present only if the run does not pass
@@ -241,7 +241,8 @@ local function attempt_of(run, has_fallen_back)
     command = results.command(run, again, decision), arguments = printer.words(again),
     step = next_step.kind(run, decision), passes = given_up and "unknown" or passes(decision),
     is_cut_short = run.interrupted and decision.valid == false or nil,
-    is_refuted = lists.find(findings, finding.refutes_history) ~= nil,
+    is_doubt_first = lists.find(findings, finding.refutes_history) ~= nil
+      or finding.first({ decision.cause }, "script error", "no handler", "bad field") ~= nil,
     verdict = given_up and verdicts.given_up("cannot judge", given_up)
       or verdicts.plain(verdicts.of(run, decision)) }
   local exit = finding.first(run.findings, "exited")
@@ -262,8 +263,7 @@ local function attempt_of(run, has_fallen_back)
   local missed = finding.first(findings, "over the limits")
   if missed then
     attempt.shortfall, attempt.brief_shortfall = words.limits(missed), words.brief_limits(missed)
-    -- The report explains a missed limit. A lost value comes first, since it may be the cause.
-    if decision.valid == true and not attempt.is_refuted then
+    if decision.valid == true and not attempt.is_doubt_first then -- the report explains the limit
       attempt.step = "report"
     end
   end

@@ -11,6 +11,7 @@ local headline = require "sim.show.verdict.headline"
 local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 local loss_timeline = require "sim.show.loss_timeline"
+local misreads = require "sim.diagnosis.misreads"
 local pages = require "sim.show.page"
 local refusals = require "sim.diagnosis.refusals"
 local terminal = require "cli.terminal"
@@ -26,8 +27,8 @@ local verdicts = require "sim.show.verdict"
 ---@field headline string the verdict's headline, without the figures of missed limits
 ---@field source string[] the source line of the script's error, and advice about it
 ---@field cause string? a sentence about the known cause
----@field refusals sim.EvidenceBlock[]? the messages that the script refused, if there is a
----   timeline. They are shown before the timeline, since they name a mistake in the script
+---@field typos sim.EvidenceBlock[]? if there is a timeline, the refused messages and the misread
+---   fields. They are shown before the timeline, since they name a mistake in the script
 ---@field timeline sim.LossTimeline?
 ---@field blocks sim.EvidenceBlock[] the evidence that the cause and the timeline do not cover
 ---@field is_too_slow boolean? true if a latency limit was missed, so the time table should be shown
@@ -80,8 +81,9 @@ end
 
 ---@param block sim.EvidenceBlock
 ---@return boolean
-local function is_refusal(block)
+local function is_typo(block)
   return lists.contains(refusals.KINDS, block.kind)
+    or block.kind == misreads.NAMES or block.kind == misreads.FIELDS
 end
 
 ---@param run sim.Run
@@ -112,8 +114,8 @@ function explanation.of(run, decision)
     end
   end
   if built.timeline then
-    built.refusals = lists.filter(built.blocks, is_refusal)
-    built.blocks = lists.filter(built.blocks, function(block) return not is_refusal(block) end)
+    built.typos = lists.filter(built.blocks, is_typo)
+    built.blocks = lists.filter(built.blocks, function(block) return not is_typo(block) end)
   end
   local limits = not known and not lists.find(decision.findings, finding.refutes_history)
     and finding.first(decision.findings, "over the limits")
@@ -189,8 +191,8 @@ function explanation.block(block, style, width)
   return lines
 end
 
---- Returns the lines that tell how a value was lost: the messages that the script refused, and then
---- the timeline. The list is empty if there is no timeline.
+--- Returns the lines that tell how a value was lost: the script's likely typos, and then the
+--- timeline. The list is empty if there is no timeline.
 ---@param explained sim.Explanation
 ---@param style {color: boolean?}
 ---@param width integer the columns that a line may take
@@ -200,7 +202,7 @@ function explanation.loss(explained, style, width)
     return {}
   end
   local lines = {}
-  for _, block in ipairs(explained.refusals) do
+  for _, block in ipairs(explained.typos) do
     lists.append(lines, explanation.block(block, style, width))
   end
   return lists.append(lines, loss_timeline.lines(explained.timeline, style, width))
