@@ -3,6 +3,16 @@ from page_case import DiagramCase
 
 STAGE, DIAGRAM = ".stage", ".diagram"
 
+# The page presses the button itself, since on a busy machine a click may arrive after the playback's end.
+PRESS_AT_FIRST_MESSAGE = """
+    const button = document.querySelector(".play"), stage = document.querySelector(".stage");
+    new MutationObserver((_, observer) => {
+      if (stage.dataset.playing !== "true" || !stage.querySelector(".message.news").getAttribute("d")) return;
+      observer.disconnect();
+      window.pressed = button.textContent;
+      button.click();
+    }).observe(stage, { subtree: true, attributeFilter: ["d"] });"""
+
 
 class SpreadTest(DiagramCase):
     def scrub(self, part):
@@ -13,10 +23,10 @@ class SpreadTest(DiagramCase):
         b = self.open("calm")
         self.scrub(0.9)
         self.set(".transport select", 0.05)
+        b.run(PRESS_AT_FIRST_MESSAGE)
         b.click(".play")
-        self.assertEqual("Pause", self.text(".play"))
-        b.wait("document.querySelector('.message.news').getAttribute('d')")
-        b.click(".play")
+        b.wait("window.pressed")
+        self.assertEqual("Pause", b.run("return window.pressed"))
         stopped = self.state(STAGE)
         self.assertEqual("false", stopped["playing"])
         self.assertEqual(stopped["time"], self.state(STAGE)["time"])
