@@ -290,6 +290,10 @@ function show.row(result, style, is_one_line)
   local mark, room = result.verdict.mark, (style.width or WIDTH) - #result.task.name - INDENT
   local cause = format.clean(result.verdict.headline)
   local ends_with_figures = result.verdict.kind == "over the limits"
+  if style.is_terminal and result.verdict.kind == "doubt" and not is_one_line then
+    -- the whole warning is just above this row, but the line that says "passed" has scrolled away
+    cause, is_one_line = "Passed, with warnings: " .. cause, true
+  end
   if is_one_line and not ends_with_figures then
     return sign_of(result.task, mark, style) .. format.cut(cause, room)
   end

@@ -23,3 +23,10 @@ it("the row of a missed limit keeps its figures, where another row is cut", func
   assert.matches(cause, row("over the limits"), 1, true)
   assert.not_matches("limit 20", row("history"))
 end)
+
+it("the only row on a terminal says that a challenge with a long warning has passed", function()
+  local result = { task = { name = "3e" },
+    verdict = verdicts.new("DOUBT", "doubt", "with partitions: " .. ("a value lost; "):rep(30)) }
+  local row = require("sim.grade.show").row(result, { width = 80, is_terminal = true }, false)
+  assert.matches("3e Passed, with warnings: with partitions: [^\n]*$", row)
+end)
