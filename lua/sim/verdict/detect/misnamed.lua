@@ -72,12 +72,25 @@ local function missing_field(history)
   return nil
 end
 
---- Operations without a key share one register. If that register fails while other operations have
---- a key, the key is probably missing by mistake. Returns a phrase that says so.
+--- Returns whether the register without a key is read, but never changed.
+---@param history table[]
+---@return boolean
+local function is_only_read(history)
+  local keyless = lists.filter(history, function(op)
+    return type(op.value) ~= "table" or op.value.key == nil
+  end)
+  return lists.find(keyless, function(op) return op.f == "read" end) ~= nil
+    and not lists.find(keyless, function(op) return NEW_VALUE[op.f] ~= nil end)
+end
+
+--- Operations without a key share one register. If other operations have a key, and that register
+--- fails or is only read, the key is probably missing by mistake. Returns a phrase that says so.
 ---@param result table the result of the linearizability checker
+---@param history table[]
 ---@return string? need
-local function missing_key(result)
-  if lists.contains(result.failures or {}, json.null) and result["key-count"] > 1 then
+local function missing_key(result, history)
+  if (result["key-count"] or 0) > 1
+    and (lists.contains(result.failures, json.null) or is_only_read(history)) then
     return 'the field "key" to tell registers apart, and some operations lack it'
   end
   return nil
@@ -91,7 +104,8 @@ local function find_need(run, checked)
   local workload, field = workloads.get(run.workload), checked.workload["unknown-field"]
   local checker = reused_checker(workload)
   local need = checker and missing_operations(checker, workload)
-    or checker == "linearizable" and (missing_field(run.history) or missing_key(checked.workload))
+    or checker == "linearizable"
+      and (missing_field(run.history) or missing_key(checked.workload, run.history))
   if need then
     return checker, need
   elseif type(field) == "string" then -- this also covers a custom checker that calls ours

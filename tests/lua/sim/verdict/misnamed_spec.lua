@@ -27,9 +27,9 @@ describe("a reused checker", function()
   local sh = shell.open(teardown)
   local node = sh:write("mine.lua", NODE)
 
-  local function run_file(path)
-    return assert(trial.run(assert(trial.options({ "--bin", "./node " .. node, "-w", path,
-      "--node-count", "1", "--time-limit", "2" }, "test"))))
+  local function run_file(path, script)
+    return assert(trial.run(assert(trial.options({ "--bin", "./node " .. (script or node),
+      "-w", path, "--node-count", "1", "--time-limit", "2" }, "test"))))
   end
 
   local function run(checker, ...)
@@ -115,6 +115,38 @@ describe("a reused checker", function()
     assert.equal("INVALID", done.decision.mark)
     assert.matches('needs the field "key".*some operations lack it',
       headline.of(done, done.decision))
+  end)
+
+  describe("with a node that stores nothing", function()
+    local forgetful = sh:write("forgetful.lua",
+      (NODE:gsub("value = 1", 'value = require("hearsay.json").null')))
+
+    local function run_forgetful(name, read, fields)
+      return run_file(sh:write(name .. ".lua", ([[local calls = 0
+        local operation = { reply = { value = require("sim.base.schema").any } }
+        return { check = require("sim.checkers.linearizable").check,
+          operations = { write = operation, read = operation },
+          generator = function()
+            return function()
+              calls = calls + 1
+              if calls %% 2 == 0 then return "read", %s end
+              return "write", { key = "x", value = calls }
+            end
+          end, %s }]]):format(read, fields or "")), forgetful)
+    end
+
+    it("warns if only the writes have the key", function()
+      local done = run_forgetful("keyless", '"x"')
+      assert.equal("DOUBT", done.decision.mark)
+      assert.matches("some operations lack it", headline.of(done, done.decision))
+    end)
+
+    it("finds the reads of null through the defects of lin-kv, as the manual says", function()
+      local done = run_forgetful("nulls", '{ key = "x" }',
+        'defects = require("sim.workloads.lin_kv").defects')
+      assert.equal("INVALID", done.decision.mark)
+      assert.matches("a key that was written does not exist", headline.of(done, done.decision))
+    end)
   end)
 
   it("names a field if two fields form the key", function()
