@@ -197,6 +197,29 @@ describe("in a terminal", function()
       (test("timer.lua" .. SHORT)))
   end)
 
+  it("an error counts on each node that has it, also after another error", function()
+    sh:write("two.lua", (GOSSIP:format('"gossip", function(msg) values.add(msg.body.value) end')
+      :gsub("messages = values", "messages = valeus")))
+    assert.matches("'valeus'.* This error occurred on all 3 nodes%.",
+      (test("two.lua --node-count 3" .. SHORT)))
+  end)
+
+  it("wrong results stay on the screen beside a script error", function()
+    sh:write("sum.lua", [[
+      local node = require "hearsay"
+      node.after(1, function() error("unrelated") end)
+      node.on("add", function() return { type = "add_ok" } end)
+      node.on("read", function() return { type = "read_ok", value = 1000 } end)]])
+    assert.matches("sum.lua:2: unrelated.* Expected: %d+, .* Wrong: n%d had 1,000 ",
+      (test("sum.lua -w g-counter --node-count 3" .. SHORT)))
+  end)
+
+  it("the timeline quotes the message that a node got and ignored", function()
+    sh:write("ignores.lua", GOSSIP:format('"gossip", function() end'))
+    assert.matches('gets "gossip" about it from n%d, in {"type":"gossip","value":%d+}',
+      (test("ignores.lua --node-count 3" .. SHORT)))
+  end)
+
   it("a lost value is a timeline", function()
     assert.matches("For example, value %d+ never reached n%d: 0.000 s a partition separates n%d "
       .. "from n%d [%d.]+ s n%d acknowledges the value, and sends it to n%d, only once; the "

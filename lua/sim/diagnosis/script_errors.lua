@@ -41,6 +41,19 @@ local function excerpt_of_text(run, text)
   return lines and lines[1] and lines or nil
 end
 
+-- Returns whether a node has logged an error from the same source line as `wanted`.
+---@param run sim.Run
+---@param id string
+---@param first string the first error in the node's log
+---@param wanted string
+---@return boolean
+local function has_error(run, id, first, wanted)
+  local function is_same(text)
+    return (text:match(SOURCE_LINE) or text) == (wanted:match(SOURCE_LINE) or wanted)
+  end
+  return is_same(first) or crashes.has(run.world:unexcused_log(id), is_same)
+end
+
 --- Records the errors in the log of one node.
 ---@param run sim.Run a run whose world has not been closed yet
 ---@param id string
@@ -48,8 +61,7 @@ end
 ---@param count integer the number of errors in that log
 function script_errors.add(run, id, first, count)
   local earlier = incidents.first(run, "script error")
-  if earlier and (first:match(SOURCE_LINE) or first)
-    == (earlier.text:match(SOURCE_LINE) or earlier.text) then
+  if earlier and has_error(run, id, first, earlier.text) then
     earlier.node_count = (earlier.node_count or 1) + 1
   end
   incidents.add(run, { kind = "script error", node = id, text = first, count = count,

@@ -112,6 +112,17 @@ function crashes.find(log)
   return #reports, reports[1] and describe(reports[1], lines)
 end
 
+--- Returns whether any error in the log of a program passes a test.
+---@param log string
+---@param test fun(error: string): boolean gets each error in the form that `find` returns
+---@return boolean
+function crashes.has(log, test)
+  local lines = lines_of(log)
+  return lists.find(reports_in(lines), function(report)
+    return test(describe(report, lines))
+  end) ~= nil
+end
+
 --- Returns the first error in a program's log, or else its last line. Returns nil for an empty log.
 ---@param log string
 ---@return string?

@@ -36,7 +36,7 @@ local warnings = require "sim.base.warnings"
 ---@field text string
 ---@field time integer? nanoseconds since the load began
 ---@field count integer? default: 1
----@field node_count integer? for a script error: how many nodes had their first error at this line
+---@field node_count integer? for a script error: how many nodes had an error at this line
 ---@field summary string? a short text for the verdict
 ---@field advice string? an extra row on the screen, which suggests what to do
 ---@field excerpt string[]? extra rows on the screen, which quote the script's source

@@ -51,11 +51,17 @@ local function is_lost_value(row)
 end
 
 -- Returns whether a block of evidence can be hidden, because it only repeats the known cause of the
--- failure or shows its symptoms.
+-- failure or shows its symptoms. A script error can explain a lost value, but wrong results often
+-- have another cause.
 ---@param row sim.Row the first row of the block
 ---@param known sim.KnownCause
 ---@return boolean
 local function follows_from(row, known)
+  local is_wrong_result = row.about == "history" and row.severity == "error"
+    and not is_lost_value(row)
+  if is_wrong_result and known.incident.kind == "script error" then
+    return false
+  end
   return row.about == "history" or row.kind == "pending" or row.kind == "waited"
     or row.kind == incidents.label(known.incident)
     or row.kind == "no success" and row.brief ~= nil

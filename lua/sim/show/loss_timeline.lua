@@ -46,6 +46,19 @@ local function describe_arrival(message)
     format.cut(format.clean(message.kind), TYPE), message.src)
 end
 
+-- Returns whether a message with a lost value arrived in time, and no kill or drop came after it.
+-- Its receiver has then probably misread the message, so its text is worth showing.
+---@param run sim.Run
+---@param lost table an entry of `worst-lost`, see sim.checkers.set_full
+---@param arrival sim.Carrier
+---@return boolean
+local function was_ignored(run, lost, arrival)
+  local read_us = lost["last-absent"].time // 1000
+  return arrival.received_us <= read_us
+    and not losses.killed_between(run, arrival.dest, arrival.received_us, read_us)
+    and not losses.dropped_follow_up(run, lost, arrival)
+end
+
 -- Says what happened to one node's attempts to send a value, none of which arrived. An example is
 -- "the partition drops both".
 ---@param tries sim.Carrier[]
@@ -180,7 +193,8 @@ local function add_path(run, lost, way, is_late, add)
     holders[last.dest] = last.received_us
   end
   if arrival then
-    add(arrival.received_us, "%s", describe_arrival(arrival))
+    add(arrival.received_us, "%s%s", describe_arrival(arrival),
+      was_ignored(run, lost, arrival) and ", in " .. arrival.quote or "")
     add_follow_up(run, lost, arrival, add)
     holders = { [read.node] = arrival.received_us }
   elseif not tries[1] then
