@@ -203,6 +203,8 @@ static void visit_thread(struct search *s, uintptr_t depth)
 static int is_worth_a_visit(struct search *s, uintptr_t depth)
 {
   lua_State *L = s->found->stack;
+  if (s->result != 0) /* out of memory: the search has failed, and cannot note its visits */
+    return 0;
   s->found->is_partial |= ++s->visits > MAX_VISITS;
   if (lua_type(L, -1) < LUA_TTABLE || depth > MAX_DEPTH || s->visits > MAX_VISITS)
     return 0;
