@@ -444,7 +444,7 @@ static void process_event(struct connection *c, void (*process)(natsConnection *
  * @tparam process|nil ... at most two
  * @treturn boolean false when this program was asked to end
  * @treturn ?integer the number of this connection to a server; nil while there is none */
-static int wait(lua_State *L)
+static int wait_for_events(lua_State *L)
 {
   struct connection *c = check(L);
   int64_t wait_us = bind_check_duration_us(L, 2);
@@ -645,7 +645,7 @@ void bind_connection(lua_State *L)
                                      {"unsent", unsent},
                                      {"unsubscribe", unsubscribe},
                                      {"use_bucket", values_use_bucket},
-                                     {"wait", wait},
+                                     {"wait", wait_for_events},
                                      {NULL, NULL}};
   static const luaL_Reg meta[] = {{"__gc", close_connection}, {NULL, NULL}};
   bind_new_type(L, CONNECTION_TYPE, meta, methods);
