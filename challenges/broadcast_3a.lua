@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Challenge 3a, broadcast on a single node: remember each value, and list them all on a read.
 --
 -- Cost: no messages between nodes. Survives pauses; a killed node loses its values.

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Challenge 3b, broadcast on several nodes: flooding over the topology that Maelstrom suggests.
 --
 -- A node passes each new value on to its neighbours; the seen-set ends the flood. There are no

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Challenge 3c, fault-tolerant broadcast: a node resends values until its neighbour confirms them.
 --
 -- The set keeps its values in order, so one number for each neighbour says what it has confirmed. A

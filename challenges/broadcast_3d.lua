@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Challenge 3d, efficient broadcast, for low latency: through a hub in rounds of 0.3 seconds.
 --
 -- The first node is the hub. Just before a round, each other node sends it its new values. The hub

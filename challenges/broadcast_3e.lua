@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Challenge 3e, efficient broadcast, for few messages: the hub rounds of 3d with a longer window.
 --
 -- The first node is the hub. Just before a round, each other node sends it its new values. The hub

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Challenge 4, a counter that grows: each node counts its own adds, and the sum is the value.
 --
 -- Once a window each node sends all counts that it knows to one other node. Only one node changes a

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- A set to which clients add elements at any node. In the end all nodes have all elements.
 --
 -- Elements are never removed, so two nodes merge their sets by taking the union, in any order

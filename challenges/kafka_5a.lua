@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Challenge 5a, on a single node: a log for each key. A message's place in it is its offset.
 --
 --     "k1":  0 a   1 b   2 c     a send gets offset 3; a poll from 1 returns b and c

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Challenge 5b: logs of several nodes, kept in Maelstrom's key-value store lin-kv.
 --
 -- All records are in one list, and a record's place in it is its offset. The end of the list is one

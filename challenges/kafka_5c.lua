@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Challenge 5c: replicated logs without a leader, a store, or waiting.
 --
 -- Offsets may have gaps. So node i of n counts messages with a Lamport clock and gives out the

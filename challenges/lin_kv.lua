@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Linearizable registers on Raft: the nodes implement the service lin-kv themselves.
 --
 -- Every node has all registers. Writes and compare-and-sets go through a log, which is the same at

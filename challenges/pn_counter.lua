@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- A counter that goes up and down: challenge 4 with positive and negative deltas.
 --
 -- Each node has two counts, one of what it added and one of what it took away. Both only grow, so

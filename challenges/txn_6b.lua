@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Challenge 6b: transactions on two nodes that always answer, even while they cannot reach each
 -- other. Each node answers at once from its own state, and sends its writes to the other node
 -- later.

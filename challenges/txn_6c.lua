@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Challenge 6c: causal transactions on any number of nodes that always answer.
 --
 -- The challenge asks for read committed. This script gives causal consistency: a client that sees a

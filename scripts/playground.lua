@@ -5,6 +5,7 @@ local challenges = require "sim.options.challenges"
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 local page = require "sim.report.page"
+local program = require "cli.program"
 local system = require "sim.base.system"
 
 local BUILT = "build/playground/"
@@ -19,9 +20,9 @@ local function lines_of(command)
   return lists.matches(assert(system.run(command)), "[^\n]+")
 end
 
--- The text of a script, without the line that makes it a program.
+-- The text of a script, without the lines that make it a program.
 local function script(path)
-  return (read(path):gsub("^#![^\n]*\n", ""))
+  return (select(2, program.split_preamble(read(path))))
 end
 
 local function tasks(examples)

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- A failure detector: SWIM (Das, Gupta, Motivala, 2002). Its workload is membership.
 --
 -- Idea: each node pings one other in a period, through helpers if need be. A node that does not

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Broadcast by anti-entropy alone: random pairs of nodes compare what they have.
 --
 -- Idea: once a window each node sends a random other one a digest of its values, and the two

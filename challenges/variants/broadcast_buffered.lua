@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Broadcast by batches: every node sends each neighbour what is new once a window.
 --
 -- Idea: values wait for the end of the window and share one message. Unconfirmed values go into the

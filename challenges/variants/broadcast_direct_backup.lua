@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Broadcast from the node that takes a value to all others at once, with anti-entropy as a backup.
 --
 -- Idea: one hop is the least latency there is, and n-1 messages a value are the least for one hop.

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Broadcast by GossipSub v1.0, the protocol of libp2p.
 --
 -- Idea: values flood a mesh of a few neighbours. Once a heartbeat a node announces its recent

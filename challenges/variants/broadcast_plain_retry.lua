@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Challenge 3c in plain form: send, wait for the ack, retry.
 --
 -- Idea: a node sends each new value to each neighbour, until that neighbour answers.

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Challenges 3d and 3e in plain form: rounds through a hub. For 3d, give window=0.1.
 --
 -- Idea: once a window the first node sends each other node a batch of all that it has not acked.

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Broadcast along trees that repair themselves: Plumtree (Leitao, Pereira, Rodrigues, Epidemic
 -- Broadcast Trees, 2007).
 --

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Broadcast by push-pull: random pairs of nodes exchange new values.
 --
 -- Idea: once a window each node picks a random peer and sends it all values that it has not

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Broadcast by rumor mongering (Demers et al., 1987).
 --
 -- Idea: once a second a node tells a new value to a random node. It stops when k nodes in a row

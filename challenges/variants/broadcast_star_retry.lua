@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Broadcast over a star, with a request for each value, repeated until it is acknowledged.
 --
 -- Idea: a leaf sends each value to the hub at once, and the hub sends it to all other leaves. After

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Counter, challenge 4: the sum is one key of seq-kv, changed by compare-and-set (cas).
 --
 -- Idea: to add, a node assumes that the sum is still the one that it saw last, and tries a cas. If

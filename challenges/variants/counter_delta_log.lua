@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Counter, challenge 4: a log of adds with ids, spread by a gossip policy.
 --
 -- Idea: any broadcast can carry a counter if each add is [id, delta]: nodes ignore an id that they

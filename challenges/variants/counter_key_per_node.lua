@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Counter, challenge 4: each node has a key of its own in seq-kv, and tells the others its total.
 --
 -- Idea: only one node writes a key, so nodes do not compete. A node has one write at a time under

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Challenge 4 in plain form: each node counts its own adds, and the value is the sum.
 --
 -- Idea: only its owner raises a count, so the greater of two numbers is the later one.

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Unique ids: the node's id and a counter.
 --
 -- Idea: no other node has this node's id, so a counter is enough.

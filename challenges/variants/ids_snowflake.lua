@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Unique ids: 64 bits of time, node and sequence, like Twitter's Snowflake.
 --
 --     63  62                       22 21                  10 9        0

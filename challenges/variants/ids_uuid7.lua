@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Unique ids: UUIDs of version 7 (RFC 9562).
 --
 -- Idea: 48 bits of milliseconds and 74 random bits. A node needs to know neither the others nor its

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Kafka as in challenge 5c, but with the logs on disk, so that nodes may be killed.
 --
 -- Idea: as in kafka_5c.lua, a node counts messages with a Lamport clock. Node i of n, from 0, gives

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Kafka with a leader for each key: a hash names the node that keeps a log, and others forward.
 --
 -- Idea: the owner of a key takes its messages one after the other, in memory, so there is nothing

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Kafka in lin-kv with batches that linger: a key for each block of messages.
 --
 -- Idea: a node collects the messages of a log for a moment, and stores them as a block under the

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Kafka with offsets in lin-kv and entries in seq-kv, a key each.
 --
 -- Idea: the next offset of a log is a counter in lin-kv. A send takes an offset with a cas, and

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Kafka with the whole log of a key as one value in lin-kv.
 --
 -- Idea: each log is one array. A send reads it, appends the message, and writes it back with a cas.

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Kafka in lin-kv with a key for each entry, and a pointer to the tail of each log.
 --
 -- Idea: a node appends an entry by creating the first free key, so a log has no holes. The pointer

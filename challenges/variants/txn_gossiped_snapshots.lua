@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Transactions, gossiped snapshots: every window, each node sends all others its whole state. They
 -- merge it: of two writes to a key, the later one wins.
 --

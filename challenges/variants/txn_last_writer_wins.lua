@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Transactions, last writer wins: a node sends the writes of each transaction to each other node
 -- in a request of its own, and repeats the request until it is answered. Of two writes to a key,
 -- the later one wins.

@@ -1,4 +1,5 @@
-#!/usr/bin/env -S sh -c 'exec "${0%/*}/../../node" "$0" "$@"'
+#!/bin/sh
+-- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Transactions over lists in the service lin-kv, as immutable pieces behind one pointer.
 --
 -- Idea: Datomic's. One key, the *root*, says which piece has the list of each key. A node reads the

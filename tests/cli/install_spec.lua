@@ -3,6 +3,7 @@
 -- make uninstall.
 
 local built = dofile("tests/cli/built.lua")
+local preamble = dofile("tests/cli/preamble.lua")
 local shell = dofile("tests/cli/shell.lua")
 
 local quote = shell.quote
@@ -104,6 +105,14 @@ describe("make install", function()
       assert.matches('"echo":"hi"', ran.out, 1, true)
     end)
   end
+
+  it("has solutions that start under both ways of splitting a #! line", function()
+    local paths = shell.lines(shell.output("find " .. quote(home) .. " -name '*.lua' -perm -100"))
+    assert.is_true(#paths >= 48)
+    for _, path in ipairs(paths) do
+      preamble.check_node(sh, path, nil, path:find("durable") and "--data " .. sh:path("data"))
+    end
+  end)
 
   it("runs the bench from anywhere, and prints a command that runs it again", function()
     local ran = sh:run(hearsay .. " test --time-limit 2 --seed 3 --bin hearsay -- node "

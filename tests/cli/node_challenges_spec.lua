@@ -26,7 +26,7 @@ describe("a challenge over pipes", function()
 
   it("is explained: each variant's header names its idea, cost and weakness", function()
     for _, path in ipairs(shell.lines(sh:run("ls challenges/variants/*.lua").out)) do
-      local header = shell.read(path):match("^#![^\n]+\n(%-%-%-.-)\n\n")
+      local header = shell.read(path):match("^#![^\n]+\n[^\n]+\n(%-%-%-.-)\n\n")
       for _, word in ipairs({ "Idea", "Cost", "Weakness" }) do
         assert.matches("\n-- " .. word .. ": ", header, 1, true)
       end

@@ -15,8 +15,8 @@ describe("./sim new", function()
     return sh:run(TOP .. "/sim " .. arguments, { cwd = sh.folder })
   end
 
-  local function after_first_line(path)
-    return shell.read(path):match("^#![^\n]*\n(.*)$")
+  local function after_preamble(path)
+    return (select(2, require("cli.program").split_preamble(shell.read(path))))
   end
 
   it("writes the examples of the manual, also from the one executable", function()
@@ -93,7 +93,7 @@ describe("./sim new", function()
 
   it("writes our solution as a program", function()
     assert.equal(0, sim("new 1 --solution").status)
-    assert.equal(after_first_line("challenges/echo_1.lua"), after_first_line(sh:path("echo_1.lua")))
+    assert.equal(after_preamble("challenges/echo_1.lua"), after_preamble(sh:path("echo_1.lua")))
     local ran = sh:run("./echo_1.lua", { cwd = sh.folder,
       input = dofile("tests/cli/talk.lua")(sh).init() })
     assert.matches("init_ok", ran.out)
@@ -111,8 +111,8 @@ describe("./sim new", function()
 
   it("knows a variant by the end of its name, also after a challenge", function()
     assert.matches("challenge 3d a.lua", sim("new 3d plumtree a.lua").out, 1, true)
-    assert.equal(after_first_line("challenges/variants/broadcast_plumtree.lua"),
-      after_first_line(sh:path("a.lua")))
+    assert.equal(after_preamble("challenges/variants/broadcast_plumtree.lua"),
+      after_preamble(sh:path("a.lua")))
   end)
 
   it("overwrites nothing, and follows no link", function()

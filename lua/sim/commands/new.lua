@@ -334,7 +334,7 @@ local function write_policy(words)
       ("%s already exists; give another name, such as other.lua"):format(path))
   end
   create(file, policy_starters.policy(name))
-  create(script, program.first_line() .. policy_starters.node(name, file:match("[^/]*$")))
+  create(script, program.preamble() .. policy_starters.node(name, file:match("[^/]*$")))
   failure.need(system.run("chmod +x " .. escape.path(script)))
   local more = set_up_folder(file)
   io.stdout:write("Wrote ", file, " and ", script, more, ". Next:\n  ",
@@ -377,9 +377,9 @@ function new.main(opts)
   local test = workload and " test -w " .. workload or " test"
   local command = task and next_command(task, file) or program.sim .. test .. " "
     .. escape.command({ file:find("^%-") and "./" .. file or file })
-  local script = source and assert(assets.read(source)):gsub("^#![^\n]*\n", "")
+  local script = source and select(2, program.split_preamble(assert(assets.read(source))))
     or starters.script(assert(task), command, file)
-  create(file, program.first_line() .. script)
+  create(file, program.preamble() .. script)
   failure.need(system.run("chmod +x " .. escape.path(file))) -- for Maelstrom's --bin
   local more = set_up_folder(file)
   local _, others = task_of(opts.operand)

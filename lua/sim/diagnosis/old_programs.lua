@@ -7,6 +7,7 @@ local digest = require "hearsay.digest"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local program = require "cli.program"
 local source = require "sim.server.source"
 
 --- The hashes of the scripts that an old parameter can replace, as earlier releases shipped them.
@@ -23,12 +24,13 @@ local RELEASED = {
 
 local old_programs = {}
 
--- Hashes a script without its shebang line and its carriage returns, because the `new` command
--- writes a different shebang line, and git may change the line ends.
+-- Hashes a script without its preamble and its carriage returns, because the `new` command
+-- writes a different preamble, and git may change the line ends.
 ---@param text string
 ---@return integer
 local function hash_of(text)
-  return digest.bytes((text:gsub("\r\n", "\n"):gsub("^#![^\n]*\n", "")))
+  local _, code = program.split_preamble((text:gsub("\r\n", "\n")))
+  return digest.bytes(code)
 end
 
 --- Returns whether some release shipped this text as a script in `challenges`.

@@ -16,7 +16,7 @@ local OPTIONS = { "workload", "node-count", "nodes", "concurrency", "time-limit"
   "latency-dist", "topology", "nemesis", "nemesis-interval", "availability", "consistency-models",
   "key-count", "max-txn-length", "max-writes-per-key" }
 local DEFAULT_NODES = "n1,n2,n3,n4,n5"
-local NODE_ABOVE = "${0%/*}/../node" -- how the #! line of our solutions finds ./node
+local NODE_ABOVE = "${0%/*}/../node" -- how the preamble of our solutions finds ./node
 
 ---@class sim.MaelstromAdvice
 ---@field note string why Maelstrom could not run this test with the options that the user gave
@@ -27,12 +27,12 @@ local maelstrom_start = {}
 ---@param path string a script that Maelstrom would execute
 ---@return string?
 local function why_no_program(path)
-  local line = require("sim.program.launch").first_line(path)
-  if not line:find("^#!") then
+  local preamble = program.split_preamble(system.read(path) or "")
+  if preamble == "" then
     return "the script has no #! line"
-  elseif line:find(NODE_ABOVE, 1, true)
+  elseif preamble:find("^[^\n]*[/ ]sh%s") and preamble:find(NODE_ABOVE, 1, true)
     and not system.is_file((path:match("^.*/") or "") .. "../node") then
-    return "the script's #! line works only in the folder challenges"
+    return "the script's beginning works only in the folder challenges"
   elseif not system.run("test -x " .. escape.path(path)) then
     return "the script is not executable"
   end

@@ -16,7 +16,7 @@ local with_workload = require "sim.options.with_workload"
 ---@param located sim.Located
 local function find_data_place(located)
   local words = located.words
-  local starter = words[1]:find("%.lua$") and (system.read(words[1]) or ""):match("^#![^\n]*")
+  local starter = words[1]:find("%.lua$") and own.split_preamble(system.read(words[1]) or "")
   if starter and starter:find("%f[%w]node%f[%W]") and not starter:find(" %-%-") then
     words = lists.append(assert(own.words("node")), words)
   end
