@@ -29,16 +29,22 @@ int64_t system_clock_us(clockid_t clock)
 }
 
 #ifndef __linux__
-/* On macOS, poll(2) calls a device invalid, such as a terminal. select(2) can wait for one. Returns
- * `invalid`, the result of poll, if select cannot help. */
-static int poll_devices(struct pollfd *fds, nfds_t count, int64_t timeout_us, int invalid)
+static int wait_with_poll(struct pollfd *fds, nfds_t count, int64_t timeout_us)
+{
+  const int64_t ms = timeout_us / 1000 + (timeout_us % 1000 != 0);
+  return poll(fds, count, ms < INT_MAX ? (int)ms : INT_MAX);
+}
+
+/* On macOS, poll(2) calls a device such as a terminal invalid, and never reports the end of a named
+ * fifo. select(2) handles both. It cannot take a high or a closed descriptor, so poll gets those. */
+static int wait_with_select(struct pollfd *fds, nfds_t count, int64_t timeout_us)
 {
   fd_set reads, writes;
   FD_ZERO(&reads);
   FD_ZERO(&writes);
   for (nfds_t i = 0; i < count; i++) {
     if (fds[i].fd >= FD_SETSIZE)
-      return invalid;
+      return wait_with_poll(fds, count, timeout_us);
     if (fds[i].fd >= 0 && (fds[i].events & POLLIN))
       FD_SET(fds[i].fd, &reads);
     if (fds[i].fd >= 0 && (fds[i].events & POLLOUT))
@@ -48,7 +54,7 @@ static int poll_devices(struct pollfd *fds, nfds_t count, int64_t timeout_us, in
   struct timeval timeout = {timeout_us / 1000000 < LONGEST_S ? timeout_us / 1000000 : LONGEST_S,
                             (suseconds_t)(timeout_us % 1000000)};
   if (select(FD_SETSIZE, &reads, &writes, NULL, &timeout) < 0)
-    return errno == EINTR ? -1 : invalid;
+    return errno == EINTR ? -1 : wait_with_poll(fds, count, timeout_us);
   int ready = 0;
   for (nfds_t i = 0; i < count; i++) {
     fds[i].revents = 0;
@@ -69,12 +75,7 @@ int system_poll(struct pollfd *fds, nfds_t count, int64_t timeout_us)
   struct timespec timeout = {timeout_us / 1000000, timeout_us % 1000000 * 1000};
   return ppoll(fds, count, &timeout, NULL);
 #else
-  int64_t ms = timeout_us / 1000 + (timeout_us % 1000 != 0);
-  const int ready = poll(fds, count, ms < INT_MAX ? (int)ms : INT_MAX);
-  for (nfds_t i = 0; ready > 0 && i < count; i++)
-    if (fds[i].revents & POLLNVAL)
-      return poll_devices(fds, count, timeout_us, ready);
-  return ready;
+  return wait_with_select(fds, count, timeout_us);
 #endif
 }
 

@@ -16,8 +16,8 @@
 /* Microseconds of CLOCK_MONOTONIC or CLOCK_REALTIME. */
 int64_t system_clock_us(clockid_t clock);
 
-/* poll(2) with a time-out in microseconds; a negative one counts as 0. The portable version rounds
- * it up to milliseconds. */
+/* poll(2) with a time-out in microseconds; a negative one counts as 0. The portable version may
+ * round it up to milliseconds, and reports a hang-up as readiness to read or write. */
 int system_poll(struct pollfd *fds, nfds_t count, int64_t timeout_us);
 
 /* Writes as much as the descriptor accepts. Returns 0 if it wrote everything, or else errno. */
