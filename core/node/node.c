@@ -115,6 +115,25 @@ static int explain_load_error(lua_State *L)
   return 1;
 }
 
+/* Copies an error's text. If it leaves no room for the excerpt, this drops its middle, which is
+ * where a long path is. */
+static void fit_before_excerpt(const char *text, const struct error *excerpt, struct error *to)
+{
+  static const char gap[] = "...";
+  const size_t length = strlen(text), room = sizeof to->text - 1 - strlen(excerpt->text);
+  if (excerpt->text[0] == '\0' || length <= room || room < sizeof gap) {
+    error_set(to, "%s", text);
+    return;
+  }
+  const size_t half = (room - strlen(gap)) / 2;
+  const char *head_end = text + half, *tail = text + length - half;
+  while (head_end > text && (*head_end & 0xC0) == 0x80) /* inside a character of UTF-8 */
+    head_end--;
+  while ((*tail & 0xC0) == 0x80)
+    tail++;
+  error_set(to, "%.*s%s%s", (int)(head_end - text), text, gap, tail);
+}
+
 int node_load(struct node *n, const char *path, int word_count, char *const *words, struct error *e)
 {
   struct script s = {path, word_count, words};
@@ -130,9 +149,9 @@ int node_load(struct node *n, const char *path, int word_count, char *const *wor
     status = lua_pcall(n->L, 0, 0, handler);
   if (status != LUA_OK) {
     const char *place = status == LUA_ERRMEM ? watchdog_shortage() : NULL;
-    error_set(&why, "%s%s", place == NULL ? "" : place, state_error_text(n->L, status));
+    fit_before_excerpt(state_error_text(n->L, status), &excerpt, &why);
     error_flatten(&why); /* some of Lua's texts have several lines */
-    error_set(e, "%s%s", why.text, excerpt.text);
+    error_set(e, "%s%s%s", place == NULL ? "" : place, why.text, excerpt.text);
   }
   n->load_excerpt = NULL;
   lua_settop(n->L, handler - 1);

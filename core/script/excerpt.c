@@ -122,18 +122,27 @@ void excerpt_of_call(const lua_Debug *call, const char *error, struct error *to)
   quote(call->source + 1, call->currentline, error, 0, to);
 }
 
-/* Lua gives the place of a syntax error only as text. For a module it is on the second line. A long
- * path is shortened there, and state_load_file then puts the whole one before it. */
+/* Lua gives the place of a syntax error only as text, and shortens a long path there. The whole path
+ * comes earlier, in one of these forms:
+ *
+ *     PATH: ...ne.lua:3: ..                                              from state_load_file
+ *     error loading module 'NAME' from file 'PATH':\n\t...rt.lua:3: ..   from require */
 void excerpt_of_text(const char *error, struct error *to)
 {
-  static const char end[] = ".lua:";
+  static const char end[] = ".lua:", from[] = "' from file '";
   const char *second = strstr(error, "\n\t"), *start = second == NULL ? error : second + 2;
   const char *at = strstr(start, end);
+  const char *module = strstr(error, from), *module_end = strstr(error, "':\n\t");
   char path[PATH_MAX];
   to->text[0] = '\0';
   if (at == NULL)
     return;
-  (void)snprintf(path, sizeof path, "%.*s.lua", (int)(at - start), start);
+  if (module != NULL && module_end != NULL && module + strlen(from) < module_end) {
+    module += strlen(from);
+    (void)snprintf(path, sizeof path, "%.*s", (int)(module_end - module), module);
+  } else {
+    (void)snprintf(path, sizeof path, "%.*s.lua", (int)(at - start), start);
+  }
   if (at[strlen(end)] == ' ')
     at = strstr(at + 1, end);
   if (at != NULL)

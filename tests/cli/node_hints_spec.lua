@@ -100,6 +100,21 @@ describe("a script's error", function()
     has("> part.lua:1 | return 1 != 2", run('require "part"').err)
   end)
 
+  it("quotes the line of a module however long its path is", function()
+    for _, depth in ipairs({ 1, 4, 12 }) do
+      local folder = ("a-folder-with-a-name-of-ordinary-length-and-some-more/"):rep(depth)
+      sh:run("mkdir -p " .. sh:path(folder))
+      local main = sh:write(folder .. "mine.lua", 'require "part"')
+      for code, hint in pairs({ ["return 1 != 2"] = "~=", ['return "a" + "b"'] = "a .. b" }) do
+        sh:write(folder .. "part.lua", code)
+        local err = sh:run("./node " .. main).err
+        assert.matches("part.lua:1: [^\n]+\n\t> part", err)
+        has("> part.lua:1 | " .. code .. "\n", err)
+        has(hint .. "\n", err)
+      end
+    end
+  end)
+
   it("keeps the source out of the reply", function()
     local result = run('node.on("go", function(msg)\n return msg.src + "secret" end)', GO)
     has('> mine.lua:3 | return msg.src + "secret" end)\n\t> Lua joins strings', result.err)
