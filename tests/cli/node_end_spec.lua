@@ -175,6 +175,9 @@ describe("with a broken descriptor", function()
       "cannot write to standard output: No space left on device" },
   } do
     it("says so in one line and exits with status 1: " .. name, function()
+      if case[1]:find("/dev/full") and not os.execute("[ -c /dev/full ]") then
+        return pending("needs /dev/full")
+      end
       local ran = sh:run("LC_ALL=C " .. case[1], { input = input })
       assert.equal("hearsay: " .. case[2] .. "\n", ran.err)
       assert.equal(1, ran.status)

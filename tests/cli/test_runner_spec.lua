@@ -31,6 +31,17 @@ describe("scripts/test", function()
       sh:run(command_for("asserts")).out)
   end)
 
+  it("counts skipped tests, and gives each reason once", function()
+    sh:write("skips", "#!/bin/sh\nprintf '1..3\\nskipped: no x\\nnot ok 1 # SKIP a\\n"
+      .. "skipped: no x\\nok 2 # SKIP b\\nok 3 - c\\n'\n")
+    sh:run("chmod +x skips", { cwd = sh.folder })
+    assert.matches("2 skipped\n    skipped: no x\n1 passed, 0 failed, 2 skipped\n$",
+      sh:run(command_for("skips")).out)
+    sh:write("skips_spec.lua", 'it("a", function() pending("needs y") end) pending("b needs z")')
+    assert.matches("\n    skipped: needs y\n    skipped: b needs z\n0 passed, 0 failed, 2 skipped",
+      sh:run(command_for("skips_spec.lua")).out)
+  end)
+
   it("runs the quick or the slow tests of a spec", function()
     sh:write("mixed_spec.lua", ('it("a", function() end) it("b #%s", function() error() end)')
       :format("slow"))
