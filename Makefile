@@ -28,6 +28,7 @@ space = $(empty) $(empty)
 comma = ,
 BUILD = build/$(subst $(space),-,$(notdir $(CC))$(if $(SAN),-$(subst $(comma),-,$(SAN)))$(if $(POSIX),-posix)$(LUA_FROM:%=-%))
 export CC LUA_FROM
+MACHINE := $(shell $(CC) -dumpmachine 2>/dev/null)
 
 SYSTEM = $(if $(POSIX),-U__linux__ -D_DEFAULT_SOURCE,-D_GNU_SOURCE)
 # Without fused multiply-add, which would change the last bits of random latencies on arm64.
@@ -57,7 +58,7 @@ LIVE := $(if $(HAS_SIM),$(shell scripts/libs has nats && echo live))
 # The supervisor runs native programs in virtual time. It exists for Linux on these processors, each
 # of which has a file in core/supervisor/tracee.
 PROCESSORS = x86_64 aarch64
-PROCESSOR := $(filter $(PROCESSORS),$(shell $(CC) -dumpmachine 2>/dev/null | sed -n 's/-.*linux.*//p'))
+PROCESSOR := $(filter $(PROCESSORS),$(if $(findstring linux,$(MACHINE)),$(firstword $(subst -, ,$(MACHINE)))))
 SUPERVISOR = $(if $(and $(HAS_SIM),$(PROCESSOR)),build/native/supervisor)
 SOURCES := $(filter-out $(patsubst %,core/supervisor/tracee/%.c,$(filter-out $(PROCESSOR),$(PROCESSORS))),$(SOURCES))
 # All builds with one compiler share its objects. They have no sanitizers, since those read the
@@ -68,8 +69,7 @@ SUPERVISOR_OBJECTS = $(patsubst %.c,$(NATIVE)/%.o,$(filter core/disk/% core/supe
   $(addprefix core/base/,bytes.c hash.c map.c rng.c system.c) \
   $(addprefix core/wire/,json_read.c json_write.c number.c utf8.c))
 EXECUTABLES = $(BUILD)/hearsay $(LIVE:%=$(BUILD)/hearsay-%)
-# The unit tests replace functions when they are linked, which Apple's linker cannot do.
-tests_in = $(if $(filter Darwin,$(shell uname)),,$(patsubst %.c,$(BUILD)/%,$(wildcard $1/test_*.c)))
+tests_in = $(patsubst %.c,$(BUILD)/%,$(wildcard $1/test_*.c))
 helpers_in = $(patsubst %.c,$(BUILD)/%.o,$(filter-out $1/test_%,$(wildcard $1/*.c)))
 HOST_TESTS := $(call tests_in,tests/c)
 SIM_TESTS := $(filter-out $(if $(SUPERVISOR),,%/test_sockets),$(call tests_in,tests/c/sim))
@@ -80,7 +80,10 @@ SPECS = $(sort $(shell scripts/specs quick slow full | cut -d : -f 1))
 # What tests can make fail: failing_alloc.h and failing_calls.h in tests/c.
 FAILING_ALLOC = malloc calloc realloc strdup
 FAILING_CALLS = read write system_poll pipe fork fcntl waitpid ftruncate fsync rename
-TEST_LINK = $(addprefix -Wl$(comma)--wrap=,$(FAILING_ALLOC) $(FAILING_CALLS))
+# Apple's linker cannot wrap calls, so there the tests that need such a failure are skipped.
+NO_WRAP = $(findstring darwin,$(MACHINE))$(findstring macos,$(MACHINE))
+TEST_CFLAGS = $(if $(NO_WRAP),-DHEARSAY_NO_WRAP)
+TEST_LINK = $(if $(NO_WRAP),,$(addprefix -Wl$(comma)--wrap=,$(FAILING_ALLOC) $(FAILING_CALLS)))
 
 # Builds on all processors, unless told otherwise. These targets call make again for what
 # they need once the packages are there; two of them at once would build the same files.
@@ -189,7 +192,7 @@ $(BUILD)/core/%.o: core/%.c $(BUILD)/options $(BUILD)/lua.cflags
 $(BUILD)/tests/%.o: tests/%.c $(BUILD)/options $(BUILD)/lua.cflags $(BUILD)/cmocka.cflags
 	@mkdir -p $(@D)
 	@$(PROGRESS)
-	@$(COMPILE) -gdwarf-4 -D_GNU_SOURCE -fno-optimize-sibling-calls -Itests/c \
+	@$(COMPILE) -gdwarf-4 -D_GNU_SOURCE -fno-optimize-sibling-calls -Itests/c $(TEST_CFLAGS) \
 	  @$(BUILD)/lua.cflags @$(BUILD)/cmocka.cflags -c -o $@ $<
 
 $(BUILD)/tests/c/sim/test_sockets: $(filter-out $(NATIVE)/core/supervisor/main/%, \

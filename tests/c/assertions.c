@@ -22,7 +22,12 @@ void unit_fail(struct assertion at, const char *format, ...)
   (void)vsnprintf(message, MESSAGE_BYTES, format, arguments);
   va_end(arguments);
   callers_append(message, sizeof message);
+#ifdef cm_print_error /* a macro since cmocka 2, whose _assert_true appends "is not true" */
+  cmocka_print_error("%s\n", message);
+  _fail(at.file, at.line);
+#else
   _assert_true(0, message, at.file, at.line);
+#endif
   abort(); /* not reached: cmocka jumps out of a failed assertion */
 }
 

@@ -1,10 +1,27 @@
 #include "failing_alloc.h"
 
+#include "unit.h"
+
 #include <errno.h>
 #include <limits.h>
 #include <stdatomic.h>
 #include <stddef.h>
 
+/* The number of allocations that still succeed. */
+static atomic_llong left = LLONG_MAX;
+
+void failing_alloc_after(long n)
+{
+  unit_need_wrapped_calls();
+  atomic_store(&left, n);
+}
+
+void failing_alloc_off(void)
+{
+  atomic_store(&left, LLONG_MAX);
+}
+
+#ifndef HEARSAY_NO_WRAP
 /* With --wrap the linker sends calls of malloc to __wrap_malloc, and calls of __real_malloc to
  * malloc. */
 void *__real_malloc(size_t size);
@@ -15,19 +32,6 @@ void *__wrap_malloc(size_t size);
 void *__wrap_calloc(size_t count, size_t size);
 void *__wrap_realloc(void *block, size_t size);
 char *__wrap_strdup(const char *text);
-
-/* The number of allocations that still succeed. */
-static atomic_llong left = LLONG_MAX;
-
-void failing_alloc_after(long n)
-{
-  atomic_store(&left, n);
-}
-
-void failing_alloc_off(void)
-{
-  atomic_store(&left, LLONG_MAX);
-}
 
 static int fails(void)
 {
@@ -56,3 +60,4 @@ char *__wrap_strdup(const char *text)
 {
   return fails() ? NULL : __real_strdup(text);
 }
+#endif

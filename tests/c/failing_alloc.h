@@ -10,7 +10,8 @@
  *   }
  *
  * FAILING_ALLOC in the Makefile tells the linker which calls to wrap. Calls from shared libraries
- * are not counted. All threads share one count. */
+ * are not counted. All threads share one count. Where the linker cannot wrap calls, a test that
+ * asks for a failure is skipped. */
 #ifndef HEARSAY_TESTS_FAILING_ALLOC_H
 #define HEARSAY_TESTS_FAILING_ALLOC_H
 

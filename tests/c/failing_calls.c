@@ -1,5 +1,7 @@
 #include "failing_calls.h"
 
+#include "unit.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -10,6 +12,54 @@
 #include <time.h>
 #include <unistd.h>
 
+struct syncs syncs;
+
+/* Atomic because threads of the units read it too. */
+static struct {
+  atomic_llong left; /* calls that still succeed */
+  atomic_int error;
+  atomic_int is_for_all;
+} plans[CALL_COUNT];
+
+static atomic_int is_on;
+static atomic_size_t most_bytes = SIZE_MAX;
+static atomic_long count;
+
+static void plan(enum failing_call call, long n, int error, int is_for_all)
+{
+  unit_need_wrapped_calls();
+  plans[call].left = n;
+  plans[call].error = error;
+  plans[call].is_for_all = is_for_all;
+  is_on = 1;
+}
+
+void failing_calls_set(enum failing_call call, long n, int error)
+{
+  plan(call, n, error, 0);
+}
+
+void failing_calls_set_all(enum failing_call call, long n, int error)
+{
+  plan(call, n, error, 1);
+}
+
+void failing_calls_shorten(size_t bytes)
+{
+  unit_need_wrapped_calls();
+  most_bytes = bytes;
+}
+
+long failing_calls_off(void)
+{
+  is_on = 0;
+  most_bytes = SIZE_MAX;
+  for (int i = 0; i < CALL_COUNT; i++)
+    plans[i].error = 0;
+  return atomic_exchange(&count, 0);
+}
+
+#ifndef HEARSAY_NO_WRAP
 /* Wrapped by the linker, as in failing_alloc.c. */
 ssize_t __real_read(int fd, void *into, size_t size);
 ssize_t __real_write(int fd, const void *from, size_t size);
@@ -31,51 +81,6 @@ pid_t __wrap_waitpid(pid_t pid, int *status, int options);
 int __wrap_ftruncate(int fd, off_t length);
 int __wrap_fsync(int fd);
 int __wrap_rename(const char *from, const char *to);
-
-struct syncs syncs;
-
-/* Atomic because threads of the units read it too. */
-static struct {
-  atomic_llong left; /* calls that still succeed */
-  atomic_int error;
-  atomic_int is_for_all;
-} plans[CALL_COUNT];
-
-static atomic_int is_on;
-static atomic_size_t most_bytes = SIZE_MAX;
-static atomic_long count;
-
-static void plan(enum failing_call call, long n, int error, int is_for_all)
-{
-  plans[call].left = n;
-  plans[call].error = error;
-  plans[call].is_for_all = is_for_all;
-  is_on = 1;
-}
-
-void failing_calls_set(enum failing_call call, long n, int error)
-{
-  plan(call, n, error, 0);
-}
-
-void failing_calls_set_all(enum failing_call call, long n, int error)
-{
-  plan(call, n, error, 1);
-}
-
-void failing_calls_shorten(size_t bytes)
-{
-  most_bytes = bytes;
-}
-
-long failing_calls_off(void)
-{
-  is_on = 0;
-  most_bytes = SIZE_MAX;
-  for (int i = 0; i < CALL_COUNT; i++)
-    plans[i].error = 0;
-  return atomic_exchange(&count, 0);
-}
 
 /* Returns whether the call has to fail, and then sets errno. */
 static int fails(enum failing_call call)
@@ -158,3 +163,4 @@ int __wrap_rename(const char *from, const char *to)
 {
   return fails(CALL_RENAME) ? -1 : __real_rename(from, to);
 }
+#endif

@@ -9,7 +9,8 @@
  *   }
  *
  * FAILING_CALLS in the Makefile tells the linker which calls to wrap. Calls from shared libraries
- * are not counted, those of the test itself are. For one thread at a time. */
+ * are not counted, those of the test itself are. For one thread at a time. Where the linker cannot
+ * wrap calls, a test that asks for a failure is skipped. */
 #ifndef HEARSAY_TESTS_FAILING_CALLS_H
 #define HEARSAY_TESTS_FAILING_CALLS_H
 
@@ -42,7 +43,7 @@ void failing_calls_shorten(size_t bytes);
 /* Ends all faults. Returns how many calls failed or transferred less. */
 long failing_calls_off(void);
 
-/* Calls of fsync: how many have begun, and how many run now. */
+/* Calls of fsync: how many have begun, and how many run now. Call unit_need_wrapped_calls first. */
 extern struct syncs {
   atomic_int begun, running;
   atomic_int is_slow; /* each takes half a millisecond more */

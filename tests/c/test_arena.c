@@ -83,7 +83,7 @@ static void open_with_space(struct arena *a, size_t most_bytes)
 {
   arena_init(a, most_bytes, NULL);
   if (a->space->base == NULL)
-    skip();
+    unit_skip("cannot reserve address space");
 }
 
 TEST(addresses_repeat)
@@ -105,7 +105,7 @@ TEST(pooled_arenas_share_blocks_and_keep_their_own_limits)
   struct arena a, b;
   arena_space_init(&space, LIMIT);
   if (space.base == NULL)
-    skip();
+    unit_skip("cannot reserve address space");
   arena_init(&a, LIMIT, &space);
   arena_init(&b, LIMIT, &space);
   arena_pool(&a);
@@ -181,6 +181,9 @@ TEST(a_request_may_be_far_too_large)
 TEST(works_without_address_space)
 {
   struct arena a;
+#ifdef __APPLE__
+  unit_skip("macOS refuses a limit on addresses below what a process has already mapped");
+#endif
   open_with_space(&a, LIMIT);
   arena_free(&a);
   assert_false(arena_was_refused());

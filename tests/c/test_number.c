@@ -347,10 +347,8 @@ TEST(the_locale_does_not_matter)
   for (size_t i = 0; comma == NULL && i < COUNT_OF(names); i++)
     if (setlocale(LC_ALL, names[i]) != NULL && localeconv()->decimal_point[0] == ',')
       comma = names[i];
-  if (comma == NULL) {
-    print_message("no locale with a decimal comma is installed\n");
-    skip();
-  }
+  if (comma == NULL)
+    unit_skip("no locale with a decimal comma is installed");
   char text[NUMBER_DOUBLE_MAX + 1];
   text[number_write_double(text, 1.5e-300)] = '\0';
   double back = read_double("1.5e-300");

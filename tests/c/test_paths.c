@@ -10,12 +10,11 @@
 #include <unistd.h>
 
 /* A new folder beside this program. Shell commands fill it; $self is this program. */
-static char tree[PATH_MAX];
+static char tree[PATH_MAX + sizeof "-XXXXXX"], self[PATH_MAX];
 
 static void make_tree(const char *commands)
 {
-  char self[PATH_MAX] = {0}, line[4 * PATH_MAX];
-  assert_true(readlink("/proc/self/exe", self, sizeof self - 1) > 0);
+  char line[4 * PATH_MAX];
   (void)snprintf(tree, sizeof tree, "%s-XXXXXX", self);
   assert_non_null(mkdtemp(tree));
   (void)snprintf(line, sizeof line, "set -e; self='%s'; cd '%s'; %s", self, tree, commands);
@@ -115,5 +114,5 @@ int main(int argc, char **argv)
 {
   if (argc == 2 && strcmp(argv[1], "--find") == 0)
     return print_root(argv[0]);
-  return unit_run();
+  return realpath(argv[0], self) == NULL ? 1 : unit_run();
 }

@@ -177,7 +177,7 @@ TEST(addresses_repeat_in_an_arena)
                               "function() end)");
     if (state_data(L)->memory.space->base == NULL) {
       state_close(L);
-      skip();
+      unit_skip("cannot reserve address space");
     }
     if (i == 0)
       (void)snprintf(first, sizeof first, "%s", text);

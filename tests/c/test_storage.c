@@ -268,6 +268,7 @@ static int is_listed(struct fixture *p, const char *name)
 
 TEST_WITH(files_are_listed_and_removed, struct fixture *p)
 {
+  unit_need_wrapped_calls();
   struct error e;
   struct bytes names = {0};
   assert_false(is_listed(p, "log"));
@@ -343,6 +344,7 @@ TEST_WITH(files_that_cannot_be_opened, struct fixture *p)
 
 TEST_WITH(out_of_memory, struct fixture *p)
 {
+  unit_need_wrapped_calls();
   struct error e;
   failing_alloc_after(0);
   struct file *none = storage_open(&p->storage, SLICE("n1"), SLICE("log"), &e);
@@ -382,6 +384,7 @@ TEST_WITH(a_cut_log_of_format_4_is_known_by_its_attribute, struct fixture *p)
 
 TEST_WITH(short_and_interrupted_calls, struct fixture *p)
 {
+  unit_need_wrapped_calls();
   struct error e;
   struct file *f = open_file(p, "log");
   failing_calls_shorten(3);
@@ -403,6 +406,7 @@ TEST_WITH(short_and_interrupted_calls, struct fixture *p)
 /* The file removes a partial write. */
 TEST_WITH(a_full_disk, struct fixture *p)
 {
+  unit_need_wrapped_calls();
   struct file *f = open_file(p, "log");
   append_text(f, "first ");
   for (size_t room = 0; room < 6; room++) {
@@ -419,6 +423,7 @@ TEST_WITH(a_full_disk, struct fixture *p)
 
 TEST_WITH(a_full_disk_does_not_hide_a_cut, struct fixture *p)
 {
+  unit_need_wrapped_calls();
   struct error e;
   for (int is_cut_first = 0; is_cut_first <= 1; is_cut_first++) {
     struct file *f = open_file(p, is_cut_first ? "a" : "b");
@@ -441,6 +446,7 @@ TEST_WITH(a_full_disk_does_not_hide_a_cut, struct fixture *p)
 
 TEST_WITH(a_partial_write_that_cannot_be_removed, struct fixture *p)
 {
+  unit_need_wrapped_calls();
   struct error e;
   struct file *f = open_file(p, "log");
   failing_calls_shorten(3);
@@ -461,6 +467,7 @@ TEST_WITH(a_partial_write_that_cannot_be_removed, struct fixture *p)
 
 TEST_WITH(truncation_that_fails, struct fixture *p)
 {
+  unit_need_wrapped_calls();
   struct error e;
   struct file *f = open_file(p, "log");
   append_text(f, "text");
@@ -481,6 +488,7 @@ TEST_WITH(truncation_that_fails, struct fixture *p)
 /* The first sync of a new or renamed file also syncs the folder. */
 TEST_WITH(a_name_is_synced_once, struct fixture *p)
 {
+  unit_need_wrapped_calls();
   struct error e;
   struct sync_wish w = {.sync.done = note_sync};
   struct file *f = open_file(p, "a");
@@ -512,6 +520,7 @@ TEST_WITH(a_name_is_synced_once, struct fixture *p)
 
 TEST_WITH(a_rename_that_fails, struct fixture *p)
 {
+  unit_need_wrapped_calls();
   struct error e;
   char long_name[PATH_MAX];
   struct file *f = open_file(p, "a");
@@ -531,6 +540,7 @@ TEST_WITH(a_rename_that_fails, struct fixture *p)
 
 TEST_WITH(syncs_succeed_and_fail, struct fixture *p)
 {
+  unit_need_wrapped_calls();
   struct error e;
   struct file *a = open_file(p, "a"), *b = open_file(p, "b");
   struct sync_wish of_a = {.sync.done = note_sync}, of_b = {.sync.done = note_sync};
@@ -564,6 +574,7 @@ TEST_WITH(a_file_that_is_closed_is_never_synced, struct fixture *p)
 {
   struct error e;
   struct sync_wish w = {.sync.done = note_sync};
+  unit_need_wrapped_calls();
   syncs.is_slow = 1;
   for (int i = 0; i < 100; i++) {
     struct file *f = open_file(p, "log");

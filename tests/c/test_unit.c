@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+static char *self; /* the path of this program */
 static int is_failing;
 
 enum { SLICE_LINE = __LINE__ + 4 };
@@ -37,21 +38,21 @@ static void assert_names_line(const char *output, int line, const char *after)
 TEST(names_the_line_of_each_failing_test_and_runs_all_others)
 {
   static char output[1 << 15];
-  static char words[][32] = {"env", "CMOCKA_MESSAGE_OUTPUT=STDOUT", "", "fail"};
+  static char words[][32] = {"env", "CMOCKA_MESSAGE_OUTPUT=STDOUT", "fail"};
   if (is_failing)
     return;
-  (void)snprintf(words[2], sizeof *words, "/proc/%d/exe", (int)getpid());
-  unit_output_of((char *[]){words[0], words[1], words[2], words[3], NULL}, output, sizeof output);
+  unit_output_of((char *[]){words[0], words[1], self, words[2], NULL}, output, sizeof output);
   assert_non_null(strstr(output, "PASSED  ] 101 test"));
   assert_names_line(output, SLICE_LINE, ": error");
 #ifdef __GLIBC__
-  assert_names_line(output, HELPER_LINE, "\n");
+  if (access("/proc/self/exe", F_OK) == 0) /* callers.c needs it */
+    assert_names_line(output, HELPER_LINE, "\n");
 #endif
 }
 
 int main(int argc, char **argv)
 {
-  (void)argv;
+  self = argv[0];
   is_failing = argc > 1;
   if (is_failing) {
     unit_add("compare_slices", compare_slices);

@@ -227,7 +227,7 @@ TEST(a_thread_leaves_no_timer_behind)
 {
   int before = count_timers(), during = 0;
   if (before < 0)
-    skip();
+    unit_skip("needs /proc/self/timers");
   for (int i = 0; i < 5; i++) {
     pthread_t thread;
     assert_int_equal(pthread_create(&thread, NULL, run_thread, &during), 0);

@@ -19,6 +19,19 @@ void unit_add(const char *name, CMUnitTestFunction test)
     (struct CMUnitTest){.name = name, .test_func = test, .setup_func = callers_set_up};
 }
 
+void unit_skip(const char *reason)
+{
+  print_message("skipped: %s\n", reason);
+  skip();
+}
+
+void unit_need_wrapped_calls(void)
+{
+#ifdef HEARSAY_NO_WRAP
+  unit_skip("needs a linker with --wrap, to make calls fail or to count them");
+#endif
+}
+
 void unit_output_of(char *const argv[], char *text, size_t size)
 {
   FILE *output = tmpfile();

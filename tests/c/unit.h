@@ -39,6 +39,14 @@
 
 void unit_add(const char *name, CMUnitTestFunction test);
 
+/* Skips the running test. scripts/test shows the reason. */
+void unit_skip(const char *reason);
+
+/* Skips the running test if the linker cannot replace functions, as Apple's cannot. The Makefile
+ * then defines HEARSAY_NO_WRAP. Asking for a failure skips too, but cleans nothing up, so a test
+ * that starts processes or threads calls this first. */
+void unit_need_wrapped_calls(void);
+
 /* Runs a program to its end, and puts the start of its output and errors into `text`, with a zero
  * byte. The text is empty if it cannot start. */
 void unit_output_of(char *const argv[], char *text, size_t size);

@@ -42,7 +42,7 @@ TEST(a_long_series_keeps_a_fair_sample)
   struct measures m = {0};
   for (int i = 0; i < 4 * MEASURES_KEPT; i++)
     take(&m, i < MEASURES_KEPT ? "hearsay: measure a = 1" : "hearsay: measure a = 0", MEASURES_ALL);
-  assert_true(m.oldest->sum == MEASURES_KEPT && m.oldest->count == 4 * MEASURES_KEPT);
+  assert_true(m.oldest->sum == (double)MEASURES_KEPT && m.oldest->count == 4 * MEASURES_KEPT);
   assert_int_equal(m.oldest->readings.length, MEASURES_KEPT * sizeof(struct reading));
   int early = 0;
   for (size_t at = 0; at < m.oldest->readings.length; at += sizeof(struct reading)) {

@@ -6,11 +6,11 @@
 #include "failing_calls.h"
 #include "sim/members/process.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -234,12 +234,12 @@ TEST(it_dies_with_its_parent)
 
 static int count_descriptors(void)
 {
-  DIR *folder = opendir("/proc/self/fd");
+  enum { HIGHEST = 255 }; /* a new descriptor gets the lowest free number */
   int count = 0;
-  assert_non_null(folder);
-  while (readdir(folder) != NULL) // NOLINT(concurrency-mt-unsafe)
-    count++;
-  assert_int_equal(closedir(folder), 0);
+  for (int fd = 0; fd <= HIGHEST; fd++) {
+    struct stat unused;
+    count += fstat(fd, &unused) == 0;
+  }
   return count;
 }
 
@@ -275,6 +275,7 @@ static int through_cat(struct process *p, const char *text)
 
 TEST(a_start_that_is_refused_leaves_nothing)
 {
+  unit_need_wrapped_calls();
   static const struct {
     enum failing_call call;
     int error, calls;
@@ -315,6 +316,7 @@ TEST(a_start_that_is_refused_leaves_nothing)
 
 TEST(a_program_that_does_not_exist)
 {
+  unit_need_wrapped_calls();
   static const char *const cases[][2] = {
     {"./no-such-program", "./no-such-program could not be started: No such file or directory"},
     {"no-such-program", "no-such-program could not be started: No such file or directory"},
@@ -334,6 +336,7 @@ TEST(a_program_that_does_not_exist)
 
 TEST(a_pipe_that_breaks_is_closed)
 {
+  unit_need_wrapped_calls();
   struct process p;
   assert_int_equal(start_cat(&p, NULL), 0);
   assert_int_equal(through_cat(&p, "one"), 0);
@@ -356,6 +359,7 @@ TEST(a_pipe_that_breaks_is_closed)
 /* Output is read later, and a line of input is queued as a whole or not at all. */
 TEST(out_of_memory_loses_nothing)
 {
+  unit_need_wrapped_calls();
   struct process p;
   assert_int_equal(start_cat(&p, NULL), 0);
   assert_int_equal(process_feed(&p, SLICE("one")), 0);

@@ -78,6 +78,7 @@ static int converse(struct scene *s, int count, struct error *e)
 
 TEST(a_process_answers)
 {
+  unit_need_wrapped_calls();
   struct scene s;
   struct error e = {""};
   if (open_scene(&s, answers, &e) != 0 || converse(&s, 3, &e) != 0)
@@ -101,6 +102,7 @@ TEST(a_process_answers)
 
 TEST(a_second_message_waits_until_the_process_writes_or_a_second_has_passed)
 {
+  unit_need_wrapped_calls();
   struct scene s;
   struct error e = {""};
   /* The bench wakes for the diagnostics, and the reply arrives while it reads them. */
@@ -181,6 +183,7 @@ TEST(a_fault_that_does_not_end_the_run_is_a_warning)
 
 TEST(interrupted_calls_lose_nothing)
 {
+  unit_need_wrapped_calls();
   static const struct {
     enum failing_call call;
     int error;
@@ -221,6 +224,7 @@ static int run_without_memory(long n)
 
 TEST(out_of_memory_anywhere)
 {
+  unit_need_wrapped_calls();
   long n = 0;
   while (run_without_memory(n) != 0)
     n++;
