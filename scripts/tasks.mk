@@ -352,8 +352,14 @@ dist: ## write a tarball, a .deb, a rockspec and a Homebrew formula into build/d
 rockspec: ## write a rockspec for luarocks install into build/dist (GIT_URL: by default, origin's)
 	@scripts/package/rockspec "$(GIT_URL)"
 
+# Every C file that a Mac compiles, including those that need libnats or cmocka to be linked.
+.PHONY: portable-objects
+portable-objects: $(TESTS:=.o) $(call helpers_in,tests/c) $(call helpers_in,tests/c/sim) $(FUZZERS:=.o) \
+  $(BUILD)/tests/bench/measure.o $(BUILD)/tests/bench/nats.o \
+  $(patsubst %.c,$(BUILD)/%.o,$(filter-out core/supervisor/% %/no_dlopen.c,$(SOURCES)))
+
 cross: ## build the one executable for macOS and for Linux on arm64, and run the last under qemu
-	@scripts/deps build
+	@scripts/deps build test live
 	@scripts/deps sources
 	@scripts/deps cross || echo "deps: the runs on arm64 are skipped"
 	@$(MAKE) -s all $(BUILD)/embed

@@ -218,6 +218,19 @@ static long resident_kb(pid_t pid)
   return pages[1] * (sysconf(_SC_PAGESIZE) / 1024);
 }
 
+static clockid_t cpu_clock_of(pid_t pid)
+{
+#ifdef __APPLE__
+  (void)pid;
+  errno = ENOSYS;
+#else
+  clockid_t clock;
+  if ((errno = clock_getcpuclockid(pid, &clock)) == 0)
+    return clock;
+#endif
+  fail("clock_getcpuclockid");
+}
+
 static void idle(const char *input, char **words)
 {
   FILE *lines = open_lines(input);
@@ -225,16 +238,14 @@ static void idle(const char *input, char **words)
   size_t count;
   free(ask_all(&c, lines, &count));
   (void)fclose(lines);
-  clockid_t clock;
-  if ((errno = clock_getcpuclockid(c.pid, &clock)) != 0)
-    fail("clock_getcpuclockid");
+  const clockid_t clock = cpu_clock_of(c.pid);
   pause_ms(SETTLE_MS);
   double before = now_s(clock);
   pause_ms(IDLE_MS);
   double used = now_s(clock) - before;
   long rss_kb = resident_kb(c.pid);
   (void)finish(&c);
-  printf("{\"cpu_us_per_s\":%.3f,\"rss_kb\":%ld}\n", used * 1e6 * 1000 / IDLE_MS, rss_kb);
+  printf("{\"cpu_us_per_s\":%.3f,\"rss_kb\":%ld}\n", used * 1e6 * 1000 / (double)IDLE_MS, rss_kb);
 }
 
 static void family(const char *input, char **words)

@@ -140,7 +140,7 @@ int main(int argc, char **argv)
   for (struct target *t = targets; t < targets + 2; t++) {
     qsort(t->took_us, (size_t)t->taken, sizeof *t->took_us, compare);
     printf("{\"median_us\":%d,\"rate\":%.0f}\n", (int)t->took_us[t->taken / 2],
-           t->answered * 1e6 / RATE_US / ROUNDS);
+           t->answered * 1e6 / (double)RATE_US / (double)ROUNDS);
   }
   (void)kill(responder, SIGKILL);
   natsConnection_Destroy(nats);
