@@ -17,11 +17,11 @@ jobs:
     timeout-minutes: 120
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc git libc6-dev make
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # make test-compatibility builds the releases from the history
       - run: git config --global --add safe.directory '*'
-      - uses: mamba-org/setup-micromamba@v2 # for zig, Consul and lua-language-server
+      - uses: mamba-org/setup-micromamba@v3 # for zig, Consul and lua-language-server
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none

@@ -17,11 +17,13 @@ jobs:
       image: debian:12
       options: --privileged # for the network namespace of the tests
     timeout-minutes: 60
+    env:
+      HEARSAY_CI: 1 # fail if the tests cannot be isolated
     steps:
       - run: >-
           apt-get update && apt-get install -y --no-install-recommends
           bzip2 ca-certificates curl default-jre gcc git gnuplot-nox graphviz libc6-dev make
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Download Maelstrom
         working-directory: /opt
         run: |
@@ -31,7 +33,7 @@ jobs:
       - if: failure()
         run: tar -czf runs.tar.gz -C build maelstrom # the upload would follow the links in it
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: maelstrom-${{ matrix.version }}
           path: runs.tar.gz

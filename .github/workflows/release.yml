@@ -18,14 +18,16 @@ jobs:
       image: debian:12
       options: --privileged # for the network namespace of the tests
     timeout-minutes: 30
+    env:
+      HEARSAY_CI: 1 # fail if the tests cannot be isolated
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates gcc git libc6-dev make
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: git config --global --add safe.directory "$PWD"
       - run: make test-dist
       - name: The tag is the version
         run: test "hearsay ${GITHUB_REF_NAME#v}" = "$(./sim --version)"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.runner }}
           path: build/dist/*
@@ -33,14 +35,12 @@ jobs:
     runs-on: macos-26
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Install what the tests need
-        run: |
-          brew install cmocka cnats coreutils lua@5.4 luarocks
-          luarocks --lua-version=5.4 --lua-dir="$(brew --prefix lua@5.4)" --tree="$(brew --prefix)" install busted
+        run: scripts/deps --commands macOS test live | sh -ex
       - run: make test test-slow
       - run: make dist
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: macos
           path: build/dist/*.tar.gz
@@ -54,7 +54,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           merge-multiple: true
       - run: sha256sum hearsay* >SHA256SUMS

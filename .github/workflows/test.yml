@@ -9,11 +9,11 @@ jobs:
     timeout-minutes: 90
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc git libc6-dev make
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # make test-compatibility builds the releases from the history
       - run: git config --global --add safe.directory '*'
-      - uses: mamba-org/setup-micromamba@v2 # for zig, Consul and lua-language-server
+      - uses: mamba-org/setup-micromamba@v3 # for zig, Consul and lua-language-server
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
@@ -24,11 +24,22 @@ jobs:
       image: debian:12
       options: --privileged # for the supervisor, and the network namespace of the tests
     timeout-minutes: 45
+    env:
+      HEARSAY_CI: 1 # fail if the tests cannot be isolated
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl gcc git libc6-dev make
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: git config --global --add safe.directory '*'
       - run: scripts/deps build test go readers
       - run: make test ONLY=arm64/processor
       - run: make test ONLY=tests/supervisor/native/
       - run: make test-false-alarms PROGRAMS=servers SEEDS=5
+  macos: # the README's two commands
+    runs-on: macos-26
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - run: make demo
+      - name: Install what the tests need
+        run: scripts/deps --commands macOS test | sh -ex
+      - run: make test

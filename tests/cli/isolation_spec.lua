@@ -9,6 +9,22 @@ local shell = dofile("tests/cli/shell.lua")
 local INTERFACES = [[sed -n 's/^ *\([^ :]*\):.*/\1/p' /proc/self/net/dev | ]]
   .. "grep -vxE '(tunl|sit|gre|gretap|erspan|ip_vti|ip6_vti|ip6tnl|ip6gre)0'"
 
+describe("a job of a workflow on Linux", function()
+  it("sets HEARSAY_CI if it runs tests, so that it fails without isolation", function()
+    local count = 0
+    for _, path in ipairs(shell.lines(shell.output("ls .github/workflows/*.yml"))) do
+      local jobs = shell.read(path):match("\njobs:(.*)"):gsub("\n  (%w)", "\0%1")
+      for job in jobs:gmatch("[^\0]+") do
+        if job:find("run: make test") and not job:find("runs%-on: macos") then
+          assert.matches("\n      HEARSAY_CI: 1", job, 1, true)
+          count = count + 1
+        end
+      end
+    end
+    assert.is_true(count >= 3)
+  end)
+end)
+
 describe("in the namespace of the tests,", function()
   if isolation.obstacle() then
     return pending(isolation.obstacle())
