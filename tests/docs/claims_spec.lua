@@ -3,6 +3,7 @@
 
 local claims = dofile("tests/docs/claims.lua")
 local commands = require "sim.commands"
+local isolation = dofile("tests/cli/isolation.lua")
 local manual = require "sim.cli.manual"
 local reader = dofile("tests/docs/reader.lua")
 local shell = dofile("tests/cli/shell.lua")
@@ -54,6 +55,9 @@ describe("the page", function()
   end)
 
   it("of the core has a command that links a program with the host", function()
+    if isolation.obstacle() then
+      return pending(isolation.obstacle())
+    end
     local sh = shell.open(finally)
     sh:write("mine.c", '#include "bind/bind.h"\n#include "node/node.h"\n'
       .. "struct state_options o = {.open_modules = bind_modules};\n"

@@ -3,6 +3,7 @@
 -- process that starts in another folder, as Maelstrom starts it.
 
 local bench = dofile("tests/sim/bench.lua")
+local isolation = dofile("tests/cli/isolation.lua")
 local json = require "hearsay.json"
 local shell = dofile("tests/cli/shell.lua")
 local sorted = require "hearsay.sorted"
@@ -151,6 +152,9 @@ describe("the graph of a script", function()
   end)
 
   it("works in the tutorial's batch.lua too", function()
+    if isolation.obstacle() then
+      return pending(isolation.obstacle())
+    end
     local text = shell.read("challenges/TUTORIAL.md"):match("```lua batch.lua\n(.-)```")
     for word, links in pairs({ ['"table.lua"'] = OWN, ['"links.txt"'] = OWN, [ONE_WAY] = TREE,
       ['"given"'] = LINE }) do
