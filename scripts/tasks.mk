@@ -164,12 +164,21 @@ $(BENCH_PROGRAMS): %: %.o $(LIBRARY)
 $(BUILD)/tests/bench/disk_logs: %: %.o $(LIBRARY)
 	@$(LINK) -o $@ $< $(LIBRARY) -lsqlite3 -llmdb $(SYSTEM_LIBS)
 
+# $(call for_rows,NAMES,COMMAND): the command, if ONLY selects one of the benchmarks with those names.
+# A benchmark without its packages is skipped, so the command may fail.
+for_rows = $(if $(if $(ONLY),$(findstring $(ONLY),$1),all),$2 || true)
+FLOODS = flood on 1,000; flood on 10,000
+MAP_MERGES = map, merge
+
 bench: ## run the benchmarks, each beside its baseline (ONLY=text); 20 minutes
 	@scripts/deps build test
-	@scripts/deps bench || true
-	@scripts/deps servers || true
+	@$(call for_rows,$(FLOODS),scripts/deps simulators)
+	@$(call for_rows,disk log,scripts/deps stores)
+	@$(call for_rows,$(MAP_MERGES),scripts/deps yjs)
+	@$(call for_rows,server redis,scripts/deps redis)
+	@$(call for_rows,server etcd; beside etcd; new disk,scripts/deps etcd)
 	@$(MAKE) -s all $(BENCH_PROGRAMS)
-	@$(MAKE) -s $(BUILD)/tests/bench/disk_logs || true
+	@$(call for_rows,disk log,$(MAKE) -s $(BUILD)/tests/bench/disk_logs)
 	@. scripts/env && unset HEARSAY_CHECK_STORE && scripts/isolated ./node --lua tests/bench/main.lua $(BUILD) "$(ONLY)"
 
 bench-guard: ## compare the instructions per message with the committed figures (UPDATE=1: commit new)
