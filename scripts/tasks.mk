@@ -50,11 +50,11 @@ specs_at = $(foreach start,$1,$(or $(filter $(start)%,$(SPECS)),$(error no spec 
 
 # Another build changes only the C code, so it repeats only the tests that drive that code.
 CORE_SPECS = $(call specs_at,$(shell grep '^tests/' tests/core.txt))
-POSIX_SPECS = $(call specs_at,tests/cli/node_ tests/sim/real_time_)
+POSIX_SPECS = $(call specs_at,tests/cli/node/ tests/sim/real_time_)
 
 # Specs of what runs threads: sweeps over seeds, logs that a thread syncs, worlds of processes.
-THREADED_SPECS = $(call specs_at,tests/cli/sim_explore_spec tests/cli/sim_compare_ \
-  tests/cli/node_data_ tests/lua/sim/explore/task_ tests/lua/sim/batch/long_sweep_ \
+THREADED_SPECS = $(call specs_at,tests/cli/explore/explore_ tests/cli/compare/compare_ \
+  tests/cli/node/data_ tests/lua/sim/explore/task_ tests/lua/sim/batch/long_sweep_ \
   tests/sim/real_time_)
 
 # The unit tests that start threads, except test_watchdog: ThreadSanitizer holds signals back from

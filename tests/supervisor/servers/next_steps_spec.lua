@@ -1,5 +1,6 @@
 -- #servers
--- The next steps that `new` prints for real servers run, see tests/cli/sim_next_steps_spec.lua.
+-- The next steps that `new` prints for real servers run, see
+-- tests/cli/all_commands/next_steps_spec.lua.
 
 local next_steps = dofile("tests/cli/next_steps.lua")
 local shell = dofile("tests/cli/shell.lua")

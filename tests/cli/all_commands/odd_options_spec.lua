@@ -1,7 +1,7 @@
 -- #full
 -- No option of any command ends in a traceback or a crash, whatever its value. For a longer search:
 --
---     FIRST=1000 SEEDS=5000 ./node --lua scripts/busted.lua tests/cli/sim_odd_options_spec.lua
+--     FIRST=1000 SEEDS=5000 busted tests/cli/all_commands/odd_options_spec.lua
 
 local commands = require "sim.commands"
 local isolation = dofile("tests/cli/isolation.lua")

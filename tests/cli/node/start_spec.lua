@@ -151,7 +151,7 @@ describe("./node", function()
         sh:write("bad.lua", case[1])
         local ran = sh:run(program .. " bad.lua",
           { input = talk.init() .. "\n", cwd = sh.folder })
-        ran.err = ran.err:gsub("\n\t> bad.lua:%d | [^\n]*", "") -- see node_hints_spec.lua
+        ran.err = ran.err:gsub("\n\t> bad.lua:%d | [^\n]*", "") -- see hints_spec.lua
         assert.same({ out = "", err = "hearsay: " .. case[2] .. "\n", status = 1 }, ran)
       end)
     end
