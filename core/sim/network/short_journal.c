@@ -145,45 +145,68 @@ static int64_t collect_fates(struct fates *fates, const struct journal_texts *te
 
 /* --- The second pass. Each write_ function returns 0, or -1 on out of memory. --- */
 
-/* Returns the length of the text up to and including its first JSON string. */
-static size_t through_string(struct slice text)
+/* Returns the length of the JSON string with which the text begins, including its quotes. */
+static size_t string_length(struct slice text)
 {
-  size_t at = slice_find(text, SLICE("\"")) + 1;
+  size_t at = 1;
   while (at < text.length && text.data[at] != '"')
     at += text.data[at] == '\\' ? 2 : 1;
   return at < text.length ? at + 1 : text.length;
 }
 
-/* If the text begins with numbers that run to the end of a list, as in `1,2,3]`, returns their
+static int is_space(char c)
+{
+  return c == ' ' || c == '\t' || c == '\r';
+}
+
+/* If the text begins with numbers that run to the end of a list, as in `1, 2, 3]`, returns their
  * length without the bracket. Otherwise returns 0. */
 static size_t numbers_length(struct slice text)
 {
   for (size_t at = 0; at < text.length; at++) {
     const char c = text.data[at];
-    if (!is_digit(c) && c != ',' && c != '.' && c != '-')
+    if (!is_digit(c) && c != ',' && c != '.' && c != '-' && !is_space(c))
       return c == ']' ? at : 0;
   }
   return 0;
 }
 
-static int write_with_cut_lists(struct bytes *out, struct slice body)
+/* Writes the numbers of a list without spaces. If they take more than LIST_BYTES, an ellipsis
+ * replaces those that do not fit. */
+static int write_cut_numbers(struct bytes *out, struct slice numbers)
+{
+  char kept[LIST_BYTES];
+  size_t length = 0, through_comma = 0;
+  for (size_t at = 0; at < numbers.length; at++) {
+    const char c = numbers.data[at];
+    if (is_space(c))
+      continue;
+    if (length == sizeof kept) {
+      const int result = bytes_append(out, kept, through_comma);
+      return result | bytes_append_slice(out, SLICE("\"…\""));
+    }
+    kept[length++] = c;
+    if (c == ',')
+      through_comma = length;
+  }
+  return bytes_append(out, kept, length);
+}
+
+/* Writes a body without the spaces between its tokens. With `cuts_lists`, it also cuts each long
+ * list of numbers that is the value of a field. */
+static int write_body(struct bytes *out, struct slice body, int cuts_lists)
 {
   int result = 0;
+  char previous = '\0';
   while (body.length > 0) {
-    result |= bytes_append_slice(out, take(&body, through_string(body)));
-    if (!skip(&body, SLICE(":[")))
+    const char c = body.data[0];
+    const struct slice token = take(&body, c == '"' ? string_length(body) : 1);
+    if (is_space(c))
       continue;
-    struct slice numbers = take(&body, numbers_length(body));
-    const int is_cut = numbers.length > LIST_BYTES;
-    if (is_cut) {
-      numbers.length = LIST_BYTES;
-      while (numbers.length > 0 && numbers.data[numbers.length - 1] != ',')
-        numbers.length--;
-    }
-    result |= bytes_append_slice(out, SLICE(":["));
-    result |= bytes_append_slice(out, numbers);
-    if (is_cut)
-      result |= bytes_append_slice(out, SLICE("\"…\""));
+    result |= bytes_append_slice(out, token);
+    if (cuts_lists && previous == ':' && c == '[')
+      result |= write_cut_numbers(out, take(&body, numbers_length(body)));
+    previous = c;
   }
   return result;
 }
@@ -230,9 +253,10 @@ static int write_message(struct bytes *out, const struct event *send, const stru
   result |= write_string(out, send->src);
   result |= write_string(out, send->dest);
   result |= bytes_append_byte(out, ',');
-  if (send->body.length > LIST_BYTES && is_client(send->dest))
-    result |= write_with_cut_lists(out, send->body);
-  else
+  const int cuts_lists = send->body.length > LIST_BYTES && is_client(send->dest);
+  if (cuts_lists || memchr(send->body.data, ' ', send->body.length) != NULL)
+    result |= write_body(out, send->body, cuts_lists);
+  else /* most bodies need no change, and one copy is much faster */
     result |= bytes_append_slice(out, send->body);
   result |= write_fates(out, map_get(&fates->first, (uint64_t)send->id), start_us);
   return result | bytes_append_byte(out, ']');

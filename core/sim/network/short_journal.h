@@ -9,8 +9,9 @@
  *   [150,"n2","n3",{"type":"gossip"},"partition"],    no copy arrived, and the network dropped it
  *   [180,"n2","c1",{"messages":[1,2,3,"…"]}]]         it was still on its way
  *
- * Bodies are copied as text and are not validated. In a message to a client, a field's list of
- * numbers is cut after 100 bytes, since the replies to reads would otherwise fill the page. */
+ * Bodies are copied as text, without the spaces between tokens, and are not validated. In a message
+ * to a client, a field's list of numbers is cut after 100 bytes, since the replies to reads would
+ * otherwise fill the page. */
 #ifndef HEARSAY_SIM_NETWORK_SHORT_JOURNAL_H
 #define HEARSAY_SIM_NETWORK_SHORT_JOURNAL_H
 

@@ -82,6 +82,18 @@ TEST(cuts_long_lists_of_numbers_in_messages_to_clients)
   ASSERT_BODY_STAYS("cache", "{\"a\":" LONG_LIST "}");
 }
 
+#define SPACED "12345, -.7, "
+#define SPACED_NINETY SPACED SPACED SPACED SPACED SPACED SPACED SPACED SPACED SPACED
+
+TEST(gives_json_with_spaces_the_same_form_as_json_without)
+{
+  ASSERT_BODY("c1", "{\"a\": [" SPACED_NINETY "1234567, 123], \"b\" :\t[ 1 ]}",
+              "{\"a\":" CUT_LIST ",\"b\":[1]}");
+  ASSERT_BODY("c1", "{\"a\": [" SPACED_NINETY "1234567, 12 ]}", "{\"a\":[" NINETY "1234567,12]}");
+  ASSERT_BODY("n2", "{\"a b\": \"c \\\" d\", \"e\": [" SPACED_NINETY "1234567, 123]}",
+              "{\"a b\":\"c \\\" d\",\"e\":" LONG_LIST "}");
+}
+
 TEST(leaves_lists_inside_strings_alone)
 {
   ASSERT_BODY_STAYS("c1", "{\"a\":\"{\\\"b\\\":" LONG_LIST "}\"}");
