@@ -54,6 +54,8 @@ local verdicts = require "sim.show.verdict"
 ---@field go-on string? the command that resumes shrinking, if the time or the budget ran out
 ---@field unfinished boolean? true if an interrupt or the deadline ended the shrinking
 ---@field out-of-time boolean? true if it was the deadline
+---@field out-of-budget boolean? true if the shrinker used up its budget of work, which does not
+---   depend on the clock, before it had tried to remove each fault and operation
 
 ---@class sim.Limits
 ---@field given table<string, string|boolean> the user's options, which the shrinker must not change
@@ -240,6 +242,7 @@ function shrinker.run(opts, limits, shown)
     swallowed = swallowed and swallowed.text,
     needs = found.beyond, parting = parting, unfinished = why and true or nil,
     ["out-of-time"] = why and not interrupts.is_pending() or nil,
+    ["out-of-budget"] = found.is_complete == false or nil,
     ["look-inside"] = look_inside.command(run.opts),
     minimal = found.is_complete and is_listed(trials) or false,
     ["go-on"] = not found.is_complete and printer.command(run.opts, { command = "shrink" }) or nil,

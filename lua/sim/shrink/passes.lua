@@ -311,6 +311,15 @@ local TIMES = all {
   step(reduce.times),
 }
 
+-- Whether the budget ran out during the search for fewer generated operations or faults.
+-- reduce.singles cannot notice that, since it looks only at explicit lists.
+---@param trials sim.Trials
+---@return boolean
+local function has_unsearched_parts(trials)
+  return not trials.best.load and trials.is_searched.load == false
+    or not trials.best.faults and trials.is_searched.faults == false
+end
+
 --- Shrinks the best run, and repeats until no kind of fault can be removed. Returns the causes.
 ---@param trials sim.Trials
 ---@param limits sim.Limits
@@ -327,7 +336,7 @@ return function(trials, limits)
     local is_complete = reduce.singles(trials, SINGLES_BUDGET)
     local found = ablation.find(trials)
     if found then
-      found.is_complete = is_complete
+      found.is_complete = is_complete and not has_unsearched_parts(trials)
       return found
     end
     reduce.load(trials, 1, 1)

@@ -23,18 +23,23 @@ local function without(list, at, count)
 end
 
 -- Calls try(rest, first) for ever smaller parts of the list that `current` returns, late parts
--- first. `rest` is the list without the part, and `first` the first item of the part.
+-- first. `rest` is the list without the part, and `first` the first item of the part. Returns
+-- false if the budget ran out before all parts were tried.
 local function each_part(trials, share, current, try)
   local step = #current()
   while step >= 1 do
     for at = (#current() - 1) // step * step + 1, 1, -step do
       local list = current()
-      if at <= #list and trials:has_budget(share) then
+      if at <= #list then
+        if not trials:has_budget(share) then
+          return false
+        end
         try(without(list, at, step), list[at])
       end
     end
     step = step > 1 and math.min((step + 1) // 2, math.max(#current(), 1)) or 0
   end
+  return true
 end
 
 --- Tries to replace the generated faults with an explicit list. Returns whether the run still fails
@@ -94,13 +99,15 @@ end
 ---@param trials sim.Trials
 ---@param share number the fraction of the budget at which to stop
 function reduce.windows(trials, share)
-  each_part(trials, share, function() return trials.run.faults end, function(rest)
+  local function try(rest)
     local kept = {}
     for _, window in ipairs(rest) do
       kept[window.number] = true
     end
     trials:try(scenario.with_options(trials.best, { ["fault-windows"] = kept }))
-  end)
+  end
+  local has_ended = each_part(trials, share, function() return trials.run.faults end, try)
+  trials.is_searched.faults = trials.is_searched.faults or has_ended
 end
 
 --- Lowers the rate of a generated load until the load is small or the run stops failing. This helps
@@ -127,6 +134,7 @@ function reduce.load_end(trials)
       passing = middle
     end
   end
+  trials.is_searched.load = failing - passing <= 1
 end
 
 --- Removes operations from an explicit load.

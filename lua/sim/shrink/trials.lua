@@ -16,6 +16,8 @@ local verdicts = require "sim.show.verdict"
 ---@field bug sim.Finding? the first run's finding; a smaller run must have a similar finding
 ---@field min_nodes integer
 ---@field runs integer
+---@field is_searched {load: boolean?, faults: boolean?} whether the search for fewer generated
+---   operations or faults reached its end; false if the budget ran out, nil if there was no search
 ---@field private work integer the cost of the runs that count against the current budget
 ---@field private budget number the work that the current budget allows
 ---@field on_run fun(self: sim.Trials)
@@ -38,7 +40,7 @@ local LIMITED_RUNS = 10
 ---@return sim.Trials
 function trials.new(on_run)
   return setmetatable({ runs = 0, work = 0, budget = BUDGET, on_run = on_run, known = {},
-    min_nodes = 1 }, Trials)
+    min_nodes = 1, is_searched = {} }, Trials)
 end
 
 --- Whether the work so far is less than `part` times the budget.

@@ -39,3 +39,36 @@ describe("the shrinker's budget", function()
     assert.is_true(trials:has_budget(TINY))
   end)
 end)
+
+describe("the result of shrinking", function()
+  local shrinker = require "sim.shrink"
+
+  -- Shrinks a run of about 300 generated operations. Each trial costs `work`, if that is given.
+  local function shrink(work)
+    local trial = require "sim.shrink.trial"
+    local run = trial.run
+    finally(function() trial.run = run end)
+    function trial.run(...)
+      local tried = run(...)
+      tried.work = work or tried.work
+      return tried
+    end
+    return shrinker.run(options.describe({ "challenges/broadcast_3a.lua", "--node-count", "2",
+      "--rate", "100", "--time-limit", "3", "--seed", "1" }),
+      { given = {}, args = {}, faults = {} }, { clear = function() end, step = function() end })
+  end
+
+  it("says that the budget ran out while the load was still generated", function()
+    local found = shrink(1000000)
+    assert.is_true(found.operations > 40)
+    assert.same({ true, false }, { found["out-of-budget"], found.minimal })
+    assert.matches(" shrink challenges/broadcast_3a.lua .*%-%-operations", found["go-on"])
+    assert.is_nil(found.unfinished)
+  end)
+
+  it("names no limit if the budget was enough", function()
+    local found = shrink()
+    assert.is_true(found.minimal)
+    assert.is_nil(found["out-of-budget"] or found["go-on"])
+  end)
+end)
