@@ -1,6 +1,7 @@
 --- Records the uncaught errors that nodes have logged, as the incident "script error".
 
 local crashes = require "sim.program.crashes"
+local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 
@@ -67,6 +68,32 @@ function script_errors.add(run, id, first, count)
   incidents.add(run, { kind = "script error", node = id, text = first, count = count,
     node_count = 1, excerpt = not earlier
       and (crashes.excerpt(run.world:unexcused_log(id)) or excerpt_of_text(run, first)) or nil })
+end
+
+--- Returns where and when the run's first script error was logged. The simulator notes the times
+--- of log lines only while the journal is on, and only for the beginning of a very long log.
+---@param run sim.Run a run whose world has not been closed yet
+---@return sim.Anchor? # nil if the run has no script error, or if its time was not noted
+function script_errors.moment(run)
+  local raised = incidents.first(run, "script error")
+  if not raised then
+    return nil
+  end
+  local function is_raised(text)
+    return format.clean(text) == raised.text
+  end
+  -- The report of an error may span several lines, which a node logs at the same instant.
+  local lines, instant = run.world:timed_log(raised.node), {}
+  for at, line in ipairs(lines) do
+    table.insert(instant, line.text)
+    if at == #lines or lines[at + 1].time_us > line.time_us then
+      if crashes.has(table.concat(instant, "\n") .. "\n", is_raised) then
+        return { node = raised.node, time_us = line.time_us - run.start_us }
+      end
+      instant = {}
+    end
+  end
+  return nil
 end
 
 return script_errors

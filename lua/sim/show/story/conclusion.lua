@@ -44,8 +44,10 @@ end
 ---@param rows sim.Row[]
 ---@param end_us integer
 ---@param add sim.Add
-function conclusion.add_events(run, rows, end_us, add)
+---@param raised_us integer? the time of the script error that the rows are about
+function conclusion.add_events(run, rows, end_us, add, raised_us)
   local broken, problem = run.broken, proofs.problem(run)
+  end_us = raised_us or end_us
   if problem and problem.code == "broken fact" and broken.first then
     for _, statement in ipairs(lists.append({ broken.earlier }, { broken.first })) do
       add(statement.time_us - run.start_us, "broken",

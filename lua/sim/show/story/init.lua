@@ -22,6 +22,7 @@ local records = require "sim.record"
 local retries = require "sim.show.story.retries"
 local roles = require "sim.server.roles"
 local script = require "sim.show.story.script"
+local script_errors = require "sim.diagnosis.script_errors"
 local servers = require "sim.show.story.servers"
 local sockets = require "sim.show.story.sockets"
 local sources = require "sim.show.story.script.source"
@@ -57,6 +58,8 @@ local steps = require "sim.diagnosis.steps"
 ---@field evidence sim.Row[]
 ---@field proof sim.Witness
 ---@field problem_us integer? the time of the problem that ended the run, such as a crash
+---@field raised sim.Anchor? where and when a script raised an error, if the run fails because of
+---   that error and went on after it
 ---@field events sim.Event[]
 ---@field add sim.Add
 ---@field operations sim.Operation[] the load's operations that concern the failure; set by
@@ -126,16 +129,17 @@ local function add_messages(self, writer, passing)
   fates.add_late(writer, run, end_us)
 end
 
----@param run sim.Run
----@param proof sim.Witness
+---@param self sim.StoryState
 ---@return sim.Focus
-local function focus_of(run, proof)
+local function focus_of(self)
+  local run, proof, raised = self.run, self.proof, self.raised
   local problem, op = proofs.problem(run), run.history[1]
   local proving = lists.filter(run.history, function(one) return proof.has[one] end)
   return { run = run, witness = proof.has, last = proving[#proving],
-    anchors = problem and anchors_of(run, {}) or {},
+    anchors = problem and anchors_of(run, {}) or { raised }, is_error = raised ~= nil,
     from_us = op and op.invoke_us or 0,
-    end_us = proof.end_us or problem and problem.time // 1000 or run.duration_us }
+    end_us = proof.end_us or problem and problem.time // 1000
+      or math.max(run.duration_us, raised and raised.time_us or 0) }
 end
 
 -- Sorts events by time, then by the rank of their kind, then in the order of their messages and
@@ -193,7 +197,8 @@ local function add_outline(self, writer)
     writer:single_fault(window, read.by_id[run.fault_origins[window.number].caught],
       faults.get(window.fault).adversary)
   end
-  operation_events.add_recovery(run, self.add)
+  operation_events.add_recovery(run, self.problem_us or self.raised and self.raised.time_us,
+    self.add)
   return listed
 end
 
@@ -217,7 +222,8 @@ local function add_outcome(self)
   local run, end_us = self.run, self.proof.end_us
   claim_events.add_events(run, self.is_open and run.world:facts("claim") or {}, self.add)
   claim_events.add_reloads(run, end_us or math.huge, self.fails_without_reloads, self.add)
-  conclusion.add_events(run, self.evidence, end_us or run.duration_us, self.add)
+  conclusion.add_events(run, self.evidence, end_us or run.duration_us, self.add,
+    self.raised and self.raised.time_us)
 end
 
 -- Adds the nodes' log lines that relate to the events so far. Then it replaces the messages of the
@@ -249,7 +255,7 @@ local function build_for_script(self, record)
   end
   local listed = add_outline(self, writer)
   add_messages(self, writer, self.passing)
-  local closing = script.add_events({ record = record, focus = focus_of(run, self.proof),
+  local closing = script.add_events({ record = record, focus = focus_of(self),
     listed = listed,
     source = sources.new(run, record), add = self.add, places = places })
   add_outcome(self)
@@ -326,6 +332,10 @@ function story.build(run, is_open, passing, fails_without_reloads)
   local self = { run = run, is_open = is_open, passing = passing, journal = journal.read(run),
     fails_without_reloads = fails_without_reloads, evidence = evidence, proof = proof,
     problem_us = problem and problem.time // 1000, events = events, add = add, operations = {} }
+  if is_open and not problem and finding.first({ finding.symptom(run.decision.cause) },
+    "script error") then
+    self.raised = script_errors.moment(run)
+  end
   local record = is_open and steps.read(run, self.journal)
   if run.opts.engine.server then
     build_for_servers(self)

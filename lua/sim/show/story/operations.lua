@@ -3,7 +3,6 @@
 local fields = require "sim.show.story.fields"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
-local proofs = require "sim.show.story.proofs"
 local roles = require "sim.server.roles"
 
 local operation_events = {}
@@ -70,11 +69,12 @@ function operation_events.add_events(run, proof, add)
   return about, listed
 end
 
+--- Announces the checks of --recovery, if the failure came after the history.
 ---@param run sim.Run
+---@param failure_us integer? the time of a script error, or of the problem that ended the run
 ---@param add sim.Add
-function operation_events.add_recovery(run, add)
-  local problem = proofs.problem(run)
-  if run.opts.recovery and problem and problem.time // 1000 > run.duration_us then
+function operation_events.add_recovery(run, failure_us, add)
+  if run.opts.recovery and failure_us and failure_us > run.duration_us then
     add(run.duration_us, "operation", (run.faults[1] and "the faults are" or "the load is")
       .. " over; clients now try each kind of operation on each running node until it answers")
   end

@@ -22,8 +22,9 @@ local words_of = require "sim.show.story.script.words"
 ---@field run sim.Run
 ---@field witness table<sim.Operation, true> the operations that prove the failure
 ---@field last sim.Operation? the last operation of `witness`
----@field anchors sim.Anchor[] the nodes and times of a problem that ended the run, such as a crash;
----   empty if there was none
+---@field anchors sim.Anchor[] the nodes and times of a script error, or of a problem that ended
+---   the run, such as a crash; empty if the failure is neither
+---@field is_error boolean whether the anchor is a script error after which the run went on
 ---@field from_us number when the first operation began
 ---@field end_us number
 
@@ -90,7 +91,14 @@ local function replying_step(self, op)
   return request and request.reply and self.record.sender[request.reply.id]
 end
 
--- The step at which the failure shows.
+---@param step sim.ScriptStep
+---@return boolean
+local function raises(step)
+  return lists.find(step.events, function(action) return action.kind == "raise" end) ~= nil
+end
+
+-- Returns the step at which the failure shows. After an error, a node may run more steps at the
+-- same instant.
 ---@param self sim.ScriptContext
 ---@param steps sim.ScriptStep[]
 ---@return sim.ScriptStep?
@@ -99,9 +107,10 @@ local function failing_step(self, steps)
   if not anchor then
     return replying_step(self, self.focus.last)
   end
-  return table.remove(lists.filter(steps, function(step)
+  local at_anchor = lists.filter(steps, function(step)
     return step.node == anchor.node and step.time_us == anchor.time_us
-  end))
+  end)
+  return self.focus.is_error and lists.find(at_anchor, raises) or at_anchor[#at_anchor]
 end
 
 -- Returns a draft event for each chosen step, with its heading and its lines.
@@ -258,9 +267,13 @@ local function choose(self, steps, words)
   end
   local ids = involved(self, chosen)
   chosen = lists.filter(chosen, function(one) return lists.contains(ids, one.step.node) end)
-  return lists.last(chosen, LAST_STEPS),
-    ("This run is very long, so only the last changes on %s are shown;"):format(
-      table.concat(ids, ", "))
+  local last = lists.last(chosen, LAST_STEPS)
+  local failed = lists.find(chosen, function(one) return one.step == failing end)
+  if failed and not lists.contains(last, failed) then
+    table.insert(last, 1, failed)
+  end
+  return last, ("This run is very long, so only the last changes on %s are shown;"):format(
+    table.concat(ids, ", "))
 end
 
 --- Adds the scripts' steps to the story.

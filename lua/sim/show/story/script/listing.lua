@@ -7,6 +7,7 @@ local layout = require "sim.show.story.layout"
 local lists = require "sim.base.lists"
 local proofs = require "sim.show.story.proofs"
 local rows_of = require "sim.show.story.script.rows"
+local script_errors = require "sim.diagnosis.script_errors"
 local sources = require "sim.show.story.script.source"
 local steps = require "sim.diagnosis.steps"
 local words_of = require "sim.show.story.script.words"
@@ -24,10 +25,11 @@ local VALUE_COLUMNS = 2000
 ---@return string[] gaps # sentences that say what was not recorded
 return function(run, until_us, width)
   local record = steps.read(run, journal.read(run))
-  -- The list ends with the load, or with a later problem that ended the run. Without such a
-  -- problem, the journal lacks the messages that follow the load.
-  local problem = proofs.problem(run)
-  until_us = math.min(until_us, math.max(run.duration_us, problem and problem.time // 1000 or 0))
+  -- The list ends with the history, unless a script error or a problem that ended the run came
+  -- later, such as during the checks of --recovery.
+  local problem, raised = proofs.problem(run), script_errors.moment(run)
+  until_us = math.min(until_us, math.max(run.duration_us, problem and problem.time // 1000 or 0,
+    raised and raised.time_us or 0))
   local source = sources.new(run, record)
   local words = words_of.new(run, record, source, VALUE_COLUMNS)
   return lists.map(record.list, function(step)
