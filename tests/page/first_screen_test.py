@@ -95,6 +95,18 @@ class FirstScreenTest(DiagramCase):
         self.set("#operations select", "unknown")
         self.assertEqual({"unknown"}, set(self.all(ROWS + " > :last-child span")))
 
+    def test_a_planned_restart_of_a_client_is_no_failure(self):
+        b = self.open("restarts")
+        restarts = b.run("return hearsay.data.stats['by-f'].crash.count")
+        choices = self.all("#operations option")
+        self.assertEqual(["failed (0)", "unknown (0)", "planned (%d)" % restarts], choices[2:])
+        self.set("#operations select", "planned")
+        self.assertEqual({"the client restarts "}, set(self.all(ROWS + " > :nth-child(4)")))
+        self.assertNotIn("crash", self.text("main"))
+        self.assertEqual({"0"}, set(self.all("#time tbody tr > :nth-child(4)")))
+        self.assertRegex(self.text("#details"), r"Successful operations\s+(\d+) of \1\n")
+        self.assertIn("the client restarts: %d times" % restarts, self.text("#details"))
+
     def test_who_leads_is_a_line_for_each_node_below_the_faults(self):
         self.open("tickets")
         self.assertEqual(["Faults", "Leaders"], self.all("#time figcaption b")[:2])

@@ -30,6 +30,7 @@ COMMANDS = {
                      "--node-count", "2", "--rate", "100", "--time-limit", "10"],
     "kafka": ["--bin", "tests/sim/broken/kafka_no_watermark.lua", "--node-count", "3", "--rate", "50",
               "--time-limit", "20", "--latency", "20", "--nemesis", "partition"],
+    "restarts": ["challenges/kafka_5a.lua", "--node-count", "2", "--rate", "20", "--time-limit", "3"],
     "register": ["-w", "lin-kv", "--bin", "challenges/variants/lin_kv_service.lua", "--time-limit",
                  "10"],
     "echo": ["--bin", "challenges/echo_1.lua", "--node-count", "1", "--time-limit", "2"],

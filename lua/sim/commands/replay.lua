@@ -14,6 +14,7 @@ local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
 local list_steps = require "sim.show.story.script.listing"
 local lists = require "sim.base.lists"
+local planned = require "sim.record.planned"
 local provenance = require "sim.run.provenance"
 local recording = require "sim.run.recording"
 local reloads = require "sim.diagnosis.reloads"
@@ -92,10 +93,14 @@ local function each_event(run, say, say_outcome)
   end
   for _, op in ipairs(run.history) do
     local who = ("client %d"):format(op.process)
-    say(op.invoke_us, "bold", ("%s asks %s: %s%s"):format(who, op.node, op.f, text_of(op.value)))
-    if op.complete_us then
-      say_outcome(op.complete_us, "bold", ("%s gets %s: %s%s"):format(who, op.outcome, op.f,
-        op.error and " " .. op.error.text or text_of(op.result)))
+    if planned.is_restart(op) then
+      say(op.invoke_us, "bold", ("%s of %s: %s"):format(who, op.node, planned.RESTART))
+    else
+      say(op.invoke_us, "bold", ("%s asks %s: %s%s"):format(who, op.node, op.f, text_of(op.value)))
+      if op.complete_us then
+        say_outcome(op.complete_us, "bold", ("%s gets %s: %s%s"):format(who, op.outcome, op.f,
+          op.error and " " .. op.error.text or text_of(op.result)))
+      end
     end
   end
 end

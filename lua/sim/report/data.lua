@@ -19,6 +19,7 @@ local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
 local measures = require "sim.run.measures"
 local overview = require "sim.report.overview"
+local planned = require "sim.record.planned"
 local reads = require "sim.base.reads"
 local roles = require "sim.server.roles"
 local run_results = require "sim.run.results"
@@ -101,12 +102,16 @@ end
 
 -- The history without values and results, which would be most of the page. The page needs only the
 -- value that an operation `gives` to the cluster, and the values that a read `shows` for the first
--- time at its node. A run that has failed lists its operations, so it also gets their texts.
+-- time at its node. A run that has failed lists its operations, so it also gets their texts. An
+-- operation that the workload has failed on purpose gets the outcome "planned".
 local function operations(run, has_failed)
   local list, seen, gives = json.array({}), {}, workloads.get(run.workload).spreads
   for i, op in ipairs(frozen.original(run.history)) do
     local entry = { process = op.process, node = op.node, f = op.f, invoke_us = op.invoke_us,
       complete_us = op.complete_us, outcome = op.outcome }
+    if planned.is_failure(op) then
+      entry.outcome, entry.f = "planned", planned.is_restart(op) and planned.RESTART or op.f
+    end
     if has_failed then
       entry.given, entry.answered, entry.is_shortened = texts.of(op)
     end

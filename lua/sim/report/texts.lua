@@ -3,6 +3,7 @@
 local escape = require "sim.base.escape"
 local explain = require "sim.checkers.txn.explain"
 local format = require "sim.base.format"
+local planned = require "sim.record.planned"
 local reads = require "sim.base.reads"
 local sorted = require "hearsay.sorted"
 local value = require "sim.base.value"
@@ -81,6 +82,9 @@ end
 ---@return string reply
 ---@return true? is_shortened # whether either text leaves something out
 function texts.of(op, key)
+  if planned.is_restart(op) then
+    return "", ""
+  end
   local is_ok, problem = op.outcome == "ok", op.error and op.error.name or ""
   if op.f == "txn" then -- a custom workload may have a "txn" of another form
     local is_ours, steps = pcall(explain.operations, is_ok and op.result or op.value, is_ok)

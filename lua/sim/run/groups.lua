@@ -5,6 +5,7 @@ local histories = require "sim.record.history"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
+local planned = require "sim.record.planned"
 local reads = require "sim.base.reads"
 local schema = require "sim.base.schema"
 
@@ -16,7 +17,8 @@ local LOADS = { "messages-sent", "messages-received", "bytes-sent", "bytes-recei
 ---@param figures table<sim.Group, table>
 local function add_operations(run, figures)
   local counts = {}
-  for _, op in ipairs(run.history) do
+  local tried = lists.filter(run.history, function(op) return not planned.is_failure(op) end)
+  for _, op in ipairs(tried) do
     local group = run.layout.group_of[op.node]
     local count = counts[group] or { all = 0, ok = 0, us = 0 }
     counts[group], count.all = count, count.all + 1

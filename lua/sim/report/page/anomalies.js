@@ -8,7 +8,7 @@ hearsay.panel({
   draw(root, data, shared) {
     const { h, s, frame, shade, responsive, seconds } = shared;
     const OUTCOMES = { fail: ["failed", "third"], info: ["outcome unknown", "second"],
-      undefined: ["no reply", "second"] };
+      undefined: ["no reply", "second"], planned: ["as planned"] };
     const ROW = 36;
     const ENDS = 6; // a long witness shows this many of its first and last operations
     const endsOf = (proofs) => proofs.filter((_, i) => i < ENDS || i >= proofs.length - ENDS);

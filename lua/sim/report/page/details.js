@@ -1,7 +1,7 @@
 // details.js - the remaining figures, how to run it again, and the logs of the nodes.
 hearsay.panel({
   name: "details", title: "Run details",
-  draw(root, data, { h, table, whole, ratio, choice }) {
+  draw(root, data, { h, table, whole, count, ratio, choice }) {
     const { net, run, stats, logs } = data;
     const names = { servers: "between nodes", clients: "with clients", all: "all" };
     if (net) root.append(table(["messages", "per operation", "sent", "received"],
@@ -9,9 +9,14 @@ hearsay.panel({
         net[kind]["msgs-per-op"] === undefined ? "" : ratio(net[kind]["msgs-per-op"]),
         whole(net[kind]["msg-count"]), whole(net[kind]["recv-count"])]), "Messages"));
     const errors = Object.entries(stats["by-error"] || {});
+    const planned = data.operations.filter((op) => op.outcome === "planned");
+    const availability = `availability ${data.figures.ok.toFixed(4)}`;
     const rows = [
-      ["Successful operations", `${whole(stats["ok-count"])} of ${whole(stats.count)}, `
-        + `availability ${data.figures.ok.toFixed(4)}`],
+      ["Successful operations", `${whole(stats["ok-count"])} of ${whole(stats.count - planned.length)}`
+        + (planned.length ? "" : `, ${availability}`)],
+      planned.length && ["Planned by the workload",
+        `${[...new Set(planned.map((op) => op.f))].join(", ")}: ${count(planned.length, "time")}. `
+          + `Only Maelstrom's ${availability} counts that as a failure.`],
       errors.length && ["Errors", errors.map(([name, n]) => `${name} ${whole(n)}`).join(" · ")],
       run.fingerprint && ["Fingerprint", run.fingerprint],
     ].filter(Boolean);

@@ -88,10 +88,11 @@ hearsay.panel({
   draw(root, data, shared) {
     const { h, button, seconds, whole, count } = shared;
     const PAGE = 12, AROUND = 1000; // rows; microseconds beside an operation in the diagram
+    /** @type {Record<string, string>} */
+    const WORDS = { ok: "ok", fail: "failed", info: "unknown", planned: "planned" };
     /** @type {Operation[]} */
     const all = data.operations;
-    const outcomeOf = (/** @type {Operation} */ op) =>
-      op.outcome === "ok" ? "ok" : op.outcome === "fail" ? "failed" : "unknown";
+    const outcomeOf = (/** @type {Operation} */ op) => WORDS[op.outcome ?? "info"];
     const endOf = (/** @type {Operation} */ op) => op.complete_us ?? data.run.duration_us;
     let passing = all, start = 0;
 
@@ -110,7 +111,7 @@ hearsay.panel({
       const began = seconds(op.invoke_us);
       const opener = button(began, () => toggle(op, opener),
         { "aria-expanded": "false", title: "Show its messages" });
-      return [data.messages.length > 0 ? opener : began,
+      return [data.messages.length > 0 && op.outcome !== "planned" ? opener : began,
         op.complete_us === undefined ? "never" : seconds(op.complete_us),
         h("span", { title: `process ${op.process}` }, data.nameOf(op.node)),
         [h("b", {}, op.f), " ", op.given],
@@ -149,8 +150,10 @@ hearsay.panel({
 
     const words = h("input", { type: "search", oninput: refilter, "aria-label": "Filter",
       placeholder: `Filter, such as: ${data.nameOf(all[0].node)} ${all[0].f} or 7` });
+    const hasPlanned = all.some((op) => op.outcome === "planned");
+    const choices = Object.values(WORDS).filter((word) => word !== "planned" || hasPlanned);
     const outcome = h("select", { "aria-label": "Outcome", onchange: refilter },
-      h("option", { value: "" }, "any outcome"), ["ok", "failed", "unknown"].map((word) =>
+      h("option", { value: "" }, "any outcome"), choices.map((word) =>
         h("option", { value: word },
           `${word} (${whole(all.filter((op) => outcomeOf(op) === word).length)})`)));
     const moment = h("input", { type: "number", step: "any", min: 0, oninput: refilter });

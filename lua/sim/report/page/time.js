@@ -27,6 +27,7 @@ hearsay.panel({
     const shown = ops.filter((op) => op.invoke_us <= span[1]);
     for (const op of shown) {
       begun[place(op.invoke_us)]++;
+      if (op.outcome === "planned") continue; // such as the restart of a client, which is no failure
       ({ ok, fail: failed }[op.outcome] || unknown)[place(ended(op))]++;
     }
     // Messages between nodes, by when they were sent.

@@ -3,6 +3,7 @@
 local fields = require "sim.show.story.fields"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
+local planned = require "sim.record.planned"
 local roles = require "sim.server.roles"
 
 local operation_events = {}
@@ -62,8 +63,10 @@ function operation_events.add_events(run, proof, add)
     local operation = run.rules.operations[op.f]
     local name = operation.is_local and not operation.is_local(op) and operation.message or op.f
     local request, outcome = name .. quote(op.value), outcome_of(op)
-    local event = add(op.invoke_us, "operation", ("%s gets %s: %s"):format(
-      roles.name(run.opts.roles, op.node), request, outcome), op.node)
+    local node = roles.name(run.opts.roles, op.node)
+    local text = planned.is_restart(op) and ("%s: %s"):format(node, planned.RESTART)
+      or ("%s gets %s: %s"):format(node, request, outcome)
+    local event = add(op.invoke_us, "operation", text, op.node)
     listed[op] = event and { event = event, request = request, outcome = outcome }
   end
   return about, listed

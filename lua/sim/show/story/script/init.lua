@@ -9,6 +9,7 @@ local library = require "sim.show.story.library"
 local lines_of = require "sim.show.story.script.lines"
 local lists = require "sim.base.lists"
 local messages = require "sim.show.story.messages"
+local planned = require "sim.record.planned"
 local words_of = require "sim.show.story.script.words"
 
 --- An operation that appears in the story.
@@ -204,7 +205,9 @@ local function reword_operations(self, is_shown)
     elseif op.commit and not op.error then
       text = text .. "; its client then commits " .. format.short(op.commit)
     end
-    listed.event.text = format.clean(text)
+    if not planned.is_restart(op) then
+      listed.event.text = format.clean(text)
+    end
   end
 end
 
