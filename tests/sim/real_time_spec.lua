@@ -120,6 +120,9 @@ describe("nodes that are processes", function()
   end)
 
   it("are all gone afterwards", function()
+    if not io.open("/proc/self/environ") then
+      return pending("needs /proc")
+    end
     assert.equal("", left)
   end)
 end)

@@ -127,11 +127,12 @@ Single points of failure  n0
     end)
 
     it("is refused at once if it cannot fit into memory", function()
-      if io.open("/proc/meminfo") then
-        local ran = sh:run("./sim topology total --node-count 100000")
-        assert.equal(254, ran.status)
-        assert.matches("the 4,999,950,000 links of total need at least", ran.err)
+      if not io.open("/proc/meminfo") then
+        return pending("needs /proc")
       end
+      local ran = sh:run("./sim topology total --node-count 100000")
+      assert.equal(254, ran.status)
+      assert.matches("the 4,999,950,000 links of total need at least", ran.err)
     end)
 
     it("has status 1 if it is not connected", function()

@@ -78,14 +78,18 @@ describe("the store", function()
   it("says what cannot be written, and what is no run", function()
     assert.equal("cannot write /nowhere/x: No such file or directory",
       select(2, system.write("/nowhere/x", "x")))
-    if io.open("/dev/full", "w") then -- a device on which nothing fits
-      for _, size in ipairs({ 10, 1000000 }) do
-        assert.equal("cannot write /dev/full: No space left on device",
-          select(2, system.write("/dev/full", ("x"):rep(size))))
-      end
-    end
     assert.equal("/nowhere: run.json: No such file or directory; expected the folder of a run, "
       .. "with the files that ./sim help format describes", select(2, store.open("/nowhere")))
+  end)
+
+  it("says that the disk is full", function()
+    if not os.execute("[ -c /dev/full ]") then -- a device on which nothing fits
+      return pending("needs /dev/full")
+    end
+    for _, size in ipairs({ 10, 1000000 }) do
+      assert.equal("cannot write /dev/full: No space left on device",
+        select(2, system.write("/dev/full", ("x"):rep(size))))
+    end
   end)
 
   it("refuses files that were cut or changed anywhere in one sentence, or judges them", function()
