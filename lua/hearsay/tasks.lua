@@ -27,8 +27,8 @@
 --       end,
 --     }
 --
---     node.on("buy", function(msg)
---       local number, err = tickets:add(msg.src)
+--     node.on("buy", { buyer = "string" }, function(msg)
+--       local number, err = tickets:add(msg.body.buyer)
 --       return number and { type = "buy_ok", number = number }, err
 --     end)
 -- @module hearsay.tasks

@@ -69,7 +69,8 @@ return {
     state = 'assert(group:read()) and values:get("life 1") + values:get("life 2")' },
   ['node.on("write"'] = { request = { type = "write", key = "LIFE", value = 1 },
     state = 'assert(group:read()) and values["life 1"] + values["life 2"]', kept = 2 },
-  ['node.on("lock"'] = { request = { type = "lock", name = "LIFE" }, reply = { type = "lock_ok" },
+  ['node.on("lock"'] = { request = { type = "lock", name = "LIFE", owner = "ann" },
+    reply = { type = "lock_ok", owner = "ann" },
     state = "assert(group:read()) and not next(owners)", kept = true }, -- the leases have ended
   ["registers.new()"] = { state = 'values:get("y")', kept = 2,
     after = 'node.on("unit", function(msg) values:merge(msg.body.unit) end)',

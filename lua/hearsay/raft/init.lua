@@ -54,10 +54,12 @@
 --       load = function(saved) owners = saved end,
 --     }
 --
---     node.on("lock", { name = "string" }, function(msg)
---       local owner, err = group:change({ lock = msg.body.name, owner = msg.src })
+--     node.on("lock", { name = "string", owner = "string" }, function(msg)
+--       local owner, err = group:change({ lock = msg.body.name, owner = msg.body.owner })
 --       return owner and { type = "lock_ok", owner = owner }, err
 --     end)
+--
+-- A client names itself in the body, since on real machines `msg.src` changes with each request.
 --
 -- **Time.** The group's time never goes back, and uses no wall clock. The leader advances it with
 -- its own `node.now()`. A new leader continues from the timestamp of its last entry, plus the time
