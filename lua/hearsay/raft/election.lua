@@ -7,6 +7,7 @@
 
 local background = require "hearsay.raft.background"
 local dispatch = require "hearsay.dispatch"
+local errors = require "hearsay.errors"
 local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
@@ -175,7 +176,9 @@ function Election:on_vote(id, body)
     server:set_term(body.term, id)
     self:postpone(1, 1.5)
   end
-  server:sync()
+  if not server.status:try_sync() then
+    return nil, errors.new("crash", tostring(server.log.failure))
+  end
   if is_granted and not body.is_trial then
     node.claim("the vote of", server.id, "in term", body.term, id)
   end

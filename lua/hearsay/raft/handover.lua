@@ -1,4 +1,5 @@
--- A leader that is about to stop hands over to a follower (dissertation, section 3.10).
+-- A leader hands over to a follower (dissertation, section 3.10) if it is about to stop, or cannot
+-- write its log. Such a log could never be compacted, so it would fill the leader's memory.
 --
 -- It holds new requests back, and waits until a follower has its whole log. That follower then
 -- begins an election at once, without pre-votes. The election is an ordinary one, so a lost or late
@@ -15,6 +16,7 @@ local node = require "hearsay"
 local own = require "hearsay.internal.own"
 
 local POLL = 0.002 -- seconds
+local RETRY = 4 -- election timeouts until a leader with a failing disk asks its followers again
 -- These modules may hold writes that no other node has yet.
 local SENDERS = { "hearsay.gossip", "hearsay.gossip.link", "hearsay.crdt.gossip", "hearsay.outbox" }
 
@@ -78,11 +80,58 @@ local function leave(server)
   while server.replication or not server.leader or not background.is_idle() do
     local replication = server.replication
     local likely = replication and successor(replication, server.commit, 1)
-    if replication and likely then
+    if replication and likely and not replication.held then
       try(replication, likely)
     else
       node.sleep(POLL)
     end
+  end
+end
+
+-- Whether the followers could elect a leader without this server, which cannot store its vote.
+---@param replication raft.Replication
+---@return boolean
+local function can_be_replaced(replication)
+  local count = 0
+  for _, peer in ipairs(replication.peers) do
+    if not (peer:is_silent() or peer.is_joining) then
+      count = count + 1
+    end
+  end
+  return count >= replication.server.quorum
+end
+
+-- Asks each follower once, and then serves for a while before it may begin again.
+---@param replication raft.Replication
+local function give_up_lead(replication)
+  dispatch.will_retry()
+  local server = replication.server
+  if replication.is_giving_up then
+    return
+  end
+  local _ <close> = setmetatable({}, { __close = function() replication.is_giving_up = false end })
+  replication.is_giving_up = true
+  server.status:check_service()
+  while replication:is_current() and server.log.failure and can_be_replaced(replication) do
+    local likely = successor(replication, server.commit, 1)
+    if not likely then
+      node.sleep(RETRY * server.timing.election_timeout)
+      for _, peer in ipairs(replication.peers) do
+        peer.has_had_turn = false
+      end
+    elseif replication.held then
+      node.sleep(POLL) -- a handover for live_stop is under way
+    else
+      try(replication, likely)
+    end
+  end
+end
+
+--- Call this after each round whose sync has failed.
+---@param replication raft.Replication
+function handover.after_disk_failure(replication)
+  if not replication.is_giving_up and can_be_replaced(replication) then
+    node.spawn(give_up_lead, replication)
   end
 end
 
@@ -102,7 +151,7 @@ function handover.start(server)
   local is_stopping = false
   messages.on("raft_take_over", function(id, body)
     local is_willing = body.term == server.term and id == server.leader and not is_stopping
-      and server.election:may_stand() and server.machine:is_usable()
+      and server.election:may_stand() and server.machine:is_usable() and not server.log.failure
     if is_willing then
       server.election:take_over()
     end

@@ -17,6 +17,8 @@
 -- empty disk is that of a new server, which asks nobody.
 
 local background = require "hearsay.raft.background"
+local dispatch = require "hearsay.dispatch"
+local errors = require "hearsay.errors"
 local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
@@ -59,7 +61,9 @@ function rejoin.start(server)
     local reply = { type = "raft_surveyed", term = server.term, is_whole = self:has_recovered(),
       last = { term = log:term_at(log:last()), index = log:last() },
       script_version = server.options.version }
-    server:sync()
+    if not server.status:try_sync() then
+      return nil, errors.new("crash", tostring(log.failure))
+    end
     return reply
   end)
   return self
@@ -178,7 +182,7 @@ local function join(self)
   server.log:set_vote_barrier(found.last)
   self.waits_for = nil
   self.joined:notify()
-  server:sync()
+  server.status:try_sync()
 end
 
 --- Begins the survey, if this server is joining.

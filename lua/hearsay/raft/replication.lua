@@ -21,6 +21,7 @@ local codec = require "hearsay.raft.codec"
 local dispatch = require "hearsay.dispatch"
 local facts = require "hearsay.raft.facts"
 local flow = require "hearsay.flow"
+local handover = require "hearsay.raft.handover"
 local intake = require "hearsay.raft.intake"
 local json = require "hearsay.json"
 local node = require "hearsay"
@@ -44,6 +45,7 @@ local MIN_TICK = 0.001 -- seconds between two such entries, if `window` is short
 ---@field intake raft.Intake
 ---@field ties? raft.Ties The schedule's rule, if an entry of this term has set one.
 ---@field held? table[] The arguments of `take` during a handover.
+---@field is_giving_up? boolean A task looks for a successor, since the disk fails.
 ---@field logged_version integer The last version that an entry of this term has set.
 ---@field common_version integer All servers' scripts have at least this version,
 ---@field common_since integer since this round.
@@ -172,7 +174,9 @@ function Replication:run_round()
     follower:run_round(heartbeat)
   end
   -- The leader writes its log while the others write theirs (dissertation, section 10.2.1).
-  if server.status:try_sync() and self:is_current() then
+  if not server.status:try_sync() then
+    handover.after_disk_failure(self)
+  elseif self:is_current() then
     if node.is_checked and last > self.match then
       facts.counted(server, server.id, last)
     end

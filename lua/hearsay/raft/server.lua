@@ -63,7 +63,7 @@
 --
 -- The modules.
 --
---     election     votes and the election timer; handover replaces a leader that is about to stop
+--     election     votes and the election timer; handover replaces a leader that cannot go on
 --     replication  the leader's rounds and commits; intake takes requests, peer tracks a follower
 --     follower     takes appends and snapshots
 --     requests     the requests of this server's clients, bounded by admission and send_window

@@ -24,6 +24,7 @@ local LARGE_PART = 16 << 20 -- bytes; encoding that many takes about a heartbeat
 ---@field led_at number This server last knew a leader at this time.
 ---@field problem string The host was last told of this problem. It is empty if there is none.
 ---@field note string The same, for what does not make the node unhealthy.
+---@field disk_failure? string|false The first reason while the disk fails. Later ones may differ.
 ---@field shortages integer This was dispatch.shortages at the last poll.
 local Status = {}
 Status.__index = Status
@@ -154,7 +155,8 @@ end
 --- Tells the host whether this server can serve its clients.
 function Status:check_service()
   local server = self.server
-  local unavailable, failure = server.machine:why_unavailable(), server.log.failure
+  self.disk_failure = server.log.failure and (self.disk_failure or server.log.failure)
+  local unavailable, failure = server.machine:why_unavailable(), self.disk_failure
   if server.leader or not node.all_started() then
     self.led_at = node.now()
   end

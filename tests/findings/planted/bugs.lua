@@ -94,8 +94,8 @@ plant("r19 ignores the previous term", RAFT,
     "prev <= log:last()" })
 
 plant("r20 the leader counts unsynced entries", DURABLE,
-  { REPLICATION, "if server.status:try_sync() and self:is_current() then",
-    "node.spawn(function() server:sync() end) if self:is_current() then" })
+  { REPLICATION, "if not server.status:try_sync() then",
+    "node.spawn(function() server:sync() end) if false then" })
 
 plant("r21 a follower raises at each append", RAFT,
   { FOLLOWER, "if not server.status:try_sync() then",
