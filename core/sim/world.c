@@ -408,6 +408,7 @@ int world_start(struct member *m, struct error *e)
   if (m->is_running)
     return error_set(e, "%s runs already", m->name);
   m->disk.has_failed = m->disk.has_given_up = m->is_short_of_memory = 0;
+  facts_forget_serving(&m->world->facts, m->name);
   if (m->vtable->start(m, e) != 0)
     return -1;
   m->is_running = 1;

@@ -258,7 +258,8 @@ static void push_fact(lua_State *L, const struct fact *f)
 
 /*** Returns the statements of one kind that nodes have made, for example with node.claim. Each
  * subject appears once, with the first statement about it. The oldest statement comes first.
- * @tparam string kind "claim", "sometimes", "try" or "has"
+ * For "serving", a subject appears once for each node, with that node's latest statement.
+ * @tparam string kind "claim", "sometimes", "try", "has" or "serving"
  * @treturn table array of `{kind, subject, value, file, line, node, time_us, count, has_held}` */
 static int facts(lua_State *L)
 {

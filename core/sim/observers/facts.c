@@ -92,13 +92,42 @@ static int add(struct facts *f, uint64_t key, struct fact *fact)
   return 0;
 }
 
+/* Keeps the latest "serving" statement of each part of each node. */
+static int take_serving(struct facts *f, const struct statement *s, const char *node,
+                        int64_t now_us)
+{
+  static const char room[MAX_TEXT];
+  const uint64_t key = hash_of(s->subject, hash_of(slice_of(node), s->kind));
+  struct fact *fact = map_get(&f->by_subject, key);
+  if (fact == NULL) {
+    if (f->size_bytes >= MAX_BYTES)
+      return 0;
+    struct statement blank = *s;
+    blank.value = (struct slice){room, sizeof room};
+    fact = new_fact(f, &blank, node, now_us);
+    if (add(f, key, fact) != 0)
+      return -1;
+  }
+  char *to = fact->text + fact->statement.subject.length;
+  fact->statement.value = keep(&to, s->value, kept_length(s->value));
+  fact->time_us = now_us;
+  return 0;
+}
+
+void facts_forget_serving(struct facts *f, const char *node)
+{
+  for (struct fact *fact = f->oldest[STATEMENT_SERVING]; fact != NULL; fact = fact->next)
+    if (fact->node == node)
+      fact->statement.value.length = 0;
+}
+
 int facts_take(struct facts *f, const struct statement *s, const char *node, int64_t now_us)
 {
   const uint64_t key = hash_of(s->subject, s->kind);
   struct fact *known = NULL;
   const int is_claim = s->kind == STATEMENT_CLAIM || s->kind == STATEMENT_REPLICA;
-  if (s->kind == STATEMENT_SERVING) /* only `live` uses this kind */
-    return 0;
+  if (s->kind == STATEMENT_SERVING)
+    return take_serving(f, s, node, now_us);
   if (s->kind == STATEMENT_STORED)
     return copies_store(&f->copies, s, node);
   if (s->kind == STATEMENT_ALWAYS || s->kind == STATEMENT_COUNTED) {

@@ -8,8 +8,8 @@
 #include "node/statement.h"
 #include "sim/observers/copies.h"
 
-/* The first statement about a subject. Long texts may be truncated, but comparisons use hashes of
- * the whole texts. */
+/* The first statement about a subject; for "serving", each node's latest. Long texts may be
+ * truncated, but comparisons use hashes of the whole texts. */
 struct fact {
   struct statement statement; /* its slices point into `text` */
   const char *node;
@@ -45,5 +45,9 @@ void facts_free(struct facts *f);
  * invariant, 0 if not, and -1 on out of memory. Once the facts take 128 MiB, new subjects are no
  * longer recorded or checked. */
 int facts_take(struct facts *f, const struct statement *s, const char *node, int64_t now_us);
+
+/* Empties the "serving" statements of a node that starts again. `node` is the pointer that
+ * facts_take got. */
+void facts_forget_serving(struct facts *f, const char *node);
 
 #endif

@@ -207,8 +207,12 @@ function Recovery:catch_up()
   local pings = node.every(PING_PERIOD, function() self:ping_unheard() end)
   self.replica.box:add({}) -- makes the outbox greet the peers at once
   while not self:has_heard_enough() do
+    if self:is_behind() then
+      dispatch.report_serving("kafka peers", "needs " .. table.concat(self:unheard(), " "))
+    end
     self.changed:wait(PING_PERIOD)
   end
+  dispatch.report_serving("kafka peers", "true")
   pings:cancel()
   while next(self.gaps.own) or next(self.gaps.stable) do
     self:fill(self.gaps.own)

@@ -101,7 +101,7 @@ local function ask_all(server)
       end
     end
   end
-  local began, named = node.now(), nil
+  local began, named, reported = node.now(), nil, nil
   while count < #node.peers do
     local missing = {}
     for _, id in ipairs(node.peers) do
@@ -109,6 +109,10 @@ local function ask_all(server)
         table.insert(missing, id)
         node.spawn(ask, id)
       end
+    end
+    if #missing ~= reported then
+      reported = #missing
+      dispatch.report_serving("raft survey", "needs " .. table.concat(missing, " "))
     end
     if node.now() - began >= QUIET and #missing ~= named then
       named = #missing
@@ -118,6 +122,7 @@ local function ask_all(server)
     end
     answered:wait(server.options.election / 5)
   end
+  dispatch.report_serving("raft survey", "true")
   return replies
 end
 

@@ -491,7 +491,8 @@ function a_world:low_memory(id, one_in) end
 
 ---Returns the statements of one kind that nodes have made, for example with node.claim. Each
 ---subject appears once, with the first statement about it. The oldest statement comes first.
----@param kind string "claim", "sometimes", "try" or "has"
+---For "serving", a subject appears once for each node, with that node's latest statement.
+---@param kind string "claim", "sometimes", "try", "has" or "serving"
 ---@return table # array of `{kind, subject, value, file, line, node, time_us, count, has_held}`
 function a_world:facts(kind) end
 

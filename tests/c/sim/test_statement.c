@@ -103,6 +103,24 @@ TEST(facts_keep_the_first_contradiction)
   facts_free(&f);
 }
 
+TEST(facts_keep_whether_each_node_serves_now)
+{
+  static const char n1[] = "n1", n2[] = "n2";
+  struct statement s = {STATEMENT_SERVING, SLICE("disk"), SLICE("true"), SLICE("a.lua"), 1};
+  struct facts f = {0};
+  assert_int_equal(facts_take(&f, &s, n1, 1) | facts_take(&f, &s, n2, 1), 0);
+  s.value = SLICE("false the disk is full");
+  assert_int_equal(facts_take(&f, &s, n1, 2), 0);
+  const struct fact *first = f.oldest[STATEMENT_SERVING];
+  assert_slice(first->statement.value, "false the disk is full");
+  assert_slice(first->statement.file, "a.lua");
+  facts_forget_serving(&f, n1);
+  assert_slice(first->statement.value, "");
+  assert_slice(first->next->statement.value, "true");
+  assert_null(first->next->next);
+  facts_free(&f);
+}
+
 TEST(long_values_are_compared_whole)
 {
   char line[1000] = "hearsay: claim a = ";

@@ -3,9 +3,9 @@
 --- copies the names and demands into lua/sim/explore/README.md.
 
 local culprits = require "sim.run.recovery.culprits"
-local ending = require "sim.diagnosis.ending"
 local extension = require "sim.base.extension"
 local lists = require "sim.base.lists"
+local readiness = require "sim.run.recovery.readiness"
 local stats = require "sim.checkers.stats"
 local timeline = require "sim.record.timeline"
 
@@ -50,7 +50,7 @@ local function may_read_again(run)
   local engine = run.opts.engine
   local may_be_late = engine.server ~= nil
     or engine.is_virtual and run.opts.recovery ~= nil and not run.is_maelstroms
-  return may_be_late and ending.has_majority(run)
+  return may_be_late and readiness.has_majority(run)
 end
 
 ---@param run sim.Driver
@@ -71,7 +71,7 @@ return {
     applies = function(run)
       local opts = run.opts
       return opts.recovery and opts.rate > 0 and not opts.load and opts.engine.is_virtual
-        and extension.is_file(run.workload) and ending.has_majority(run)
+        and extension.is_file(run.workload) and readiness.has_majority(run)
         and not stats.check(run.history)["valid?"]
     end,
     steps = require "sim.run.recovery.more_load" },
@@ -149,7 +149,7 @@ return {
   { name = "second chance", phase = "judged",
     demand = "a kind of operation that always failed in a short load succeeds somewhere",
     applies = function(run) -- with --recovery, the probes have already retried each kind
-      return not (run.opts.recovery and ending.has_majority(run))
+      return not (run.opts.recovery and readiness.has_majority(run))
     end,
     seconds = function(run) return not run.opts.engine.is_virtual and 10 or nil end,
     steps = require "sim.run.recovery.second_chance" },

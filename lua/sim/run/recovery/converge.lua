@@ -11,6 +11,7 @@
 local ending = require "sim.diagnosis.ending"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local readiness = require "sim.run.recovery.readiness"
 local requests = require "sim.run.requests"
 local timing = require "sim.record.timing"
 local warnings = require "sim.base.warnings"
@@ -82,13 +83,13 @@ end
 local function attempt(run, progress)
   run:wait(timing.QUIET)
   local all = ask_all(run, progress.seconds)
-  if not ending.has_majority(run) then
+  if not readiness.has_majority(run) then
     all = lists.filter(all, function(found) return not found.error end)
   end
   if all[1] then
     run.contents = all
   else
-    warnings.add(run.warnings, "checks off", "--converge", nil, ending.NO_MAJORITY)
+    warnings.add(run.warnings, "checks off", "--converge", nil, readiness.why_no_majority(run))
   end
   return true
 end

@@ -10,6 +10,7 @@ local histories = require "sim.record.history"
 local lists = require "sim.base.lists"
 local mistakes = require "sim.workloads.mistakes"
 local randoms = require "hearsay.random"
+local readiness = require "sim.run.recovery.readiness"
 local requests = require "sim.run.requests"
 local timeline = require "sim.record.timeline"
 local timing = require "sim.record.timing"
@@ -117,7 +118,7 @@ local function attempt(run, progress)
   end
   progress.has_read = true
   perform(run, run.workers)
-  if opts.idle and opts.recovery and not opts.engine.server and ending.has_majority(run) then
+  if opts.idle and opts.recovery and not opts.engine.server and readiness.has_majority(run) then
     retry_unanswered(run, first)
   end
   progress.is_behind = progress.seconds > 0 and run.rules.is_behind

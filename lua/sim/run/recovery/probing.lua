@@ -5,6 +5,7 @@
 local continued = require "sim.run.load.continued"
 local culprits = require "sim.run.recovery.culprits"
 local ending = require "sim.diagnosis.ending"
+local readiness = require "sim.run.recovery.readiness"
 local topology_setup = require "sim.run.topology_setup"
 local lists = require "sim.base.lists"
 local requests = require "sim.run.requests"
@@ -101,11 +102,14 @@ local function has_always_worked(run, f)
   return has_worked
 end
 
---- The nodes that have clients, and are up.
+--- The nodes that have clients, are up, and are not stranded.
 ---@param run sim.Driver
 ---@return string[]
 function probing.nodes(run)
-  return lists.filter(ending.live_nodes(run), function(id) return run.world:is_running(id) end)
+  local stranded = readiness.stranded(run)
+  return lists.filter(ending.live_nodes(run), function(id)
+    return run.world:is_running(id) and not stranded[id]
+  end)
 end
 
 --- Probes every live node with each kind of operation, until `is_enough` returns true. Raises a
@@ -171,6 +175,11 @@ function probing.add_stuck(run, node, summary, text, suspect)
   local warning, culprit = run.world:warning(node), culprits.find(run) or suspect
   summary = node .. " is stuck: " .. summary
   text = "is stuck: " .. text .. (warning and "; " .. warning or "")
+  local reason = readiness.reason(run, node)
+  if reason then
+    summary = ('%s. It says "%s"'):format(summary, reason)
+    text = ('%s. It says "%s"'):format(text, reason)
+  end
   if culprit then
     summary = ("%s %s; %s"):format(roles.label(run.opts.roles, culprit.node), culprit.text, summary)
     text = ("%s; %s %s"):format(culprit.text, roles.name(run.opts.roles, node), text)

@@ -1,10 +1,10 @@
 --- Every node that is up must answer each kind of operation again.
 
-local ending = require "sim.diagnosis.ending"
 local extension = require "sim.base.extension"
 local lists = require "sim.base.lists"
 local pending = require "sim.diagnosis.pending"
 local probing = require "sim.run.recovery.probing"
+local readiness = require "sim.run.recovery.readiness"
 local timeline = require "sim.record.timeline"
 local timers = require "sim.run.recovery.timers"
 local warnings = require "sim.base.warnings"
@@ -76,9 +76,13 @@ end
 ---@param progress sim.Progress
 ---@return boolean
 local function attempt(run, progress)
-  if not ending.has_majority(run) then
-    warnings.add(run.warnings, "checks off", "--recovery", nil, ending.NO_MAJORITY)
+  if not readiness.has_majority(run) then
+    warnings.add(run.warnings, "checks off", "--recovery", nil, readiness.why_no_majority(run))
     return true
+  end
+  local unchecked = readiness.describe_stranded(run)
+  if unchecked then
+    warnings.add(run.warnings, "checks off", "--recovery", nil, unchecked)
   end
   local samples, seconds = probing.samples(run.history), progress.seconds
   local began_us, set_timers = run:time_us(), timers.of(run)
