@@ -24,6 +24,7 @@ local FILE = arg[0]:gsub("[^/]*$", "instructions.json")
 
 local build, compiler, update = arg[1], arg[2], arg[3] == "update"
 local folder = build .. "/bench"
+local still_clock = folder .. "/still_clock.so" -- see still_clock.c
 
 local function output(command)
   local pipe = assert(io.popen(command))
@@ -42,8 +43,9 @@ local function key()
 end
 
 -- A user's run does not read its store back, as one under test does.
-local function instructions(command)
-  local text = output("env -u HEARSAY_CHECK_STORE valgrind --tool=callgrind "
+local function instructions(command, variables)
+  local text = output("env -u HEARSAY_CHECK_STORE " .. (variables or "")
+    .. " valgrind --tool=callgrind "
     .. "--callgrind-out-file=/dev/null " .. command .. " 2>&1 >/dev/null")
   return tonumber(text:match("Collected : (%d+)")) or error("valgrind did not count: " .. text, 0)
 end
@@ -52,7 +54,8 @@ local function per_message(item)
   local short = inputs.write(folder, item.input, SHORT, item.body, item.is_alone)
   local long = inputs.write(folder, item.input, LONG, item.body, item.is_alone)
   local node = "./node --seed 1 " .. item.script .. " <"
-  return (instructions(node .. long) - instructions(node .. short)) / (LONG - SHORT)
+  local clock = "LD_PRELOAD=" .. still_clock
+  return (instructions(node .. long, clock) - instructions(node .. short, clock)) / (LONG - SHORT)
 end
 
 local function per_second(options, seconds)
@@ -99,6 +102,8 @@ local function judge(name, unit, counted, committed)
 end
 
 assert(os.execute("mkdir -p " .. folder))
+output(("%s -O2 -D_GNU_SOURCE -shared -fPIC -o %s tests/bench/still_clock.c")
+  :format(compiler, still_clock))
 local figures, here = assert(json.decode(shell.read(FILE))), key()
 local mine = figures[here]
 print(here .. (mine and "" or ": no committed figures, so nothing can fail"))
