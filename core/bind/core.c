@@ -118,10 +118,10 @@ static int every_from(lua_State *L)
   return 1;
 }
 
-/* hand_over(condition): see handover_to_next. */
+/* hand_over(condition, waiting): see handover_to_next. */
 static int hand_over(lua_State *L)
 {
-  handover_to_next(luaL_checkudata(L, 1, CONDITION_TYPE));
+  handover_to_next(luaL_checkudata(L, 1, CONDITION_TYPE), (uint32_t)luaL_checkinteger(L, 2));
   return 0;
 }
 

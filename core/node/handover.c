@@ -13,9 +13,22 @@ static int is_share_used(struct node *n)
   return turn_us >= n->share_end_us;
 }
 
+/* Wakes the first task of a queue. If it is a request, `count` requests now wait only for the
+ * processor. */
+static struct task *release(struct heap *queue, uint32_t count)
+{
+  struct task *t = task_wake_first(queue);
+  t->stands_for = t->request_left_us > 0 ? count : 0;
+  t->node->ready_requests += t->stands_for;
+  return t;
+}
+
 static void run_alone(struct waiter *self)
 {
-  task_resume((struct task *)self, 0);
+  struct task *t = (struct task *)self;
+  t->node->ready_requests -= t->stands_for;
+  t->stands_for = 0;
+  task_resume(t, 0);
 }
 
 /* The number of successors is bounded too, since they may queue again and take no time. */
@@ -25,7 +38,7 @@ static void run_with_successors(struct waiter *self)
   struct node *n = t->node;
   for (size_t left = n->busy_count;; left--) {
     n->successor = NULL;
-    task_resume(t, 0);
+    run_alone(&t->waiter);
     t = n->successor;
     if (t == NULL || left == 0)
       return;
@@ -61,11 +74,11 @@ static void wake_with_successors(struct waiter *self)
   run_or_postpone((struct task *)self, run_with_successors);
 }
 
-void handover_to_next(struct heap *queue)
+void handover_to_next(struct heap *queue, uint32_t waiting)
 {
   if (queue->first == NULL)
     return;
-  struct task *t = task_wake_first(queue);
+  struct task *t = release(queue, waiting);
   t->waiter.wake = wake_with_successors;
   t->node->successor = t;
 }
@@ -73,7 +86,7 @@ void handover_to_next(struct heap *queue)
 void handover_to_all(struct heap *queue)
 {
   while (queue->first != NULL)
-    task_wake_first(queue)->waiter.wake = wake_alone;
+    release(queue, 1)->waiter.wake = wake_alone;
 }
 
 int handover_wait_for_postponed(struct task *t)

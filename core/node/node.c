@@ -292,25 +292,6 @@ static int end_handler(lua_State *L, int status, lua_KContext ctx)
   return 0;
 }
 
-/* Refuses the message if a client has sent it. Returns whether it did. */
-static int refuse_client(lua_State *L, const struct value_message *m)
-{
-  static const char why[] = "too many requests wait for the disk";
-  struct node *n = node_of(L);
-  struct slice src;
-  src.data = lua_tolstring(L, m->src, &src.length);
-  if (m->in_reply_to.is_there || is_from_node(L, m))
-    return 0;
-  if (m->msg_id.is_there) { /* without a line in the node's log for each */
-    count_error(n);
-    message_send_error(n, bytes_slice(&n->id), src, m->msg_id.number, ERROR_TEMPORARILY_UNAVAILABLE,
-                       SLICE(why));
-  } else {
-    node_refuse(n, ERROR_TEMPORARILY_UNAVAILABLE, why);
-  }
-  return 1;
-}
-
 /* Decodes the line in the coroutine of its handler, so one lua_resume protects both. */
 static int take_line(lua_State *L)
 {
@@ -334,8 +315,6 @@ static int take_line(lua_State *L)
     observer_note(n, NODE_REPLY_COMES, asker);
     return 0;
   }
-  if (n->refuses_clients && refuse_client(L, m))
-    return 0;
   if (task_check_limit(n, 0, &e) != 0) { /* this task is counted already */
     node_refuse(n, ERROR_TEMPORARILY_UNAVAILABLE, e.text);
     return 0;

@@ -41,7 +41,9 @@ struct node {
 
   int64_t taken_bytes;    /* of all lines so far, each with an allowance for its coroutine */
   struct heap disk_waits; /* logs whose sync is awaited, by `taken_bytes` when the wait began */
-  int refuses_clients;    /* since the disk lags: see loop.c */
+
+  /* The work of requests after their first wait, which admission.c takes in each tick. */
+  int64_t request_runs, request_us;
 
   struct task *current; /* the running task, or NULL */
   struct heap urgent;   /* wait queue of tasks that run right after this line, with one argument */
@@ -58,6 +60,7 @@ struct node {
   struct heap postponed;  /* a wait queue */
   int64_t share_end_us;   /* from the start of the turn; 0: the share has not begun */
   int has_cut_queue;      /* this turn's share ended before the queue of a lock did */
+  size_t ready_requests;  /* the sum of `stands_for` of all tasks */
   int is_behind;          /* the last turn's share was too short for the tasks that could run */
 
   struct long_waits long_waits;

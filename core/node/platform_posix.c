@@ -172,6 +172,12 @@ int posix_wait(struct posix *p, int want, int64_t deadline_us)
   return (fds[0].revents != 0 ? POSIX_READABLE : 0) | (fds[1].revents != 0 ? POSIX_WRITABLE : 0);
 }
 
+int posix_is_readable(const struct posix *p)
+{
+  struct pollfd f = {.fd = p->in, .events = POLLIN};
+  return system_poll(&f, 1, 0) > 0;
+}
+
 enum posix_result posix_read(struct posix *p, struct lines *l, struct error *e)
 {
   size_t room;

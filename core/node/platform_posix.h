@@ -37,6 +37,9 @@ enum posix_event { POSIX_READABLE = 1, POSIX_WRITABLE = 2 };
  * the callbacks of finished syncs. Returns the events that occurred. */
 int posix_wait(struct posix *p, int want, int64_t deadline_us);
 
+/* Whether posix_read would return at once. */
+int posix_is_readable(const struct posix *p);
+
 enum posix_result { POSIX_OK, POSIX_AGAIN, POSIX_END, POSIX_FAILED };
 
 /* Reads once into the lines. POSIX_END at the end of input; POSIX_FAILED with `e`. */

@@ -14,6 +14,9 @@
 /* Idle tasks beyond this number are freed, so a burst of handlers does not stay in memory. */
 enum { IDLE_MOST = 256 };
 
+/* A handler that has run for this long counts as one of the script's own tasks: see admission.h. */
+enum { LONG_JOB_US = 50000 };
+
 /* --- coroutines -------------------------------------------------------------------- */
 
 /* The task whose coroutine is at `index`, or NULL. */
@@ -111,7 +114,8 @@ struct task *task_new(struct node *n, enum task_kind kind, lua_CFunction functio
   n->busy_count++;
   n->unfinished += kind == TASK_MESSAGE;
   t->kind = kind;
-  t->lacked_memory = t->is_retried = 0;
+  t->lacked_memory = t->is_retried = t->has_heir = 0;
+  t->request_left_us = kind == TASK_MESSAGE ? LONG_JOB_US : 0;
   t->figure = NULL;
   t->spawned_at = 0;
   t->began_us = n->now_us;
@@ -202,7 +206,17 @@ void task_resume(struct task *t, int arguments)
 {
   struct node *n = t->node;
   struct error e;
-  if (task_run(t, arguments, &e) == 0)
+  const int32_t left_us = t->request_left_us;
+  const int64_t began_us = left_us > 0 ? node_turn_us(n) : 0;
+  const int result = task_run(t, arguments, &e);
+  if (left_us > 0) {
+    const int64_t used_us = node_turn_us(n) - began_us;
+    n->request_runs++;
+    n->request_us += used_us;
+    /* A task that has ended is still there, since the collector has not run meanwhile. */
+    t->request_left_us = used_us < left_us ? left_us - (int32_t)used_us : 0;
+  }
+  if (result == 0)
     return;
   node_logf(n, "a task has ended: %s", e.text);
   task_note_failure(n);
@@ -246,12 +260,22 @@ static void note_spawner(struct task *t, lua_State *L)
   t->spawned_at = call.currentline;
 }
 
+/* Only the first task that a request spawns counts as that request. A thousand tasks are a job. */
+static void inherit(struct task *t, struct task *parent)
+{
+  if (parent == NULL || parent->has_heir)
+    return;
+  parent->has_heir = 1;
+  t->request_left_us = parent->request_left_us;
+}
+
 struct task *task_spawn(lua_State *L)
 {
   struct task *t = task_new(node_of(L), TASK_OTHER, task_call);
   if (t != NULL && lua_checkstack(t->co, lua_gettop(L))) {
     lua_xmove(L, t->co, lua_gettop(L));
     note_spawner(t, L);
+    inherit(t, node_of(L)->current);
     return t;
   }
   if (t != NULL)

@@ -20,6 +20,9 @@ struct task {
   enum task_kind kind;
   uint8_t lacked_memory;        /* and a __close handler has waited since */
   uint8_t is_retried;           /* the library repeats its work if it lacks memory */
+  uint8_t has_heir;             /* it has spawned a task that counts as its request */
+  int32_t request_left_us;      /* how much more of its time counts as a request's, not a job's */
+  uint32_t stands_for;          /* requests that wait for the processor with it: see handover.h */
   int is_known;                 /* the script has seen its coroutine */
   int64_t rpc_id;               /* msg_id of the request whose reply it waits for */
   struct value_message message; /* the message that it handles */

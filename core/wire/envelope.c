@@ -33,15 +33,22 @@ static int read_body(struct envelope *e, struct json_reader *r)
   struct number n;
   int more = json_enter(r) == 0 ? json_next_key(r, &key) : -1;
   for (; more == 1; more = json_next_key(r, &key)) {
-    if (json_peek(r) != JSON_NUMBER || !slice_equal(key, SLICE("msg_id"))) {
+    const int is_msg_id = slice_equal(key, SLICE("msg_id"));
+    const int is_wanted = is_msg_id || slice_equal(key, SLICE("in_reply_to"));
+    if (!is_wanted || json_peek(r) != JSON_NUMBER) {
       if (json_skip(r) != 0)
         return -1;
       continue;
     }
     if (json_read_number(r, &n) != 0)
       return -1;
-    e->has_msg_id = !n.is_double && !n.is_wide;
-    e->msg_id = n.integer;
+    if (is_msg_id) {
+      e->has_msg_id = !n.is_double && !n.is_wide;
+      e->msg_id = n.integer;
+    } else {
+      e->is_reply = !n.is_double && !n.is_wide;
+      e->in_reply_to = n.integer;
+    }
   }
   return more;
 }

@@ -14,9 +14,9 @@
 /* The slices are valid until the next line is read. A missing string has no data. */
 struct envelope {
   struct slice src, dest;
-  struct slice body; /* text of the object, in the line */
-  int has_msg_id;
-  int64_t msg_id;
+  struct slice body;        /* text of the object, in the line */
+  int has_msg_id, is_reply; /* whether the body has an integer for each of the next two */
+  int64_t msg_id, in_reply_to;
   struct bytes names; /* private: decoded strings */
 };
 

@@ -232,7 +232,9 @@ end
 
 local function without_handler(msg)
   local body = msg.body
-  if init_error then
+  if body.type == "live_drain" and msg.src == "live" then
+    return -- it is for core/node/admission.c
+  elseif init_error then
     if not body.in_reply_to then
       refuse(UNAVAILABLE, init_error)
     end

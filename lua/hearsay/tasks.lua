@@ -67,7 +67,8 @@ local function end_turn(turn, ...)
   if turn.lock.last == turn then
     turn.lock.last = before and not before.is_over and before or nil
   elseif turn.ended then
-    dispatch.hand_over(turn.ended)
+    local last = turn.lock.last or turn
+    dispatch.hand_over(turn.ended, math.max(1, (last.place or 0) - (turn.place or 0)))
   end
   return ...
 end
@@ -102,6 +103,7 @@ function Lock:run(fn, ...)
   local turn <close> = setmetatable({ lock = self, before = self.last, is_over = false }, Turn)
   self.last = turn
   if turn.before then
+    turn.place = (turn.before.place or 0) + 1 -- so that `end_turn` knows how many tasks wait
     turn.before.ended = node.condition()
     turn.before.ended:wait()
     turn.before = nil

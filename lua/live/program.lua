@@ -6,7 +6,13 @@
 --     true PROBLEM      it serves, but is not healthy
 --     false WHY         it does not serve
 --     note TEXT         it is healthy, and the status shows the text
+--     needs IDS         it waits for these nodes. Only the simulator reads this
 --     takes live_stop   it wants that request when a drain begins, and replies once it may end
+--
+-- The node's own queue of requests (core/node/admission.h) is such a part too:
+--
+--     takes live_drain  it has a queue, and refuses the requests in it when it gets that message
+--     refused COUNT     it has refused so many more requests, and is overloaded until it says true
 -- @module live.program
 
 local children = require "live.child"
@@ -38,6 +44,9 @@ local programs = { INIT = "live" } -- who sends init
 ---@field problems table<string, string> what is wrong with each part that does serve
 ---@field notes table<string, string> what each part tells the operator while it is healthy
 ---@field takes_stop? boolean
+---@field takes_drain? boolean whether it has a queue of requests, and has not got live_drain
+---@field overloads table<string, string> the parts that refuse requests, since too many wait
+---@field refused integer how many requests those parts have refused, in all runs
 ---@field has_stopped? boolean whether it has replied to live_stop that it needs no drain
 ---@field has_other_traffic? boolean whether it has sent a node or a service anything but Raft's
 ---@field script? string the hash of this run's script
@@ -61,7 +70,8 @@ function programs.new(command, claim, ids, log)
   return setmetatable({ id = claim.id, ids = ids, connection = claim.cluster.connection, log = log,
     child = children.new(command, { name = live.MEASURES_VARIABLE, value = "1" }),
     measures = measures.new(log), outages = {}, has_answered = false, has_run = false, unread = 0,
-    read = 0, read_at = 0, problems = {}, notes = {}, errors = 0 }, Program)
+    read = 0, read_at = 0, problems = {}, notes = {}, overloads = {}, refused = 0,
+    errors = 0 }, Program)
 end
 
 ---@return boolean
@@ -91,6 +101,7 @@ function Program:start(earlier_count)
   if ok then
     self.has_answered, self.read_at, self.measures = false, machine.now(), measures.new(self.log)
     self.outages, self.problems, self.notes, self.takes_stop = {}, {}, {}, false
+    self.overloads, self.takes_drain = {}, false
     self:feed(json.encode({ src = programs.INIT, dest = self.id, body = { type = "init", msg_id = 1,
       node_id = self.id, node_ids = self.ids, max_line = self:max_line(),
       earlier_count = self:is_script() and earlier_count or nil,
@@ -140,7 +151,15 @@ end
 
 --- Tells the program that a drain has begun, if it has asked for that.
 function Program:announce_stop()
-  if self.takes_stop and self.has_answered and self.child.process then
+  if not (self.has_answered and self.child.process) then
+    return
+  end
+  if self.takes_drain then
+    self.takes_drain = false
+    self:feed(json.encode({ src = programs.INIT, dest = self.id,
+      body = { type = "live_drain", msg_id = 3 } }))
+  end
+  if self.takes_stop then
     self.takes_stop = false
     self:feed(json.encode({ src = programs.INIT, dest = self.id,
       body = { type = "live_stop", msg_id = 2 } }))
@@ -180,6 +199,9 @@ function Program:take_diagnostics()
       self.problems[subject] = value:match("^true (.+)")
       self.notes[subject] = value:match("^note (.+)")
       self.takes_stop = self.takes_stop or value == "takes live_stop"
+      self.takes_drain = self.takes_drain or value == "takes live_drain"
+      self.overloads[subject] = value:match("^refused (%d+)$")
+      self.refused = self.refused + (math.tointeger(tonumber(self.overloads[subject] or "0")) or 0)
     elseif kind == "has" and subject == live.SCRIPT_ERROR and not text then
       self.errors, self.last_error = self.errors + 1, { text = value, at = machine.now() }
     elseif not (kind == "measure" and self.measures:take(subject, value)) and text then
@@ -249,7 +271,7 @@ function Program:state()
   elseif next(self.outages) then
     return "unavailable"
   end
-  return self.unread >= FULL_BYTES and "overloaded" or "ready"
+  return (self.unread >= FULL_BYTES or next(self.overloads)) and "overloaded" or "ready"
 end
 
 function Program:pass_on_usr1()

@@ -51,7 +51,7 @@ function report.of(host)
     restarts = math.max(0, program.child.starts - 1),
     received = counts.received, received_bytes = counts.received_bytes,
     sent = counts.sent, sent_bytes = counts.sent_bytes,
-    refused = counts.refused, dropped = host.relay.drops.total,
+    refused = counts.refused + program.refused, dropped = host.relay.drops.total,
     unread_bytes = process and program.unread or 0,
     memory_bytes = process and proc.tree_memory(process:pid()),
     host_memory_bytes = proc.memory(pid),

@@ -304,7 +304,7 @@ static long flood(struct run *r, const char *first)
     (void)dprintf(in, "%s\"store\",\"msg_id\":%d,\"n\":\"%0*d\"}}\n", head, i, STORE_BYTES, 0);
   (void)dprintf(
     in, "{\"src\":\"n2\",\"dest\":\"n1\",\"body\":{\"type\":\"pong\",\"in_reply_to\":1}}\n");
-  (void)dprintf(in, "{\"src\":\"n1\",\"dest\":\"n1\",\"body\":{\"type\":\"most\"}}\n");
+  (void)dprintf(in, "{\"src\":\"c1\",\"dest\":\"n1\",\"body\":{\"type\":\"most\"}}\n");
   assert_int_equal(lseek(in, 0, SEEK_SET) | pipe(ready) | pipe(held), 0);
   assert_int_equal(fcntl(ready[READ_END], F_SETFL, O_NONBLOCK), 0);
   posix_init(&world, in, out, diagnostics, folder);
@@ -346,9 +346,8 @@ TEST(input_pauses_while_the_disk_lags)
 TEST(a_reply_arrives_while_the_disk_lags)
 {
   struct run r;
-  assert_in_range(flood(&r, "ask"), 500, 1000);
+  assert_in_range(flood(&r, "ask"), 500, STORES - 1);
   assert_int_equal(count_of(&r.log, "got pong"), 1);
-  assert_int_equal(count_of(&r.log, "the disk lags"), 1);
-  assert_int_equal(count_of(&r.output, "store_ok") + count_of(&r.output, "\"code\":11"), STORES);
+  assert_int_equal(count_of(&r.output, "store_ok"), STORES); /* they fit into the queue */
   run_free(&r);
 }

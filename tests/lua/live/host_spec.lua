@@ -60,6 +60,35 @@ describe("a host of live", function()
     assert.same({ 0, 0 }, exchange())
   end)
 
+  -- Runs a program that has answered init, and has stated these values for one of its parts.
+  local function state(...)
+    local values = { ... }
+    if not host.program.child.process then
+      host.peers.is_formed = true
+      host.program:start()
+      host.program.has_answered = true
+    end
+    function host.program.child.process.err() return table.remove(values, 1) end
+    world.modules["live.core"].diagnostic = function(value) return nil, "serving", "part", value end
+    host.program:take_diagnostics()
+  end
+
+  it("is overloaded while its program refuses requests, and counts those", function()
+    state("takes live_drain")
+    assert.equal("ready", host.program:state())
+    state("refused 7", "refused 5")
+    assert.same({ "overloaded", 12 }, { host.program:state(), host.program.refused })
+    state("true")
+    assert.same({ "ready", 12 }, { host.program:state(), host.program.refused })
+  end)
+
+  it("tells a program that has a queue of requests once that a drain has begun", function()
+    state("takes live_drain")
+    host.program:announce_stop()
+    host.program:announce_stop()
+    assert.same({ "init", "live_drain" }, input)
+  end)
+
   describe("that drains", function()
     local function drain(takes_stop)
       host.program:start()

@@ -1,0 +1,95 @@
+/* admission.h - decides when a real node starts the requests of its clients.
+ *
+ * The rule: requests start in the order in which they came, and in each tick they may add only a
+ * limited number of tasks. If the started requests need more than a tick of the processor, that
+ * number is what the node can finish in a tick. Otherwise it doubles, so requests that wait for a
+ * later request cannot keep it out. The time of the script's own tasks does not count. No request
+ * starts while the disk lags, or after the turn has spent its slice on the input.
+ *
+ * A request that cannot start stays in the input, unless a reply or a peer's message may be behind
+ * it. Then the node reads on, handles such messages at once, and queues the requests as text. When
+ * the queue is full, the node stops reading if it can. Otherwise its oldest requests get error 11.
+ * Under `hearsay live node`, whose clients time out, so do requests that have waited too long.
+ *
+ * Peers may forward a flood too. So once an overloaded node has very many tasks, it answers their
+ * requests with error 11, and queues their one-way messages. */
+#ifndef HEARSAY_NODE_ADMISSION_H
+#define HEARSAY_NODE_ADMISSION_H
+
+#include "node/node.h"
+#include "wire/envelope.h"
+
+enum {
+  ADMISSION_TICK_US = 50000,
+  ADMISSION_QUEUE_BYTES = 16 << 20,
+  ADMISSION_MAX_WAIT_US = 4 * 1000000, /* under a live host, as for the requests to its services */
+  ADMISSION_DISK_LAG_BYTES = 4 << 20,  /* of input that starts during one sync */
+  ADMISSION_PEER_TASKS = 32768,
+};
+
+/* All fields are private. */
+struct admission {
+  struct node *node;
+  int is_live; /* whether `hearsay live node` runs this node */
+
+  int64_t tick_end_us;
+  size_t step;       /* how many tasks may be added in this tick */
+  size_t max_tasks;  /* no request starts while the node has this many tasks */
+  int is_overloaded; /* in the last tick, the requests needed more than a tick */
+
+  int64_t slice_us; /* how long this turn may start requests */
+  int is_slice_used;
+  int lines_until_look; /* at the clock, for the slice */
+
+  struct bytes queue; /* lines, each behind a header */
+  size_t first;       /* the offset of the oldest header */
+  int hears_peers;    /* a peer's message has passed the queue since it was last empty */
+  struct envelope envelope;
+
+  uint64_t refused; /* requests that got error 11, and that the live host has not heard of */
+  enum { ADMISSION_CALM, ADMISSION_QUEUEING, ADMISSION_REFUSING } reported; /* to the live host */
+  int64_t next_warning_us;
+};
+
+void admission_init(struct admission *a, struct node *n);
+void admission_free(struct admission *a);
+
+static inline int admission_has_queue(const struct admission *a)
+{
+  return a->queue.length > 0;
+}
+
+enum admission_way {
+  ADMISSION_START, /* no request has to wait: give the line to admission_start */
+  ADMISSION_SORT,  /* give it to admission_sort */
+  ADMISSION_LEAVE  /* leave it in the input */
+};
+
+/* What to do with the next line of the input. */
+enum admission_way admission_next_way(const struct admission *a);
+
+void admission_start(struct admission *a, struct slice line);
+
+/* Handles a line at once if it must not wait, and queues it otherwise. */
+void admission_sort(struct admission *a, struct slice line);
+
+/* Refuses the queued requests that are too old or too many, and then starts the oldest if it may.
+ * Returns whether it has started a request. */
+int admission_start_next(struct admission *a);
+
+/* Call this if a turn leaves lines in the input. Returns whether to hand them over all the same. No
+ * request starts then, but a live node must see how long its requests wait. */
+int admission_queue_rest(struct admission *a);
+
+/* Whether the node queues requests because it has too many tasks. Its turns may be long then, so it
+ * should empty its input in each of them. */
+int admission_is_full(const struct admission *a);
+
+/* Call these before the first line of a turn, and after node_advance. */
+void admission_begin_turn(struct admission *a);
+void admission_end_turn(struct admission *a);
+
+/* When the next turn is needed, or NODE_NEVER. `has_lines` says whether lines wait in the input. */
+int64_t admission_deadline_us(const struct admission *a, int has_lines);
+
+#endif
