@@ -12,7 +12,8 @@ local json = require "hearsay.json"
 local shell = dofile("tests/cli/shell.lua")
 
 local build, only = arg[1] or error("expected the build folder", 0), arg[2]
-local bench = { build = build .. "/tests/bench", folder = build .. "/bench", results = {} }
+local bench = { build = build .. "/tests/bench", folder = build .. "/bench", results = {},
+  only = only }
 
 function bench.wants(name)
   return only == nil or only == "" or name:find(only, 1, true) ~= nil
@@ -71,7 +72,8 @@ end
 assert(os.execute("mkdir -p " .. bench.folder))
 print((LINE:format("", "ours", "baseline", "times", "unit", "aim", "")))
 for _, group in ipairs({ "processes", "codec", "stores", "disk_logs", "simulation", "scale",
-  "flood", "growth", "repair", "map", "native", "servers", "live", "raft", "busy_kafka" }) do
+  "flood", "growth", "repair", "map", "native", "servers", "live", "raft", "busy_kafka",
+  "overload" }) do
   require(group).run(bench)
 end
 
