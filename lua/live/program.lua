@@ -6,6 +6,7 @@
 --     true PROBLEM      it serves, but is not healthy
 --     false WHY         it does not serve
 --     note TEXT         it is healthy, and the status shows the text
+--     catches up        it serves, but a node that has all the data serves better (live.standby)
 --     needs IDS         it waits for these nodes. Only the simulator reads this
 --     takes live_stop   it wants that request when a drain begins, and replies once it may end
 --
@@ -43,6 +44,7 @@ local programs = { INIT = "live" } -- who sends init
 ---@field outages table<string, string> why each part of its script does not serve
 ---@field problems table<string, string> what is wrong with each part that does serve
 ---@field notes table<string, string> what each part tells the operator while it is healthy
+---@field lagging table<string, string> the parts that are catching up
 ---@field takes_stop? boolean
 ---@field takes_drain? boolean whether it has a queue of requests, and has not got live_drain
 ---@field overloads table<string, string> the parts that refuse requests, since too many wait
@@ -70,7 +72,7 @@ function programs.new(command, claim, ids, log)
   return setmetatable({ id = claim.id, ids = ids, connection = claim.cluster.connection, log = log,
     child = children.new(command, { name = live.MEASURES_VARIABLE, value = "1" }),
     measures = measures.new(log), outages = {}, has_answered = false, has_run = false, unread = 0,
-    read = 0, read_at = 0, problems = {}, notes = {}, overloads = {}, refused = 0,
+    read = 0, read_at = 0, problems = {}, notes = {}, lagging = {}, overloads = {}, refused = 0,
     errors = 0 }, Program)
 end
 
@@ -101,7 +103,7 @@ function Program:start(earlier_count)
   if ok then
     self.has_answered, self.read_at, self.measures = false, machine.now(), measures.new(self.log)
     self.outages, self.problems, self.notes, self.takes_stop = {}, {}, {}, false
-    self.overloads, self.takes_drain = {}, false
+    self.lagging, self.overloads, self.takes_drain = {}, {}, false
     self:feed(json.encode({ src = programs.INIT, dest = self.id, body = { type = "init", msg_id = 1,
       node_id = self.id, node_ids = self.ids, max_line = self:max_line(),
       earlier_count = self:is_script() and earlier_count or nil,
@@ -198,6 +200,7 @@ function Program:take_diagnostics()
       self.outages[subject] = value:match("^false ?(.*)")
       self.problems[subject] = value:match("^true (.+)")
       self.notes[subject] = value:match("^note (.+)")
+      self.lagging[subject] = value:match("^catches up$")
       self.takes_stop = self.takes_stop or value == "takes live_stop"
       self.takes_drain = self.takes_drain or value == "takes live_drain"
       self.overloads[subject] = value:match("^refused (%d+)$")
@@ -230,6 +233,11 @@ end
 ---@return string?
 function Program:problem()
   return joined(self.problems)
+end
+
+---@return boolean
+function Program:is_catching_up()
+  return next(self.lagging) ~= nil
 end
 
 ---@return string?

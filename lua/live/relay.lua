@@ -10,9 +10,11 @@ local errors = require "hearsay.errors"
 local faults = require "live.faults"
 local json = require "hearsay.json"
 local live = require "live.core"
+local machine = require "hearsay.machine"
 local programs = require "live.program"
 local report = require "live.report"
 local services = require "sim.services"
+local standby = require "live.standby"
 
 local UNSENT_BYTES = 32 << 20 -- that wait for the server. Then clients are refused
 local NOT_CHECKED = "the node has not yet checked that it still has its id"
@@ -27,6 +29,7 @@ local NOT_CHECKED = "the node has not yet checked that it still has its id"
 ---@field is_congested boolean whether too much waits for the server
 ---@field any_subject string of the requests for whichever node is ready
 ---@field takes_any boolean whether it is subscribed to that
+---@field standby live.Standby
 local Relay = {}
 Relay.__index = Relay
 
@@ -37,6 +40,7 @@ local relays = {}
 function relays.new(host)
   local self = setmetatable({ host = host, cluster = host.cluster, is_server = {},
     any_subject = host.cluster:subject(clusters.ANY), takes_any = false,
+    standby = standby.new(host.cluster, host.id, host.ids),
     drops = drops.new(), unanswered = 0, is_congested = false, counts = { received = 0,
       received_bytes = 0, sent = 0, sent_bytes = 0, refused = 0 } }, Relay)
   for _, names in ipairs({ host.ids, services.names }) do
@@ -52,7 +56,9 @@ end
 -- stays in it: that state changes quickly, and each exit loses the requests that are under way.
 function Relay:follow_state()
   local connection, state = self.cluster.connection, report.state_of(self.host)
-  local is_wanted = state == "ready" or state == "overloaded"
+  local is_up = state == "ready" or state == "overloaded"
+  local stands_by = self.standby:update(machine.now(), is_up and self.host.program:is_catching_up())
+  local is_wanted = is_up and not stands_by
   if is_wanted and not self.takes_any then
     self.takes_any = connection:subscribe(self.any_subject, clusters.ANY) == true
   elseif self.takes_any and not is_wanted then
@@ -209,6 +215,9 @@ function Relay:take_messages()
       return
     elseif line then
       self:admit(line, inbox)
+    elseif not inbox and subject == self.standby.inbox then
+      self.standby:take_answer(machine.now(), text)
+      self:follow_state()
     elseif not inbox and subject == self.any_subject then
       self.drops:add(clusters.ANY, "it has no inbox for a reply")
     elseif not inbox then

@@ -42,6 +42,7 @@ function report.of(host)
     type = "live_status_ok", node_id = host.id, node_ids = host.ids,
     allows_faults = host.opts.allow_faults, has_run = program.has_run,
     state = state, is_ready = state == "ready",
+    is_catching_up = process and program:is_catching_up() or nil,
     why = state == "unavailable" and program:outage() or program.refusal,
     script = program.script, script_errors = program:is_script() and program.errors or nil,
     latest_script_error = program:latest_error(),

@@ -397,7 +397,7 @@ function Machine:advance()
     pcall(history.save, history, self.applied)
   end
   server.requests:answer_reads()
-  if server.follower and not server.status.progress.has_data then
+  if server.follower and not server.status.progress.is_current then
     server.status.progress:check()
   end
   local compared = self.comparison

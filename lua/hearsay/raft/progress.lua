@@ -1,5 +1,8 @@
 -- Tells the host that this server is not healthy while it lacks the group's data: from its start
 -- until it has caught up, and whenever it is stuck. A server that lags and advances is healthy.
+--
+-- The group goes on while a server fetches that data. So the host also hears when the server has
+-- applied all that is committed. Until then, it leaves clients to the other servers if it can.
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
@@ -9,6 +12,7 @@ local STUCK = 6 -- election timeouts in which a server is behind, and does not a
 ---@class raft.Progress
 ---@field server raft.Server
 ---@field has_data boolean It has applied an entry of a leader's own term, and reached the target.
+---@field is_current? boolean With that data, it has also reached the group's commit index once.
 ---@field target? integer The first commit index that it has heard of.
 ---@field position integer This grows with each applied entry and each piece of a snapshot.
 ---@field moved_at number It last advanced, or was not behind, at this time.
@@ -37,7 +41,7 @@ local function has_caught_up(self)
     and (server.replication ~= nil or machine.applied >= self.target)
 end
 
---- Call this periodically, and after each step while `has_data` is false.
+--- Call this periodically, and after each step until `is_current` is true.
 function Progress:check()
   local server, machine, rejoin = self.server, self.server.machine, self.server.rejoin
   local commit = math.max(server.commit, server.follower.leader_commit)
@@ -46,6 +50,11 @@ function Progress:check()
     self.position, self.moved_at = position, node.now()
   end
   self.has_data = rejoin:has_recovered() and (self.has_data or has_caught_up(self))
+  local is_current = self.has_data and (self.is_current or machine.applied >= commit)
+  if is_current ~= self.is_current then
+    dispatch.report_serving("raft lag", is_current and "true" or "catches up")
+    self.is_current = is_current
+  end
   local problem
   if not self.has_data then
     problem = rejoin.waits_for or "this node does not have the group's data yet"

@@ -89,6 +89,45 @@ describe("a host of live", function()
     assert.same({ "init", "live_drain" }, input)
   end)
 
+  describe("whose program is catching up", function()
+    local function takes_any(seconds, answer)
+      world.now = world.now + seconds
+      host.lease.is_valid = true
+      if answer then
+        host.relay.standby:take_answer(world.now, json.encode(answer))
+      end
+      host.relay:follow_state()
+      return host.relay.takes_any
+    end
+
+    before_each(function()
+      function host.cluster.connection.unsubscribe() end
+      state("catches up")
+      world.sent = {}
+      assert.is_false(takes_any(0))
+    end)
+
+    it("leaves `any` to a node that serves, until it has caught up", function()
+      assert.same({ { subject = "hearsay.demo.n1", text = '{"type":"live_status"}' } }, world.sent)
+      assert.is_false(takes_any(0.1, { state = "ready", is_ready = true }))
+      assert.is_false(takes_any(0.9, { state = "overloaded" }))
+      assert.equal(2, #world.sent)
+      state("true")
+      assert.is_true(takes_any(0))
+    end)
+
+    it("takes `any` if no other node has caught up", function()
+      assert.is_true(takes_any(0.01, { is_ready = true, is_catching_up = true }))
+      assert.is_true(takes_any(1, { state = "unavailable" }))
+    end)
+
+    it("takes `any` while no other node answers", function()
+      assert.is_true(takes_any(0.3))
+      assert.is_false(takes_any(0.3, { is_ready = true }))
+      assert.is_true(takes_any(1.1))
+    end)
+  end)
+
   describe("that drains", function()
     local function drain(takes_stop)
       host.program:start()
