@@ -32,6 +32,7 @@ local dispatch = {
   shortages = node.shortages, -- counts how often a limit of the node has ended some work
   report_error = node.report_error, -- for xpcall: reports an error as one that nobody has caught
   replica = node.replica, stored = node.stored, counted = node.counted, -- core/node/statement.h
+  declare = node.declare, -- (subject, value): tells the simulator something about the script
   -- Restarts the count of instructions, and lets no other task run. Call it for each item in a loop
   -- that reads a disk or calls the script, but only in the library's own tasks: in a function that
   -- a script calls, it would hide the script's endless loop. Pass true before a function of the
@@ -50,7 +51,7 @@ local note_failure = node.note_failure
 node.will_retry, node.every_from, node.note_failure = nil, nil, nil
 node.load_file, node.max_line, node.shortages, node.report_error = nil, nil, nil, nil
 node.replica, node.stored, node.counted, node.next_slice = nil, nil, nil, nil
-node.has_opened_log, node.hand_over, node.running = nil, nil, nil
+node.has_opened_log, node.hand_over, node.running, node.declare = nil, nil, nil, nil
 node.pending, node.hand_to_all, node.await_postponed, node.abandon_log = nil, nil, nil, nil
 
 -- For `last_on_init`: whether nothing is left to run but that function and the reply to init.

@@ -96,13 +96,14 @@ function errors.body(err)
   return { type = "error", code = err.code, text = err.text }
 end
 
---- Defines an error of the script.
+--- Defines an error of the script. Specs and histories then have its name, and whether it is
+-- definite. Under Maelstrom's workloads the outcome of such a write stays unknown, as in Maelstrom.
 -- @tparam integer code from 1000 on
 -- @tparam string name in snake_case
 -- @tparam[opt] table options `definite`: whether the operation certainly did not happen (default
 --   false); `text`: the default text
 -- @treturn integer the code
--- @raise when the code or the name is taken
+-- @raise when the code or the name is taken by a different error
 function errors.define(code, name, options)
   if options ~= nil and type(options) ~= "table" then
     error("errors.define: options must be a table, got " .. type(options), 2)
@@ -118,12 +119,21 @@ function errors.define(code, name, options)
       FIRST_CUSTOM_CODE, tostring(code)), 2)
   elseif type(name) ~= "string" or not name:find("^%l[%l%d_]*$") then
     error("errors.define: name must be in snake_case, got " .. tostring(name), 2)
-  elseif by_code[integer] then
+  end
+  local definite, text = options.definite == true, options.text or (name:gsub("_", " "))
+  local known = by_code[integer]
+  if known and known.name == name and known.definite == definite and known.text == text then
+    return integer -- the simulator may load a workload's file more than once
+  elseif known then
     error(string.format("errors.define: code %d is taken by %s", integer, by_code[integer].name), 2)
   elseif by_name[name] then
     error(string.format("errors.define: name %s is taken by code %d", name, by_name[name].code), 2)
   end
-  codes.add(integer, name, options.definite == true, options.text or (name:gsub("_", " ")))
+  codes.add(integer, name, definite, text)
+  local dispatch = package.loaded["hearsay.dispatch"] -- only a node has this module
+  if dispatch then -- see sim.run.script_codes
+    dispatch.declare("error " .. integer, name .. (definite and " definite" or " indefinite"))
+  end
   return integer
 end
 

@@ -27,7 +27,7 @@ local is_checked, report_serving = node.is_checked, node.report_serving
 local contents = node.contents
 node.contents = nil
 dispatch.report_serving = report_serving
-dispatch.declare, node.declare, node.suggest, node.report_serving = node.declare, nil, nil, nil
+node.suggest, node.report_serving = nil, nil
 
 rawset(_G, "print", core_log) -- standard output is the network
 

@@ -19,6 +19,15 @@ local answers = {}
 local OF_KEYS = { "key_does_not_exist", "key_already_exists", "precondition_failed" }
 local DECLINES = { "txn_conflict", table.unpack(OF_KEYS) }
 
+-- Whether a workload's list names an error. A script's own error may also be listed by its code, as
+-- in "code_1001".
+---@param names string[]
+---@param err table
+---@return boolean
+local function is_listed(names, err)
+  return lists.contains(names, err.name) or lists.contains(names, "code_" .. tostring(err.code))
+end
+
 --- Classifies an operation's outcome. A workload may list, in the operation's `answers`, the errors
 --- that mean "done". Every other error then means "failed".
 ---@param asker sim.Asker
@@ -32,10 +41,10 @@ function answers.of(asker, f, err)
   local declared = (asker.rules.operations[f] or {}).answers
   local is_own = extension.is_file(asker.workload)
   if declared then
-    return lists.contains(declared, err.name) and "done" or "failed"
+    return is_listed(declared, err) and "done" or "failed"
   elseif is_own and lists.contains(OF_KEYS, err.name) then
     return "done"
-  elseif lists.contains(asker.rules.declines or DECLINES, err.name) then
+  elseif is_listed(asker.rules.declines or DECLINES, err) then
     return "declined"
   elseif err.name == "abort" or is_own and err.definite then
     return "refused"

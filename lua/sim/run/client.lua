@@ -8,6 +8,7 @@ local errors = require "hearsay.errors"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
 local replies = require "sim.diagnosis.replies"
+local script_codes = require "sim.run.script_codes"
 
 local QUOTED = 100 -- columns of a request
 
@@ -55,7 +56,8 @@ function Client:request(dest, body, timeout, done)
       self.is_waiting, was_answered = false, true
       timer:cancel()
       local is_error = reply.type == "error"
-      done(not is_error and reply or nil, is_error and errors.from_body(reply) or nil)
+      done(not is_error and reply or nil,
+        is_error and script_codes.from_body(self.world, reply) or nil)
     elseif was_answered and self.note then
       self.note({ kind = "second reply", node = src,
         text = ("one request was answered again, with type %s"):format(tostring(reply.type)) })

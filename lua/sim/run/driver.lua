@@ -7,6 +7,7 @@ local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local script_codes = require "sim.run.script_codes"
 local workloads = require "sim.workloads"
 
 ---@class sim.Driver: sim.Run
@@ -136,17 +137,19 @@ function Driver:next_index()
 end
 
 -- Returns "ok", "fail" (the operation definitely did not happen) or "info" (its outcome is
--- unknown).
----@param rules table
+-- unknown). Maelstrom does not know that a script's own error is definite.
+---@param run sim.Driver
 ---@param op sim.Operation
 ---@param err table?
 ---@return "ok"|"fail"|"info"
-local function outcome_of(rules, op, err)
+local function outcome_of(run, op, err)
   if not err then
     return "ok"
   end
+  local is_definite = err.definite and not run.rules.is_vague
+    and not (script_codes.has(err) and workloads.is_maelstroms(run.workload))
   local is_sure = err.name ~= workloads.MALFORMED
-    and (rules.operations[op.f].is_read or err.definite and not rules.is_vague)
+    and (run.rules.operations[op.f].is_read or is_definite)
   return is_sure and "fail" or "info"
 end
 
@@ -158,7 +161,7 @@ function Driver:complete(op, result, err)
   op.complete_index, op.complete_us = self:next_index(), self:time_us()
   op.result = result
   op.error = err
-  op.outcome = outcome_of(self.rules, op, err)
+  op.outcome = outcome_of(self, op, err)
   if err and err.name == workloads.MALFORMED then
     incidents.add(self, { kind = "malformed reply", node = op.node, text = err.text,
       time = self:time_us() * 1000 })
@@ -166,6 +169,8 @@ function Driver:complete(op, result, err)
 end
 
 -- Ends an operation. If its outcome is unknown, the worker gets a new process id, as in Jepsen.
+-- It also does after a write that a script has refused with its own error, so that the nodes see
+-- the same clients as under Maelstrom.
 ---@private
 ---@param worker table
 ---@param op sim.Operation
@@ -173,7 +178,7 @@ end
 ---@param err table?
 function Driver:finish(worker, op, result, err)
   self:complete(op, result, err)
-  if op.outcome == "info" then
+  if op.outcome == "info" or script_codes.has(err) and not self.rules.operations[op.f].is_read then
     worker.process = { id = worker.process.id + self.opts.concurrency }
     worker.is_spent = not self.rules.is_patient
   end

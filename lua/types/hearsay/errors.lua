@@ -49,9 +49,10 @@ function errors.from_body(body) end
 ---@return table # `{type = "error", code = .., text = ..}`
 function errors.body(err) end
 
----Defines an error of the script.
+---Defines an error of the script. Specs and histories then have its name, and whether it is
+---definite. Under Maelstrom's workloads the outcome of such a write stays unknown, as in Maelstrom.
 ---
----Raises when the code or the name is taken
+---Raises when the code or the name is taken by a different error
 ---@param code integer from 1000 on
 ---@param name string in snake_case
 ---@param options? table `definite`: whether the operation certainly did not happen (default false); `text`: the default text

@@ -61,6 +61,9 @@ describe("errors", function()
 
   it("refuses to register a code or a name twice, or one that is Maelstrom's to give", function()
     errors.define(1010, "taken")
+    assert.equal(1010, errors.define(1010, "taken"))
+    assert.has_error(function() errors.define(1010, "taken", { definite = true }) end,
+      "errors.define: code 1010 is taken by taken")
     assert.has_error(function() errors.define(1010, "other") end,
       "errors.define: code 1010 is taken by taken")
     assert.has_error(function() errors.define(1011, "taken") end,
