@@ -98,9 +98,11 @@ function Words:heading(step, who)
       or ("a library %s"):format(what), cause == "timer" and "fires" or "starts")
   elseif cause == "timeout" then
     local request = previous.request
-    return ("%s: %s times out after %s"):format(who,
+    local is_reply_lost = request and request.reply and request.reply.drop
+    return ("%s: %s times out after %s%s"):format(who,
       request and ("its %s to %s"):format(request.kind, request.dest)
-      or "the wait" .. self:at(step), format.seconds((step.time_us - previous.time_us) * 1000))
+      or "the wait" .. self:at(step), format.seconds((step.time_us - previous.time_us) * 1000),
+      is_reply_lost and "; it arrived, but the reply is lost" or "")
   end
   return ("%s: the %s%s ends"):format(who, previous.events[#previous.events].kind, self:at(step))
 end
