@@ -34,6 +34,7 @@ local graph = require "sim.graph"
 local graphs = require "hearsay.internal.graph"
 local json = require "hearsay.json"
 local lists = require "hearsay.internal.lists"
+local own_services = require "sim.services.declared"
 local parameters = require "hearsay.internal.parameters"
 local probe = require "sim.program.probe"
 local program = require "cli.program"
@@ -41,6 +42,7 @@ local refusals = require "sim.diagnosis.refusals"
 local scope = require "hearsay.scope"
 local script_files = require "hearsay.internal.script_files"
 local sorted = require "hearsay.sorted"
+local spec_hints = require "sim.diagnosis.spec_hints"
 local worlds = require "hearsay.world"
 
 local Nodes = {}
@@ -190,6 +192,11 @@ local function check(self)
     self.has_refused = true
     report(self, "refusal", refusal.node .. ": " .. refusals.describe(refusal))
   end
+  local ignored = not self.has_warned.ignored and spec_hints.ignored_node(self.cluster)
+  if ignored then
+    self.has_warned.ignored = true
+    io.stderr:write("hearsay.testing: warning: ", ignored, "\n")
+  end
   for _, id in ipairs(self.has_warned.error and {} or self.ids) do
     local news = self.world:log(id, self.checked_bytes[id])
     self.checked_bytes[id] = (self.checked_bytes[id] or 0) + #news
@@ -241,6 +248,11 @@ local function graph_hint(self)
   return nil
 end
 
+-- Returns what `test` would say about the nodes, and why the latest request that timed out did.
+local function script_hints(self)
+  return lists.append(spec_hints.find(self.cluster, self.start_us), { self.why_unanswered })
+end
+
 -- `nodes`: the cluster of the running test, unless an error has given its hint. `raised`: whether
 -- the function of its last `eventually` raised an error.
 local latest = {}
@@ -248,7 +260,14 @@ local latest = {}
 local RAISED_IN_WAIT = "nodes:eventually stops at the first error or failed assertion in its "
   .. "function. To keep waiting, return false from it; return true when the condition holds"
 
--- Under busted, prints that hint after the first test of a file that fails with it.
+-- Returns the hints for the test that has just failed.
+local function hints_of_failure()
+  local hints = script_hints(latest.nodes)
+  local last = latest.raised and RAISED_IN_WAIT or graph_hint(latest.nodes)
+  return lists.append(hints, { last and format.clean(last) })
+end
+
+-- Under busted, prints each hint after the first test of a file that fails with it.
 local function hint_after_failure(self)
   local busted = package.loaded.busted
   latest.nodes, latest.raised = self, false
@@ -263,13 +282,12 @@ local function hint_after_failure(self)
   end)
   busted.subscribe({ "test", "end" }, function(_, _, status)
     if latest.nodes and (status == "failure" or status == "error") then
-      local is_open, hint = pcall(graph_hint, latest.nodes)
-      if latest.raised then
-        is_open, hint = true, RAISED_IN_WAIT
-      end
-      if is_open and hint and not is_told[hint] then
-        is_told[hint] = true
-        io.stderr:write("hearsay.testing: note: ", format.clean(hint), "\n")
+      local is_open, hints = pcall(hints_of_failure)
+      for _, hint in ipairs(is_open and hints or {}) do
+        if not is_told[hint] then
+          is_told[hint] = true
+          io.stderr:write("hearsay.testing: note: ", hint, "\n")
+        end
       end
     end
     latest.nodes = nil
@@ -279,11 +297,14 @@ end
 
 local OPTIONS = { nodes = true, args = true, seed = true, latency = true, latency_dist = true,
   head_of_line = true, sync_time = true, batch_time = true, init = true, strict = true,
-  topology = true, max_line = true }
+  topology = true, max_line = true, services = true }
 
 local function warn_of_unused(script, options)
   for name in pairs(options) do
-    if not OPTIONS[name] then
+    if name == "services" and not own_services.find(options.services)[1] then
+      io.stderr:write("hearsay.testing: warning: the option services has no effect, since none of "
+        .. 'its entries comes from require("sim.workloads").service\n')
+    elseif not OPTIONS[name] then
       io.stderr:write("hearsay.testing: warning: the option ", tostring(name), " has no effect\n")
     end
   end
@@ -309,11 +330,14 @@ end
 -- @tparam[opt=0] number options.batch_time milliseconds for which a node may go on taking messages
 --   before it runs its tasks and timers, as on a busy machine
 -- @tparam[opt] integer options.max_line bytes of the longest message between nodes, as --max-line
+-- @tparam[opt] table options.services a list of services that the nodes can call, each from
+--   `service` of sim.workloads
 -- @tparam[opt=true] boolean options.init false leaves it to the test
 -- @tparam[opt] boolean options.strict true: a broken fact (node.claim, node.always), an error in a
 --   handler or timer, or a message without a handler or a declared field fails the test, unless
 --   the test gets that error as a reply. By default they print a warning; false ignores them
--- @treturn nodes `ids`, and the methods below
+-- @treturn nodes `ids`, and the methods below. `services` has the `state` of each declared service,
+--   and the messages that it has `received`, under the service's name
 function testing.start(script, options)
   options = options or {}
   expect.that("testing.start", type(options) == "table", "options with names", options)
@@ -326,8 +350,10 @@ function testing.start(script, options)
   if not cluster then
     error(why, 2)
   end
+  own_services.add_all(cluster, own_services.find(options.services))
   local self = setmetatable({
     cluster = cluster, world = cluster.world, ids = ids, start_us = cluster.world:now_us(),
+    services = cluster.services,
     askers = {}, -- node id to the client that asks it
     holds = {}, -- by number, the messages that each waits for, in words
     unread = {}, -- texts of the world's journal
@@ -384,6 +410,9 @@ function Nodes:ask(id, body, timeout)
     self.world:stop()
   end)
   self:run(timeout or 5)
+  if err and err.cause then
+    self.why_unanswered = format.clean(("%s: %s"):format(err.text, err.cause.text))
+  end
   return reply, err
 end
 
@@ -582,7 +611,8 @@ function Nodes:eventually(bound, holds)
   local returned = try_condition(holds)
   while not returned[1] do
     if self:now() - start >= bound then
-      local why = why_timed_out(self, returned)
+      local why = table.concat({ why_timed_out(self, returned), table.unpack(script_hints(self)) },
+        "\n")
       latest.nodes = nil
       error(("the condition did not hold within %g s: %s"):format(bound, why), 2)
     end

@@ -30,7 +30,7 @@ local GROUPS = {
 
 --- The modules of the simulator have more functions. Users' files may rely on these.
 files.public = {
-  ["sim.workloads"] = { once = true, deck = true, one_read = true },
+  ["sim.workloads"] = { once = true, deck = true, one_read = true, service = true },
   ["sim.base.schema"] = { any = true, boolean = true, integer = true, number = true, text = true,
     exactly = true, list = true, tuple = true, object = true, map = true, either = true },
 }

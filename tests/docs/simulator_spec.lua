@@ -6,7 +6,8 @@ local isolation = dofile("tests/cli/isolation.lua")
 local page = dofile("tests/docs/page.lua")
 local shell = dofile("tests/cli/shell.lua")
 
-local NEEDS_MACHINES = "lua/docs/real-machines.md"
+-- The specs of tests/live run these pages.
+local NEEDS_NATS = { ["lua/docs/real-machines.md"] = true, ["lua/docs/outside.md"] = true }
 
 local function shows_output(path)
   local previous
@@ -21,7 +22,7 @@ end
 
 describe("the simulator's page", function()
   for _, path in ipairs(shell.lines(shell.output("ls lua/docs/*.md"))) do
-    if shows_output(path) and not page.needs_servers(path) and path ~= NEEDS_MACHINES then
+    if shows_output(path) and not page.needs_servers(path) and not NEEDS_NATS[path] then
       it(path .. " shows what its commands print", function()
         if isolation.obstacle() then
           return pending(isolation.obstacle())

@@ -183,7 +183,7 @@ class MessagesTest(DiagramCase):
         self.assertEqual({"dropped by a partition"}, set(reasons))
         self.assertIn("; {:,} lost (×)".format(len(reasons)), self.text("#messages .messages p"))
         self.assertEqual([[False, False, True, False], [0], [True, True, False]], b.run("""
-            const data = {nodes: ["n0", "n1"], operations: [],
+            const data = {nodes: ["n0", "n1"], services: [], operations: [],
               faults: [{from_us: 0, to_us: 9, cut: {n1: ["n0"]}}]};
             const {messages} = hearsay.prepare(data, JSON.stringify(
               [[0, 5, 9], [1, 6], [2, "partition"], [2]]

@@ -65,7 +65,7 @@ class SpreadTest(DiagramCase):
                                 + [t + late + 100] * (i < 9 or not is_last_lost))
         return self.browser.run("""
             const [operations, messages] = arguments;
-            const data = {nodes: ["n0", "n1"], faults: [], operations};
+            const data = {nodes: ["n0", "n1"], services: [], faults: [], operations};
             const found = hearsay.spreads(hearsay.prepare(data, JSON.stringify(messages)));
             const {carriers, learned: [, {at, by}]} = found.values.find(v => v.value === 63);
             return [found.types, carriers.length,

@@ -191,21 +191,25 @@ static int add_node(lua_State *L)
 
 /*** Adds a client or a service, which a function runs.
  * @tparam string id
- * @tparam string kind "client" (its messages have no latency and are counted apart) or "service"
+ * @tparam string kind "client" (its messages have no latency and are counted apart), "service", or
+ *   "outside service" (the fault peer-loss also loses its messages)
  * @tparam fun(body:table,src:string) fn called with each message */
 static int add(lua_State *L)
 {
-  static const char *const names[] = {"service", "client", NULL};
-  static const enum endpoint_kind kinds[] = {ENDPOINT_SERVICE, ENDPOINT_CLIENT};
+  enum { SERVICE, CLIENT, OUTSIDE_SERVICE };
+  static const char *const names[] = {"service", "client", "outside service", NULL};
   struct box *b = world_check(L);
   struct slice id = bind_check_slice(L, 2);
-  enum endpoint_kind kind = kinds[luaL_checkoption(L, 3, NULL, names)];
+  const int chosen = luaL_checkoption(L, 3, NULL, names);
+  const enum endpoint_kind kind = chosen == CLIENT ? ENDPOINT_CLIENT : ENDPOINT_SERVICE;
   luaL_checktype(L, 4, LUA_TFUNCTION);
   if (network_find(&b->world->network, id) != NULL)
     return luaL_error(L, "there is a \"%s\" already", id.data);
   struct callback *c = push_callback(L, b, 4);
-  if (network_add(&b->world->network, kind, id, deliver, c) == NULL)
+  struct endpoint *e = network_add(&b->world->network, kind, id, deliver, c);
+  if (e == NULL)
     return luaL_error(L, "out of memory");
+  e->is_outside = chosen == OUTSIDE_SERVICE;
   return 0;
 }
 

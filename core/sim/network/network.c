@@ -657,12 +657,13 @@ static struct sending depart(struct endpoint *src, const struct endpoint *dest, 
 static int is_lost_by_fault(struct network *n, const struct endpoint *src,
                             const struct endpoint *dest)
 {
-  const int is_nodes = src->kind == ENDPOINT_NODE && dest->kind == ENDPOINT_NODE;
+  const int is_peers = (src->kind == ENDPOINT_NODE || src->is_outside) &&
+                       (dest->kind == ENDPOINT_NODE || dest->is_outside);
   if (n->weak[NETWORK_LOSS].newest != NULL &&
       rng_unit(&n->fault_random[NETWORK_LOSS]) < n->weak_faults[NETWORK_LOSS] &&
       is_weak(NETWORK_LOSS, src, dest))
     return 1;
-  return strikes(n, NETWORK_LOSS) || (is_nodes && strikes(n, NETWORK_PEER_LOSS));
+  return strikes(n, NETWORK_LOSS) || (is_peers && strikes(n, NETWORK_PEER_LOSS));
 }
 
 /* Draws whether a message between servers is lost at random, and returns the reason. */

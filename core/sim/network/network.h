@@ -51,6 +51,7 @@ struct endpoint {
   int is_paused;    /* messages to it wait */
   int is_waiting;   /* messages to it wait until it has got one from a client */
   int is_spared;    /* no fault strikes a message between two such endpoints */
+  int is_outside;   /* a service whose messages NETWORK_PEER_LOSS loses, like those of a node */
   int64_t delay_us; /* the mean latency of a client's messages to nodes */
   int64_t piped_us; /* when its last message leaves its pipe */
 
@@ -89,7 +90,7 @@ enum network_fault {
   NETWORK_DUPLICATE, /* with this probability it arrives twice, if both are nodes */
   NETWORK_REORDER,   /* with this probability it takes up to ten times as long, or 100 ms */
   NETWORK_SPIKE,     /* the added latency as a multiple: 9 makes it ten times as long */
-  NETWORK_PEER_LOSS, /* with this probability it is lost, if both are nodes */
+  NETWORK_PEER_LOSS, /* with this probability it is lost, if both are nodes or `is_outside` */
   NETWORK_FAULTS
 };
 

@@ -3,6 +3,7 @@
 local drops = require "sim.record.drops"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local services = require "sim.services"
 
 ---@class sim.Message
 ---@field id integer
@@ -19,6 +20,7 @@ local lists = require "sim.base.lists"
 ---   bytes; false if neither is available
 ---@field is_handshake boolean? true for socket data that only sets up a connection
 ---@field is_clients boolean true if the message is from or to a client
+---@field is_to_service boolean
 ---@field request sim.Message? the request that this message answers with `in_reply_to`
 ---@field reply sim.Message? the first message that answers this message with `in_reply_to`
 
@@ -67,7 +69,7 @@ function journal.read(run)
   local function is_client(name)
     return not is_node[name] and name:find("^c%d+$") ~= nil
   end
-  local dropped = drops.read(run)
+  local dropped, service_names = drops.read(run), services.names_in(run)
   for time, event, number, text in (run.journal or ""):gmatch(EVENT) do
     local time_us, id = math.tointeger(time) - run.start_us, assert(math.tointeger(number))
     local message = event == "send" and decode(text) or self.by_id[id]
@@ -76,6 +78,7 @@ function journal.read(run)
       message.id, message.sent_us, message.sent_at = id, time_us, at
       message.drop = dropped[id]
       message.is_clients = is_client(message.src) or is_client(message.dest)
+      message.is_to_service = lists.contains(service_names, message.dest)
       message.request = message.body.in_reply_to
         and requests[exchange_key(message.dest, message.src, message.body.in_reply_to)]
       if message.request then

@@ -3,6 +3,7 @@
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
+local services = require "sim.services"
 
 local SHOWN = 3 -- the number of message types that the explanation names
 local MAJORITY = 0.5 -- the share of the messages that a pattern must exceed to be the cause
@@ -51,14 +52,18 @@ end
 ---@param lines string[]
 ---@param commonest {name: string, count: integer, line: string}
 ---@param timeouts integer
+---@param service_names string[]
 ---@return string?
-local function detail(lines, commonest, timeouts)
+local function detail(lines, commonest, timeouts, service_names)
+  local function is_to_service(line)
+    return lists.contains(service_names, line:match('"dest": *"([^"]*)"'))
+  end
   local function are_most(pattern)
     return #lists.filter(lines, function(line) return line:find(pattern) end) > MAJORITY * #lines
   end
   if timeouts > 0 then
     return ("%s of the nodes timed out."):format(format.count(timeouts, "request"))
-  elseif are_most('"dest": *"%l+%-kv"') or are_most('"dest": *"lin%-tso"') then
+  elseif #lists.filter(lines, is_to_service) > MAJORITY * #lines then
     return "They go to a service."
   elseif are_most('"type": *"error"') then
     local text = commonest.line:match('"text": *("[^"]*")')
@@ -83,7 +88,7 @@ function storms.explain(run)
   end, SHOWN)
   return types[1] and table.concat({
     ("By type, the latest messages are %s."):format(format.join(shares, " and ")),
-    detail(lines, types[1], timed_out_requests(run)) }, " ") or ""
+    detail(lines, types[1], timed_out_requests(run), services.names_in(run)) }, " ") or ""
 end
 
 --- Describes messages that nodes were still forwarding in a long chain when a run ended, long after

@@ -35,7 +35,7 @@ end
 ---@return string[]
 local function nodes_of(word, cluster, random)
   local regions = cluster.net and cluster.net.regions or {}
-  if lists.contains(cluster.nodes, word) or lists.contains(services.names, word) then
+  if lists.contains(cluster.nodes, word) or lists.contains(cluster.services, word) then
     return { word }
   elseif lists.contains(regions, word) then
     local ids = groups.of_region(word, cluster.nodes, cluster.net)
@@ -84,9 +84,11 @@ end
 --- word names neither a node nor a group.
 ---@param opts sim.Description
 ---@param net sim.network.Network?
+---@param own_services string[]? the names of the services that the workload declares
 ---@return sim.Scheduled[]
-function groups.resolve(opts, net)
-  local cluster, resolved = { nodes = opts.nodes, net = net, roles = opts.roles }, {}
+function groups.resolve(opts, net, own_services)
+  local cluster, resolved = { nodes = opts.nodes, net = net, roles = opts.roles,
+    services = lists.append(lists.append({}, services.names), own_services or {}) }, {}
   for i, fault in ipairs(opts.faults) do
     local random = randoms.stream(opts.seed, "group " .. i)
     resolved[i] = { name = fault.name, kind = fault.kind, turn = fault.turn, from = fault.from,

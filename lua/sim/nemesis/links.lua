@@ -70,7 +70,7 @@ end
 ---   affected
 local function weaken(cluster, name, amount, nodes, others)
   local world, rest = cluster.world, targets.others(others or cluster.nodes, nodes)
-  lists.append(rest, others and {} or services.names)
+  lists.append(rest, others and {} or services.names_in(cluster))
   local inward = world:weaken(name, amount, nodes,
     others or lists.append(lists.append({}, rest), nodes))
   local outward = world:weaken(name, amount, rest, nodes)

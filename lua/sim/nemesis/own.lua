@@ -61,9 +61,9 @@ end
 ---@param text any
 ---@param finish any
 ---@param cut table?
----@param ids string[] the ids of the nodes
+---@param cluster table
 ---@return string?
-local function why_doubtful(text, finish, cut, ids)
+local function why_doubtful(text, finish, cut, cluster)
   if finish and not is_text(text) then
     return "begin returned no description; return one before the function that ends the fault"
   elseif is_text(text) and not finish then
@@ -71,8 +71,8 @@ local function why_doubtful(text, finish, cut, ids)
       .. "return the function that ends it too"
   elseif cut and cut[1] then
     return "a list of groups cuts no link; give a table from each receiver to a list of senders"
-  elseif cut and next(cut) and not has_receiver(cut, ids)
-    and not has_receiver(cut, services.names) then
+  elseif cut and next(cut) and not has_receiver(cut, cluster.nodes)
+    and not has_receiver(cut, services.names_in(cluster)) then
     return ("no receiver in the links to cut is a node: there is no node %s. If that is a "
       .. "variable, put it in brackets, as in { [a] = { b } }"):format(sorted.keys(cut)[1])
   end
@@ -100,7 +100,7 @@ function own.checked(fault)
       return nil, nil, nil, nil, nil, NO_RETURN
     end
     return is_text(text) and text or "the fault is on", user_code.keep_on_stack(finish), silenced,
-      cut, more, why_doubtful(text, finish, cut, cluster.nodes)
+      cut, more, why_doubtful(text, finish, cut, cluster)
   end
   return fault
 end

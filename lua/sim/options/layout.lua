@@ -11,6 +11,7 @@ local mixed = require "sim.options.groups"
 local nemesis = require "sim.nemesis"
 local network = require "sim.network"
 local sources = require "sim.base.sources"
+local workloads = require "sim.workloads"
 
 ---@class sim.Layout
 ---@field opts sim.Description
@@ -122,7 +123,7 @@ function layout.read(opts)
   end
   if opts.faults[1] then
     self.faults = reading("faults", tostring(opts.given.faults), function()
-      return groups.resolve(opts, self.net)
+      return groups.resolve(opts, self.net, workloads.service_names(opts.workload))
     end)
   end
   for _, name in ipairs(nemesis.names(opts)) do

@@ -12,6 +12,7 @@ local lists = require "sim.base.lists"
 local services = require "sim.services"
 local sorted = require "hearsay.sorted"
 local spared = require "sim.nemesis.spared"
+local workloads = require "sim.workloads"
 
 local limits = {
   CLIENTS = 200000,
@@ -68,6 +69,7 @@ function limits.check_named_nodes(opts, nodes)
     local may_serve = faults.get(fault.name).takes_services
     for _, id in ipairs(lists.append(lists.append({}, fault.nodes or {}), fault.others or {})) do
       local is_service = lists.contains(services.names, id)
+        or lists.contains(workloads.service_names(opts.workload), id)
       local may_be_role = may_have_roles and not is_service and not id:find("^n%d+$")
       local role = spared.role_of(opts, faults.get(fault.name), id)
       if role then

@@ -15,7 +15,7 @@ local FACTS = {
   "history", "events", "incidents", "faults", "fault_origins", "problems", "warnings", "broken",
   "has_recovered", "has_no_read_back", "contents", "census", "views", "reloads", "favours",
   "start_us", "duration_us", "counts", "journal", "drops", "fingerprint", "waited", "dead_tasks",
-  "spread", "picture", "measures", "measure_pictures", "groups", "pending",
+  "spread", "picture", "measures", "measure_pictures", "groups", "pending", "services",
 }
 
 local IS_FACT = {}

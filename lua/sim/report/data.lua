@@ -23,6 +23,7 @@ local planned = require "sim.record.planned"
 local reads = require "sim.base.reads"
 local roles = require "sim.server.roles"
 local run_results = require "sim.run.results"
+local services = require "sim.services"
 local shape = require "sim.spread.shape"
 local shown_measures = require "sim.show.measures"
 local sorted = require "hearsay.sorted"
@@ -215,6 +216,7 @@ function data.of_history(run)
     figures = keys.figures(run), limits = verdicts.limits(verdict),
     net = results.net, stats = results.stats, waits = waits(run.details.workload),
     anomalies = anomalies.list(run), nodes = json.array(run.opts.nodes),
+    services = services.names_in(run),
     measures = own_measures, gauges = states,
     operations = operations(run, has_failed), hasFailed = has_failed,
   }

@@ -113,7 +113,7 @@ local function check(run)
       workload.check(history, opts, strikes.of(run.faults, run.opts.nodes), run.views)))
   end
   local options = run.workload_opts or description.for_workload(run.opts)
-  options.policy = run.policy
+  options.policy, options.services = run.policy, run.services or options.services
   return checkers.compose({
     availability = operations.availability,
     workload = extension.is_file(run.workload) and patience.watched(check_workload)

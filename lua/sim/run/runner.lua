@@ -10,6 +10,7 @@ local clusters = require "sim.run.cluster"
 local controls = require "sim.run.control"
 local data_folder = require "sim.run.data_folder"
 local decide = require "sim.verdict.decide"
+local declared = require "sim.services.declared"
 local description = require "sim.options.description"
 local diagnosis = require "sim.diagnosis"
 local generated_load = require "sim.run.load.generated"
@@ -59,6 +60,7 @@ local function set_up(run)
   if leader.is_named(opts, run.layout.faults) then
     run.cluster.leader = leader.follow(run.cluster, opts)
   end
+  declared.add_all(run.cluster, declared.find(rules.services))
   failure.need(run.cluster:init())
   local setup = mistakes.setup(rules, run.workload_opts, run.cluster)
   run.cluster.setup = setup
@@ -110,6 +112,7 @@ local function drive(run)
   topology_setup.start(run)
   local message = why_failed(make_history, run)
   run.counts, run.duration_us = run:count_messages(), run.duration_us or run:time_us()
+  run.services = declared.snapshot(run.cluster, run.start_us)
   topology_setup.finish(run) -- like the counts, its figures leave out the operations that follow
   local control <close> = run.control
   if not message then
@@ -284,6 +287,11 @@ function runner.run(opts, how)
   if opts.converge and not rules.contents then
     return nil, ("--converge: nodes of the workload %s have no data to compare")
       :format(name)
+  end
+  local service = declared.find(rules.services)[1]
+  if service and (opts.engine.server or not opts.engine.is_simulated) then
+    return nil, ("%s declares the service %s, which %s cannot reach. Use a workload without "
+      .. "services"):format(name, service.name, opts.live and "a live cluster" or "a server")
   end
   local wrong_load = opts.load and load.why_not(opts, rules) or generated_load.why_not(opts, name)
   if wrong_load then

@@ -113,6 +113,7 @@
 ---@field work integer? the simulator's cost in events and message bytes; set together with `timers`
 ---@field logs table<string, string> each node's log, kept after the world closes; a stored run has
 ---   none
+---@field services table<string, sim.Service>? the workload's services, at the end of the history
 ---@field pending sim.Pending[]? the timers and blocked handlers of scripts, at the final read or
 ---   after a long wait for --recovery
 ---@field wait sim.Wait? the outcome of repeating the run with more time

@@ -4,6 +4,7 @@
 --- A loop that waits for each answer is not a flood, however quick it is: see sim.services.retries.
 
 local format = require "sim.base.format"
+local lists = require "sim.base.lists"
 local value = require "sim.base.value"
 
 local floods = {}
@@ -23,8 +24,9 @@ local MAX_MESSAGES = 50000
 -- Returns the message that is repeated most often in `lines`, among those whose receiver has sent
 -- nothing back. Returns nil if no such message has MIN_COPIES copies.
 ---@param lines string[] a sample of the nodes' recent messages, as JSON
+---@param nodes string[]
 ---@return sim.Resent?
-local function most_resent(lines)
+local function most_resent(lines, nodes)
   local all, by_text, is_used = {}, {}, {}
   for _, line in ipairs(lines) do
     local message = value.decode(line) -- the samples truncate long lines, which then do not decode
@@ -43,7 +45,7 @@ local function most_resent(lines)
   local most = nil
   for _, resent in ipairs(all) do
     local is_unanswered = not is_used[resent.dest .. " " .. resent.src]
-      and not resent.dest:find("^%l+%-%l+$") -- a service, whose answers are not sampled
+      and lists.contains(nodes, resent.dest) -- the answers of a service are not sampled
     if is_unanswered and resent.copies > (most and most.copies or MIN_COPIES - 1) then
       most = resent
     end
@@ -55,12 +57,13 @@ end
 --- of messages that the nodes sent in an interval, and that interval's length. It inspects a sample
 --- of the last few thousand messages, so pass 0 if the interval had fewer than that.
 ---@param world table
+---@param nodes string[]
 ---@return fun(sent: integer, seconds: number)
-function floods.watch(world)
+function floods.watch(world, nodes)
   local flooded = 0
   return function(sent, seconds)
     local lines = sent > 0 and world:samples() or {}
-    local resent = most_resent(lines)
+    local resent = most_resent(lines, nodes)
     local is_flood = resent and sent * resent.copies / #lines >= MIN_RATE * seconds
     flooded = is_flood and flooded + sent or 0
     if resent and flooded >= MAX_MESSAGES then

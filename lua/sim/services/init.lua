@@ -3,8 +3,10 @@
 
 local json = require "hearsay.json"
 local kv = require "sim.services.kv"
+local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
 local retries = require "sim.services.retries"
+local sorted = require "hearsay.sorted"
 local stale = require "sim.services.stale"
 local value = require "sim.base.value"
 
@@ -12,6 +14,13 @@ local services = {
   --- The node ids of all services.
   names = { "lin-kv", "seq-kv", "lww-kv", "lin-tso" },
 }
+
+--- The names of Maelstrom's services, and of those that a run's workload or spec has declared.
+-- @tparam table owner a run or a cluster
+-- @treturn {string,...}
+function services.names_in(owner)
+  return lists.append(lists.append({}, services.names), sorted.keys(owner.services or {}))
+end
 
 local STATES = 32 -- that seq-kv keeps
 

@@ -117,9 +117,10 @@ end
 --- those links. It also looks for floods, see sim.services.floods.
 ---@param world table
 ---@param note sim.Note
-function retries.watch_peers(world, note)
+---@param nodes string[]
+function retries.watch_peers(world, note, nodes)
   local before, before_us, is_slow = world:counts(), world:now_us(), {}
-  local look_for_flood = floods.watch(world)
+  local look_for_flood = floods.watch(world, nodes)
   local function look()
     local now = world:counts()
     local sent = now.servers.sent - before.servers.sent

@@ -7,6 +7,7 @@
 -- @module sim.store
 
 local arguments = require "sim.store.arguments"
+local declared = require "sim.services.declared"
 local extension = require "sim.base.extension"
 local drops = require "sim.record.drops"
 local failure = require "sim.base.failure"
@@ -107,7 +108,7 @@ local KEPT_IF_THERE = {
   views = membership.schema, roles = roles.schema, policy = one_of(policy.NAMES),
   provenance = provenance.schema, events = node_events.schema, incidents = incidents.schema,
   wait = timing.wait_schema, slow_reply = timing.slow_reply_schema, challenge = text,
-  pending = pending.schema,
+  pending = pending.schema, services = declared.schema,
   date = text, verdict = text, fingerprint = text, interrupted = schema.exactly(true),
   has_recovered = schema.exactly(true), has_no_read_back = schema.exactly(true),
   stale_reads = schema.list(object({ node = text, time_us = integer, key = text, seen = text,
@@ -139,7 +140,7 @@ function store.encode(run)
       kept[name] = run[name]
     end
   end
-  kept.roles = run.opts.roles
+  kept.roles, kept.services = run.opts.roles, run.services and declared.requests(run.services)
   json.array(run.faults)
   kept.faults = lists.map(run.faults, function(f) return stored_fault(f, run.opts.nodes) end)
   return json.encode(kept, true) .. "\n"
@@ -417,6 +418,8 @@ end
 local function read_run(folder)
   local run = need(store.meta(read(folder, "run.json"), folder))
   run.history = need(store.history(read(folder, "history.jsonl"), run.workload))
+  run.services = run.services
+    and declared.replay(declared.find(workloads.get(run.workload).services), run.services)
   run.journal = need(check_messages(read(folder, "messages.jsonl")))
   if system.exists(folder .. "/drops.jsonl") then -- releases up to 0.14.0 did not write it
     run.drops = need(drops.check(read(folder, "drops.jsonl")))

@@ -49,6 +49,8 @@
 --   may only be late. The nodes then get more time
 -- @tfield[opt] fun(opts:table):function setup returns a function from a node's id to a request that
 --   the node gets first
+-- @tfield[opt] table services a list of services that the nodes can call, each from
+--   `workloads.service`. `check` finds each as a `service` in `opts.services`, under its name
 -- @tfield[opt] fun(opts:table):number timeout the seconds that a client waits for a reply; default
 --   5
 -- @tfield[opt] table replies the schemas of the fields of further replies, by the type of the
@@ -145,6 +147,12 @@
 -- @tfield[opt] boolean final whether it belongs to the final phase
 -- @tfield[opt] boolean planned `perform` sets it if the operation fails on purpose
 
+--- A declared service, as it is at the end of the history.
+-- @table service
+-- @tfield table state the table that its function has got with each message
+-- @tfield {table,...} received the messages that have reached it, in order. Each has `src`, `body`,
+--   `time_us` on the same clock as `invoke_us`, and the body of its `reply`, if it had one
+
 --- A fault of the run.
 -- @table fault
 -- @tfield string fault its name, such as "kill"
@@ -160,11 +168,11 @@
 -- The names of the fields above, for detecting misspelt fields. A test checks that they match the
 -- comments.
 return {
-  workload = { "operations", "generator", "check", "final", "is_behind", "setup", "timeout",
-    "replies", "declines", "styles", "read_back", "new_work", "checks_probes", "before_final",
-    "contents", "census", "smaller", "is_about", "words", "defects", "has_too_little", "excuse",
-    "symptoms", "explore", "spreads", "has_topology", "is_vague", "is_patient", "at_random",
-    "is_fallback" },
+  workload = { "operations", "generator", "check", "final", "is_behind", "setup", "services",
+    "timeout", "replies", "declines", "styles", "read_back", "new_work", "checks_probes",
+    "before_final", "contents", "census", "smaller", "is_about", "words", "defects",
+    "has_too_little", "excuse", "symptoms", "explore", "spreads", "has_topology", "is_vague",
+    "is_patient", "at_random", "is_fallback" },
   operation_type = { "value", "request", "reply", "is_read", "perform", "result", "misfit",
     "answers", "is_optional", "probe", "marks", "message", "is_local" },
 }

@@ -2,6 +2,7 @@
 -- @module sim.workloads
 
 local command_line = require "hearsay.command_line"
+local declared = require "sim.services.declared"
 local extension = require "sim.base.extension"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
@@ -85,6 +86,14 @@ function workloads.get_apart(name)
   end
   workload = failure.need(load_apart(name))
   return workload.checks and workload or prepare(workload)
+end
+
+--- The names of the services that a workload declares.
+function workloads.service_names(name)
+  local workload = name and extension.is_file(name) and workloads.load(name)
+  return lists.map(declared.find(workload and workload.services), function(found)
+    return found.name
+  end)
 end
 
 --- Whether Maelstrom has the workload of a name too.
@@ -248,6 +257,18 @@ function workloads.once(f)
       end
     end
   end
+end
+
+--- Declares a service that the nodes can call, for the `services` of a workload or a spec. See
+-- `hearsay help outside`.
+-- @tparam string name the `dest` of the nodes' requests
+-- @tparam table state each run starts with a fresh copy of this table
+-- @tparam fun(msg:table,state:table):table handler gets each message, with `src` and `body`, and
+--   the run's state. It returns the reply's body, or nil and an error, or nothing for no reply. It
+--   cannot wait
+-- @treturn table
+function workloads.service(name, state, handler)
+  return declared.new(name, state, handler) -- a tail call, so that its errors name the user's line
 end
 
 --- The `contents` of a workload in which one read shows all that a node has, by default a list.

@@ -4,6 +4,7 @@
 --- becomes an error only if a run fails because of it.
 
 local command_line = require "hearsay.command_line"
+local declared = require "sim.services.declared"
 local failure = require "sim.base.failure"
 local fields = require "sim.workloads.fields"
 local json = require "hearsay.json"
@@ -74,6 +75,9 @@ end
 local function misspelt(t, known, prefix)
   return lists.map(names_in(t), function(name)
     local meant = not lists.contains(known, name) and command_line.nearest(name, known)
+    if meant == "services" and not declared.find(t[name])[1] then
+      return nil -- a field such as `servers` or `service` is the user's own
+    end
     return meant and t[meant] == nil and name:sub(1, 1) == meant:sub(1, 1)
       and ("Hearsay does not read %s%s; did you mean %s?"):format(prefix, name, meant) or nil
   end)

@@ -48,13 +48,14 @@ function testing.load(script, options) end
 ---@field sync_time? number (default 1) how long a disk sync takes, in milliseconds
 ---@field batch_time? number (default 0) milliseconds for which a node may go on taking messages before it runs its tasks and timers, as on a busy machine
 ---@field max_line? integer bytes of the longest message between nodes, as --max-line
+---@field services? table a list of services that the nodes can call, each from `service` of sim.workloads
 ---@field init? boolean (default true) false leaves it to the test
 ---@field strict? boolean true: a broken fact (node.claim, node.always), an error in a handler or timer, or a message without a handler or a declared field fails the test, unless the test gets that error as a reply. By default they print a warning; false ignores them
 
 ---Starts a cluster and initialises it.
 ---@param script string its source, or its path
 ---@param options? hearsay.testing.start.options
----@return hearsay.testing.Nodes # `ids`, and the methods below
+---@return hearsay.testing.Nodes # `ids`, and the methods below. `services` has the `state` of each declared service, and the messages that it has `received`, under the service's name
 function testing.start(script, options) end
 
 ---@class hearsay.testing.Nodes

@@ -59,7 +59,7 @@ function a_world:add_node(id, words, kind, group) end
 
 ---Adds a client or a service, which a function runs.
 ---@param id string
----@param kind string "client" (its messages have no latency and are counted apart) or "service"
+---@param kind string "client" (its messages have no latency and are counted apart), "service", or "outside service" (the fault peer-loss also loses its messages)
 ---@param fn fun(body:table,src:string) called with each message
 function a_world:add(id, kind, fn) end
 

@@ -9,6 +9,7 @@
 ---@field final? fun(opts:table,history:sim.workloads.op[],random:hearsay.random.random):function a generator for the end of the run, after all faults. Each worker performs one operation after another, until it gets nil. After the name and the value, it may return the seconds to wait before the operation
 ---@field is_behind? fun(history:sim.workloads.op[]):boolean whether the final reads lack something that may only be late. The nodes then get more time
 ---@field setup? fun(opts:table):function returns a function from a node's id to a request that the node gets first
+---@field services? table a list of services that the nodes can call, each from `workloads.service`. `check` finds each as a `service` in `opts.services`, under its name
 ---@field timeout? fun(opts:table):number the seconds that a client waits for a reply; default 5
 ---@field replies? table the schemas of the fields of further replies, by the type of the request
 ---@field declines? string[] the names of errors that a working node may return, such as the error of a cas whose expected value is wrong
@@ -68,6 +69,11 @@
 ---@field final? boolean whether it belongs to the final phase
 ---@field planned? boolean `perform` sets it if the operation fails on purpose
 
+---A declared service, as it is at the end of the history.
+---@class sim.workloads.service
+---@field state table the table that its function has got with each message
+---@field received table[] the messages that have reached it, in order. Each has `src`, `body`, `time_us` on the same clock as `invoke_us`, and the body of its `reply`, if it had one
+
 ---A fault of the run.
 ---@class sim.workloads.fault
 ---@field fault string its name, such as "kill"
@@ -124,6 +130,14 @@ function workloads.deck(items, random) end
 ---@param f string its name
 ---@return function
 function workloads.once(f) end
+
+---Declares a service that the nodes can call, for the `services` of a workload or a spec. See
+---`hearsay help outside`.
+---@param name string the `dest` of the nodes' requests
+---@param state table each run starts with a fresh copy of this table
+---@param handler fun(msg:table,state:table):table gets each message, with `src` and `body`, and the run's state. It returns the reply's body, or nil and an error, or nothing for no reply. It cannot wait
+---@return table
+function workloads.service(name, state, handler) end
 
 ---The `contents` of a workload in which one read shows all that a node has, by default a list.
 ---@param noun string what a node has, such as "value"

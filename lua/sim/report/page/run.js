@@ -1,7 +1,6 @@
 // run.js - prepares the data of a run (sim.report.data) for the panels. Node ids become places in
 // data.nodes, and times are microseconds since the load began.
 (() => {
-  const SERVICES = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
   const LOSSES = { partition: "dropped by a partition", "network-loss": "lost at random",
     "loss-fault": "lost at random during a fault", targeted: "dropped by a fault",
     "receiver-down": "lost, because its receiver was down",
@@ -48,7 +47,7 @@
       if (!places.has(id)) places.set(id, data.nodes.push(id) - 1);
       return places.get(id);
     };
-    list.forEach(([, , dest]) => SERVICES.includes(dest) && place(dest));
+    list.forEach(([, , dest]) => data.services.includes(dest) && place(dest));
     data.servers = servers.length;
     data.drawn = data.nodes.length;
     // What the panels call a node, by its place or its id.

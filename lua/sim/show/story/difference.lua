@@ -3,7 +3,6 @@
 
 local fields = require "sim.show.story.fields"
 local lists = require "sim.base.lists"
-local services = require "sim.services"
 
 ---@class sim.Difference
 ---@field messages sim.Message[] the messages that differ, without repeats, in the order of sending
@@ -33,7 +32,7 @@ local function keys()
   return function(message)
     local key = ends_of(message) .. " " .. fields.substance(message)
     local is_again = is_written[key]
-    is_written[key] = message.kind == "write" and lists.contains(services.names, message.dest)
+    is_written[key] = message.kind == "write" and message.is_to_service
     return is_again and key .. " again" or key
   end
 end

@@ -9,7 +9,6 @@ local library = require "sim.show.story.library"
 local lineage = require "sim.diagnosis.lineage"
 local lists = require "sim.base.lists"
 local repeats = require "sim.diagnosis.repeats"
-local services = require "sim.services"
 local value = require "sim.base.value"
 
 --- A message as the HTML report draws it. Times are nanoseconds since the load began.
@@ -326,7 +325,7 @@ end
 ---@param run sim.Run
 function Writer:services(key, end_us, run)
   local all = lists.filter(self.journal.messages, function(message)
-    return lists.contains(services.names, message.dest) and message.sent_us <= end_us
+    return message.is_to_service and message.sent_us <= end_us
   end)
   local border = tostring(key):find("^%d+$") and "%d" or "%w" -- key 7 may be stored as "log7"
   local word = key ~= nil

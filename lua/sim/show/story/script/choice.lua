@@ -5,7 +5,6 @@
 local lists = require "sim.base.lists"
 local messages = require "sim.show.story.messages"
 local rows_of = require "sim.show.story.script.rows"
-local services = require "sim.services"
 local sorted = require "hearsay.sorted"
 local words = require "sim.show.story.script.words"
 
@@ -33,7 +32,7 @@ local LONG_SERIES, SERIES_START = 6, 2
 ---@param message sim.Message?
 ---@return boolean
 local function is_write(message)
-  return message ~= nil and message.kind ~= "read" and lists.contains(services.names, message.dest)
+  return message ~= nil and message.kind ~= "read" and message.is_to_service
 end
 
 --- Whether some actions change the state of a node, or ask a service to change its own.

@@ -1,0 +1,227 @@
+--- Runs the services that a spec or a workload declares, such as a mailer. Like lin-kv, each is an
+--- endpoint of the simulated network. Unlike lin-kv, it also loses messages under `peer-loss`,
+--- since a call to an outside service can fail.
+---
+--- Specs and workloads may use the name `services` for their own purposes. So only the values that
+--- `declared.new` has made count as declarations.
+
+local errors = require "hearsay.errors"
+local failure = require "sim.base.failure"
+local lists = require "sim.base.lists"
+local retries = require "sim.services.retries"
+local schema = require "sim.base.schema"
+local services = require "sim.services"
+local user_code = require "sim.base.user_code"
+local value = require "sim.base.value"
+
+---@class sim.ServiceDeclaration
+---@field name string
+---@field state table the state at the start of each run
+---@field handler fun(msg: table, state: table): table?, any
+
+---@class sim.ServiceRequest
+---@field time_us integer when the request reached the service
+---@field src string
+---@field body table
+---@field reply table? the body that the service sent back, which the network may have lost
+
+--- A service in one run, as specs and checkers see it.
+---@class sim.Service
+---@field state table
+---@field received sim.ServiceRequest[] in the order of arrival
+
+local DECLARATION = { __name = "sim.service" }
+
+local declared = {
+  --- The schema of the result of `declared.requests` in a file.
+  schema = schema.map(schema.list(schema.object({ time_us = schema.integer, src = schema.text,
+    body = schema.map(schema.any) }))),
+}
+
+---@generic T
+---@param original T
+---@param copies table<table, table> the tables that are already copied
+---@return T
+local function deep_copy(original, copies)
+  if type(original) ~= "table" then
+    return original
+  elseif not copies[original] then
+    local copy = {}
+    copies[original] = copy
+    for key, field in next, original do
+      copy[deep_copy(key, copies)] = deep_copy(field, copies)
+    end
+    debug.setmetatable(copy, debug.getmetatable(original))
+  end
+  return copies[original]
+end
+
+--- Declares a service. Users call this function as `workloads.service`.
+---@param name string
+---@param state table
+---@param handler fun(msg: table, state: table): table?, any
+---@return sim.ServiceDeclaration
+function declared.new(name, state, handler)
+  if type(name) ~= "string" or type(state) ~= "table" or type(handler) ~= "function" then
+    error('service takes a name, the first state and a function, as in service("mailer", {}, '
+      .. "function(msg, state) .. end)", 2)
+  elseif not name:find("^%a[%w_-]*$") then
+    error(("the name of a service begins with a letter, and has only letters, digits, - and _; "
+      .. "got %q"):format(name), 2)
+  elseif lists.contains(services.names, name) or name:find("^[cn]%d+$") or name == "leader"
+    or name == "any" then
+    error(("a service cannot have the name %s, which Hearsay uses itself"):format(name), 2)
+  end
+  return setmetatable({ name = name, state = state, handler = handler }, DECLARATION)
+end
+
+--- Returns the declarations in the field `services` of a spec or a workload, sorted by name.
+---@param field any a table of declarations, or a single declaration
+---@return sim.ServiceDeclaration[]
+function declared.find(field)
+  if getmetatable(field) == DECLARATION then
+    return { field }
+  end
+  local found = {}
+  for _, entry in next, type(field) == "table" and field or {} do
+    if getmetatable(entry) == DECLARATION then
+      table.insert(found, entry)
+    end
+  end
+  table.sort(found, function(a, b) return a.name < b.name end)
+  return found
+end
+
+---@param declaration sim.ServiceDeclaration
+---@param mistake string
+local function refuse(declaration, mistake)
+  failure.raise(user_code.at(declaration.handler,
+    ("the service %s %s"):format(declaration.name, mistake)), failure.BAD_OPTIONS)
+end
+
+---@param err any
+---@return any
+local function with_traceback(err)
+  return errors.is(err) and err or debug.traceback(tostring(err), 2)
+end
+
+-- Calls a service's function, and returns the body of its reply, if there is one. As in a node, the
+-- function may also raise an error of hearsay.errors. Any other error is a mistake in the test.
+---@param declaration sim.ServiceDeclaration
+---@param msg table
+---@param state table
+---@return table?
+local function call(declaration, msg, state)
+  local ok, reply, err = xpcall(declaration.handler, with_traceback, msg, state)
+  if not ok and not errors.is(reply) then
+    error(reply, 0)
+  elseif not ok then
+    reply, err = nil, reply
+  end
+  if not reply then
+    return err and errors.body(errors.is(err) and err or errors.new("crash", tostring(err))) or nil
+  elseif type(reply) ~= "table" or type(reply.type) ~= "string" then
+    refuse(declaration, 'must return a body with a type, such as { type = "ok" }, or nil and an '
+      .. "error")
+  end
+  local is_json, why = pcall(value.text, reply)
+  if not is_json then
+    refuse(declaration, "returned a reply that is not JSON: " .. why)
+  end
+  return deep_copy(reply, {})
+end
+
+-- Hands a request to a service, and records it. Returns the reply to send, if there is one.
+---@param declaration sim.ServiceDeclaration
+---@param service sim.Service
+---@param request sim.ServiceRequest
+---@return table?
+local function receive(declaration, service, request)
+  local msg = { src = request.src, dest = declaration.name, body = deep_copy(request.body, {}) }
+  table.insert(service.received, request)
+  local reply = call(declaration, msg, service.state)
+  if reply and request.body.msg_id ~= nil then
+    reply.in_reply_to = request.body.msg_id
+    request.reply = reply
+  end
+  return request.reply
+end
+
+---@param declaration sim.ServiceDeclaration
+---@return sim.Service
+local function fresh(declaration)
+  return { state = deep_copy(declaration.state, {}), received = {} }
+end
+
+--- Adds services to a cluster that has not had its `init` yet, and sets `cluster.services` if there
+--- are any. Raises a failure if a name is taken.
+---@param cluster table see sim.run.cluster
+---@param declarations sim.ServiceDeclaration[]
+function declared.add_all(cluster, declarations)
+  local world, all = cluster.world, {}
+  local start_us, delay_of = world:now_us(), retries.watch(world, cluster.note)
+  for _, declaration in ipairs(declarations) do
+    local name, service = declaration.name, fresh(declaration)
+    if all[name] or lists.contains(cluster.nodes, name) then
+      refuse(declaration, all[name] and "is declared twice" or "has the name of a node")
+    end
+    all[name] = service
+    world:add(name, "outside service", function(body, src)
+      local reply = receive(declaration, service,
+        { time_us = world:now_us() - start_us, src = src, body = body })
+      local delay = reply and reply.type == "error" and delay_of(name, src, body, reply)
+      if delay then
+        world:after(delay, function() world:send(name, src, reply) end)
+      elseif reply then
+        world:send(name, src, reply)
+      end
+    end)
+  end
+  cluster.services, cluster.services_start_us = declarations[1] and all, start_us
+end
+
+--- Returns a copy of a cluster's services as they are now, for a checker. The run may go on with
+--- probes, whose calls do not belong to its history.
+---@param cluster table see sim.run.cluster
+---@param start_us integer when the load began, from which the copy counts its times
+---@return table<string, sim.Service>?
+function declared.snapshot(cluster, start_us)
+  local copy = deep_copy(cluster.services, {})
+  for _, service in pairs(copy or {}) do
+    for _, request in ipairs(service.received) do
+      request.time_us = request.time_us + cluster.services_start_us - start_us
+    end
+  end
+  return copy
+end
+
+--- Returns the requests that each service has received. A stored run keeps only these, since a
+--- service's state need not be JSON.
+---@param all table<string, sim.Service>
+---@return table<string, sim.ServiceRequest[]>
+function declared.requests(all)
+  local requests = {}
+  for name, service in pairs(all) do
+    requests[name] = value.array(lists.map(service.received, function(request)
+      return { time_us = request.time_us, src = request.src, body = request.body }
+    end))
+  end
+  return requests
+end
+
+--- Rebuilds the services of a stored run, by handing them their requests again.
+---@param declarations sim.ServiceDeclaration[]
+---@param requests table<string, sim.ServiceRequest[]>
+---@return table<string, sim.Service>
+function declared.replay(declarations, requests)
+  local all = {}
+  for _, declaration in ipairs(declarations) do
+    all[declaration.name] = fresh(declaration)
+    for _, request in ipairs(requests[declaration.name] or {}) do
+      receive(declaration, all[declaration.name], request)
+    end
+  end
+  return all
+end
+
+return declared

@@ -1,0 +1,204 @@
+-- #slow
+-- A workload's own services, and a script's own errors, through the commands. The node, the service
+-- and the workload are those of the manual.
+
+local json = require "hearsay.json"
+local page = dofile("tests/docs/page.lua")
+local shell = dofile("tests/cli/shell.lua")
+
+local sh = shell.open(teardown)
+page.write_borrowed_files("lua/docs/", "<!-- files: outside.md -->", sh.folder)
+
+local function sim(words)
+  return sh:run(sh.root .. "/sim " .. words, { cwd = sh.folder })
+end
+
+local function results(words)
+  local ran = sim("test --json --no-report --node-count 1 --time-limit 2 " .. words)
+  return assert(json.decode(ran.out), ran.err)
+end
+
+-- Writes the manual's workload `w` with a change, and returns the option that names it.
+local function changed(change)
+  return " -w " .. sh:write("changed.lua",
+    'local w = dofile("signups.lua")\n' .. change .. "\nreturn w")
+end
+
+describe("a workload's service", function()
+  local LOST_REPLY = " -w signups.lua --faults drop:mailer/n0@0-1"
+
+  it("counts in the figures", function()
+    local found = results("signup.lua -w signups.lua")
+    assert.same({ true, 2 }, { found["valid?"], found.net.servers["msgs-per-op"] })
+  end)
+
+  it("can be named in a fault", function()
+    assert.is_true(results("signup.lua" .. LOST_REPLY)["valid?"])
+    assert.same({ "user1 got 2 mails" },
+      results("signup.lua key=false" .. LOST_REPLY).workload.errors)
+    assert.matches("there is no node mailr",
+      sim("test signup.lua -w signups.lua --faults drop:mailr/n0@0-1").err)
+  end)
+
+  it("is rebuilt for the checker of a stored run, and drawn in its report", function()
+    local ran = sim("test signup.lua key=false --node-count 1 --time-limit 2" .. LOST_REPLY)
+    assert.equal(1, ran.status)
+    assert.matches("user1 got 2 mails.*has the same results", sim("check").out)
+    assert.matches('"services":%[[^]]*"mailer"', sh:read("store/latest/report.html"))
+  end)
+
+  it("loses requests and replies in a search", function()
+    local script = sh:read("signup.lua"):gsub("0%.5%)", "3)") -- longer than any delay
+    local repeated = sim(("explore %s key=false -w signups.lua --seeds 60"):format(
+      sh:write("patient.lua", script))).out
+    assert.matches("got 2 mails", repeated)
+    assert.matches("the reply is lost", (repeated:gsub("%s+", " ")))
+    local forgotten = sim(("explore %s -w signups.lua --seeds 60"):format(
+      sh:write("careless.lua", (script:gsub("if reply then", "if true then"))))).out
+    assert.matches("got 0 mails", forgotten)
+    assert.matches("to mailer, which is lost", (forgotten:gsub("%s+", " ")))
+  end)
+
+  it("shows the checker its messages on the history's clock, without those of probes", function()
+    assert.is_true(results("signup.lua --recovery 10 --faults pause@0-1" .. changed([[
+      function w.check(history, opts)
+        local received = opts.services.mailer.received
+        return { ["valid?"] = #received == #history and received[1].time_us > history[1].invoke_us
+          and received[1].time_us < history[1].complete_us }
+      end]]))["valid?"])
+  end)
+
+  it("serves a program in another language", function()
+    if not os.execute("command -v python3 >/dev/null") then
+      return pending("skipped: there is no python3")
+    end
+    sh:write("signup.py", [[
+import json, sys
+waiting = {}
+for number, line in enumerate(sys.stdin):
+    msg = json.loads(line)
+    body = msg["body"]
+    if body["type"] == "signup":
+        waiting[number] = msg
+        dest, answer = "mailer", {"type": "send_mail", "to": body["user"], "msg_id": number}
+    else:
+        asked = waiting.pop(body.get("in_reply_to"), msg)
+        dest = asked["src"]
+        answer = {"type": asked["body"]["type"] + "_ok", "in_reply_to": asked["body"]["msg_id"]}
+    print(json.dumps({"src": msg["dest"], "dest": dest, "body": answer}), flush=True)
+]])
+    local found = results("signup.py -w signups.lua")
+    assert.same({ true, 2 }, { found["valid?"], found.net.servers["msgs-per-op"] })
+  end)
+
+  it("is blamed for its own mistakes", function()
+    local ran = sim("test signup.lua" .. changed([[
+      w.services = { require("sim.workloads").service("mailer", {}, function(msg)
+        return msg.bdy.to
+      end) }]]))
+    assert.equal(254, ran.status)
+    assert.matches("changed.lua:3: attempt to index", ran.err)
+  end)
+
+  it("is not confused with a workload's own field of that name", function()
+    sh:write("plain.lua", [[
+      require("hearsay").on("signup", function() return { type = "signup_ok" } end)]])
+    local function run(fields)
+      local found = results("plain.lua" .. changed(fields .. [[
+
+        function w.check(_, opts) return { ["valid?"] = opts.services == nil } end]]))
+      return { found["valid?"], found.fingerprint, found.warnings }
+    end
+    local without = run("w.services = nil")
+    assert.same({ true, {} }, { without[1], without[3] })
+    for _, fields in ipairs({ "w.services = { mailer = print }", 'w.services = "mail"',
+      "w.services, w.service = nil, {}" }) do
+      assert.same(without, run(fields))
+    end
+    assert.matches("did you mean services",
+      run("w.services, w.service = nil, w.services")[3][1].text)
+  end)
+end)
+
+describe("an error that a script defines", function()
+  local REFUSE = [[
+    local errors, node = require "hearsay.errors", require "hearsay"
+    %s
+    for _, name in ipairs({ "signup", "write", "read", "cas" }) do
+      node.on(name, function() return nil, errors.new(1001, "no") end)
+    end]]
+  sh:write("defined.lua", REFUSE:format('errors.define(1001, "taken", { definite = true })'))
+  sh:write("vague.lua", REFUSE:format('errors.define(1001, "busy")'))
+  sh:write("unnamed.lua", REFUSE:format(""))
+
+  local function first_write(words)
+    local fingerprint = results(words).fingerprint
+    for _, line in ipairs(shell.lines(sh:read("store/latest/history.jsonl"))) do
+      local op = json.decode(line)
+      if op.f ~= "read" then
+        return { op.error.name, op.error.definite, op.outcome }, fingerprint
+      end
+    end
+  end
+
+  it("keeps its name and meaning in a history, and changes no message", function()
+    local defined, fingerprint = first_write("defined.lua -w signups.lua")
+    assert.same({ "taken", true, "fail" }, defined)
+    assert.same({ { "busy", false, "info" }, fingerprint },
+      { first_write("vague.lua -w signups.lua") })
+    assert.same({ { "code_1001", false, "info" }, fingerprint },
+      { first_write("unnamed.lua -w signups.lua") })
+    assert.same(defined, (first_write("defined.lua -w signups.lua --real-time")))
+  end)
+
+  it("has Maelstrom's outcome under Maelstrom's workloads", function()
+    assert.same({ "taken", true, "info" }, (first_write("defined.lua -w lin-kv --concurrency 2n")))
+  end)
+
+  it("keeps its name in a spec, for each script apart", function()
+    for script, expected in pairs({ defined = { "taken", true }, vague = { "busy", false } }) do
+      local nodes = require("hearsay.testing").start(sh:path(script .. ".lua"))
+      local _, err = nodes:ask("n0", { type = "signup" })
+      assert.same(expected, { err.name, err.definite })
+    end
+  end)
+end)
+
+describe("a failing spec", function()
+  sh:write("typo.lua", [[
+    local node = require "hearsay"
+    node.on("echo", function(msg) return { type = "echo_ok", echo = msg.body.mesage } end)
+    node.on("raise", function(msg) return msg.body.a.b end)]])
+
+  local function output(script, steps, options)
+    local ran = sim("test " .. sh:write("mine_spec.lua", ([[
+      it("a", function()
+        local nodes = require("hearsay.testing").start(%q, { %s })
+        %s
+      end)]]):format(script, options or "", steps)))
+    return ran.out .. ran.err
+  end
+  local ECHO = 'nodes:ask("n0", { type = "echo", message = 1 }).echo'
+
+  it("shows a misspelt field, after an assertion and after a wait", function()
+    local hint = 'uses the field "mesage", which does not exist; the message has "message" '
+      .. "instead\n +typo.lua:2 |"
+    assert.matches(hint, output("typo.lua", "assert.equal(1, " .. ECHO .. ")"))
+    assert.matches(hint, output("typo.lua",
+      "nodes:eventually(1, function() return " .. ECHO .. " == 1 end)"))
+    assert.not_matches("mesage", output("typo.lua", "assert.is_nil(" .. ECHO .. ")"))
+  end)
+
+  it("quotes the line of a script error, also if errors are ignored", function()
+    assert.matches("script error on n0: typo.lua:3: .*msg.body.a.b",
+      output("typo.lua", 'assert(nodes:ask("n0", { type = "raise" }) ~= nil)', "strict = false"))
+  end)
+
+  it("names a message to a name that nobody has declared, even if it passes", function()
+    local said = output("signup.lua", 'nodes:ask("n0", { type = "signup", user = "a" })',
+      "strict = true, services = { mailer = print }")
+    assert.matches("1 success", said)
+    assert.matches("the option services has no effect", said)
+    assert.matches("n0: it sent a message to mailer, which does not exist", said)
+  end)
+end)

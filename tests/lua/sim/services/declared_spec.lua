@@ -1,0 +1,101 @@
+-- The services that a spec declares.
+
+local errors = require "hearsay.errors"
+local testing = require "hearsay.testing"
+local workloads = require "sim.workloads"
+
+-- Passes the field `request` on to the service in the field `to`, and returns the outcome.
+local CALLER = [[
+  local node = require "hearsay"
+  node.on("call", function(msg)
+    local reply, err = node.rpc(msg.body.to, msg.body.request, 1)
+    return { type = "call_ok", reply = reply, code = err and err.code, text = err and err.text }
+  end)
+  node.on("tell", function() node.send("bank", { type = "pay" }) return { type = "tell_ok" } end)]]
+
+local BANK = workloads.service("bank", { paid = { count = 0 } }, function(msg, state)
+  state.paid.count = state.paid.count + 1
+  msg.body.type = "changed"
+  return { type = "pay_ok", count = state.paid.count, to = msg.src }
+end)
+
+local function call(nodes, to)
+  return assert(nodes:ask("n0", { type = "call", to = to or "bank", request = { type = "pay" } }))
+end
+
+local function call_function(handler)
+  return call(testing.start(CALLER, { services = { workloads.service("bank", {}, handler) } }))
+end
+
+describe("a declared service", function()
+  it("answers with the network's latency, and records its messages", function()
+    local nodes = testing.start(CALLER, { services = { BANK }, latency = 100 })
+    local reply = call(nodes).reply
+    assert.same({ "pay_ok", 1, "n0" }, { reply.type, reply.count, reply.to })
+    assert.near(0.2, nodes:now(), 0.01)
+    local request = nodes.services.bank.received[1]
+    assert.same({ "n0", "pay", reply }, { request.src, request.body.type, request.reply })
+    assert.near(100000, request.time_us, 5000)
+    assert.equal(2, nodes.world:counts().servers.sent)
+  end)
+
+  it("has fresh state in each cluster", function()
+    for _ = 1, 2 do
+      assert.equal(1, call(testing.start(CALLER, { services = { BANK } })).reply.count)
+    end
+  end)
+
+  it("can lose a request, or take effect and lose its reply", function()
+    local nodes = testing.start(CALLER, { services = { BANK } })
+    nodes:drop("n0", "bank")
+    assert.same({ 0, 0 }, { call(nodes).code, nodes.services.bank.state.paid.count })
+    nodes:drop("bank", "n0")
+    assert.same({ 0, 1 }, { call(nodes).code, nodes.services.bank.state.paid.count })
+  end)
+
+  it("loses messages under peer-loss, unlike lin-kv", function()
+    local nodes = testing.start(CALLER, { services = { BANK } })
+    nodes.world:fault("peer-loss", 1)
+    assert.equal(0, call(nodes).code)
+    assert.equal(20, nodes:ask("n0", { type = "call", to = "lin-kv",
+      request = { type = "read", key = 1 } }).code)
+  end)
+
+  it("does not answer a message without a msg_id", function()
+    local nodes = testing.start(CALLER, { services = { BANK } })
+    assert(nodes:ask("n0", { type = "tell" }))
+    nodes:run(1)
+    assert.equal(1, nodes.services.bank.state.paid.count)
+    assert.equal(1, nodes.world:counts().servers.sent)
+  end)
+
+  it("returns or raises errors as a handler does", function()
+    assert.equal(14, call_function(function() return nil, errors.new("abort") end).code)
+    assert.equal(14, call_function(function() error(errors.new("abort")) end).code)
+    local crashed = call_function(function() return nil, "no money" end)
+    assert.same({ 13, "no money" }, { crashed.code, crashed.text })
+    assert.equal(0, call_function(function() end).code)
+  end)
+
+  it("fails the spec if its function is wrong", function()
+    for expected, handler in pairs({
+      ["declared_spec.lua:%d+: attempt to index"] = function(msg) return msg.bdy.to end,
+      ["bank must return a body with a type"] = function() return true end,
+      ["bank returned a reply that is not JSON"] = function() return { type = "a", f = print } end,
+    }) do
+      assert.matches(expected, tostring(select(2, pcall(call_function, handler))))
+    end
+  end)
+
+  it("needs a free name", function()
+    for _, name in ipairs({ "lin-kv", "n3", "c1", "a.b", "" }) do
+      local _, why = pcall(function() workloads.service(name, {}, print) end)
+      assert.matches("declared_spec.lua:%d+: .* name", why)
+    end
+    assert.error_matches(function() workloads.service("bank", print) end, "the first state")
+    for expected, options in pairs({ ["declared twice"] = { services = { BANK, BANK } },
+      ["name of a node"] = { services = { BANK }, nodes = { "bank" } } }) do
+      assert.matches(expected, tostring(select(2, pcall(testing.start, CALLER, options))))
+    end
+  end)
+end)
