@@ -33,9 +33,20 @@ static void log_warning(void *owner, const char *text)
   node_logf(owner, "hearsay: warning %s", text);
 }
 
+/* Whether a platform has the functions that every node calls. */
+static int is_complete(const struct platform_vtable *v)
+{
+  return v != NULL && v->monotonic_us != NULL && v->wall_us != NULL && v->random != NULL &&
+         v->send != NULL && v->pending != NULL && v->log != NULL;
+}
+
 struct node *node_new(const struct platform *platform, const struct state_options *options,
                       int counts, struct error *e)
 {
+  if (!is_complete(platform->vtable)) {
+    error_set(e, "the platform needs monotonic_us, wall_us, random, send, pending and log");
+    return NULL;
+  }
   struct node *n = calloc(1, sizeof *n);
   struct state_options own = *options;
   if (n == NULL) {

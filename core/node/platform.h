@@ -35,7 +35,8 @@ struct platform_vtable {
 
   /* Opens or creates a file of the node with this id, and locks it. The name may have letters,
    * digits and ".-_+", and must not begin with '.' or '-'. Returns NULL with `e` filled on
-   * failure. */
+   * failure. A platform without a disk leaves this function and the next two NULL; a script then
+   * gets an error when it opens a log. */
   struct file *(*open)(void *ctx, struct slice node, struct slice name, struct error *e);
 
   /* Appends the names of the node's files to `names`, in any order, each ending in a zero byte.

@@ -453,8 +453,11 @@ static int open_files(struct recovery *r, struct error *e)
 
 int recovery_open(struct node *n, struct wal *w, struct recovered *found, struct error *e)
 {
+  const struct platform_vtable *v = n->platform.vtable;
   struct recovery r = {.node = n, .name = w->name, .wal = w, .found = found};
-  int result = open_files(&r, e);
+  int result = v->open != NULL && v->list != NULL && v->remove != NULL
+                 ? open_files(&r, e)
+                 : error_set(e, "the platform has no disk: it needs open, list and remove");
   if (result == 0)
     clean_up(&r);
   else

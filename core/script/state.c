@@ -135,6 +135,10 @@ lua_State *state_new(const struct state_options *options, struct error *e)
   const struct limits *limits = options->limits;
   size_t most_bytes = limits == NULL ? SIZE_MAX / 2 : (size_t)limits->memory_bytes;
   const unsigned name_bits = options->shared != NULL ? STATE_NAME_BITS_IF_LARGE : STATE_NAME_BITS;
+  if (options->root == NULL) {
+    error_set(e, "the options have no root: the folder that has lua/hearsay");
+    return NULL;
+  }
   struct state_data *d = calloc(1, sizeof *d + (sizeof *d->names << name_bits));
   error_set(e, "out of memory");
   if (d == NULL)

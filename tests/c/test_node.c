@@ -5,6 +5,7 @@
 #include "node_fixture.h"
 
 #include <stdio.h>
+#include <string.h>
 
 TEST(a_message_that_is_refused)
 {
@@ -32,6 +33,25 @@ TEST(a_message_that_is_refused)
     assert_int_equal(f.node->unfinished, 0);
   }
   fixture_stop(&f);
+}
+
+TEST(an_embedder_that_leaves_something_out_gets_an_error)
+{
+  struct node_fixture f;
+  struct error e;
+  fixture_start(&f, "node.on('x', function() assert(require('hearsay.log').open('a')) end)");
+  struct platform_vtable vtable = *f.platform.vtable;
+  const struct platform platform = {&vtable, f.platform.ctx};
+  assert_null(node_new(&platform, &(struct state_options){.root = NULL}, 0, &e));
+  assert_non_null(strstr(e.text, "no root"));
+  vtable.open = NULL;
+  f.node->platform = platform;
+  fixture_ask(&f, 2, "\"type\":\"x\"");
+  assert_error_reply(&f, 2, 13, "the platform has no disk");
+  vtable.send = NULL;
+  assert_null(node_new(&platform, &(struct state_options){.root = "."}, 0, &e));
+  assert_non_null(strstr(e.text, "the platform needs"));
+  fixture_drop(&f);
 }
 
 TEST(a_line_that_is_no_message)
