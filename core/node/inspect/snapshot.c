@@ -21,6 +21,7 @@ struct copier {
   struct snapshot_context *context;
   uint64_t parents[SNAPSHOT_DEPTH];
   int result;
+  int root; /* the stack index of the value that is copied */
 };
 
 static uint64_t address_of(lua_State *L, int index)
@@ -319,6 +320,33 @@ static struct snapshot_atom own_text(struct copier *c)
   return atom;
 }
 
+/* A __tostring may change a table that is being traversed, which would make lua_next raise. So the
+ * table at the top, and the place of its entry, wait below the root until the traversal is over. */
+static void postpone_text(struct copier *c, size_t place)
+{
+  if (!lua_checkstack(c->L, SNAPSHOT_SLOTS + 2)) {
+    c->result = -1;
+    return;
+  }
+  lua_pushinteger(c->L, (lua_Integer)place);
+  lua_pushvalue(c->L, -2); // table place table
+  lua_rotate(c->L, c->root, 2);
+  c->root += 2;
+}
+
+/* Fills in the texts that postpone_text has left from the stack index `first` on, and removes them. */
+static void add_postponed_texts(struct copier *c, int first)
+{
+  for (int at = first; at < c->root && c->result == 0; at += 2) {
+    struct snapshot_entry *entries = (void *)c->to->entries.data;
+    lua_pushvalue(c->L, at + 1);
+    entries[lua_tointeger(c->L, at)].value = own_text(c);
+    lua_pop(c->L, 1);
+  }
+  lua_copy(c->L, c->root, first);
+  lua_settop(c->L, first);
+}
+
 // NOLINTNEXTLINE(misc-no-recursion): SNAPSHOT_DEPTH ends it
 static void copy(struct copier *c, struct snapshot_atom key, int depth)
 {
@@ -334,7 +362,7 @@ static void copy(struct copier *c, struct snapshot_atom key, int depth)
   else if (type == LUA_TTABLE && is_lazy(c->L))
     copy_lazy_list(c, &e);
   else if (type == LUA_TTABLE && c->context->calls_tostring && is_masked(c->L))
-    e.value = own_text(c);
+    postpone_text(c, place);
   else if (type == LUA_TTABLE)
     copy_table(c, &e, depth);
   else if (class >= CLASS_COLLECTION)
@@ -347,12 +375,14 @@ static void copy(struct copier *c, struct snapshot_atom key, int depth)
 
 int snapshot_take(struct snapshot *s, struct snapshot_context *c, lua_State *L)
 {
-  struct copier copier = {.L = L, .to = s, .context = c};
+  const int top = lua_gettop(L);
+  struct copier copier = {.L = L, .to = s, .context = c, .root = top};
   s->entries.length = s->texts.length = 0;
   s->is_partial = 0;
   if (bytes_reserve(&s->texts, 1) != 0)
     return -1;
   copy(&copier, (struct snapshot_atom){0}, 0);
+  add_postponed_texts(&copier, top);
   return copier.result;
 }
 

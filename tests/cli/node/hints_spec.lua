@@ -52,6 +52,16 @@ describe("a printed table", function()
     assert.not_matches('"inner"}{', log)
   end)
 
+  it("survives a __tostring that changes the table around it", function()
+    has("{item = x}\n", run([[local holder = {}
+      holder.item = setmetatable({}, { __tostring = function()
+        holder.item = nil
+        for i = 1, 100 do holder["k" .. i] = i end
+        return "x"
+      end })
+      print(holder)]]).err)
+  end)
+
   it("keeps a table closed if its __tostring fails, unless it is one of our errors", function()
     local log = run([[local login = setmetatable({ "secret" }, { __tostring = error })
       print({ { login }, require("hearsay.errors").new("abort", "why") })]]).err
