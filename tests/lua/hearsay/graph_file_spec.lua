@@ -145,6 +145,52 @@ describe("a table of neighbours", function()
   })
 end)
 
+describe("a file as users save it", function()
+  -- Returns the file with other separators, in capitals, with empty rows, and below a title.
+  local function variants(text, has_header)
+    local all = {}
+    for _, separator in ipairs({ " ", ",", ";", "\t", ", " }) do
+      local saved = text:gsub("_", separator)
+      lists.append(all, { saved, saved:upper(), (saved:gsub("\n", "\r\n\r\n")),
+        (saved:gsub("\n", "\n" .. separator .. "\n")),
+        has_header and "My graph\n" .. saved or nil })
+    end
+    return all
+  end
+
+  it("may have latencies without a heading beside the neighbours", function()
+    for _, text in ipairs(variants("node_neighbors\nn0_n1_20\nn1_n2_30\n", true)) do
+      assert.equal("n0-n1:20 n1-n2:30", read(text):lower(), text)
+    end
+    assert.equal("a-b:2.5 b-c", (read("node neighbors\na b 2.5\nb c\n")))
+  end)
+
+  for text, message in pairs({
+    ["node_neighbors\nn0_n1\nn1_none\n"] = "seems to mean that there is no neighbour",
+    ["source_target\nn0_n1\nn1_-\n"] = "seems to mean that there is no neighbour",
+    ["node_neighbors\nn0_n1_n2_20\nn1_n2_30\n"] = "is 20 a neighbour or a latency",
+    ["a-b_5\nb-c_5\nc-d_5\n"] = "one node, or a link with a latency",
+  }) do
+    it("is refused with its line: " .. text:gsub("%c", " "), function()
+      for _, saved in ipairs(variants(text, not text:find("^a"))) do
+        assert.matches("^line %d+: .*" .. message, select(2, parse(saved)) or saved)
+      end
+    end)
+  end
+
+  it("gets a warning if both readings are likely", function()
+    for text, warning in pairs({
+      ["us-east 1\nus-west 1\n"] = 'line 1: is "us-east" one node',
+      ["node neighbors\n0 1 20\n1 2 30\n"] = "line 2: 20 is read as a neighbour",
+      ["from,to\nEU,NA\n"] = 'line 2: "NA" is read as a node',
+      ['from,to\n"Paris, TX",Paris\nParis,TX\n'] = 'line 2: "Paris, TX" is read as one node',
+    }) do
+      assert.matches(warning, parse(text).warning, 1, true)
+    end
+    assert.is_nil(parse("node,neighbors\nnone,a\na,none\n").warning)
+  end)
+end)
+
 describe("a name", function()
   for text, message in pairs({
     ['source,target\nn0,"n1,n2"\n'] = 'line 2: "n1,n2" seems to be several nodes',

@@ -138,7 +138,7 @@ function file.parse(content, is_node)
       rows_of.shown(found.nodes[1].name)))
   end
   failure.need(found.edges[1], NO_LINKS)
-  found.warning = misreads.check(found.edges) or found.warning
+  found.warning = misreads.check(found) or found.warning
   return with_doubts(found)
 end
 

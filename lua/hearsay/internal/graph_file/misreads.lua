@@ -2,8 +2,13 @@
 --- a form that we do not know, and that the result is another graph than the user meant.
 
 local failure = require "hearsay.internal.failure"
+local latencies = require "hearsay.internal.graph_file.latencies"
 local lists = require "hearsay.internal.lists"
 local rows_of = require "hearsay.internal.graph_file.rows"
+
+-- What people and their tools write into a cell that has no neighbour, in small letters.
+local NO_NODE = { "none", "(none)", "no neighbors", "no neighbours", "null", "nil", "nan", "n/a",
+  "#n/a", "-", "--", "–", "—" }
 
 local misreads = {}
 
@@ -25,12 +30,56 @@ local function why_no_name(name, is_node)
   return nil
 end
 
---- Raises a failure that names the first line with such a name. A name of plain words, such as
---- "db backup" beside the nodes db and backup, may be meant, so it only gets a warning.
+-- Looks for a word such as "none" in place of a neighbour. NA may also be North America, so it only
+-- gets a warning.
 ---@param edges sim.graph.Edge[]
+---@param has_line table<string, true> the names that begin a link or a row, and so are nodes
 ---@return string? warning
-function misreads.check(edges)
+local function check_placeholders(edges, has_line)
   local warning
+  for _, edge in ipairs(edges) do
+    if not has_line[edge.to] and lists.contains(NO_NODE, edge.to:lower()) then
+      failure.raise(('line %d: "%s" seems to mean that there is no neighbour; delete it'):format(
+        edge.line, edge.to))
+    elseif not has_line[edge.to] and edge.to == "NA" then
+      warning = warning or ('line %d: "NA" is read as a node'):format(edge.line)
+    end
+  end
+  return warning
+end
+
+-- Looks for a link with a latency, such as "A-B 5", that was read as the nodes A-B and 5. Names
+-- such as us-east have dashes too. So this only warns, unless the links join up, as A-B and B-C do.
+---@param edges sim.graph.Edge[]
+---@param is_source table<string, true>
+---@param is_target table<string, true>
+---@return string? warning
+local function check_dashes(edges, is_source, is_target)
+  local first, lefts, rights, joins_up = nil, {}, {}, false
+  for _, edge in ipairs(edges) do
+    local left, right = edge.from:gsub("–", "-"):match("^([^-]+)%-+([^-]+)$")
+    if left and latencies.number(edge.to) and not edge.latency and not is_target[edge.from]
+      and not is_source[edge.to] then
+      first, joins_up = first or edge, joins_up or rights[left] or lefts[right]
+      lefts[left], rights[right] = true, true
+    end
+  end
+  if not first then
+    return nil
+  end
+  local text = ('line %d: is "%s" one node, or a link with a latency? Write a link as "a b 20"')
+    :format(first.line, rows_of.shown(first.from))
+  failure.need(not joins_up, text)
+  return text
+end
+
+--- Raises a failure that names the first line with such a name. A name of plain words may be meant,
+--- so it only gets a warning: "db backup" beside the nodes db and backup, or "Paris, TX" at the
+--- start of a link, where nobody lists neighbours.
+---@param file sim.graph.File
+---@return string? warning
+function misreads.check(file)
+  local edges, warning = file.edges, nil
   local is_source, is_target, is_checked = {}, {}, {}
   for _, edge in ipairs(edges) do
     is_source[edge.from], is_target[edge.to] = true, true
@@ -45,7 +94,8 @@ function misreads.check(edges)
   for _, edge in ipairs(edges) do
     for _, name in ipairs({ edge.from, edge.to }) do
       local why = not is_checked[name] and name:find("[^%w_]") and why_no_name(name, is_node)
-      if why and name:find("^%w+ [%w ]+$") and not name:find("%f[%w]n%d+%f[%W]") then
+      local is_plain = name:find("^%w+ [%w ]+$") or is_source[name] and name:find("^[%w ,]+$")
+      if why and is_plain and not name:find("%f[%w]n%d+%f[%W]") then
         warning = warning or ('line %d: "%s" is read as one node'):format(edge.line, name)
       elseif why then
         failure.raise(('line %d: "%s" %s'):format(edge.line, rows_of.shown(name), why))
@@ -53,7 +103,12 @@ function misreads.check(edges)
       is_checked[name] = true
     end
   end
-  return warning
+  local has_line = setmetatable({}, { __index = is_source })
+  for _, node in ipairs(file.nodes) do
+    has_line[node.name] = true
+  end
+  local of_placeholders = check_placeholders(edges, has_line)
+  return check_dashes(edges, is_source, is_target) or of_placeholders or warning
 end
 
 return misreads

@@ -7,6 +7,7 @@ local edge_list = require "hearsay.internal.graph_file.edge_list"
 local failure = require "hearsay.internal.failure"
 local latencies = require "hearsay.internal.graph_file.latencies"
 local lists = require "hearsay.internal.lists"
+local rows_of = require "hearsay.internal.graph_file.rows"
 
 local neighbour_table = {}
 
@@ -67,6 +68,56 @@ local function names_in(cell, has_row)
   end)
 end
 
+-- Whether the rows are links such as "n0 n1 20", whose latencies have no heading.
+---@param rows sim.graph.Row[]
+---@param header sim.graph.NeighbourHeader
+---@param has_row table<string, true>
+---@return boolean
+local function has_bare_latencies(rows, header, has_row)
+  local has_latency = false
+  for i = header.row + 1, #rows do
+    local cells = rows[i].cells
+    if cells[4] or not cells[2] or latencies.number(cells[2])
+      or cells[3] and (has_row[cells[3]] or not latencies.number(cells[3])) then
+      return false
+    end
+    has_latency = has_latency or cells[3] ~= nil
+  end
+  return has_latency and header.width == 2
+end
+
+-- Refuses a row that has a number among named neighbours, since that is probably a latency.
+---@param names string[] the row's node and its neighbours
+---@param line integer
+---@param has_row table<string, true>
+local function refuse_latency(names, line, has_row)
+  for k = 3, #names do
+    if latencies.number(names[k]) and not latencies.number(names[2])
+      and not (has_row[names[k]] or has_row["n" .. names[k]]) then
+      failure.raise(('line %d: is %s a neighbour or a latency? Write one link on each line, as in '
+        .. '"a b 20"'):format(line, rows_of.shown(names[k])))
+    end
+  end
+end
+
+-- Numbered nodes look like latencies. This warns if each row ends with a third number that has no
+-- heading and no row of its own.
+---@param rows sim.graph.Row[]
+---@param header sim.graph.NeighbourHeader
+---@param has_row table<string, true>
+---@return string?
+local function doubt_of_numbers(rows, header, has_row)
+  for i = header.row + 1, #rows do
+    local cells = rows[i].cells
+    if #cells ~= 3 or header.width ~= 2 or has_row[cells[3]] or not latencies.number(cells[3]) then
+      return nil
+    end
+  end
+  local first = rows[header.row + 1]
+  return first and ("line %d: %s is read as a neighbour. If it is a latency, add that heading")
+    :format(first.number, first.cells[3])
+end
+
 --- Returns nil unless the rows begin with the header of such a table.
 ---@param rows sim.graph.Row[]
 ---@return sim.graph.File?
@@ -79,6 +130,10 @@ function neighbour_table.read(rows)
   for i = header.row + 1, #rows do
     has_row[rows[i].cells[header.node] or ""] = true
   end
+  if has_bare_latencies(rows, header, has_row) then
+    return edge_list.read(rows, { from = header.node, to = header.neighbours[1], names = {},
+      first = header.row + 1 })
+  end
   for i = header.row + 1, #rows do
     local cells, line = rows[i].cells, rows[i].number
     local names = names_in(cells[header.node] or "", has_row)
@@ -89,6 +144,7 @@ function neighbour_table.read(rows)
         lists.append(names, names_in(cell, has_row))
       end
     end
+    refuse_latency(names, line, has_row)
     table.insert(nodes, { name = names[1], line = line })
     for k = 2, #names do
       table.insert(edges, { from = names[1], to = names[k], line = line })
@@ -98,7 +154,7 @@ function neighbour_table.read(rows)
     and rows[header.row].cells[header.node]:lower() == "id" then
     return nil -- its first column numbers the links
   end
-  return { nodes = nodes, edges = edges,
+  return { nodes = nodes, edges = edges, warning = doubt_of_numbers(rows, header, has_row),
     notes = { "read as a table of nodes and their neighbours" } }
 end
 
