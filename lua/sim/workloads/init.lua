@@ -224,7 +224,8 @@ function workloads.fault(workload, op)
     return ("f is %s, not one of %s"):format(value.text(op.f),
       table.concat(sorted.keys(workload.operations), ", "))
   end
-  return (schema.object({ value = operation.value,
+  local needs_value = op.value ~= nil or not op.final -- `workloads.once` gives none
+  return (schema.object({ value = needs_value and operation.value or nil,
     result = op.outcome == "ok" and operation.result or nil }, nil, schema.any)(op))
 end
 

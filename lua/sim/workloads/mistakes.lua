@@ -202,7 +202,8 @@ function mistakes.check_request(workload, op, returned)
     return
   end
   local operation, why = workload.operations[op.f], nil
-  if op.value == nil and operation.value and operation.value ~= schema.any
+  -- A final read may ask for everything, as with `workloads.once`, which gives no value.
+  if op.value == nil and not op.final and operation.value and operation.value ~= schema.any
     and not why_no_schema(operation.value)
     and schema.object({ value = operation.value })({}) then
     why = "has a schema for its value, but the generator gave it no value"
