@@ -86,21 +86,58 @@ local function escaped(v, copies)
   return copies[v]
 end
 
--- A value with its invalid UTF-8 escaped, or the reason why it still cannot be stored.
-local function repaired(v)
+-- Describes a cycle in a value, as in "a.next.prev is a again". `paths` has the path of each table
+-- that is being searched, and false for the tables without a cycle.
+local function find_cycle(v, path, paths)
+  if type(v) ~= "table" or paths[v] ~= nil then
+    return paths[v] and ("%s is %s again"):format(path, paths[v]) or nil
+  end
+  paths[v] = path
+  local keys = {}
+  for key, inner in pairs(v) do
+    if type(inner) == "table" then
+      table.insert(keys, key)
+    end
+  end
+  table.sort(keys, function(a, b) return tostring(a) < tostring(b) end)
+  for _, key in ipairs(keys) do
+    local cycle = find_cycle(v[key], path .. "." .. tostring(key), paths)
+    if cycle then
+      return cycle
+    end
+  end
+  paths[v] = false
+  return nil
+end
+
+local NOT_JSON = "the workload's checker returned something that is not JSON: "
+
+-- A value with its invalid UTF-8 escaped, or the reason why it still cannot be stored. A cycle also
+-- gets a warning.
+local function repaired(run, v, path)
+  local cycle = type(v) == "table" and find_cycle(v, path, {})
+  if cycle then
+    if not warnings.find(run.warnings, "checker") then -- a stored run has it
+      warnings.add(run.warnings, "checker", run.workload, nil, "its result has a cycle: " .. cycle)
+    end
+    return NOT_JSON .. "it has a cycle: " .. cycle
+  elseif pcall(results.encode, v) then
+    return v
+  end
   local copy = escaped(v, {})
   local ok, why = pcall(results.encode, copy)
-  return ok and copy
-    or "the workload's checker returned something that is not JSON: " .. tostring(why)
+  return ok and copy or NOT_JSON .. tostring(why)
 end
 
 -- Repairs each field of a user's result that cannot be stored. One bad error hides no other.
-local function storable(result, ...)
+local function storable(run, result, ...)
   for name, field in pairs(result) do
-    if not pcall(results.encode, field) then
-      local is_list = name == "errors" and type(field) == "table" and field[1]
-      result[name] = is_list and lists.map(field, repaired) or repaired(field)
+    if name == "errors" and type(field) == "table" and field[1] then
+      for i, entry in ipairs(field) do
+        field[i] = repaired(run, entry, "errors." .. i)
+      end
     end
+    result[name] = repaired(run, field, tostring(name))
   end
   return result, ...
 end
@@ -109,7 +146,7 @@ end
 local function check(run)
   local workload = workloads.get(run.workload)
   local function check_workload(history, opts)
-    return storable(mistakes.check_result(
+    return storable(run, mistakes.check_result(
       workload.check(history, opts, strikes.of(run.faults, run.opts.nodes), run.views)))
   end
   local options = run.workload_opts or description.for_workload(run.opts)

@@ -68,6 +68,22 @@ describe("a workload's mistake", function()
     assert.matches("final never returns nil", text)
   end)
 
+  it("names a cycle in the checker's result", function()
+    local status, said = run([[w.check = function()
+      local a = {}
+      a.next = { prev = a }
+      return { ["valid?"] = false, errors = { "bad" }, ring = a }
+    end]])
+    assert.equal(1, status)
+    assert.matches("has a cycle: ring.next.prev is ring again", said)
+  end)
+
+  it("is not seen in a final read without a value", function()
+    local status, said = run([[w.final = require("sim.workloads").once("put")]])
+    assert.equal(0, status)
+    assert.not_matches("no value", said)
+  end)
+
   it("keeps the verdict of a result that is not JSON, and says so in its place", function()
     assert.equal(1, (run([[w.check = function()
       return { ["valid?"] = false, seen = { [3] = true }, errors = { "mine" } } end]])))
