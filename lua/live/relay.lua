@@ -172,6 +172,14 @@ function Relay:take_request(text, client)
   end
 end
 
+-- Whether a body has a field at its top level. Only a body that mentions the name is decoded.
+---@param body string
+---@param name string
+---@return boolean
+local function has_field(body, name)
+  return body:find(name, 1, true) ~= nil and (json.decode(body, false, true) or {})[name] ~= nil
+end
+
 -- Handles a whole message.
 ---@param text string
 function Relay:take_envelope(text)
@@ -194,7 +202,8 @@ function Relay:take_envelope(text)
       return
     end
   end
-  if not self.is_server[src] then
+  -- A reply from an outside service is no request of a client. A draining node still needs it.
+  if not self.is_server[src] and not has_field(body, "in_reply_to") then
     self:admit(text, src, body)
     return
   end
@@ -283,6 +292,13 @@ function Relay:take_early_line(line)
   return why
 end
 
+-- Whether the program's message to a stranger calls an outside service, and so answers no client.
+---@param body string
+---@return boolean
+local function is_call(body)
+  return not body:find('"in_reply_to"', 1, true) and has_field(body, "msg_id")
+end
+
 ---@param line string
 function Relay:take_line(line)
   local src, dest, body = live.envelope(line)
@@ -295,7 +311,7 @@ function Relay:take_line(line)
     self.host.program:note_sent(body)
   elseif dest == programs.INIT and self.host.program:take_stop_reply(body) then
     return
-  elseif self.unanswered > 0 then
+  elseif self.unanswered > 0 and not is_call(body) then
     self.unanswered = self.unanswered - 1
   end
   if not lease.is_valid then

@@ -25,6 +25,9 @@ describe("a host of ./live", function()
       node.sleep(1)
       return { type = "slow_ok" }
     end)
+    node.on("mail", function()
+      return assert(node.rpc("mailer", { type = "send_mail" }, 600)) and { type = "mail_ok" }
+    end)
     node.on("chatter", function()
       node.every(0.1, function() node.send("n9", { type = "g" }) end)
       return { type = "chatter_ok" }
@@ -127,6 +130,19 @@ describe("a host of ./live", function()
       .. '{"src":"c1","dest":"n1","body":{"type":"ping","msg_id":7}}\r\n', "in_reply_to.:7"))
     sh:run("sleep 0.3") -- a signal right after the first counts as the same
     assert.equal(0, (hosts[2]:signal("TERM"):ended()))
+  end)
+
+  it("waits for the reply of an outside service while it drains", function()
+    local cluster = machines.cluster("outside", { nodes = 1, program = SCRIPT })
+    local host = cluster:boot("a", "--drain 9999"):said("runs")
+    local call = cluster:raw("SUB hearsay.demo.mailer 1\r\n"
+      .. 'PUB hearsay.demo.n0 _INBOX.a 15\r\n{"type":"mail"}\r\n', "send_mail.*}")
+    host:signal("TERM"):said("drains")
+    local reply = json.encode({ src = "mailer", dest = "n0",
+      body = { type = "send_mail_ok", in_reply_to = tonumber(call:match('"msg_id":(%d+)')) } })
+    assert.matches('"mail_ok"', cluster:raw(("SUB _INBOX.a 1\r\nPUB hearsay.demo.n0 %d\r\n%s\r\n")
+      :format(#reply, reply), "mail_ok"))
+    assert.equal(0, (host:ended()))
   end)
 
   it("drains at SIGHUP, unless it runs under nohup", function()
