@@ -9,7 +9,7 @@ local finding = require "sim.verdict.finding"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
-local timing = require "sim.show.verdict.timing"
+local timing = require "sim.show.account.timing"
 local verdicts = require "sim.show.verdict"
 
 local overview = {}

@@ -4,10 +4,10 @@
 --- to another thread.
 
 local breakdown = require "sim.show.breakdown"
-local causes = require "sim.show.verdict.causes"
+local causes = require "sim.show.account.causes"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
-local headline = require "sim.show.verdict.headline"
+local headline = require "sim.show.account.headline"
 local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 local loss_timeline = require "sim.show.loss_timeline"

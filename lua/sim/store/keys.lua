@@ -2,7 +2,7 @@
 --- the form that Maelstrom and our earlier releases use.
 
 local finding = require "sim.verdict.finding"
-local headline = require "sim.show.verdict.headline"
+local headline = require "sim.show.account.headline"
 local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"

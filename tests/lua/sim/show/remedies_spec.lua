@@ -1,4 +1,4 @@
-local remedies = require "sim.show.verdict.remedies"
+local remedies = require "sim.show.account.remedies"
 
 describe("the hints for a value that servers have lost", function()
   local function hints(lost, ...)

@@ -1,7 +1,7 @@
 -- A reused checker skips operations with other names than it knows. Such a run gets no plain ✔.
 
 local finding = require "sim.verdict.finding"
-local headline = require "sim.show.verdict.headline"
+local headline = require "sim.show.account.headline"
 local shell = dofile("tests/cli/shell.lua")
 local trial = require "sim.run.trial"
 

@@ -5,11 +5,11 @@
 local effects = require "sim.nemesis.effects"
 local extension = require "sim.base.extension"
 local frozen = require "sim.record.frozen"
-local headlines = require "sim.show.verdict.headline"
+local headlines = require "sim.show.account.headline"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
-local rows_of = require "sim.show.verdict.rows"
+local rows_of = require "sim.show.account.evidence"
 local schema = require "sim.base.schema"
 local sources = require "sim.nemesis.sources"
 

@@ -1,7 +1,7 @@
 --- Puts the findings that decide a verdict into one line, such as "3 values lost".
 
 local anomalies = require "sim.diagnosis.anomalies"
-local causes = require "sim.show.verdict.causes"
+local causes = require "sim.show.account.causes"
 local challenges = require "sim.options.challenges"
 local convergence = require "sim.checkers.convergence"
 local ending = require "sim.diagnosis.ending"
@@ -13,7 +13,7 @@ local lists = require "sim.base.lists"
 local own_topology = require "sim.run.own_topology"
 local records = require "sim.record"
 local stale = require "sim.services.stale"
-local timing = require "sim.show.verdict.timing"
+local timing = require "sim.show.account.timing"
 local value = require "sim.base.value"
 local words = require "sim.diagnosis.words"
 local workloads = require "sim.workloads"
