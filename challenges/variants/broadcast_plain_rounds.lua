@@ -1,7 +1,6 @@
 #!/bin/sh
 -- 2>/dev/null; exec "${0%/*}/../../node" "$0" "$@" # lets Maelstrom start this Lua file
 --- Challenges 3d and 3e in plain form: rounds through a hub. For 3d, give window=0.1.
---
 -- Idea: once a window the first node sends each other node a batch of all that it has not acked.
 -- That node answers with its own batch, just before the next round. Each batch is also an ack.
 -- Cost: 2(n-1) messages a window, even if nothing is new.
