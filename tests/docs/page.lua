@@ -93,10 +93,10 @@ function page.in_terminal(commands)
     :format(shell.quote("stty cols 80\n" .. commands))
 end
 
--- `test` and `challenge` show a reader something else than a pipe.
+-- `test`, `challenge` and `explore` show a reader something else than a pipe.
 local function needs_terminal(commands)
-  return (commands:find("hearsay test ") or commands:find("hearsay challenge "))
-    and not commands:find("_spec%.lua")
+  return (commands:find("hearsay test ") or commands:find("hearsay challenge ")
+    or commands:find("hearsay explore ")) and not commands:find("_spec%.lua")
 end
 
 local function run(commands, prefix)

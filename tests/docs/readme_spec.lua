@@ -24,12 +24,10 @@ describe("the README", function()
     end) > 0)
     for _, path in pairs(printed) do
       for line in io.lines(path) do
-        local is_never_wrapped = path == printed.explore -- its totals, and commands to copy
-          and (line:find("; fingerprint ") or line:find("^  %./sim "))
-        assert(utf8.len(line) <= 80 or is_never_wrapped, line)
+        assert(utf8.len(line) <= 80, line)
       end
     end
     local result = sh:read("compare"):gsub("%d+ of %d+ runs[^\n]*\n", "") -- a slow run's progress
-    assert.equal(9, #shell.lines(result)) -- a heading, five rows, the policy, the best
+    assert.equal(12, #shell.lines(result)) -- headings, five rows, limits, the policy, the best
   end)
 end)

@@ -105,7 +105,7 @@ function recording.run(folder, section, terminal)
   else
     command = "sh -c " .. shell.quote(command)
   end
-  local ran = folder.sh:run(("rm -rf store; export SHELL=/bin/sh TERM=xterm LC_ALL=C.UTF-8 "
+  local ran = folder.sh:run(("rm -rf store*; export SHELL=/bin/sh TERM=xterm LC_ALL=C.UTF-8 "
     .. "NO_COLOR=%s; %s"):format(terminal.has_color and "" or "1",
       is_watch and WATCH:format(command) or command), { cwd = folder.sh.folder })
   return stable(ran.out), ran.status

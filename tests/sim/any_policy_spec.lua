@@ -117,7 +117,7 @@ describe("the policy in force", function()
       return (sh:run(("./sim test %s %s --no-report --store %s"):format(SCRIPT, word .. SHORT,
         sh:path("store"))).out:gsub("%s+", " "))
     end
-    assert.matches("This graph has no hub, so the nodes use the batch policy",
+    assert.matches("The graph tree4 has no hub, so the nodes use the batch policy",
       screen("topology=tree4"))
     assert.matches("The flood policy does not use window.* VALID", screen("policy=flood"))
     assert.is_nil(screen("topology=tree:5"):find("policy"))

@@ -59,7 +59,7 @@ end
 local function check_widths(spread)
   for _, width in ipairs({ 40, 60, 80 }) do
     for _, render in ipairs({ breakdown.time, breakdown.messages }) do
-      for _, line in ipairs(render(spread, { width = width })) do
+      for _, line in ipairs(render(spread, { room = width - 2 })) do
         assert.is_true(format.columns(line) <= width - 2, line)
       end
     end

@@ -73,4 +73,17 @@ function lists.last(list, count)
   return table.move(list, math.max(1, #list - count + 1), #list, 1, {})
 end
 
+--- Returns the items of a list without their repetitions, in the order of their first occurrence.
+---@generic T
+---@param list T[]
+---@return T[]
+function lists.distinct(list)
+  local is_seen = {}
+  return lists.filter(list, function(item)
+    local is_new = not is_seen[item]
+    is_seen[item] = true
+    return is_new
+  end)
+end
+
 return lists

@@ -4,6 +4,7 @@
 local checklist = require "sim.show.checklist"
 local layout = require "sim.show.story.layout"
 local lists = require "sim.base.lists"
+local pages = require "sim.show.page"
 local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
 
@@ -36,11 +37,13 @@ function search.suite(totals, program, verdict, caveat)
       details = table.concat(lines, "\n") }
   end
   cases[1].caveat = caveat
-  local table_lines = lists.append({ caveat and "Note: " .. caveat },
-    checklist.lines(totals.checklist, {}))
-  if table_lines[1] then
-    local first = cases[1]
-    first.details = table.concat(lists.append(table_lines, { first.details }), "\n")
+  local page = pages.plain({})
+  page:paragraph(caveat and "Note: " .. caveat or "")
+  if totals.checklist[1] then
+    checklist.add(page, totals.checklist)
+  end
+  if page.lines[1] then
+    cases[1].details = table.concat(lists.append(page.lines, { cases[1].details }), "\n")
   end
   return { name = "hearsay explore", cases = cases }
 end

@@ -1,8 +1,11 @@
 --- `./sim check`: judges a stored run again, from its history; or a history alone.
 -- @module sim.commands.check
 
+local accounts = require "sim.show.account"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
+local header = require "sim.show.header"
+local items_of = require "sim.show.account.items"
 local json = require "hearsay.json"
 local keys = require "sim.store.keys"
 local lists = require "sim.base.lists"
@@ -11,9 +14,12 @@ local maelstrom_mistake = require "sim.store.maelstrom_mistake"
 local maelstrom_run = require "sim.store.maelstrom_run"
 local marks = require "sim.verdict.marks"
 local models = require "sim.checkers.txn.models"
+local pages = require "sim.show.page"
+local result = require "sim.show.result"
 local results = require "sim.run.results"
 local store = require "sim.store"
 local system = require "sim.base.system"
+local terminal = require "cli.terminal"
 local unused = require "sim.options.unused"
 local verdicts = require "sim.show.verdict"
 local workloads = require "sim.workloads"
@@ -88,6 +94,21 @@ local function open(opts)
   return run
 end
 
+-- Returns the account of a run, with the problems that Maelstrom's logs show. They make a valid run
+-- doubtful.
+local function account_of(run, logged)
+  local account = accounts.with(accounts.of(run), lists.map(logged, function(problem)
+    local item = items_of.new("problem", "", problem.text)
+    item.lines = problem.excerpt
+    return item
+  end))
+  if account.mark == "VALID" and logged[1] then
+    account.mark, account.is_qualified = "DOUBT", true
+    account.headline = "for the checker (" .. account.headline .. "), but the logs show a problem"
+  end
+  return account
+end
+
 function check.main(opts)
   local folder = opts.operand or "store/latest"
   failure.need(opts.operand or system.exists(folder), maelstrom_mistake.no_run(folder))
@@ -109,27 +130,22 @@ function check.main(opts)
   end
   local before = run.results
   run.results, run.details = results.build(run)
-  local verdict = verdicts.of(run)
-  for _, notice in ipairs(verdicts.limits(verdict)) do
-    io.stdout:write("Simulator limit: ", notice, "\n")
-  end
-  local has_doubt = verdict.mark ~= marks.word(verdict.valid) or verdict.valid == true and logged[1]
-  io.stdout:write(has_doubt and "! " or "", verdict.mark == "VALID" and logged[1] and "WARNING: "
-    or "", ("%s: %s\n"):format(verdicts.words(verdict)))
-  for _, problem in ipairs(logged) do
-    io.stdout:write(table.concat({ problem.text, table.unpack(problem.excerpt) }, "\n  "), "\n")
-  end
-  for _, row in ipairs(verdict.rows) do
-    if row.severity ~= "figure" and row.severity ~= "limit" then
-      io.stdout:write(row.label == "" and "  " or row.label .. ": ", verdicts.text(row, run.store),
-        "\n")
+  local account, page = account_of(run, logged), pages.plain(terminal.style(opts))
+  local head = page:lines_of(function(part)
+    if page.is_terminal and run.script then
+      header.add_title(part,
+        { workload = run.workload, program = run.script, remark = "checked again" })
+      part:rule()
     end
-  end
+  end)
+  result.add(page, account, { form = result.form(page, "unsigned"), head = head, store = run.store,
+    depth = not page.is_terminal and "all" or nil, reserved = 1 })
   if before then
     before[verdicts.KEY] = nil -- its words may change from one release to the next
-    io.stdout:write("results.json ", compare(before, keys.results(run)), "\n")
+    page:paragraph("results.json " .. compare(before, keys.results(run)))
   end
-  return marks.status(verdict.valid)
+  io.stdout:write(page:text())
+  return marks.status(account.valid)
 end
 
 return check

@@ -11,7 +11,6 @@ local failure = require "sim.base.failure"
 local figures = require "sim.compare.figures"
 local format = require "sim.base.format"
 local kinds = require "sim.base.kinds"
-local labels = require "sim.compare.labels"
 local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
@@ -22,11 +21,11 @@ local parts = require "sim.store.parts"
 local plan = require "sim.compare.plan"
 local results = require "sim.run.results"
 local rows_of = require "sim.compare.rows"
+local screen = require "sim.compare.screen"
 local sources = require "sim.nemesis.sources"
 local statistics = require "sim.compare.statistics"
 local sweep = require "sim.compare.sweep"
 local system = require "sim.base.system"
-local tables = require "sim.compare.tables"
 local terminal = require "cli.terminal"
 
 local WARNINGS = 12 -- that are printed
@@ -95,7 +94,8 @@ local compare = {
 
 --- The tables as text, for rows as --json writes them.
 function compare.render(rows, style, needs_faults)
-  return tables.text(lists.map(rows, output.decode), style, { needs_faults = needs_faults })
+  return screen.render({ rows = lists.map(rows, output.decode),
+    goal = { needs_faults = needs_faults, bounds = {} } }, { valid = true }, style)
 end
 
 -- The options of a challenge are defaults.
@@ -263,38 +263,6 @@ local function why_unknown(rows, goal)
   end
 end
 
--- Says that the cheapest rows have the same figures. `names` are the short names for a terminal.
-local function tie(rows, names)
-  local tied = lists.filter(rows, function(row) return row.is_tied end)
-  local has_graphs = lists.find(tied, function(row) return row.topology ~= tied[1].topology end)
-  return ("No winner: the %d cheapest rows within the limits have the same figures: %s"):format(
-    #tied, format.list(tied, 5, function(row)
-      return names and names[row] or format.clean(row.script
-        .. (has_graphs and " --topology " .. kinds.quote(row.topology) or ""))
-    end))
-end
-
-local function conclusion(best, opts, rows, width)
-  local names = width and labels.names(rows)
-  if not best then
-    return "\nNo row stays within the limits.\n"
-  elseif best.is_tied then
-    return "\n" .. table.concat(format.wrap(tie(rows, names), width or math.huge), "\n") .. "\n"
-  end
-  local function name_of(row)
-    local has_mattered = opts.several.topology[2] and not best.unused_topology
-    return format.clean(row.script
-      .. (has_mattered and " --topology " .. kinds.quote(row.topology) or ""))
-  end
-  local doubt = best.overlaps and not best.unused_topology and ("It is not clearly cheaper than "
-    .. "%s: the difference is within the 95%% confidence interval. More --seeds may tell them "
-    .. "apart."):format(format.list(best.overlaps, 3, name_of, ", or "))
-  return ("\nThe cheapest within the limits, on %s: %s\n%s"):format(
-    opts.merge and "all seeds" or format.count(opts.seeds, "seed"),
-    names and names[best] or name_of(best),
-    doubt and table.concat(format.wrap(doubt, width or math.huge), "\n") .. "\n" or "")
-end
-
 function compare.main(opts)
   if opts.merge and opts.page then
     return nil, "--page cannot be combined with --merge", failure.BAD_OPTIONS
@@ -315,12 +283,16 @@ function compare.main(opts)
     io.stdout:write(csv.text(rows, { is_wide = opts.wide }))
   else
     local style = terminal.style(opts)
-    local is_brief = not opts.wide and style.width
+    local is_brief = not opts.wide
       and not lists.find(named_figures(goal), function(figure) return figure.is_true end)
-    io.stdout:write(tables.text(rows, style, goal, is_brief),
-      has_limits and conclusion(best, opts, rows, style.width) or "")
+    io.stdout:write(screen.render(result, { valid = valid, best = best or nil, is_brief = is_brief,
+      has_limits = has_limits, challenge = not opts.bounds and opts.challenge or nil,
+      seeds = not opts.merge and format.count(opts.seeds, "seed") or nil,
+      names_topology = opts.several.topology[2] ~= nil }, style))
   end
-  clone.print_note()
+  if opts.json or opts.csv or not terminal.style(opts).is_terminal then
+    clone.print_note()
+  end
   if opts.page then
     failure.need(system.write(opts.page, page.render(opts, result)))
   end

@@ -3,39 +3,39 @@
 -- @module sim.commands.explore
 
 local after_search = require "sim.grade.after_search"
+local calibration = require "sim.calibration"
 local challenges = require "sim.options.challenges"
-local clock = require "sim.calibration.clock"
 local ci = require "sim.ci"
 local ci_search = require "sim.ci.search"
+local clock = require "sim.calibration.clock"
 local clone = require "sim.program.clone"
-local schedule = require "sim.explore.schedule"
 local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local faults = require "sim.nemesis.faults"
-local format = require "sim.base.format"
 local kinds = require "sim.base.kinds"
 local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local marks = require "sim.verdict.marks"
 local open_option = require "sim.report.open_option"
+local pages = require "sim.show.page"
 local parts = require "sim.store.parts"
 local plans = require "sim.explore.plan"
 local progress = require "sim.base.progress"
 local promises = require "sim.explore.promises"
 local results = require "sim.run.results"
+local schedule = require "sim.explore.schedule"
 local screen = require "sim.explore.screen"
 local shrinker = require "sim.shrink"
 local shrunk = require "sim.show.shrunk"
 local smallest = require "sim.explore.smallest"
-local calibration = require "sim.calibration"
 local sweep = require "sim.batch.sweep"
+local terminal = require "cli.terminal"
 local totals_of = require "sim.explore.totals"
 local traits_of = require "sim.calibration.traits"
 local verdicts = require "sim.show.verdict"
 
 local SEEDS, ENDLESS = 1000, 10000000 -- by default, and with only --for
-local COLUMNS = 100
 local FIRST_GRACE = 60 -- seconds by which the first seed of a program may exceed the time
 local THOROUGH = totals_of.THOROUGH
 local SEARCHING = 0.7 -- of --for; the rest is for the runs with the options of --challenge
@@ -203,45 +203,37 @@ local function run(opts)
   local unsupported = plan.traits.unsupported
   if unsupported and not (task or opts.run.leave_out or opts.run.load) then
     shown:clear()
-    if not opts.json then
-      io.stdout:write(("The nodes answer %s with not_supported, so clients no longer send it.\n")
-        :format(format.clean(unsupported)))
-    end
+    screen.say(("The nodes answer %s with not_supported, so clients no longer send it.")
+      :format(unsupported), opts)
     opts.run = description.vary(opts.run, { ["leave-out"] = unsupported })
     return run(opts)
   end
   local began = machine.now()
   local totals = totals_of.new(plan.traits.sometimes, promises(plan, opts.run))
   totals.clock = clock.describe(plan.traits.clock)
-  if totals.clock and not opts.json then
-    shown:clear()
-    io.stdout:write(table.concat(format.wrap(totals.clock, COLUMNS), "\n"), "\n")
-  end
+  shown:clear()
+  screen.say(totals.clock or "", opts)
   local why_kills = plans.why_kills(plan)
   if why_kills and not opts.json then
-    shown:clear()
-    io.stderr:write("Note: ", format.clean(why_kills), "\n")
+    pages.complain("Note: " .. why_kills)
   end
   if plan.traits.slow_start then
-    shown:clear()
-    io.stderr:write("hearsay: ", plan.traits.slow_start, "\n")
+    pages.complain("hearsay: " .. plan.traits.slow_start)
   end
   for _, warning in ipairs(plan.traits.warnings or {}) do
-    io.stdout:flush()
-    io.stderr:write(table.concat(format.wrap("hearsay: " .. warning, 80), "\n"), "\n")
+    pages.complain("hearsay: " .. warning)
   end
   if plan.traits.unused_topology then
-    shown:clear()
-    io.stderr:write("hearsay: warning: ", plan.traits.unused_topology, "\n")
+    pages.complain("hearsay: warning: " .. plan.traits.unused_topology)
   end
   local job = { task = "sim.explore.task", runs = { opts.run }, data = plan }
   local first, alone -- the first failure of a cluster, and of one node alone
-  local first_command
+  local first_command, workload
   local has_warned = {} -- by the kind of mistake
   local searched = setmetatable({ deadline = task and opts.duration
     and range.deadline - (1 - SEARCHING) * opts.duration }, { __index = range })
   sweep.run(job, searched, function(seed, outcome)
-    first_command = first_command or outcome.command
+    first_command, workload = first_command or outcome.command, workload or outcome.workload
     for _, mistake in ipairs(outcome.mistakes or {}) do
       if not has_warned[mistake.kind] then
         has_warned[mistake.kind] = true
@@ -252,14 +244,15 @@ local function run(opts)
     local failed = totals_of.add(totals, seed, outcome, origin_of(plan, seed))
     if failed and (opts.collect or not (outcome.goes_on and alone)) then
       shown:clear()
-      screen.failure(failed, opts, opts.collect or not opts.shrinks or outcome.goes_on)
+      screen.failure(failed, opts, opts.collect or outcome.goes_on
+        or not (opts.shrinks or terminal.style(opts).is_terminal))
     end
     if failed and not outcome.goes_on then
       first = first or failed
     elseif failed and not alone then
       alone = failed
-      if not (opts.json or opts.collect) then
-        io.stdout:write("That run had a single node. The search continues with larger clusters.\n")
+      if not opts.collect then
+        screen.say("That run had a single node. The search continues with larger clusters.", opts)
       end
     end
   end, function(done)
@@ -293,11 +286,11 @@ local function run(opts)
   totals.seed = opts.run.seed
   parts.label(totals, opts, opts.run, totals.seeds)
   last_run.remember_search(totals, first_command, opts.run)
-  return totals
+  return totals, workload
 end
 
 function explore.main(opts)
-  local totals = opts.merge and totals_of.merge(opts) or run(opts)
+  local totals, workload = (opts.merge and totals_of.merge or run)(opts)
   for _, failed in ipairs(opts.merge and totals.failures or {}) do
     screen.failure(failed, opts, true)
   end
@@ -311,7 +304,7 @@ function explore.main(opts)
     clone.print_note()
     io.stdout:write(results.encode(totals), "\n")
   else
-    screen.totals(totals, verdict, opts, caveat)
+    screen.totals(totals, verdict, opts, { workload = workload, caveat = caveat })
   end
   ci.write(opts, ci_search.suite(totals, opts.run.given.bin --[[@as string?]], verdict, caveat))
   open_option.after(opts)

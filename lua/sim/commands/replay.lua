@@ -2,9 +2,10 @@
 -- they happened; or dumps its nodes, see sim.dump.
 -- @module sim.commands.replay
 
+local accounts = require "sim.show.account"
 local challenges = require "sim.options.challenges"
-local dump = require "sim.dump"
 local drops = require "sim.record.drops"
+local dump = require "sim.dump"
 local failure = require "sim.base.failure"
 local finding = require "sim.verdict.finding"
 local follow_up = require "sim.run.follow_up"
@@ -14,6 +15,7 @@ local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
 local list_steps = require "sim.show.story.script.listing"
 local lists = require "sim.base.lists"
+local pages = require "sim.show.page"
 local planned = require "sim.record.planned"
 local provenance = require "sim.run.provenance"
 local recording = require "sim.run.recording"
@@ -25,7 +27,6 @@ local summary = require "sim.dump.summary"
 local terminal = require "cli.terminal"
 local trace = require "cli.trace"
 local value = require "sim.base.value"
-local verdicts = require "sim.show.verdict"
 
 local COLUMNS = 120 -- of a line, if standard output is not a terminal
 local MINIMUM = 40
@@ -252,7 +253,9 @@ local function write_dump(run, folder, until_us)
   end
   made:write(nil, "steps.txt", table.concat(steps_of(run, {}, made.time_us), "\n") .. "\n")
   if not until_us and run.decision.mark ~= "VALID" then
-    print_lines(format.wrap(verdicts.line(verdicts.of(follow_up.of(run))), COLUMNS))
+    local page = pages.new({}, { margin = 0 })
+    page:paragraph(accounts.line(accounts.of(follow_up.of(run))))
+    print_lines(page.lines)
   end
   print_lines(summary.lines(made, run.opts, moment))
   failure.need(not made.errors[1], format.clean(format.list(made.errors, 3, tostring, "; ")))

@@ -2,24 +2,24 @@
 -- fails. See sim.shrink.
 -- @module sim.commands.shrink
 
+local accounts = require "sim.show.account"
 local challenges = require "sim.options.challenges"
-local closing = require "sim.show.closing"
+local description = require "sim.options.description"
 local failure = require "sim.base.failure"
 local follow_up = require "sim.run.follow_up"
-local format = require "sim.base.format"
 local last_run = require "sim.store.last_run"
-local lists = require "sim.base.lists"
 local nemesis = require "sim.nemesis"
 local next_step = require "sim.show.next_step"
 local open_option = require "sim.report.open_option"
+local pages = require "sim.show.page"
 local printer = require "sim.options.printer"
 local progress = require "sim.base.progress"
+local result = require "sim.show.result"
 local results = require "sim.run.results"
 local runner = require "sim.run.runner"
 local shrinker = require "sim.shrink"
 local shrunk = require "sim.show.shrunk"
 local terminal = require "cli.terminal"
-local verdicts = require "sim.show.verdict"
 
 local FAILS = 1
 
@@ -54,24 +54,18 @@ local function print_verdict(opts)
   local run = failure.need(runner.run(opts.run))
   local _ <close> = run.world
   run = results.for_challenge(follow_up.of(run), opts.challenge)
-  local verdict, style = verdicts.of(run), terminal.style(opts)
-  local width = style.width or math.huge
-  io.stdout:write(verdict.valid == false and "This run has too little evidence to shrink.\n"
-    or "This run does not fail: there is nothing to shrink.\n")
-  io.stdout:write(table.concat(closing.lines({ width = style.width,
-    mark = format.wrap(("%s %s: %s"):format(terminal.signs(style)[verdict.mark],
-      verdicts.words(verdict)), width),
-    evidence = lists.map(verdicts.notes(verdict), function(note)
-      return format.wrap(note, width)
-    end),
-    step = next_step.lines(next_step.of("report", run.opts, { challenge = opts.challenge }), width),
-  }), "\n"), "\n")
-  return verdict.valid == false and FAILS or 0
+  local account, page = accounts.of(run), pages.plain(terminal.style(opts))
+  page:paragraph(account.valid == false and "This run has too little evidence to shrink."
+    or "This run does not fail: there is nothing to shrink.")
+  result.add(page, account, { form = result.form(page, "signed"), depth = "essential",
+    step = next_step.of("report", run.opts, { challenge = opts.challenge }) })
+  io.stdout:write(page:text())
+  return account.valid == false and FAILS or 0
 end
 
 function shrink.main(opts)
   local shown <close> = progress.new("run")
-  local found = shrinker.run(opts.run,
+  local found, _, workload = shrinker.run(opts.run,
     { given = {}, args = opts.args, faults = nemesis.names(opts.run) }, shown)
   if not found then
     local status = print_verdict(opts)
@@ -82,7 +76,9 @@ function shrink.main(opts)
     open_option.after(opts)
     return status
   end
-  io.stdout:write(shrunk.render(found, terminal.style(opts), opts.all_messages))
+  io.stdout:write(shrunk.render(found, terminal.style(opts), { shows_all = opts.all_messages,
+    title = { workload = workload, program = description.title(opts.run),
+      remark = ("seed %d"):format(opts.run.seed) } }))
   last_run.remember({ by = "shrink", command = found.command }, opts.run)
   open_option.after(opts)
   return FAILS

@@ -1,6 +1,7 @@
 --- `./sim test`: runs a test, or several, judges them, shows and stores what they found.
 -- @module sim.commands.test
 
+local accounts = require "sim.show.account"
 local busted = require "sim.program.busted"
 local challenge_runs = require "sim.options.challenge_runs"
 local challenges = require "sim.options.challenges"
@@ -14,22 +15,22 @@ local keys = require "sim.store.keys"
 local kinds = require "sim.base.kinds"
 local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
-local look_inside = require "sim.show.look_inside"
 local machine = require "hearsay.machine"
 local maelstrom_start = require "sim.options.maelstrom_start"
 local marks = require "sim.verdict.marks"
 local next_step = require "sim.show.next_step"
 local one_screen = require "sim.show.one_screen"
+local pages = require "sim.show.page"
 local profile = require "sim.show.profile"
 local program = require "cli.program"
 local progress = require "sim.base.progress"
+local result = require "sim.show.result"
 local results = require "sim.run.results"
 local runner = require "sim.run.runner"
 local stage = require "sim.run.stage"
 local screen = require "sim.show.screen"
 local store = require "sim.store"
 local terminal = require "cli.terminal"
-local verdicts = require "sim.show.verdict"
 
 local INVALID = 1
 local PROFILE_ROWS = 10
@@ -149,7 +150,8 @@ end
 local function run_once(opts, seed)
   local run = run_with_progress(description.vary(opts.run, { seed = seed }), opts.profile)
   run.profile = opts.profile and run.world:profile() or nil
-  local has_story = (run.opts.strict or run.opts.load) and look_inside.is_worth(run) -- if shrunk
+  local has_story = (run.opts.strict or run.opts.load) -- as the options of a shrunk run have
+    and next_step.is_worth_a_look(run)
   -- A second run would call the user's workload again, and that may print or keep state.
   if has_story and extension.is_file(run.workload) then
     run.story = require("sim.show.story").build(run, true)
@@ -182,12 +184,12 @@ end
 
 -- After several runs, since the last one may have passed.
 local function print_failed(failed, opts)
-  local style, first = terminal.style(opts), failed[1]
-  local lines = format.wrap(("%s %d of %d runs failed, first seed %d: %s"):format(
-    terminal.signs(style).INVALID, #failed, opts.test_count, first.seed, first.headline),
-    style.width or math.huge)
-  lists.append(lines, next_step.lines(first.step, style.width or math.huge))
-  io.stdout:write("\n", table.concat(lines, "\n"), "\n")
+  local page, first = pages.plain(terminal.style(opts)), failed[1]
+  page:line()
+  result.add(page, accounts.new("INVALID", "failure", ("%d of %d runs failed, first seed %d: %s")
+    :format(#failed, opts.test_count, first.seed, first.headline)),
+    { form = result.form(page, "sentence"), step = first.step })
+  io.stdout:write(page:text())
 end
 
 --- Runs several specs, if the arguments name nothing else.
@@ -227,8 +229,9 @@ function test.main(opts)
     elseif is_interrupted then
       return worst
     elseif status == INVALID then
-      table.insert(failed, { seed = run.opts.seed, headline = verdicts.of(run).headline,
-        step = next_step.of(next_step.kind(run, run.decision), run.opts,
+      local account = accounts.of(run)
+      table.insert(failed, { seed = run.opts.seed, headline = account.headline,
+        step = next_step.of(account.next_kind, run.opts,
           { challenge = opts.challenge, store = run.store }) })
     end
   end

@@ -11,12 +11,12 @@ local graph = require "sim.graph"
 local interrupts = require "sim.base.interrupts"
 local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
-local layout = require "cli.layout"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local maelstrom_run = require "sim.store.maelstrom_run"
 local network = require "sim.network"
 local node_ids = require "sim.options.node_ids"
+local pages = require "sim.show.page"
 local program = require "cli.program"
 local progress = require "sim.base.progress"
 local rehearse = require "sim.graph.rehearsal"
@@ -244,18 +244,17 @@ local function render(drawing)
     { "Clustering", ("%.4f"):format(found.clustering) },
     { "Single points of failure", cut[1] and graph.listed(cut, drawing.ids) or "none" },
   }
-  local lines = { ("%s: %s, %s"):format(format.clean(found.name), format.count(found.nodes, "node"),
-    format.count(found.links, "link")) }
+  local page = pages.new({ width = terminal.columns(1) },
+    { margin = 0, pipe_width = pages.UNBOUNDED })
+  page:line(("%s: %s, %s"):format(format.clean(found.name), format.count(found.nodes, "node"),
+    format.count(found.links, "link")))
   for _, row in ipairs(rows) do
-    lines[#lines + 1] = format.pad(row[1], LABEL) .. format.clean(row[2])
+    page:line(format.pad(row[1], LABEL) .. format.clean(row[2]))
   end
   for i, note in ipairs(drawing.notes or {}) do
-    local room = math.max((terminal.columns(1) or math.maxinteger) - LABEL, LABEL)
-    for k, line in ipairs(layout.wrap(note, room)) do
-      lines[#lines + 1] = format.pad(i == 1 and k == 1 and "The file" or "", LABEL) .. line
-    end
+    page:row(i == 1 and "The file" or "", note, { indent = LABEL })
   end
-  return table.concat(lines, "\n") .. "\n"
+  return page:text()
 end
 
 ---@param opts table
@@ -279,10 +278,7 @@ function topology.main(opts)
     io.stderr:write("hearsay: ", drawing.name, ": ", note, "\n")
   end
   if drawing.warning then
-    local lines = layout.wrap("hearsay: warning: " .. format.clean(drawing.warning),
-      terminal.columns(2) or math.maxinteger)
-    io.stdout:flush()
-    io.stderr:write(table.concat(lines, "\n"), "\n")
+    pages.complain("hearsay: warning: " .. drawing.warning)
   end
   local why = drawing.why_apart or is_stored and graph.why_parted(drawing.rows, drawing.ids)
   if why then

@@ -1,32 +1,31 @@
 --- `./sim watch`: runs a script again at each save, and shows what changed in the figures.
 -- @module sim.commands.watch
 
+local accounts = require "sim.show.account"
 local caches = require "sim.base.caches"
 local challenge_runs = require "sim.options.challenge_runs"
 local challenges = require "sim.options.challenges"
 local changes = require "sim.show.changes"
 local clone = require "sim.program.clone"
 local description = require "sim.options.description"
-local explanation = require "sim.show.explanation"
 local failure = require "sim.base.failure"
 local follow_up = require "sim.run.follow_up"
 local format = require "sim.base.format"
 local graphs = require "sim.graph"
 local header = require "sim.show.header"
-local headline = require "sim.show.account.headline"
 local inputs = require "hearsay.inputs"
 local last_run = require "sim.store.last_run"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local next_step = require "sim.show.next_step"
 local options = require "sim.options"
+local pages = require "sim.show.page"
 local printer = require "sim.options.printer"
 local results = require "sim.run.results"
 local runner = require "sim.run.runner"
 local saves = require "sim.run.saves"
 local system = require "sim.base.system"
 local terminal = require "cli.terminal"
-local verdicts = require "sim.show.verdict"
 
 local watch = {
   summary = "run a script again at each save, and show what changed",
@@ -96,13 +95,12 @@ end
 
 local function outcome_of(run, opts)
   local logs = lists.map(run.opts.nodes, function(id) return run.logs[id] end)
-  local kind = next_step.kind(run, run.decision)
+  local account = accounts.plain(accounts.of(run))
+  local kind = account.next_kind
   local is_on_page = opts.open and kind == "report"
   return {
-    verdict = verdicts.plain(verdicts.of(run)), figures = changes.figures(run),
-    explanation = explanation.of(run), spread = run.spread,
+    account = account, figures = changes.figures(run),
     step = not is_on_page and next_step.of(kind, run.opts, { challenge = opts.challenge }) or nil,
-    standing = headline.standing(run),
     additions = opts.challenge and run.decision.mark == "VALID"
       and challenge_runs.additions(opts.challenge, run.opts) or nil,
     graph = run.history[1] and run.spread and run.spread.graph, fingerprint = run.fingerprint,
@@ -150,14 +148,17 @@ end
 -- The command -----------------------------------------------------------------
 
 local function print_line(style, color, text)
-  io.stdout:write(" ", terminal.paint(style, color, text), "\n")
+  local page = pages.new(style, { pipe_width = pages.UNBOUNDED })
+  for line in text:gmatch("[^\n]+") do
+    page:paragraph(line, { color = color, indent = 2 })
+  end
+  io.stdout:write(page:text())
 end
 
 -- Prints a result beside the last one that had a run.
 local function print_result(before, outcome, style)
   if outcome.problem then
-    print_line(style, "INVALID", terminal.signs(style).INVALID .. " "
-      .. changes.wrapped(outcome.problem, style, 2))
+    print_line(style, "INVALID", terminal.signs(style).INVALID .. " " .. outcome.problem)
     clone.print_note()
     return
   end
@@ -178,7 +179,7 @@ local function has_failed(outcome)
   if not outcome then
     return false
   end
-  return outcome.problem ~= nil or outcome.verdict.mark ~= "VALID"
+  return outcome.problem ~= nil or outcome.account.mark ~= "VALID"
 end
 
 function watch.main(opts)

@@ -10,6 +10,8 @@ local columns = {}
 
 ---@class sim.compare.Column
 ---@field heading string
+---@field above? string the first line of a heading that has two lines
+---@field limit? string the cell in the row of limits
 ---@field short? string the heading on a narrow terminal
 ---@field first? string the heading when the column comes first in a table that was split
 ---@field prefix? string the text, such as "window=", that precedes a cell when a row's name is
@@ -31,6 +33,7 @@ columns.NAMES = { columns.of_text("script", "script"),
   { heading = "topology", text = function(row) return format.clean(rows_of.topology(row)) end } }
 
 -- Aligns rows in columns. Returns the lines, beginning with the headings, and the table's width.
+-- The first lines of the headings are at index 0. A row with a `footer` shows the limits.
 ---@param rows table[]
 ---@param list sim.compare.Column[]
 ---@param headings? "short"
@@ -40,13 +43,16 @@ local function align(rows, list, headings)
   local lines, total = {}, -2
   for i, one in ipairs(list) do
     local heading = i == 1 and one.first or headings == "short" and one.short or one.heading
-    local cells, width = { heading }, 0
-    for _, cell in ipairs(lists.append(cells, lists.map(rows, one.text))) do
-      width = math.max(width, format.columns(cell))
+    local cells, width = { [0] = one.above or "", heading }, 0
+    for r, row in ipairs(rows) do
+      cells[r + 1] = row.footer and (one.limit or "") or one.text(row)
     end
-    for r, cell in ipairs(cells) do
+    for r = 0, #cells do
+      width = math.max(width, format.columns(cells[r]))
+    end
+    for r = 0, #cells do
       lines[r] = (lines[r] and lines[r] .. "  " or "")
-        .. (one.is_number and format.pad_left or format.pad)(cell, width)
+        .. (one.is_number and format.pad_left or format.pad)(cells[r], width)
     end
     total = total + 2 + width
   end
@@ -62,7 +68,9 @@ local function painted(lines, rows, style)
     local is_strong = r == 1 or rows[r - 1].limits == "best" or rows[r - 1].is_tied
     lines[r] = terminal.paint(style, is_strong and "bold", (line:gsub(" +$", "")))
   end
-  return table.concat(lines, "\n") .. "\n"
+  local above = lines[0]:gsub(" +$", "")
+  return (above == "" and "" or terminal.paint(style, "bold", above) .. "\n")
+    .. table.concat(lines, "\n") .. "\n"
 end
 
 -- Shortens a name to a width by cutting its start, since the names of rows differ at their ends.
@@ -100,9 +108,13 @@ end
 ---@param rows table[]
 ---@param list sim.compare.Column[] the columns that follow the names
 ---@param style table the terminal's `color` and `width`
+---@param footer string? the name of a last row, which shows the `limit` of each column
 ---@return string
-function columns.render(rows, list, style)
+function columns.render(rows, list, style, footer)
   local names = style.width and labels.columns(rows) or columns.NAMES
+  if footer then
+    rows, names[1].limit = lists.append(lists.append({}, rows), { { footer = footer } }), footer
+  end
   local all = lists.append(lists.append({}, names), list)
   local lines, width = align(rows, all)
   if style.width and width > style.width then
@@ -113,12 +125,12 @@ function columns.render(rows, list, style)
   end
   return table.concat(lists.map(parts_of(rows, {}, list, style.width - 2, "short"), function(part)
     lines = align(rows, part, "short")
-    for r, line in ipairs(lines) do
+    for r = 0, #lines do
       local row = rows[r - 1]
-      local name = row and table.concat(lists.map(names, function(one)
+      local name = row and (row.footer or table.concat(lists.map(names, function(one)
         return (one.prefix or "") .. one.text(row)
-      end), "  ")
-      lines[r] = (name and cut_start(name, style.width) .. "\n" or "") .. "  " .. line
+      end), "  "))
+      lines[r] = (name and cut_start(name, style.width) .. "\n" or "") .. "  " .. lines[r]
     end
     return painted(lines, rows, style)
   end), "\n")

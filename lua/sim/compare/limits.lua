@@ -174,19 +174,26 @@ local function why_out(side, allowed)
   return side.valid ~= "valid" and "not valid" or side.defect and "has a defect" or nil
 end
 
+--- Returns the limits that a row misses.
+---@param row sim.compare.Row
+---@param goal sim.compare.Goal
+---@return sim.compare.Bound[]
+function limits.missed_bounds(row, goal)
+  return lists.filter(goal.bounds, function(bound)
+    local worst = limits.worst(row, bound.figure, goal, bound.is_floor and "min" or "max")
+    local margin = worst and estimates.gap(bound.number, worst) * (bound.is_floor and 1 or -1)
+    return not margin or margin < 0 or margin == 0 and bound.is_open
+  end)
+end
+
 --- Names the limits that a row misses, as in "over: median max". Returns nil if it misses none.
 ---@param row sim.compare.Row
 ---@param goal sim.compare.Goal
 ---@return string?
 function limits.missed(row, goal)
   local failed = { over = {}, under = {} }
-  for _, bound in ipairs(goal.bounds) do
-    local figure = bound.figure
-    local worst = limits.worst(row, figure, goal, bound.is_floor and "min" or "max")
-    local margin = worst and estimates.gap(bound.number, worst) * (bound.is_floor and 1 or -1)
-    if not margin or margin < 0 or margin == 0 and bound.is_open then
-      table.insert(failed[bound.is_floor and "under" or "over"], bound.name)
-    end
+  for _, bound in ipairs(limits.missed_bounds(row, goal)) do
+    table.insert(failed[bound.is_floor and "under" or "over"], bound.name)
   end
   local texts = lists.map({ "over", "under" }, function(direction)
     return failed[direction][1] and direction .. ": " .. table.concat(failed[direction], " ")

@@ -51,8 +51,9 @@ end
 ---@param heading? string
 ---@return sim.compare.Column
 local function column_of(figure, style, heading)
-  heading = format.clean(heading or figure.heading)
-  return { heading = heading, is_number = true, text = function(line)
+  local title = style.is_terminal and not heading and figure.title or {}
+  heading = format.clean(heading or title[2] or figure.heading)
+  return { heading = heading, above = title[1], is_number = true, text = function(line)
     local estimate = statistics.get(line.sample, figure)
     return estimate and figures.text(estimate, figure.unit, style.ascii and "+-" or nil)
       .. (estimate.seeds < line.sample.seeds and (" (n=%d)"):format(estimate.seeds) or "") or "-"

@@ -6,6 +6,11 @@
 --- or of this machine that the run has hit.
 ---@alias sim.Severity "error"|"warning"|"remark"|"figure"|"limit"
 
+--- How much of the evidence an output shows. A terminal shows the "essential" rows. A pipe and
+--- --verbose show the "full" evidence, but only one example of each failure. The report and JSON
+--- have "all" rows.
+---@alias sim.Depth "essential"|"full"|"all"
+
 ---@class sim.Row
 ---@field label string the row's heading; empty if the row continues the previous row
 ---@field text string
@@ -16,6 +21,8 @@
 ---@field about "nodes"|"history"|"scripts"|"simulator"|"options"
 ---@field kind string? the kind of the underlying warning, or a word such as "problem" or "no
 ---   success"
+---@field code sim.Code? the finding that the row supports
+---@field depth sim.Depth? the first depth at which the row is shown; default: "essential"
 ---@field log string? the path of a node's log with more details, relative to the run's folder
 ---@field case any the part of the checker's result that the row describes
 ---@field color string? the colour that a workload has asked for
@@ -59,6 +66,23 @@ end
 function rows.page(run)
   return setmetatable({ run = run and records.for_workload(run), rows = {}, usual = "error",
     why_lost = function(lost) return losses.find(run, lost) end }, Page)
+end
+
+--- Returns the text of a row, without an error message that already appears above it. If the run's
+--- folder `store` is given, the text ends with the path of the log that has more details.
+---@param row sim.Row
+---@param store string?
+---@return string
+function rows.text(row, store)
+  local text = row.brief or row.text
+  return store and row.log and ("%s (%s/%s)"):format(text, store, row.log) or text
+end
+
+--- Returns a row as a sentence that begins with its label.
+---@param row sim.Row
+---@return string
+function rows.sentence(row)
+  return (row.label == "" and "" or row.label .. ": ") .. rows.text(row)
 end
 
 return rows

@@ -1,230 +1,205 @@
---- Prints the output of a search: each failure when it is found, and at the end the totals, the
+--- Prints the output of a search: each failure when it is found, and at the end what was tried, the
 --- verdict and a command to run next.
 
-local challenges = require "sim.options.challenges"
-local checklist_table = require "sim.show.checklist"
-local closing = require "sim.show.closing"
-local escape = require "sim.base.escape"
+local accounts = require "sim.show.account"
+local description = require "sim.options.description"
 local format = require "sim.base.format"
+local item_lines = require "sim.show.item_lines"
+local items_of = require "sim.show.account.items"
 local lists = require "sim.base.lists"
 local next_step = require "sim.show.next_step"
-local printer = require "sim.options.printer"
-local repetition = require "sim.run.repetition"
+local pages = require "sim.show.page"
+local result = require "sim.show.result"
 local shrunk = require "sim.show.shrunk"
+local summary = require "sim.explore.summary"
 local terminal = require "cli.terminal"
 local totals_of = require "sim.explore.totals"
-local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
 
 local screen = {}
 
-local COLUMNS, NARROW = 100, 78
--- The suggested longer search takes LONGER times the user's --for, and at least LONG seconds.
-local LONGER, LONG = 4, 600
+--- Prints a sentence while the search runs, unless the output is JSON.
+---@param text string
+---@param opts table the options of the command
+function screen.say(text, opts)
+  local page = pages.plain(terminal.style(opts))
+  page:paragraph(text, { indent = 2 })
+  io.stdout:write(opts.json and "" or page:text()):flush()
+end
 
+-- Returns the items that the story of a shrunk run may lack: why the failure may not repeat or may
+-- be intended.
+---@param failed sim.Failure
+---@param opts table
+---@return sim.AccountItem[]
+local function caveats_of(failed, opts)
+  local items = shrunk.caveats(failed)
+  if failed["may-not-repeat"] and not failed.parting then
+    local is_real_time = not opts.merge and not opts.run.engine.is_virtual
+    table.insert(items, items_of.new("condition", "", ("This seed ran only once%s, so the failure "
+      .. "may not repeat."):format(is_real_time and ", in real time" or "")))
+  end
+  return items
+end
+
+---@param failed sim.Failure
+---@return sim.Account
+local function account_of(failed)
+  return accounts.of_record(failed[verdicts.KEY], failed.verdict)
+end
+
+--- Prints a failure as soon as it is found. If the search lists its failures, each also gets its
+--- caveats, since the screen ends with the first failure alone.
 ---@param failed sim.Failure
 ---@param opts table the options of the command
 ---@param has_command boolean?
 function screen.failure(failed, opts, has_command)
-  if not opts.json then
-    for _, notice in ipairs(failed["our-limits"] or {}) do
-      io.stdout:write("A simulator limit may be the cause. ", format.clean(notice), "\n")
-    end
-    local line = ("seed %d%s: %s"):format(failed.seed,
-      failed.style == "challenge" and " of the challenge" or "", format.clean(failed.verdict))
-    local is_long = (failed[verdicts.KEY] or {}).kind == "late"
-    io.stdout:write(is_long and table.concat(format.wrap(line, NARROW), "\n  ") or line, "\n",
-      (has_command or not totals_of.can_shrink(failed))
-        and ("  %s\n"):format(format.clean(failed.command)) or "")
-    for _, remedy in ipairs(verdicts.remedies(failed[verdicts.KEY] or {})) do
-      io.stdout:write(format.clean(remedy), "\n")
-    end
-    if failed.parting then
-      io.stdout:write(table.concat(repetition.lines(failed.parting), "\n"), "\n")
-    elseif failed["may-not-repeat"] then
-      local is_real_time = not opts.merge and not opts.run.engine.is_virtual
-      io.stdout:write("This seed ran only once", is_real_time and ", in real time" or "",
-        ", so the failure may not repeat.\n")
-    end
-    io.stdout:flush()
+  if opts.json then
+    return
   end
+  local page, account = pages.plain(terminal.style(opts)), account_of(failed)
+  for _, notice in ipairs(failed["our-limits"] or {}) do
+    page:paragraph("A simulator limit may be the cause. " .. notice, { indent = 2 })
+  end
+  local origin = failed.style == "challenge" and " of the challenge" or ""
+  page:paragraph(page.is_terminal
+    and ("Seed %d%s fails: %s"):format(failed.seed, origin, account.headline)
+    or ("seed %d%s: %s"):format(failed.seed, origin, failed.verdict), { indent = 2 })
+  if has_command or not totals_of.can_shrink(failed) then
+    page:command(next_step.recorded(nil, failed.command))
+  end
+  if opts.collect or opts.merge then
+    local items = lists.append(lists.append({}, account.items), caveats_of(failed, opts))
+    for _, item in ipairs(lists.filter(items, function(item)
+      return item.topic == "remedy" or item.topic == "condition"
+    end)) do
+      item_lines.add(page, item, { depth = "essential", indent = 0 })
+    end
+  end
+  io.stdout:write(page:text()):flush()
 end
 
 --- Warns on stderr about a mistake in a custom workload or a custom fault.
 ---@param mistake sim.Mistake
 ---@param seed integer the first seed that showed the mistake
 function screen.mistake(mistake, seed)
-  local text = ("hearsay: warning: %s, in seed %d: %s: %s"):format(mistake.kind, seed,
-    mistake.source, mistake.text)
-  io.stdout:flush()
-  io.stderr:write(table.concat(format.wrap(format.clean(text), NARROW), "\n  "), "\n")
+  pages.complain(("hearsay: warning: %s, in seed %d: %s: %s"):format(mistake.kind, seed,
+    mistake.source, mistake.text))
 end
 
----@param text string
----@param look table see cli.terminal
----@return string
-local function wrapped(text, look)
-  return table.concat(format.wrap(text, math.min(COLUMNS, look.width or COLUMNS) - 2), "\n  ")
-end
-
----@param text string
----@param look table
-local function print_wrapped(text, look)
-  io.stdout:write(wrapped(text, look), "\n")
-end
-
----@param totals sim.Totals
----@param look table
-local function print_checklist(totals, look)
-  local lines = checklist_table.lines(totals.checklist, look)
-  if lines[1] then
-    io.stdout:write(table.concat(lines, "\n"), "\n\n")
-  end
-end
-
+-- Returns an item for each kind of warning, and for each kind of run that could not be judged.
 ---@param totals sim.Totals
 ---@param verdict sim.Verdict
----@param look table
-local function print_tried(totals, verdict, look)
-  -- If the verdict is a doubt, its headline already shows the first doubt.
-  for at = verdict.kind == "doubt" and 2 or 1, #totals.doubts do
-    local of = totals.doubts[at]
-    print_wrapped(("In %s, first in seed %d: %s."):format(format.count(of.seeds, "seed"), of.seed,
-      format.clean(of.text)), look)
-    io.stdout:write("  ", format.clean(of.command), "\n")
-    if of.remedy then
-      print_wrapped(format.clean(of.remedy), look)
+---@return sim.AccountItem[]
+local function open_questions(totals, verdict)
+  local items = {}
+  for at, doubt in ipairs(totals.doubts) do
+    if at > 1 or verdict.kind ~= "doubt" then -- otherwise the headline shows this warning
+      table.insert(items, items_of.new("doubt", "", ("In %s, first in seed %d: %s."):format(
+        format.count(doubt.seeds, "seed"), doubt.seed, doubt.text),
+        next_step.recorded(nil, doubt.command)))
     end
+    lists.append(items, { doubt.remedy and items_of.new("remedy", "", doubt.remedy) })
   end
-  if (totals["longest-outage"] or 0) > 0 then
-    print_wrapped(("The longest period of continuous faults lasted %d s."):format(
-      totals["longest-outage"]), look)
+  for _, unknown in ipairs(totals.tried.unknown) do
+    local step = unknown.command
+      and next_step.recorded(("To repeat seed %d"):format(unknown.seed), unknown.command)
+    table.insert(items, items_of.new("condition", "", unknown["invalid-in-test"]
+      and "The next command says INVALID, as Maelstrom would, but that run does not prove a bug in "
+        .. "the nodes." or "", step))
   end
-  if totals["challenge-seeds"] then
-    print_wrapped(("The challenge's own test also ran for %s, with your options added."):format(
-      format.count(totals["challenge-seeds"], "seed")), look)
-  end
-  for _, line in ipairs(totals["checker-error"] and {} or tried.lines(totals.tried)) do
-    print_wrapped(line, look)
-  end
-  for _, of in ipairs(totals.tried.unknown) do
-    if of["invalid-in-test"] then
-      print_wrapped("The next command says INVALID, as Maelstrom would, but that run does not "
-        .. "prove a bug in the nodes.", look)
-    end
-    if of.command then
-      io.stdout:write(("To repeat seed %d:\n  %s\n"):format(of.seed, format.clean(of.command)))
-    end
-  end
+  return items
 end
 
----@param totals sim.Totals the totals of a search that has judged runs, and found no failure
+-- Says that time ran out, if the user did not expect that. Otherwise returns nil.
+---@param totals sim.Totals
 ---@param opts table
-local function print_rest(totals, opts)
+---@return string?
+local function lack_of_time(totals, opts)
   if totals["seconds-needed"] then
-    io.stdout:write(("Time ran out. Rare bugs need more seeds: for %d, use about --for %d.\n")
-      :format(totals_of.THOROUGH, totals["seconds-needed"]))
+    return ("Time ran out. Rare bugs need more seeds: for %d, use about --for %d."):format(
+      totals_of.THOROUGH, totals["seconds-needed"])
   elseif totals["out-of-time"] and (opts.seeds or not opts.duration) then
-    io.stdout:write("Time ran out. To search longer, use --for SECONDS.\n")
+    return "Time ran out. To search longer, use --for SECONDS."
   end
-  for i, name in ipairs(totals_of.unreached(totals)) do
-    io.stdout:write(i == 1 and "No run reached these situations:\n" or "", "  ",
-      format.clean(name), "\n")
-  end
+  return nil
 end
 
--- Suggests the user's own command again, with more time.
----@param opts table
----@return sim.NextStep
-local function longer_search(opts)
-  local seconds = math.max(LONG, LONGER * (opts.duration or 0))
-  local words = { "explore", "--for", ("%.0f"):format(seconds) }
-  for _, name in ipairs({ "also", "without" }) do
-    if opts.given[name] then
-      lists.append(words, { "--" .. name, opts.given[name] })
-    end
-  end
-  local asked = setmetatable({ given = opts.asked }, { __index = opts.run })
-  return { heading = "To search longer", command = printer.command(asked, {
-    command = escape.command(words), any_seed = true, challenge = opts.challenge,
-    presets = opts.challenge and challenges.search_presets(opts.challenge, opts.asked) }) }
-end
-
----@param totals sim.Totals the totals of a search that found no failure
+-- Returns the account of a search that found no failure, and the command to try next.
+---@param totals sim.Totals
 ---@param verdict sim.Verdict
 ---@param opts table
----@return string[] lines
-local function closing_of_search(totals, verdict, opts)
-  local look, unjudged = terminal.style(opts), totals_of.why_unjudged(totals)
-  local cause, doubt = verdict.headline:gsub("^%l", string.upper) .. ".", totals.doubts[1]
-  local step, evidence = {}, {}
+---@param headline string
+---@return sim.Account
+---@return sim.NextStep?
+local function without_failure(totals, verdict, opts, headline)
+  local items, unjudged = open_questions(totals, verdict), totals_of.why_unjudged(totals)
+  local doubt, step = totals.doubts[1], nil
   if totals.interrupted then
-    cause = "Interrupted."
+    headline = "interrupted"
   elseif totals["checker-error"] then
-    step = { "Fix the checker, and search again." }
+    table.insert(items, items_of.new("remedy", "", "Fix the checker, and search again."))
   elseif unjudged then
-    cause = "No run could be judged: " .. unjudged
-  elseif doubt and verdict.kind == "doubt" then
-    evidence = { { doubt.remedy and wrapped(format.clean(doubt.remedy), look) } }
-    step = { ("That happened in %s. To repeat the first:"):format(
-      format.count(doubt.seeds, "seed")), "  " .. format.clean(doubt.command) }
-  elseif not opts.merge then
-    step = next_step.lines(longer_search(opts), look.width or COLUMNS)
+    headline = "no run could be judged: " .. unjudged
+  else
+    local hurry = lack_of_time(totals, opts)
+    lists.append(items, { hurry and items_of.new("condition", "", hurry) })
+    if doubt and verdict.kind == "doubt" then
+      step = next_step.recorded(("That happened in %s. To repeat the first"):format(
+        format.count(doubt.seeds, "seed")), doubt.command)
+    elseif not opts.merge then
+      step = next_step.longer_search(opts)
+    end
   end
-  local mark = wrapped(terminal.signs(look)[verdict.mark] .. " " .. format.clean(cause), look)
-  return closing.lines({ mark = { terminal.paint(look, verdict.mark, mark) }, evidence = evidence,
-    step = step, width = look.width })
+  local account = accounts.new(verdict.mark, verdict.kind, (headline:gsub("^%l", string.upper)))
+  return accounts.with(account, items), step
 end
 
----@param failed sim.Failure a failure that was not shrunk
----@return string[] lines
-local function step_after(failed)
-  local heading, command = "To find the smallest run that still fails:", " shrink"
-  if failed.style == "challenge" then
-    heading, command = "The challenge's own test fails. To see the report:", " test --open"
-  elseif not totals_of.can_shrink(failed) then
-    heading, command = "This run may not repeat exactly, so it cannot be shrunk. Rerun it:", " test"
-  end
-  return { heading, "  " .. format.clean((failed.command:gsub(" test", command, 1))) }
+---@param totals sim.Totals
+---@param opts table
+---@param workload string?
+---@return sim.Title
+local function title_of(totals, opts, workload)
+  local failed = totals.failures[1]
+  return { workload = workload or "explore",
+    program = opts.merge and "merged searches" or description.title(opts.run),
+    remark = failed and ("failed at seed %d"):format(failed.seed)
+      or format.count(totals.seeds, "seed") }
 end
 
+--- Prints the end of a search.
 ---@param totals sim.Totals
 ---@param verdict sim.Verdict
 ---@param opts table the options of the command
----@param caveat string? a note about the program, to print with the totals
-function screen.totals(totals, verdict, opts, caveat)
-  local failed, look = totals.failures[1], terminal.style(opts)
-  if totals["cannot-judge"] then
-    io.stdout:write("Cannot judge, because of a simulator limit: ",
-      format.clean(totals["cannot-judge"]), "\n")
-  end
-  io.stdout:write(("%s: %d valid, %d invalid, %d unknown; %d operations, %d messages; "
-    .. "fingerprint %s\n"):format(format.count(totals.seeds, "seed"), totals["valid-count"],
-    totals["invalid-count"], totals["unknown-count"], totals.operations, totals.messages,
-    totals.fingerprint))
-  if totals["slow-seeds"] then
-    io.stdout:write("Stopped for taking too long: ",
-      totals["slow-seeds"][2] and "seeds " or "seed ", format.list(totals["slow-seeds"], 8), ".\n")
-  end
-  if totals.seeds > 0 and not (failed and failed.style == "survey") then
-    print_checklist(totals, look)
-  end
-  if verdict.mark ~= "INVALID" and totals.seeds > 0 then
-    print_tried(totals, verdict, look)
-  end
-  if caveat then
-    io.stdout:write("Note: ", format.clean(caveat), "\n")
-  end
+---@param about {workload: string?, caveat: string?} `caveat` is a note about the program
+function screen.totals(totals, verdict, opts, about)
+  local style, failed = terminal.style(opts), totals.failures[1]
+  local page, title = pages.plain(style), title_of(totals, opts, about.workload)
+  local items = failed and caveats_of(failed, opts) or {}
+  lists.append(items, { about.caveat and items_of.new("condition", "Note", about.caveat) })
   if failed and failed.shrunk then
-    io.stdout:write("\n", shrunk.render(failed.shrunk, look, opts.all_messages))
-  elseif failed then
-    io.stdout:write(table.concat(shrunk.closing(failed, look, step_after(failed)), "\n"), "\n")
-  else
-    if not (totals.interrupted or totals["checker-error"] or totals_of.why_unjudged(totals)) then
-      print_rest(totals, opts)
+    summary.add(page, totals)
+    if not verdicts.remedies(failed.shrunk[verdicts.KEY] or {})[1] then
+      lists.append(items, { accounts.find(account_of(failed), "remedy") })
     end
-    io.stdout:write(table.concat(closing_of_search(totals, verdict, opts), "\n"), "\n")
+    io.stdout:write(page:text(), "\n", shrunk.render(failed.shrunk, style,
+      { shows_all = opts.all_messages, title = title, items = items }))
+    return
   end
+  local view = { depth = "essential", needs_figures = true,
+    form = result.form(page, failed and "signed" or "sentence"),
+    head = page:lines_of(function(part) summary.add_header(part, totals, title) end),
+    figures = page:lines_of(function(part) summary.add(part, totals) end) }
+  local account
+  if failed then
+    account = account_of(failed)
+    view.step = next_step.after_failure(failed, totals_of.can_shrink(failed))
+  else
+    account, view.step = without_failure(totals, verdict, opts,
+      page.is_terminal and totals_of.short_headline(totals, verdict) or verdict.headline)
+  end
+  result.add(page, accounts.with(account, items), view)
+  io.stdout:write(page:text())
 end
 
 return screen

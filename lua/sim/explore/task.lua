@@ -26,6 +26,7 @@ local warnings = require "sim.base.warnings"
 ---@class sim.Outcome
 ---@field verdict sim.Verdict the verdict by the rules of a search, which may differ from that of
 ---   `test`
+---@field workload string? nil if the run was stopped for taking too long
 ---@field doubt string? why the run's mark is "!"
 ---@field outage integer? the longest time for which nodes were down or cut off, in seconds
 ---@field aftermath sim.Aftermath?
@@ -78,7 +79,8 @@ end
 ---@return table
 local function summarize(run)
   local outcome = { fingerprint = run.fingerprint, operations = #run.history, sometimes = {},
-    messages = run.results.net.all["msg-count"], nodes = #run.opts.nodes }
+    messages = run.results.net.all["msg-count"], nodes = #run.opts.nodes,
+    workload = run.workload }
   local effective = timeline.effective(run)
   outcome.outage = math.floor(timeline.longest(lists.filter(effective, function(window)
     return window.cut or window.silenced

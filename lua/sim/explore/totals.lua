@@ -1,5 +1,6 @@
 --- The results of a search: what `explore --json` prints, and `--merge` adds up.
 
+local accounts = require "sim.show.account"
 local aggregate = require "sim.verdict.aggregate"
 local cells = require "sim.verdict.cells"
 local checklist = require "sim.show.checklist"
@@ -209,8 +210,9 @@ end
 ---@return sim.Failure? # the failure, if the run is invalid
 function totals.add(self, seed, outcome, origin)
   if outcome.is_slow then
-    outcome = { verdict = verdicts.given_up("too slow", "the run took too long, and was stopped"),
-      is_slow = true, operations = 0, messages = 0 }
+    local account = accounts.given_up("too slow", "the run took too long, and was stopped")
+    outcome = { verdict = verdicts.of_account(account), is_slow = true, operations = 0,
+      messages = 0 }
   end
   local verdict = outcome.verdict
   local limits = verdicts.limits(verdict)
@@ -263,11 +265,13 @@ function totals.add_grade(self, graded)
     table.insert(self.tried["checks-off"], { name = "the limits of " .. graded.task.name,
       why = "your options change its conditions" })
   end
-  if graded.faulty and graded.faulty.verdict.valid == false then
+  if graded.faulty and graded.faulty.account.valid == false then
     shown = assert(graded.faulty)
   end
   if shown.passes == false then
-    verdict = shown.verdict.valid == false and shown.verdict or verdict
+    if shown.account.valid == false then
+      verdict = verdicts.plain(verdicts.of_account(shown.account))
+    end
     table.insert(self.failures, { seed = shown.seed, style = "challenge", command = shown.command,
       verdict = verdicts.line(verdict), [verdicts.KEY] = verdict })
     return self.failures[#self.failures]
@@ -348,9 +352,11 @@ local SURVEY_GAPS = {
 
 -- Describes what a search was required to try, but did not.
 ---@param covered sim.Coverage
+---@param seeds string? such as "10 seeds"; if given, the result is a sentence for a terminal
 ---@return string
-local function describe_gaps(covered)
-  local reasons = lists.append({ SURVEY_GAPS[covered.survey] }, { checklist.open(covered.cells) })
+local function describe_gaps(covered, seeds)
+  local reasons = lists.append({ SURVEY_GAPS[covered.survey] },
+    { checklist.open(covered.cells, seeds) })
   if covered.idle[1] then
     table.insert(reasons, format.clean(format.join(covered.idle, " and ")) .. " had no effect")
   end
@@ -383,6 +389,18 @@ function totals.verdict(self)
       or ""),
   }
   return verdicts.new(mark, code, headlines[code])
+end
+
+--- Returns the headline of a search for a terminal, whose header already shows its size.
+---@param self sim.Totals
+---@param verdict sim.Verdict
+---@return string
+function totals.short_headline(self, verdict)
+  local seeds = format.count(self.seeds, "seed")
+  if verdict.kind == "incomplete" then
+    return "no failure, but " .. describe_gaps(totals.coverage(self), seeds)
+  end
+  return verdict.kind == "valid" and "no failure in " .. seeds or verdict.headline
 end
 
 --- Returns the names given to node.sometimes whose condition held in no seed.

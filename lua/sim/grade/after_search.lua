@@ -60,7 +60,7 @@ return function(task, line, range, tick)
         deadline = range.deadline, is_eager = true, keeps_ended = true },
       function(_, outcome)
         problem = problem or outcome.problem
-        lists.append(attempts, { outcome.verdict and grade.attempt_for(state.entry.task, outcome) })
+        lists.append(attempts, { outcome.account and grade.attempt_for(state.entry.task, outcome) })
       end, tick)
     failure.need(not problem, problem)
     return attempts

@@ -8,6 +8,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
 local printer = require "sim.options.printer"
+local reasons = require "sim.show.account.reasons"
 
 ---@class sim.Doubt
 ---@field text string
@@ -62,9 +63,9 @@ end
 ---@param condition string a prefix for the warning, such as "at a tenth of the challenge's rate, "
 ---@return sim.Doubt
 local function of_verdict(attempt, condition)
-  local evidence = attempt.evidence and ". " .. attempt.evidence or ""
-  return { text = condition .. (attempt.doubt or attempt.verdict.headline) .. evidence,
-    command = attempt.command, kind = attempt.verdict.kind }
+  local doubt, example = reasons.doubt(attempt.account), reasons.example(attempt.account)
+  return { text = condition .. doubt .. (example and ". " .. example or ""),
+    command = attempt.command, kind = attempt.account.kind }
 end
 
 ---@param state sim.GradeState a state whose attempts have all passed
@@ -78,25 +79,28 @@ function doubts.of(state)
   end
   local worst, least_served = attempts[1], attempts[1]
   for _, attempt in ipairs(attempts) do
-    worst = marks.is_worse(attempt.verdict.mark, worst.verdict.mark) and attempt or worst
+    worst = marks.is_worse(attempt.account.mark, worst.account.mark) and attempt or worst
     least_served = served_share(attempt) < served_share(least_served) and attempt or least_served
   end
-  if worst.verdict.mark ~= "VALID" then
+  if worst.account.mark ~= "VALID" then
     table.insert(found, of_verdict(worst, ""))
   elseif state.light then
     table.insert(found, of_verdict(state.light, "at a tenth of the challenge's rate, "))
   end
-  local warned = worst.warnings[1] and worst
-    or lists.find(attempts, function(attempt) return attempt.warnings[1] end)
-  for _, text in ipairs(warned and warned.warnings or {}) do
+  local warned = lists.find({ worst, table.unpack(attempts) }, function(attempt)
+    return reasons.warnings(attempt.account)[1]
+  end)
+  for _, text in ipairs(warned and reasons.warnings(warned.account) or {}) do
     table.insert(found, { text = text, command = assert(warned).command })
   end
-  local apart = lists.find(attempts, function(attempt) return attempt.difference end)
+  local apart = lists.find(attempts, function(attempt)
+    return reasons.difference(attempt.account)
+  end)
   if apart then
-    doubt(apart, apart.difference, true)
+    doubt(apart, reasons.difference(apart.account), true)
   end
   local faulty = state.faulty
-  if faulty and faulty.verdict.mark ~= "VALID" and faulty.verdict.kind ~= worst.verdict.kind then
+  if faulty and faulty.account.mark ~= "VALID" and faulty.account.kind ~= worst.account.kind then
     table.insert(found, of_verdict(faulty,
       ("with %ss, which %s must survive too: "):format(task.also.fault, task.name)))
   end
@@ -104,7 +108,9 @@ function doubts.of(state)
   if few then
     doubt(least_served, few, false)
   end
-  local had_effect = lists.find(attempts, function(attempt) return not attempt.has_idle_fault end)
+  local had_effect = lists.find(attempts, function(attempt)
+    return not lists.find(attempt.account.faults, function(fault) return fault.windows == 0 end)
+  end)
   if not (had_effect or state.is_partial) then
     doubt(attempts[1], "the partitions never cut a link; try another --seed", false)
   end

@@ -11,6 +11,7 @@ local lists = require "sim.base.lists"
 local origins = require "sim.program.find.origins"
 local ours = require "cli.program"
 local program = require "sim.program"
+local reasons = require "sim.show.account.reasons"
 local search = require "sim.program.find.search"
 local test_lines = require "sim.grade.test_lines"
 
@@ -137,8 +138,8 @@ local function handled_by(opts, path)
     local attempt = attempts[name]
     failure.raise(("%s does not work with any challenge yet. It got furthest with %s:\n  %s\n"
       .. "See that run:\n  %s"):format(path or opts.given.bin, name, table.concat(
-      lists.append({ attempt.verdict.headline }, attempt.notes), "\n  "), attempt.command),
-      BAD_OPTIONS)
+      lists.append({ attempt.account.headline }, reasons.notes(attempt.account)), "\n  "),
+      attempt.command), BAD_OPTIONS)
   end
   return handled
 end
@@ -168,7 +169,7 @@ local function probe_readings(opts, candidate)
   end)
   -- Prefer a valid run, since some programs also reply to requests that they do not understand.
   local handled = lists.find(working, function(reading)
-    return attempts and attempts[reading.workload].verdict.mark == "VALID"
+    return attempts and attempts[reading.workload].account.mark == "VALID"
   end) or working[1]
   if handled then
     candidate.workload, candidate.challenge = handled.workload, handled.challenge

@@ -17,6 +17,7 @@ local obstacles = require "sim.program.obstacles"
 local options = require "sim.options"
 local parser = require "sim.options.parser"
 local program = require "sim.program"
+local reasons = require "sim.show.account.reasons"
 local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
 
@@ -162,7 +163,7 @@ end
 ---@return integer
 function grade.seeds(state, has_time)
   local first, engine = state.attempts[1], state.opts.engine
-  if first.verdict.limit or not engine.is_virtual or first.is_enough then
+  if first.account.limit or not engine.is_virtual or first.is_enough then
     return 1
   elseif has_time then
     return MOST_SEEDS
@@ -219,12 +220,9 @@ local function verdict_of(result, state, tally)
     local rest = result.skipped and ("; no time for %d more"):format(result.skipped) or ""
     return verdicts.new(mark, code,
       code == "doubt" and result.doubts[1].text or seeds .. " passed" .. rest)
-  elseif shown.verdict.valid == true and shown.is_doubt_first then
-    return verdicts.new(mark, shown.verdict.kind, assert(shown.doubt))
-  elseif shown.verdict.valid == true then -- only a missed limit fails a valid run
-    return verdicts.new(mark, "over the limits", assert(shown.shortfall))
   end
-  return verdicts.new(mark, shown.verdict.kind, verdicts.line(shown.verdict))
+  local reason = reasons.failure(shown.account)
+  return verdicts.new(mark, reason.kind, reason.text)
 end
 
 ---@param state sim.GradeState
@@ -232,7 +230,7 @@ end
 local function tried_in(state)
   local sum, also = tried.new(), state.entry.task.also
   for _, attempt in ipairs(lists.append({ state.faulty }, state.attempts)) do
-    tried.add_run(sum, attempt.verdict, attempt.seed)
+    tried.add_run(sum, attempt.account, attempt.seed)
   end
   if also and not state.faulty then
     table.insert(sum["left-out"], { name = also.fault, why = "that run comes after a pass" })
@@ -276,7 +274,7 @@ function grade.of(state)
   local is_passed = #passed == #attempts
   local worst = failed[1]
   for _, attempt in ipairs(failed) do
-    worst = marks.is_worse(attempt.verdict.mark, worst.verdict.mark) and attempt or worst
+    worst = marks.is_worse(attempt.account.mark, worst.account.mark) and attempt or worst
   end
   local result = { task = task, bin = bin, opts = state.opts, attempts = attempts,
     is_reduced = state.is_reduced, ours = state.ours, faulty = state.faulty,
@@ -292,7 +290,7 @@ function grade.of(state)
   result.verdict = verdict_of(result, state, { passed = #passed, failed = #failed,
     unknown = #unknown, needs_all = true, has_doubt = result.doubts[1] ~= nil,
     is_interrupted = is_passed and state.is_interrupted,
-    is_limited = lists.find(unknown, function(one) return one.verdict.limit end) ~= nil })
+    is_limited = lists.find(unknown, function(one) return one.account.limit end) ~= nil })
   return result
 end
 

@@ -238,14 +238,14 @@ local function first_job(round, state, place)
   return { opts = reduced, entry = state.entry, place = place, take = function(outcome)
     if falls_back(round, state, outcome) then
       return
-    elseif outcome.problem or outcome.verdict.valid == false then
+    elseif outcome.problem or outcome.account.valid == false then
       state.opts, state.is_reduced = reduced, true
       return take_first(round, state, outcome, 1)
     end
     table.insert(round.later, full)
     add_ours(round, state)
-    if outcome.verdict.valid == true then
-      state.light = outcome.verdict.mark ~= "VALID" and outcome or nil
+    if outcome.account.valid == true then
+      state.light = outcome.account.mark ~= "VALID" and outcome or nil
       round.listener.light(state)
     end
   end }

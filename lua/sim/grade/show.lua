@@ -1,28 +1,29 @@
 -- Renders the results of challenges as text, as JSON, and as test cases for --junit and --markdown.
 
+local accounts = require "sim.show.account"
 local challenges = require "sim.options.challenges"
-local closing = require "sim.show.closing"
-local explanation = require "sim.show.explanation"
+local figures_of = require "sim.show.account.figures"
 local format = require "sim.base.format"
+local items_of = require "sim.show.account.items"
 local json = require "hearsay.json"
+local key_figures = require "sim.show.key_figures"
 local lists = require "sim.base.lists"
-local loss_timeline = require "sim.show.loss_timeline"
+local next_step = require "sim.show.next_step"
+local pages = require "sim.show.page"
 local races = require "sim.program.races"
-local terminal = require "cli.terminal"
+local reasons = require "sim.show.account.reasons"
+local results = require "sim.show.result"
 local tried = require "sim.verdict.tried"
 local verdicts = require "sim.show.verdict"
 
-local WIDTH, INDENT = 80, 5 -- columns
-local MARGINS = 2 -- columns that the breakdown tables subtract from the width that they get
-local FRAME = 4 -- rows around the details: the headline, a blank row and the next command
+local INDENT = 5 -- the columns before the details of a grade
+local FRAME = 4 -- the rows around the details: the title, a blank row and the next command
 local REASON = 400 -- the reason in an early result is cut to this many columns
 local HEAD, TAIL = 10, 2 -- how many of its first and last lines a long problem keeps
 local REMARKS = { DOUBT = " (passed, with warnings)", UNKNOWN = " (cannot judge)" } -- by mark
 
-local HEADINGS = { { "", "", "Hearsay's", "best public" },
-  { "this run", "limit", "solution", "solution" } }
 local CREDIT = "Best public solution, measured under Maelstrom: %s"
-local PLAIN_TABLE = { label = 28, cells = { 11, 11, 11, 13 } }
+local PLAIN_TABLE = { label = 28, cells = { 11, 11, 11, 13 } } -- the widths of the columns
 local TERMINAL_TABLE = { label = 22, cells = { 13, 11, 12, 14 } }
 
 local show = {}
@@ -44,19 +45,18 @@ local function agreement(attempts, faulty)
   end
   if any(function(attempt) return attempt.agree == false and attempt.has_diverged end) then
     return "final node states differ"
-  elseif faulty and faulty.verdict.mark ~= "VALID" then
+  elseif faulty and faulty.account.mark ~= "VALID" then
     return nil
   elseif not any(function(attempt)
-    return not attempt.agree or attempt.verdict.valid ~= true or attempt.has_defects
-      or attempt.verdict["checks-off"][1] ~= nil
+    return not attempt.agree or attempt.account.valid ~= true or attempt.has_defects
+      or attempt.account["checks-off"][1] ~= nil
   end) then
     return "final node states agree"
   end
 end
 
--- Returns a line such as "10 of 10 seeds passed · 99.8% of operations ok · the nodes agree in the
--- end".
-local function summary(result, signs)
+-- Returns phrases such as "10 of 10 seeds passed" and "99.8% of operations ok".
+local function summary(result)
   local attempts = result.attempts
   local parts = { ("%d of %s passed"):format(result.passed_count, format.count(#attempts, "seed")) }
   if not result.opts.engine.is_virtual then
@@ -69,196 +69,167 @@ local function summary(result, signs)
     table.insert(parts, ("%g%% of operations ok"):format(math.floor(share * 1000) / 10))
   end
   parts[#parts + 1] = agreement(attempts, result.faulty)
-  return table.concat(parts, signs.dot)
+  return parts
 end
 
--- Returns the lines of a table that compares a run's figures with the challenge's limits. Columns
--- beyond `width` are dropped. If the output is not a terminal, the rows keep their long labels,
--- because users' scripts parse them.
-local function limits_table(result, style, width)
-  local _, rows, best = challenges.judge(result.task, result.shown.figures)
-  local _, our_rows = challenges.judge(result.task, result.ours)
-  local form, lines = style.is_terminal and TERMINAL_TABLE or PLAIN_TABLE, {}
-  local function add(label, cells)
-    local line = format.pad(label, form.label)
-    for i, cell in ipairs(cells) do
-      if INDENT + format.columns(line) + form.cells[i] > width then
-        break
-      end
-      line = line .. format.pad_left(cell, form.cells[i])
-    end
-    table.insert(lines, (line:gsub(" +$", "")))
+-- Adds a table that compares a run's figures with the challenge's limits. If the output is not a
+-- terminal, the rows keep their long labels, because users' scripts parse them.
+---@param page sim.ScreenPage
+---@param result sim.Grade
+local function add_limits(page, result)
+  local figures, author = figures_of.judged(result.shown.figures, result.task)
+  local ours, form = {}, page.is_terminal and TERMINAL_TABLE or PLAIN_TABLE
+  for _, figure in ipairs((figures_of.judged(result.ours, result.task))) do
+    ours[figure.key] = figure.text
   end
-  local seed = #result.attempts > 1 and ("seed %d"):format(result.shown.seed) or ""
-  for i, headings in ipairs(HEADINGS) do
-    add(i == #HEADINGS and seed or "", headings)
+  local columns = {}
+  local function add_column(headings, text_of)
+    table.insert(columns, { headings = headings, width = form.cells[#columns + 1],
+      cell = function(figure)
+        return text_of(figure) .. (page.is_terminal and figure.unit or "")
+      end })
   end
-  for i, row in ipairs(lists.filter(rows, function(of) return of.limit end)) do
-    local unit = style.is_terminal and row.unit or ""
-    add(style.is_terminal and row.name or row.label, {
-      (row.is_met and "" or terminal.signs(style).INVALID .. " ") .. row.value .. unit,
-      row.limit .. unit, our_rows[i].value .. unit, row.published .. unit })
-  end
-  return lists.append(lines, format.wrap(CREDIT:format(challenges.links[best]), width - INDENT))
+  add_column({ "this run" }, function(figure)
+    return (figure.remark and page.signs.INVALID .. " " or "") .. figure.text
+  end)
+  add_column({ "limit" }, function(figure) return figure.limit end)
+  add_column({ "Hearsay's", "solution" }, function(figure) return ours[figure.key] end)
+  add_column({ "best public", "solution" }, function(figure) return figure.published end)
+  key_figures.add_table(page, lists.filter(figures, function(figure) return figure.limit end), {
+    title = #result.attempts > 1 and ("seed %d"):format(result.shown.seed) or "",
+    name = function(figure) return page.is_terminal and figure.name or figure.label end,
+    name_width = form.label, columns = columns })
+  page:paragraph(CREDIT:format(challenges.links[author]))
 end
 
-local function figures(result, style, width)
-  if not result.ours or result.cannot_judge or result.shown.figures.is_empty
-    or result.shown.is_cut_short then
-    return {}
+---@param page sim.ScreenPage
+---@param result sim.Grade
+local function add_figures(page, result)
+  local shown = assert(result.shown)
+  if not result.ours or result.cannot_judge or shown.figures.is_empty or shown.is_cut_short then
+    return
   elseif result.task.limits then
-    return limits_table(result, style, width)
+    add_limits(page, result)
+  elseif result.ours.servers > 0 then
+    page:paragraph(("%s messages between nodes per operation; Hearsay's solution sends %s"):format(
+      format.ratio(shown.figures.servers), format.ratio(result.ours.servers)))
   end
-  return { result.ours.servers > 0
-    and ("%s messages between nodes per operation; Hearsay's solution sends %s"):format(
-      format.ratio(result.shown.figures.servers), format.ratio(result.ours.servers)) or nil }
 end
 
--- Returns the lines that explain a failure on a terminal: its timeline, its errors and its
--- warnings. If they need more than `room` rows, the warnings move to the top, so that the timeline
--- and the errors do not scroll away.
----@param explained sim.Explanation
----@param style table see cli.terminal
----@param width integer
----@param room integer
----@return string[]
-local function explained_lines(explained, style, width, room)
-  local errors, warnings = explanation.loss(explained, style, width), {}
-  for _, block in ipairs(explained.blocks) do
-    if block.severity ~= "figure" then
-      explanation.shorten(block)
-      lists.append(block.severity == "error" and errors or warnings,
-        explanation.block(block, style, width))
-    end
-  end
-  if #errors + #warnings > room then
-    return lists.append(warnings, errors)
-  end
-  return lists.append(errors, warnings)
-end
-
--- Returns the lines that show why a run did not pass. On a terminal, if the cause or a timeline is
--- known, the full explanation replaces the run's short notes. `room` is the number of rows left on
--- the screen.
-local function evidence(attempt, style, width, room)
-  local explained, lines = attempt.explanation, {}
-  local is_replaced = style.is_terminal and (explained.cause or explained.timeline)
-  for _, table_lines in ipairs(explanation.breakdowns(explained, attempt.figures.spread,
-    { width = width + MARGINS, color = style.color })) do
-    lists.append(lines, table_lines)
-  end
-  if is_replaced then
-    return lists.append(lines, explained_lines(explained, style, width, room - #lines))
-  end
-  for _, note in ipairs(attempt.notes) do
-    lists.append(lines, format.wrap(note, width))
-  end
-  if explained.timeline then
-    lists.append(lines, loss_timeline.lines(explained.timeline, style, width))
-  end
-  return lines
-end
-
---- Returns a command in lines that can be copied, each indented by two spaces.
----@param command string
----@param width integer
----@return string[]
-function show.command(command, width)
-  return lists.map(format.shell_lines(command, width - 2), function(line) return "  " .. line end)
-end
-
-local function details(result, style, is_alone)
-  local signs, width = terminal.signs(style), math.min(WIDTH, style.width or WIDTH)
-  local shown, lines = result.shown, {}
-  local function say(text)
-    lists.append(lines, format.wrap(text, width - INDENT))
-  end
+-- Adds what is known about all seeds together.
+---@param page sim.ScreenPage
+---@param result sim.Grade
+local function add_totals(page, result)
   if result.opts.program.caveat then
-    say("Note: " .. format.clean(result.opts.program.caveat))
-  end
-  for _, notice in ipairs(verdicts.limits(shown.verdict)) do
-    say("Simulator limit: " .. notice)
+    page:paragraph("Note: " .. result.opts.program.caveat)
   end
   if not result.cannot_judge then
-    say(summary(result, signs))
+    page:phrases(summary(result))
   end
   if result.is_passed and result.skipped then
-    say(("Time ran out with %s left; --for SECONDS allows more time."):format(
+    page:paragraph(("Time ran out with %s left; --for SECONDS allows more time."):format(
       format.count(result.skipped, "seed")))
   end
-  local table_lines = figures(result, style, width)
-  if not result.is_passed then
-    local why = verdicts.line(shown.verdict)
-    if shown.verdict.valid == true and shown.is_doubt_first then
-      why = shown.doubt
-    elseif shown.verdict.valid == true then
-      why = table_lines[1] and shown.brief_shortfall or shown.shortfall or why
-    end
-    say((#result.attempts > 1 and ("seed %d: "):format(shown.seed) or "") .. why)
-    if style.is_terminal then
-      lists.append(lines, explanation.cause(shown.explanation, width - INDENT, 0))
-    end
-  end
-  lists.append(lines, table_lines)
-  if not result.is_passed then
-    lists.append(lines, evidence(shown, style, width - INDENT, closing.room(lines) - FRAME))
-  end
-  if not result.is_passed and shown.verdict.valid == true
-    and shown.verdict.kind ~= "over the limits" and not shown.is_doubt_first then
-    say("Warning: " .. shown.doubt)
-  end
-  if not (result.is_passed or result.opts.engine.is_script) and shown.step ~= "report" then
-    say("Run it again:") -- the next step is to shrink, which can take minutes for a program
-    lists.append(lines, show.command(shown.command, width - INDENT))
-  end
-  for _, line in ipairs(result.is_passed and tried.lines(result.tried) or {}) do
-    say(line)
-  end
-  local hinted = result.is_passed
-    and lists.find(result.attempts, function(attempt) return attempt.hints[1] end)
-  for _, hint in ipairs(hinted and hinted.hints or {}) do
-    say(hint)
-  end
-  for i, doubt in ipairs(result.doubts) do
-    say("Warning: " .. doubt.text)
-    local attempt = result.doubted
-    if i == 1 then
-      for _, line in ipairs(verdicts.excerpts(attempt.verdict)) do
-        say(line)
-      end
-      for _, line in ipairs(verdicts.pending(attempt.verdict)) do
-        say(line)
-      end
-    end
-    local is_next = is_alone and attempt.step and doubt.command == attempt.command
-    if not is_next and doubt.command ~= (result.doubts[i + 1] or {}).command then
-      local command = doubt.kind == "data race" and races.with_variables(doubt.command)
-      lists.append(lines, show.command(command or doubt.command, width - INDENT))
-    end
-  end
-  if result.advice and (result.doubts[1] or not result.is_passed) then
-    for _, advice in ipairs(result.advice) do
-      say(format.clean(advice.text))
-      lists.append(lines, show.command(advice.command, width - INDENT))
-    end
-  end
-  return lines
 end
 
-local function sign_of(task, mark, style)
-  return terminal.paint(style, mark, (" %s %-2s "):format(terminal.signs(style)[mark], task.name))
+-- Returns the items of a pass: what was tried, the hints, and the warnings with their commands.
+---@param result sim.Grade
+---@param is_alone boolean? true if the closing summary suggests the command of the first warning
+---@return sim.AccountItem[]
+local function items_of_pass(result, is_alone)
+  local hinted = lists.find(result.attempts, function(attempt)
+    return reasons.hints(attempt.account)[1]
+  end)
+  local items = hinted and reasons.hints(hinted.account) or {}
+  lists.append(items, lists.filter(result.shown.account.items, function(item)
+    return item.topic == "simulator limit"
+  end))
+  for i, doubt in ipairs(result.doubts) do
+    local doubted, item = assert(result.doubted), items_of.new("doubt", "Warning", doubt.text)
+    local is_next = is_alone and doubted.account.next_kind and doubt.command == doubted.command
+    if not is_next and doubt.command ~= (result.doubts[i + 1] or {}).command then
+      item.step = next_step.recorded(nil,
+        doubt.kind == "data race" and races.with_variables(doubt.command) or doubt.command)
+    end
+    item.lines = i == 1 and reasons.quoted_lines(doubted.account) or nil
+    table.insert(items, item)
+  end
+  return items
+end
+
+-- Returns the items of a grade that has not passed: those of the run that is shown.
+---@param result sim.Grade
+---@return sim.AccountItem[]
+local function items_of_failure(result)
+  local shown = assert(result.shown)
+  local account = shown.account
+  local items = lists.filter(account.items, function(item) return item.role ~= "figure" end)
+  if account.valid == true and account.kind ~= result.verdict.kind then
+    table.insert(items, items_of.new("doubt", "Warning", reasons.doubt(account)))
+  end
+  -- The next step is to shrink, which can take minutes for a program.
+  if not result.opts.engine.is_script and reasons.next_kind(account) ~= "report" then
+    table.insert(items, { topic = "condition", rows = {},
+      step = next_step.recorded("Run it again", shown.command) })
+  end
+  return items
+end
+
+-- Returns the account of a grade: the reason and the evidence of the run that is shown.
+---@param result sim.Grade
+---@param is_alone boolean?
+---@return sim.Account
+local function account_of(result, is_alone)
+  local account = accounts.new(result.verdict.mark, result.verdict.kind, result.verdict.headline)
+  local items = result.is_passed and items_of_pass(result, is_alone) or items_of_failure(result)
+  if not result.is_passed then
+    local reason = reasons.failure(result.shown.account)
+    local seed = #result.attempts > 1 and ("seed %d: "):format(result.shown.seed) or ""
+    account.headline = seed .. reason.text
+    account.short_headline = reason.short_text and seed .. reason.short_text
+  end
+  for _, advice in ipairs(account.mark ~= "VALID" and result.advice or {}) do
+    table.insert(items,
+      items_of.new("condition", "", advice.text, next_step.recorded(nil, advice.command)))
+  end
+  return accounts.with(account, items)
+end
+
+---@param page sim.ScreenPage
+---@param result sim.Grade
+---@param is_alone boolean?
+local function add_details(page, result, is_alone)
+  local figures = page:lines_of(function(part) add_figures(part, result) end)
+  local head = page:lines_of(function(part) add_totals(part, result) end)
+  local tried_lines = page:lines_of(function(part)
+    for _, line in ipairs(result.is_passed and tried.lines(result.tried) or {}) do
+      part:paragraph(line)
+    end
+  end)
+  results.add(page, account_of(result, is_alone), { form = "bare", head = head,
+    figures = lists.append(lists.append({}, figures), tried_lines), reserved = FRAME,
+    needs_figures = result.is_passed, omits_verdict = result.is_passed,
+    shows_limits = figures[1] ~= nil })
+end
+
+-- Returns a line that begins with the mark and the name of a challenge. A terminal wraps it.
+---@param style table see cli.terminal
+---@param task table
+---@param mark sim.Mark? nil for a result that is still provisional
+---@param text string
+---@param how {max_rows: integer?, pipe_width: integer?}? by default, a pipe gets a single line
+---@return string
+local function marked(style, task, mark, text, how)
+  how = how or {}
+  local page = pages.new(style, { margin = 0, pipe_width = how.pipe_width or pages.UNBOUNDED })
+  page:paragraph(text, { lead = (" %s %-2s "):format(mark and page.signs[mark] or ".", task.name),
+    lead_color = mark or "dim", indent = INDENT, max_rows = how.max_rows })
+  return page:text()
 end
 
 local function remark_of(result)
   return result.verdict.kind == "interrupted" and " (interrupted)"
     or result.problem and result.cannot_judge and " (could not run)" or REMARKS[result.verdict.mark]
-end
-
--- Returns the first line of a grade: its mark, and the name and title of its challenge.
-local function headline(result, style)
-  local mark, remark = result.verdict.mark, remark_of(result)
-  return sign_of(result.task, mark, style) .. result.task.title
-    .. (remark and terminal.paint(style, mark, remark) or "")
 end
 
 --- Returns an early result: the mark and the reason of a failure or a warning. The full text is
@@ -269,16 +240,10 @@ end
 ---@param has_program boolean whether to name the program
 ---@return string
 function show.brief(result, condition, style, has_program)
-  local where = has_program and " in " .. format.clean(result.bin) or ""
-  local mark, why = result.verdict.mark, result.verdict.headline
-  if result.problem and why:sub(1, #result.bin + 1) == result.bin .. " " then
-    why = "it " .. why:sub(#result.bin + 2):gsub(":$", "")
-  end
-  local text = ("%s%s%s: %s%s"):format(result.task.title,
+  local where = has_program and not result.problem and " in " .. result.bin or ""
+  return marked(style, result.task, result.verdict.mark, ("%s%s%s: %s%s"):format(result.task.title,
     result.is_passed and "" or remark_of(result) or "", where, condition,
-    format.cut(format.clean(why), REASON))
-  local lines = format.wrap(text, (style.width or math.huge) - #result.task.name - INDENT)
-  return sign_of(result.task, mark, style) .. table.concat(lines, "\n" .. (" "):rep(INDENT)) .. "\n"
+    format.cut(format.clean(result.verdict.headline), REASON)))
 end
 
 --- Returns the mark and the cause of a grade, for the closing summary.
@@ -287,18 +252,13 @@ end
 ---@param is_one_line boolean whether to cut the cause to one line; a missed limit is never cut
 ---@return string
 function show.row(result, style, is_one_line)
-  local mark, room = result.verdict.mark, (style.width or WIDTH) - #result.task.name - INDENT
-  local cause = format.clean(result.verdict.headline)
-  local ends_with_figures = result.verdict.kind == "over the limits"
-  if style.is_terminal and result.verdict.kind == "doubt" and not is_one_line then
+  local cause, kind = result.verdict.headline, result.verdict.kind
+  if style.is_terminal and kind == "doubt" and not is_one_line then
     -- the whole warning is just above this row, but the line that says "passed" has scrolled away
     cause, is_one_line = "Passed, with warnings: " .. cause, true
   end
-  if is_one_line and not ends_with_figures then
-    return sign_of(result.task, mark, style) .. format.cut(cause, room)
-  end
-  return sign_of(result.task, mark, style)
-    .. table.concat(format.wrap(cause, room), "\n" .. (" "):rep(INDENT))
+  return marked(style, result.task, result.verdict.mark, cause,
+    { pipe_width = pages.WIDTH, max_rows = is_one_line and kind ~= "over the limits" and 1 or nil })
 end
 
 --- Returns the line that announces a provisional pass, while further runs may still fail.
@@ -308,11 +268,8 @@ end
 ---@param has_program boolean
 ---@return string
 function show.provisional(entry, text, style, has_program)
-  local line = ("%s%s: %s (provisional)"):format(entry.task.title,
-    has_program and " in " .. format.clean(entry.bin) or "", text)
-  local lines = format.wrap(line, (style.width or math.huge) - #entry.task.name - INDENT)
-  return terminal.paint(style, "dim", (" . %-2s "):format(entry.task.name))
-    .. table.concat(lines, "\n" .. (" "):rep(INDENT)) .. "\n"
+  return marked(style, entry.task, nil, ("%s%s: %s (provisional)"):format(entry.task.title,
+    has_program and " in " .. entry.bin or "", text))
 end
 
 -- Shortens a long problem, such as a compiler's output. It keeps the first lines, which have the
@@ -335,12 +292,25 @@ end
 ---   suggests is then not repeated here
 ---@return string
 function show.text(result, style, has_program, is_alone)
-  local lines = result.problem and problem_lines(result.problem) or details(result, style, is_alone)
+  local page = pages.new(style, { margin = INDENT })
   if has_program then
-    table.insert(lines, 1, "program: " .. format.clean(result.bin))
+    page:paragraph("program:", { last_word = result.bin })
   end
-  table.insert(lines, 1, headline(result, style))
-  return table.concat(lines, "\n" .. (" "):rep(INDENT)) .. "\n\n"
+  if result.problem then
+    page:add(problem_lines(result.problem))
+  else
+    add_details(page, result, is_alone)
+  end
+  return marked(style, result.task, result.verdict.mark,
+    result.task.title .. (remark_of(result) or "")) .. page:text() .. "\n"
+end
+
+---@param result sim.Grade a grade without a problem
+---@return string
+local function plain_details(result)
+  local page = pages.new({}, { margin = 0 })
+  add_details(page, result)
+  return table.concat(page.lines, "\n")
 end
 
 --- Converts a grade to a test case for --junit and --markdown.
@@ -351,7 +321,7 @@ function show.case(result)
   return { name = result.task.name .. " " .. result.task.title, program = result.bin,
     verdict = result.verdict, caveat = result.opts and result.opts.program.caveat,
     seeds = shown and ("%d of %d"):format(result.passed_count, #result.attempts) or "",
-    details = result.problem or table.concat(details(result, {}), "\n"),
+    details = result.problem or plain_details(result),
     command = doubt and doubt.command or shown and shown.command }
 end
 
@@ -361,10 +331,12 @@ end
 function show.data(result)
   local runs = lists.map(result.attempts, function(attempt)
     return { seed = attempt.seed, passed = attempt.passes == true,
-      ["valid?"] = attempt.verdict.valid, verdict = verdicts.line(attempt.verdict),
-      [verdicts.KEY] = attempt.verdict, figures = attempt.figures,
+      ["valid?"] = attempt.account.valid, verdict = verdicts.line(attempt.account),
+      [verdicts.KEY] = verdicts.plain(verdicts.of_account(attempt.account)),
+      figures = attempt.figures,
       ["operation-count"] = attempt.operations, ["ok-count"] = attempt.ok,
-      ["nodes-agree"] = attempt.agree, notes = attempt.notes, command = attempt.command }
+      ["nodes-agree"] = attempt.agree, notes = reasons.notes(attempt.account),
+      command = attempt.command }
   end)
   return { name = result.task.name, title = result.task.title, program = result.bin,
     passed = result.is_passed, ["seed-count"] = #runs, ["passed-count"] = result.passed_count,

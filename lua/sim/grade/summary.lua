@@ -1,14 +1,14 @@
 --- The closing summary of `challenge`: a row for each result, and the next command to try.
 
 local clone = require "sim.program.clone"
-local closing = require "sim.show.closing"
 local description = require "sim.options.description"
 local grade = require "sim.grade"
+local item_lines = require "sim.show.item_lines"
 local lists = require "sim.base.lists"
 local next_step = require "sim.show.next_step"
+local pages = require "sim.show.page"
 local parser = require "sim.options.parser"
-local printer = require "sim.options.printer"
-local program = require "cli.program"
+local reasons = require "sim.show.account.reasons"
 local show = require "sim.grade.show"
 
 ---@class sim.Graded
@@ -18,8 +18,6 @@ local show = require "sim.grade.show"
 ---@field light sim.Grade[] the warnings that those entries got in their trial runs, at a tenth of
 ---   the challenge's rate
 
-local WIDTH = 80
-
 -- Returns the next command to suggest. After a failure or a warning, that command explains it.
 -- After a clean pass, it looks for more bugs, for example with `explore`.
 ---@param result sim.Grade
@@ -27,18 +25,13 @@ local WIDTH = 80
 local function step_of(result)
   local attempt = result.is_passed and result.doubted or result.shown
   if result.is_passed and not result.doubted then
-    local bare = description.only(assert(result.opts), { "bin", "native", "wasm", "real-time" })
-    return next_step.race_detector(bare,
-      { command = "challenge " .. result.task.name .. " --seeds 1", any_seed = true })
-      or { heading = "Other seeds or faults may still break it. To search for a failure",
-        command = printer.command(bare,
-          { command = "explore --challenge " .. result.task.name, any_seed = true }) }
+    return next_step.after_pass(assert(result.opts), result.task.name)
   elseif not attempt then
     return nil
   end
   local opts = description.vary(assert(parser.parse_run(attempt.arguments)),
     { engine = result.opts.engine })
-  return next_step.of(attempt.step, opts, { challenge = result.task.name })
+  return next_step.of(reasons.next_kind(attempt.account), opts, { challenge = result.task.name })
 end
 
 ---@param graded sim.Grade[]
@@ -73,23 +66,23 @@ end
 return function(all, style)
   local graded, known = all.graded, lists.append(lists.append({}, all.graded), all.light)
   local urgent = grade.most_urgent(known)
-  local lines = lists.append(clone.lines(style.width), { graded[2] and count(graded) })
+  local page, note = pages.new(style, { margin = 0 }), clone.note()
+  page:paragraph(note and "Note: " .. note or "")
+  page:paragraph(graded[2] and count(graded) or "")
   if all.missing and all.missing[1] then
-    table.insert(lines, ("Found no program for %s."):format(table.concat(all.missing, ", ")))
+    page:paragraph(("Found no program for %s."):format(table.concat(all.missing, ", ")))
   end
-  if urgent and urgent.verdict.kind == "over the limits" and urgent.shown.verdict.valid == true then
-    table.insert(lines, "For ways to cut messages and latency:  " .. program.sim
-      .. " help variants")
+  if urgent and urgent.verdict.kind == "over the limits" and urgent.shown.account.valid == true then
+    item_lines.step(page, next_step.variants())
   end
-  lists.append(lines, next_step.lines(urgent and step_of(urgent), style.width or WIDTH))
-  if all.not_run then
-    table.insert(lines, interruption(all.not_run))
+  local step = urgent and step_of(urgent)
+  if step then
+    item_lines.step(page, step)
   end
-  local is_in_view = #graded == 1 and #known == 1 and closing.room(
-    { show.text(graded[1], style, all.missing ~= nil, true), table.unpack(lines) },
-    style.width) >= 0
-  local rows = lists.map(is_in_view and {} or known, function(result)
+  page:paragraph(all.not_run and interruption(all.not_run) or "")
+  local is_in_view = #graded == 1 and #known == 1 and pages.ROWS >= page:rows(lists.matches(
+    show.text(graded[1], style, all.missing ~= nil, true) .. page:text(), "([^\n]*)\n"))
+  return table.concat(lists.map(is_in_view and {} or known, function(result)
     return show.row(result, style, known[2] ~= nil)
-  end)
-  return table.concat(lists.map(lists.append(rows, lines), function(line) return line .. "\n" end))
+  end)) .. page:text()
 end

@@ -1,29 +1,23 @@
 -- Defines what a worker thread does with each run of `challenge`. It stops hopeless runs early, and
 -- reduces each finished run to the plain data that a grade needs.
 
+local accounts = require "sim.show.account"
 local challenges = require "sim.options.challenges"
 local decide = require "sim.verdict.decide"
 local description = require "sim.options.description"
 local doubts = require "sim.grade.doubts"
-local explanation = require "sim.show.explanation"
 local finding = require "sim.verdict.finding"
 local follow_up = require "sim.run.follow_up"
 local format = require "sim.base.format"
 local headline = require "sim.show.account.headline"
-local incidents = require "sim.record.incidents"
-local json = require "hearsay.json"
+local items_of = require "sim.show.account.items"
 local keys = require "sim.store.keys"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
-local misreads = require "sim.diagnosis.misreads"
-local next_step = require "sim.show.next_step"
 local overload = require "sim.grade.overload"
 local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
 local results = require "sim.run.results"
-local timing = require "sim.record.timing"
-local verdicts = require "sim.show.verdict"
-local words = require "sim.show.account.timing"
 local workloads = require "sim.workloads"
 
 -- A run whose nodes are processes is abandoned as a message storm if it has sent more than STORM
@@ -37,11 +31,9 @@ local HOPELESS = 10
 local MARGIN = 1.2
 local TICK = 0.05 -- simulated seconds between two checks of the bounds on messages and work
 local SAMPLING = 0.25 -- seconds between two samples of this machine's load
-local EVIDENCE = 4 -- the maximum number of rows about the history in a run's notes
 -- A run in virtual time is stopped once its work exceeds this, which takes a few minutes. One unit
 -- of work is the cost of simulating one message of a Lua script.
 local MAX_WORK = 24e6
-local AFTER_QUIET = "%g s after the load and the faults ended, "
 local SLOW = "The run has too many messages and timers for virtual time"
 local STORMY = "The nodes flood the network, which would take too long in virtual time"
 local OVERLOADED = "It failed in real time, but this machine was overloaded. Try again when it "
@@ -49,15 +41,8 @@ local OVERLOADED = "It failed in real time, but this machine was overloaded. Try
 
 ---@class sim.Attempt: sim.Served one run of a challenge
 ---@field seed integer
----@field verdict sim.Verdict the verdict by the rules of the command `challenge`
+---@field account sim.Account the result by the rules of the command `challenge`
 ---@field passes sim.Validity whether the run is valid, and within the limits of its challenge
----@field doubt string? the warning for which the run is marked "!"
----@field is_doubt_first boolean whether `doubt` comes before a missed limit, since it may be why
----   the limit is missed. That holds for lost values, script errors and refused messages
----@field shortfall string? the challenge's limits that the run misses, with its figures
----@field brief_shortfall string? those limits without the figures
----@field explanation sim.Explanation? present only if the run does not pass
----@field evidence string? the first example of what went wrong
 ---@field missing table<string, sim.Attempt>? this run as judged by each challenge whose limits it
 ---   misses, by name. There may be several, since 3d and 3e share a run
 ---@field limit string? a simulator limit that may be the reason why the run did not pass
@@ -67,81 +52,17 @@ local OVERLOADED = "It failed in real time, but this machine was overloaded. Try
 ---@field agree boolean? whether the nodes end with the same data; nil if they were not compared
 ---@field has_diverged boolean? true if the nodes' data differ, and not merely their committed
 ---   offsets
----@field difference string? how the nodes differ, unless another finding already reports that
----@field notes string[] sentences that say why the run ended early or no operation succeeded, the
----   warnings, and the first example of what went wrong
----@field warnings string[] the notes that are warnings, except for `doubt` and the hints
----@field hints string[] likely typos, and the warnings that nodes have logged
 ---@field exit_place string? if a node has exited: "file:line" of its error, or "" without one
 ---@field has_defects boolean
 ---@field is_enough boolean true if more seeds would only repeat this result, for example because a
 ---   node exited before init, or retried forever
 ---@field is_cut_short boolean? true if the run was stopped early and fails, as when it sends far
 ---   too many messages. Its figures are then incomplete
----@field has_idle_fault boolean whether some fault of the challenge was never injected
 ---@field command string the command that repeats the run
 ---@field arguments string[] the arguments of `test` that repeat the run
----@field step sim.StepKind? the kind of command to suggest next
 
 local is_slow -- whether on_start stopped this thread's latest run for exceeding MAX_WORK
 local machine_load = overload.new() -- samples of the load during this thread's latest run
-
--- Returns the first example of what is wrong with the history, and the checker's remarks on its
--- cause.
----@param verdict sim.Verdict a verdict whose rows still have their `case` fields
----@return string[]
-local function first_evidence(verdict)
-  local rows = lists.filter(verdict.rows, function(row)
-    return row.about == "history" and row.severity == "error"
-  end)
-  local case = (lists.filter(rows, function(row) return row.case end)[1] or {}).case
-  return lists.map(lists.filter(rows, function(row)
-    return row.case == case and (case or row.label ~= "") or not row.case and row.label ~= ""
-  end), function(row)
-    return (row.label ~= "" and row.label .. ": " or "") .. row.text
-  end, EVIDENCE)
-end
-
--- After a pass, these kinds of warnings are printed as hints, and the pass still counts as clean.
-local HINTS = { misreads.NAMES, misreads.FIELDS, "node warnings" }
-
-local function collect_notes(run, decision, attempt)
-  local verdict = attempt.verdict
-  for _, row in ipairs(verdict.rows) do
-    local is_warning = row.severity == "warning" and row.label ~= "" and row.kind ~= "journal"
-      and row.kind ~= incidents.LABELS["different commits"] -- see `difference`
-      and not (row.kind == incidents.LABELS["data race"] and verdict.kind == "data race")
-    local is_cause = row.about == "nodes" and row.severity == "error"
-      or row.kind == incidents.LABELS["ignored node"]
-    if is_warning or is_cause or row.kind == "excerpt" then
-      table.insert(attempt.notes, verdicts.sentence(row))
-    end
-    if is_warning and lists.contains(HINTS, row.kind) then
-      table.insert(attempt.hints, attempt.notes[#attempt.notes])
-    elseif is_warning and not row.brief then
-      table.insert(attempt.warnings, attempt.notes[#attempt.notes])
-    end
-  end
-  for _, note in ipairs(run.favours) do
-    table.insert(attempt.hints, "Note: " .. note)
-  end
-  local evidence = run.interrupted and {} or first_evidence(verdicts.of(run, decision))
-  lists.append(attempt.notes, evidence)
-  for _, row in ipairs(verdict.rows) do
-    if row.kind == "dead tasks" or row.kind == "pending" or row.kind == "not waited" then
-      table.insert(attempt.notes, verdicts.sentence(row))
-    end
-  end
-  attempt.doubt, attempt.evidence = headline.reservation(run, decision), evidence[1]
-  if verdict.kind == "different commits" then
-    attempt.evidence = "First: " .. decision.cause.evidence.incident.text
-  end
-  if attempt.doubt and finding.first({ decision.cause }, "diverged") then
-    attempt.doubt = AFTER_QUIET:format(timing.QUIET) .. attempt.doubt
-  end
-  attempt.has_idle_fault =
-    lists.filter(verdict.faults, function(of) return of.windows == 0 end)[1] ~= nil
-end
 
 -- Returns the number of messages between nodes above which a run is sure to miss the limits. If
 -- challenges share the run, as 3d and 3e do, this uses the loosest limit. Returns infinity if no
@@ -228,6 +149,14 @@ local function repeat_of(run, decision)
 end
 
 ---@param run sim.Run
+---@param decision sim.Decision
+---@return sim.Account
+local function account_of(run, decision)
+  return accounts.plain(accounts.with(accounts.of(run, decision),
+    lists.map(run.favours, function(note) return items_of.new("favour", "Note", note) end)))
+end
+
+---@param run sim.Run
 ---@param has_fallen_back boolean?
 ---@return sim.Attempt
 local function attempt_of(run, has_fallen_back)
@@ -237,14 +166,11 @@ local function attempt_of(run, has_fallen_back)
   local attempt = { seed = run.opts.seed, figures = keys.figures(run, decision),
     operations = counts.operations, ok = counts.ok, served = counts.served,
     messages = run.results.net.all["msg-count"],
-    notes = json.array(), warnings = json.array(), hints = json.array(),
     command = results.command(run, again, decision), arguments = printer.words(again),
-    step = next_step.kind(run, decision), passes = given_up and "unknown" or passes(decision),
+    passes = given_up and "unknown" or passes(decision),
     is_cut_short = run.interrupted and decision.valid == false or nil,
-    is_doubt_first = lists.find(findings, finding.refutes_history) ~= nil
-      or finding.first({ decision.cause }, "script error", "no handler", "bad field") ~= nil,
-    verdict = given_up and verdicts.given_up("cannot judge", given_up)
-      or verdicts.plain(verdicts.of(run, decision)) }
+    account = given_up and accounts.given_up("cannot judge", given_up)
+      or account_of(run, decision) }
   local exit = finding.first(run.findings, "exited")
   attempt.exit_place = exit and (((exit.evidence.problem or {}).crash or ""):match("^.-:%d+") or "")
   if run.contents and not finding.first(findings, "cannot judge") then
@@ -252,28 +178,11 @@ local function attempt_of(run, has_fallen_back)
       attempt.agree = not finding.first(findings, "diverged", "different commits")
     end
     attempt.has_diverged = finding.first(findings, "diverged") ~= nil
-    local apart = finding.first(finding.unexplained(findings), "diverged", "different commits")
-    local is_news = apart ~= decision.cause and not lists.find(findings, finding.refutes_history)
-    if apart and is_news then
-      attempt.difference = (apart.code == "diverged" and AFTER_QUIET:format(timing.QUIET) or "")
-        .. headline.phrase(apart, run)
-    end
-  end
-  collect_notes(run, decision, attempt)
-  local missed = finding.first(findings, "over the limits")
-  if missed then
-    attempt.shortfall, attempt.brief_shortfall = words.limits(missed), words.brief_limits(missed)
-    if decision.valid == true and not attempt.is_doubt_first then -- the report explains the limit
-      attempt.step = "report"
-    end
-  end
-  if attempt.passes ~= true then
-    attempt.explanation = given_up and { source = {}, blocks = {} } or explanation.of(run, decision)
   end
   local wide = decision.valid ~= true and lists.find(run.findings, function(found)
     return found.evidence.excuses == "run" or found.evidence.excuses == "all"
   end)
-  attempt.limit = attempt.verdict.limit or wide and headline.phrase(wide, run) or nil
+  attempt.limit = attempt.account.limit or wide and headline.phrase(wide, run) or nil
   attempt.has_defects = finding.first(findings, "broken fact", "script error", "defect") ~= nil
   attempt.is_enough = not run.workers[1] or attempt.is_cut_short
     or decision.valid == false and finding.first(findings, "endless retries", "late") ~= nil

@@ -64,11 +64,11 @@ end
 ---@field presets table<string, string|true>? the texts of the options that --challenge implies. An
 ---   option with the same text is omitted
 
---- The command that repeats a run, for a shell.
+--- Returns the words of the command that repeats a run, each quoted for a shell.
 ---@param opts sim.Description
 ---@param form sim.CommandForm?
----@return string
-function printer.command(opts, form)
+---@return string[]
+function printer.shell_words(opts, form)
   form = form or {}
   ---@type table<string, string|false|nil>
   local overrides = { seed = not form.any_seed and kinds.number_text(opts.seed) or nil }
@@ -85,7 +85,16 @@ function printer.command(opts, form)
   else
     lists.append(words, long_form(opts, overrides))
   end
-  return ("%s %s %s"):format(program.sim, form.command or "test", escape.command(words))
+  return lists.append({ program.sim, form.command or "test" },
+    lists.map(words, function(word) return escape.command({ word }) end))
+end
+
+--- The command that repeats a run, for a shell.
+---@param opts sim.Description
+---@param form sim.CommandForm?
+---@return string
+function printer.command(opts, form)
+  return table.concat(printer.shell_words(opts, form), " ")
 end
 
 return printer

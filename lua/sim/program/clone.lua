@@ -57,19 +57,11 @@ function clone.note()
     others, bundle.name, root == "" and "./" or root)
 end
 
---- Returns the warning about edited files that did not run, wrapped into lines. The list is empty
---- if there is no warning.
----@param width integer?
----@return string[]
-function clone.lines(width)
-  local note = clone.note()
-  return note and format.wrap("Note: " .. note, (width or COLUMNS) - 2) or {}
-end
-
 --- Prints the warning about edited files that did not run to standard error. Commands use this when
 --- they print no verdict to attach the warning to.
 function clone.print_note()
-  for _, line in ipairs(clone.lines()) do
+  local note = clone.note()
+  for _, line in ipairs(note and format.wrap("Note: " .. note, COLUMNS - 2) or {}) do
     io.stdout:flush()
     io.stderr:write(line, "\n")
   end

@@ -2,6 +2,7 @@
 -- page computes the rest when it opens (page/run.js).
 -- @module sim.report.data
 
+local accounts = require "sim.show.account"
 local anomalies = require "sim.report.anomalies"
 local challenges = require "sim.options.challenges"
 local extension = require "sim.base.extension"
@@ -208,7 +209,7 @@ function data.of_history(run)
   local own_measures, states = measure_lists(run)
   local has_failed = verdict.mark ~= "VALID" -- the figures explain a missed limit
     and not finding.first({ run.decision.cause }, "over the limits")
-  local title, detail = overview.limit_verdict(run)
+  local title, detail = overview.verdict(accounts.of(run))
   return {
     verdict = { mark = verdict.mark, word = marks.word(verdict.valid), kind = verdict.kind,
       headline = verdict.headline, title = title, detail = detail },

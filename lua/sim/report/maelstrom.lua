@@ -1,6 +1,7 @@
 --- Builds the page data for a run that Maelstrom stored. Our own checkers judge the history, as in
 --- the `check` command.
 
+local accounts = require "sim.show.account"
 local data = require "sim.report.data"
 local failure = require "sim.base.failure"
 local format = require "sim.base.format"
@@ -9,8 +10,21 @@ local lists = require "sim.base.lists"
 local lone_history = require "sim.store.lone_history"
 local maelstrom_mistake = require "sim.store.maelstrom_mistake"
 local maelstrom_run = require "sim.store.maelstrom_run"
+local overview = require "sim.report.overview"
 local results = require "sim.run.results"
 local system = require "sim.base.system"
+
+-- Returns the verdict as the page shows it.
+---@param mark sim.Mark
+---@param word string
+---@param headline string
+---@return table
+local function page_verdict(mark, word, headline)
+  local account = accounts.new(mark, "maelstrom", headline)
+  account.is_qualified = word == "VALID" and mark ~= "VALID"
+  local title, detail = overview.verdict(account)
+  return { mark = mark, word = word, headline = headline, title = title, detail = detail }
+end
 
 -- Combines our verdict on the history with Maelstrom's verdict. They can differ, since Maelstrom
 -- also fails a run for reasons that are not in the history, such as a crash.
@@ -25,9 +39,9 @@ local function joint_verdict(ours, theirs)
   if word == "VALID" or theirs == "INVALID" then
     word = theirs or "UNKNOWN"
   end
-  return { mark = word, word = word, headline = ("%s. The history alone is %s: %s"):format(
+  return page_verdict(word, word, ("%s. The history alone is %s: %s"):format(
     theirs and ("Maelstrom's verdict is %s; see results.edn"):format(theirs:lower())
-      or "Maelstrom left no verdict; see jepsen.log", ours.word:lower(), ours.headline) }
+      or "Maelstrom left no verdict; see jepsen.log", ours.word:lower(), ours.headline))
 end
 
 -- Puts the problems from the logs in front of the findings from the history.
@@ -35,8 +49,8 @@ end
 ---@param problems sim.LoggedProblem[]
 local function add_problems(built, problems)
   local verdict = built.verdict
-  built.verdict = { mark = verdict.mark == "VALID" and "DEFECT" or verdict.mark,
-    word = verdict.word, headline = ("%s. %s"):format(problems[1].text, verdict.headline) }
+  built.verdict = page_verdict(verdict.mark == "VALID" and "DEFECT" or verdict.mark, verdict.word,
+    ("%s. %s"):format(problems[1].text, verdict.headline))
   built.anomalies = lists.append(lists.map(problems, function(problem)
     return { label = problem.label, texts = lists.append({ problem.text }, problem.excerpt),
       proofs = json.array() }

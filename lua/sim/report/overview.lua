@@ -2,15 +2,12 @@
 --- and a broadcast's breakdowns of time and messages. The texts are the same as in the terminal.
 --- See page/overview.js.
 
+local accounts = require "sim.show.account"
 local breakdown = require "sim.show.breakdown"
 local challenges = require "sim.options.challenges"
 local escape = require "sim.base.escape"
-local finding = require "sim.verdict.finding"
-local json = require "hearsay.json"
+local figures_of = require "sim.show.account.figures"
 local lists = require "sim.base.lists"
-local marks = require "sim.verdict.marks"
-local timing = require "sim.show.account.timing"
-local verdicts = require "sim.show.verdict"
 
 local overview = {}
 
@@ -31,31 +28,31 @@ local TYPES, TYPES_BESIDE_SAVES = 8, 4 -- rows of message types that fit on the 
 ---@field figures sim.PageFigure[] the run's main figures; empty if the program did not run, or no
 ---   operation succeeded
 
----@param run sim.Run
----@return sim.Finding?
-local function missed_limits(run)
-  local found = finding.first({ run.decision.cause }, "over the limits")
-  return found and found.evidence.missed and run.decision.valid == true and found or nil
+-- Returns whether a run is correct, and its only fault is a missed limit.
+---@param account sim.Account
+---@return boolean
+local function only_misses_limits(account)
+  return account.kind == "over the limits" and account.valid == true and account.figures[1] ~= nil
 end
 
---- Returns the title and the detail for a run that is correct but misses a limit of its challenge.
---- Returns nil for other runs.
----@param run sim.Run
----@return string? title
----@return string? detail
-function overview.limit_verdict(run)
-  local found = missed_limits(run)
-  if not found then
-    return nil, nil
+--- Returns the heading of the page, and the text below it.
+---@param account sim.Account
+---@return string title
+---@return string detail
+function overview.verdict(account)
+  if not only_misses_limits(account) then
+    local word, text = accounts.words(account)
+    return word:sub(1, 1) .. word:sub(2):lower(),
+      account.is_qualified and "Valid " .. account.headline or text
   end
-  local sentences = lists.map(found.evidence.missed, function(row)
-    local subject = row.key == "servers" and "The nodes sent %s messages per operation"
-      or "The " .. row.name .. " is %s"
-    return subject:format(row.value .. row.unit)
-      .. (", and the limit is %s."):format(row.limit .. row.unit)
+  local sentences = lists.map(account.figures, function(figure)
+    local subject = figure.key == "servers" and "The nodes sent %s messages per operation"
+      or "The " .. figure.name .. " is %s"
+    return figure.remark and subject:format(figure.text .. figure.unit)
+      .. (", and the limit is %s."):format(figure.limit .. figure.unit)
   end)
-  return ("Correct, but %s for %s"):format(timing.shortfall(found), found.location),
-    table.concat(sentences, #sentences > LINES and " " or "\n")
+  return ("Correct, but %s for %s"):format(figures_of.shortfall(account.figures),
+    account.challenge), table.concat(sentences, #sentences > LINES and " " or "\n")
 end
 
 --- Returns the figures by which challenges judge a run, with their limits.
@@ -63,14 +60,10 @@ end
 ---@param challenge string? the challenge whose limits apply to the run
 ---@return sim.PageFigure[]
 function overview.figures(run, challenge)
-  local figures = run.details.figures
-  if figures.is_empty then
-    return json.array()
-  end
-  local _, rows = challenges.judge(challenges.tasks[challenge] or {}, figures)
-  return lists.map(rows, function(row)
-    return { name = row.name, value = row.value .. row.unit,
-      limit = row.limit and row.limit .. row.unit, isOver = row.is_met == false or nil }
+  local figures = figures_of.judged(run.details.figures, challenges.tasks[challenge])
+  return lists.map(figures, function(figure)
+    return { name = figure.name, value = figure.text .. figure.unit,
+      limit = figure.limit and figure.limit .. figure.unit, isOver = figure.remark and true }
   end)
 end
 
@@ -84,16 +77,16 @@ local SHORT_OUTCOMES = { ["too many messages"] = "too many",
 ---@param challenge string? the challenge whose limits apply to the run
 ---@return sim.PageSave
 function overview.save(run, challenge)
-  local verdict, found, spread = verdicts.of(run), missed_limits(run), run.results.spread or {}
-  local outcome = assert(marks.word(verdict.valid)):lower()
-  if found then
-    outcome = timing.shortfall(found)
+  local account, spread = accounts.of(run), run.results.spread or {}
+  local outcome = accounts.words(account):lower()
+  if only_misses_limits(account) then
+    outcome = figures_of.shortfall(account.figures)
     outcome = SHORT_OUTCOMES[outcome] or outcome
-  elseif verdict.valid == true then
-    outcome = verdict.mark == "VALID" and "passes" or "warning"
+  elseif account.mark == "VALID" then
+    outcome = "passes"
   end
   local topology = spread.graph and spread.graph.name or spread["chosen-graph"]
-  return { mark = verdict.mark, outcome = outcome, figures = overview.figures(run, challenge),
+  return { mark = account.mark, outcome = outcome, figures = overview.figures(run, challenge),
     topology = topology and escape.terminal(topology) }
 end
 

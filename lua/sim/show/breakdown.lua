@@ -28,14 +28,19 @@ local breakdown = {}
 ---@field notes string[]
 
 ---@class sim.BreakdownStyle
----@field width integer? the columns of the screen; default 80
+---@field room integer? the columns that a line may take; at most 78
 ---@field color boolean?
 
-local WIDTH = 80
-local MARGINS = 2 -- columns that a screen leaves free
+---@class (exact) sim.Breakdown the tables to show for a run
+---@field spread table? the `spread` of the run's results
+---@field has_time boolean
+---@field has_messages boolean
+---@field has_all_types boolean? true to give every type of message a row of its own
+
+local WIDTH = 78
 local GAPS = { wide = 3, narrow = 2 }
 local LABEL = 24 -- columns that the name of a type may take
-local MAX_ROWS = 8
+local MAX_ROWS, ROWS_BESIDE_TIME = 8, 5 -- of the table of messages
 local NOTABLE = 0.05 -- the share of all messages below which wasted messages get no note
 
 -- These complete the sentence "Values could not be traced: ..".
@@ -342,7 +347,7 @@ end
 ---@param shorten fun(label: string, width: integer): string a function that cuts a wide label
 ---@return string[]
 local function lines_of(built, style, shorten)
-  local lines, width = {}, math.min(style.width or WIDTH, WIDTH) - MARGINS
+  local lines, width = {}, math.min(style.room or WIDTH, WIDTH)
   if not built then
     return lines
   end
@@ -394,6 +399,20 @@ function breakdown.messages(spread, style, max_rows)
     lines = lines_of(breakdown.message_table(spread, max_types), style, shorten_type)
   end
   return lines
+end
+
+--- Returns the wanted tables that the run has figures for, each as a list of lines.
+---@param wanted sim.Breakdown
+---@param style sim.BreakdownStyle
+---@return string[][]
+function breakdown.tables(wanted, style)
+  local spread, max_rows = wanted.spread, wanted.has_time and ROWS_BESIDE_TIME or MAX_ROWS
+  local messages = wanted.has_messages
+    and breakdown.messages(spread, style, wanted.has_all_types and math.maxinteger or max_rows)
+    or {}
+  local repeats_note = messages[1] and spread and spread.untraced
+  local time = wanted.has_time and not repeats_note and breakdown.time(spread, style) or {}
+  return lists.filter({ time, messages }, function(lines) return lines[1] end)
 end
 
 return breakdown

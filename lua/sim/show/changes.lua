@@ -1,39 +1,31 @@
 --- The screen of `watch`: the figures of a run beside those of the run before, and its verdict.
 
+local accounts = require "sim.show.account"
 local challenges = require "sim.options.challenges"
-local closing = require "sim.show.closing"
-local explanation = require "sim.show.explanation"
+local figures_of = require "sim.show.account.figures"
 local format = require "sim.base.format"
 local gauges = require "sim.base.gauges"
+local items_of = require "sim.show.account.items"
 local key_figures = require "sim.show.key_figures"
 local lists = require "sim.base.lists"
-local next_step = require "sim.show.next_step"
+local pages = require "sim.show.page"
+local result = require "sim.show.result"
 local sorted = require "hearsay.sorted"
-local terminal = require "cli.terminal"
-local verdicts = require "sim.show.verdict"
 
----@class sim.WatchedFigure
----@field label string the figure's identifier, also shown as its name outside a terminal
----@field name string the name of the figure in a terminal
----@field value number
+---@class sim.WatchedFigure: sim.Figure
 ---@field kind "ratio"|"ms"|"count"|"part"|"own" the format. "part" is a fraction, for which higher
 ---   is better. "own" is a custom metric, which is not rated. For the others, lower is better
 ---@field is_minor boolean? true if a terminal may omit the figure to make room for other output
----@field limit string? the challenge's limit for the figure, with its unit
----@field remark string? how the figure misses its limit, such as "too slow"
 
 ---@class sim.Watched the data that `watch` keeps of a run, to show it and to compare it with the
 ---   next
----@field verdict sim.Verdict
----@field explanation sim.Explanation
+---@field account sim.Account
 ---@field figures sim.WatchedFigure[] the figures; empty if no operation succeeded
----@field spread table? the measurements of how values spread (sim.spread)
 ---@field graph {name: string, links: integer}?
 ---@field policy sim.graph.Policy?
 ---@field policy_note string? why the nodes do not use the gossip policy or options that the script
 ---   names
 ---@field fingerprint string?
----@field standing string? a sentence on whether the run meets the limits of its challenge
 ---@field additions string? a sentence on the further checks that `challenge` would make
 ---@field note string? a note about the watched files
 ---@field hides_log boolean?
@@ -44,9 +36,7 @@ local changes = {}
 local WIDTH = 80
 local PLAIN = { label = 36, cell = 10 } -- the widths of the table's columns outside a terminal
 local TERMINAL = { label = 26, cell = 11 }
-local BELOW = 4 -- rows that are kept free below a result
-local MESSAGE_ROWS = 5 -- the maximum rows for the message table, if the time table is shown too
-local paint = terminal.paint
+local AROUND = 3 -- rows that `watch` prints before and after a result
 
 local SHOW = {
   ratio = format.ratio, ms = format.milliseconds, count = format.whole, own = format.number,
@@ -57,28 +47,27 @@ local SHOW = {
 ---@param run sim.Run
 ---@return sim.WatchedFigure[]
 function changes.figures(run)
-  local of, longest = run.details.figures, run.results.net.servers["longest-line"]
-  if of.is_empty then
+  local numbers, longest = run.details.figures, run.results.net.servers["longest-line"]
+  local messages, median, most = table.unpack((figures_of.judged(numbers, figures_of.task(run))))
+  if not messages then
     return {}
   end
-  local task = run.challenge and challenges.is_plain(run.opts) and challenges.tasks[run.challenge]
-  local _, rows = challenges.judge(task or {}, of)
-  local function judged(row, label, kind)
-    return { label = label, name = row.name, value = of[row.key], kind = kind,
-      limit = row.limit and row.limit .. row.unit, remark = key_figures.remark(row) }
+  local function with(figure, fields)
+    return setmetatable(fields, { __index = figure })
   end
   local function minor(label, name, value, kind)
     return { label = label, name = name, value = value, kind = kind, is_minor = true }
   end
+  local successes = figures_of.successes(run)
   local figures = {
-    judged(rows[1], "messages/op between servers", "ratio"),
-    minor("messages/op in all", "the same, with clients", of.all, "ratio"),
+    with(messages, { label = "messages/op between servers", kind = "ratio" }),
+    minor("messages/op in all", "the same, with clients", numbers.all, "ratio"),
     minor("longest line, bytes", "longest message, bytes", longest and longest.bytes or 0, "count"),
-    judged(rows[2], rows[2].label, "ms"),
-    minor(of.unit .. ", p99 ms", "p99 " .. challenges.latency_name(of), of.high, "ms"),
-    judged(rows[3], rows[3].label, "ms"),
-    { label = "operations ok", name = "successful operations", value = of.ok, kind = "part",
-      is_minor = of.ok == 1 },
+    with(median, { kind = "ms" }),
+    minor(numbers.unit .. ", p99 ms", "p99 " .. challenges.latency_name(numbers), numbers.high,
+      "ms"),
+    with(most, { kind = "ms" }),
+    with(successes, { kind = "part", is_minor = successes.value == 1 }),
   }
   for _, name in ipairs(gauges.without(sorted.keys(run.results.measures or {}))) do
     local measure = run.results.measures[name]
@@ -102,30 +91,16 @@ function changes.baseline(before, now)
     policy = before.policy or false }, { __index = now })
 end
 
---- Wraps each line of `text` that is too long for the terminal, breaking it at spaces.
----@param text string
----@param style table see cli.terminal
----@param taken integer? the number of columns that precede the text on its first line
----@return string
-function changes.wrapped(text, style, taken)
-  local width = (style.width or math.huge) - 2 - (taken or 0)
-  return (text:gsub("[^\n]+", function(line)
-    return format.columns(line) > width
-      and table.concat(format.wrap(line, width), "\n " .. (" "):rep(taken or 0))
-  end))
-end
-
-local wrapped = changes.wrapped
-
 -- Describes how much a figure has changed: "▼ 71 %", or "▲ 12 x" for twelve times as much.
 ---@param before number?
 ---@param figure sim.WatchedFigure
----@param style table
----@return string
-local function change(before, figure, style)
+---@param page sim.ScreenPage
+---@return string text
+---@return integer width
+local function change(before, figure, page)
   local now, kind = figure.value, figure.kind
   if not before or SHOW[kind](before) == SHOW[kind](now) then
-    return ""
+    return "", 0
   end
   local amount
   if before == 0 then
@@ -137,8 +112,9 @@ local function change(before, figure, style)
     amount = (percent >= 10 and format.whole(percent) or ("%.1f"):format(percent)) .. " %"
   end
   local is_better = (now > before) == (kind == "part")
-  return "  " .. paint(style, kind ~= "own" and (is_better and "green" or "red") or nil,
-    terminal.signs(style)[now > before and "more" or "less"] .. amount)
+  local text = page.signs[now > before and "more" or "less"] .. amount
+  return "  " .. page:paint(kind ~= "own" and (is_better and "green" or "red") or nil, text),
+    2 + format.columns(text)
 end
 
 ---@param figures sim.WatchedFigure[]
@@ -165,100 +141,96 @@ local function is_same_run(before, now)
     and not lists.find(now.figures, function(figure) return old[figure.label] ~= figure.value end)
 end
 
--- Returns the table of figures. In a terminal, the table also has units and the challenge's limits.
+-- Adds the table of figures. In a terminal, the table also has units and the challenge's limits.
+---@param page sim.ScreenPage
 ---@param before sim.Watched?
 ---@param figures sim.WatchedFigure[]
----@param style table
----@return string[]
-local function table_lines(before, figures, style)
-  local form = style.is_terminal and TERMINAL or PLAIN
+---@param has_limits boolean
+local function add_table(page, before, figures, has_limits)
+  local form = page.is_terminal and TERMINAL or PLAIN
   local old = values_of(before and before.figures or {})
-  local has_limits = style.is_terminal and figures[1].limit and (style.width or WIDTH) >= WIDTH
-  local function cell(text, is_there)
-    return is_there and format.pad_left(text or "", form.cell) or ""
+  local function text_of(figure, value)
+    return value
+      and SHOW[figure.kind](value) .. (page.is_terminal and figure.kind == "ms" and " ms" or "")
   end
-  local lines = { paint(style, "dim", format.pad("", form.label) .. cell("limit", has_limits)
-    .. cell("before", next(old)) .. cell("now", true)) }
-  for _, figure in ipairs(figures) do
-    local function text_of(value)
-      return value and SHOW[figure.kind](value)
-        .. (style.is_terminal and figure.kind == "ms" and " ms" or "")
-    end
-    local moved = change(old[figure.label], figure, style)
-    local name = format.cut(style.is_terminal and figure.name or figure.label, form.label - 1)
-    table.insert(lines, format.pad(name, form.label)
-      .. paint(style, "dim", cell(figure.limit, has_limits)
-        .. cell(text_of(old[figure.label]), next(old)))
-      .. paint(style, moved ~= "" and "bold" or nil, cell(text_of(figure.value), true)) .. moved
-      .. (has_limits and figure.remark and " " .. paint(style, "UNKNOWN", figure.remark) or ""))
+  local columns = {}
+  local function add_column(heading, color, cell)
+    table.insert(columns, { headings = { heading }, width = form.cell, color = color, cell = cell })
   end
-  return lines
+  if has_limits then
+    add_column("limit", "dim", function(figure)
+      return figure.limit and figure.limit .. figure.unit
+    end)
+  end
+  if next(old) then
+    add_column("before", "dim", function(figure) return text_of(figure, old[figure.label]) end)
+  end
+  add_column("now", nil, function(figure) return text_of(figure, figure.value) end)
+  key_figures.add_table(page, figures, { title = "", columns = columns, has_remarks = has_limits,
+    name_width = math.min(form.label, page.room - #columns * form.cell),
+    name = function(figure) return page.is_terminal and figure.name or figure.label end,
+    after = function(figure)
+      return change(old[figure.label], figure --[[@as sim.WatchedFigure]], page)
+    end })
 end
 
--- Returns the lines that name the graph over which the values travelled. They also name the gossip
--- policy if it has changed since the last run, or if the script asked for another policy.
+-- Names the graph over which the values travelled. It also names the gossip policy if that has
+-- changed since the last run, or if the script asked for another policy.
+---@param page sim.ScreenPage
 ---@param before sim.Watched?
 ---@param now sim.Watched
----@param style table
----@return string[]
-local function setup_lines(before, now, style)
-  local lines, old_graph, old_policy = {}, before and before.graph, before and before.policy
+local function add_setup(page, before, now)
+  local old_graph, old_policy = before and before.graph, before and before.policy
   local function text_of(graph)
-    return ("%s, %s"):format(format.clean(graph.name), format.count(graph.links, "link"))
+    return ("%s, %s"):format(graph.name, format.count(graph.links, "link"))
   end
-  if now.graph then
-    local is_new = old_graph and text_of(old_graph) ~= text_of(now.graph)
-    table.insert(lines, "topology " .. paint(style, is_new and "bold" or nil, text_of(now.graph))
-      .. (is_new and (" (was %s)"):format(text_of(old_graph)) or ""))
+  if now.graph and old_graph and text_of(old_graph) ~= text_of(now.graph) then
+    page:paragraph(("%s (was %s)"):format(text_of(now.graph), text_of(old_graph)),
+      { lead = "topology ", color = "bold" })
+  elseif now.graph then
+    page:paragraph("topology " .. text_of(now.graph))
   end
   if now.policy and old_policy and old_policy.name ~= now.policy.name and not now.policy.asked then
-    table.insert(lines, ("policy %s (was %s)"):format(
-      paint(style, "bold", format.clean(now.policy.name)), format.clean(old_policy.name)))
+    page:paragraph(("%s (was %s)"):format(now.policy.name, old_policy.name),
+      { lead = "policy ", color = "bold" })
   end
-  return lists.append(lines, { now.policy_note and wrapped(now.policy_note, style) })
+  page:paragraph(now.policy_note or "")
 end
 
--- Returns the lines with the verdict, its cause, and any notes about the run.
+-- Returns the figures to show. If a run needs the room to explain itself, a terminal omits the
+-- minor figures. A figure that was not minor in the last run stays, since its change may show that
+-- a fix has worked.
+---@param page sim.ScreenPage
 ---@param before sim.Watched?
 ---@param now sim.Watched
----@param style table
----@return string[]
-local function mark_lines(before, now, style)
-  local verdict, explained = now.verdict, now.explanation
-  -- if the table shows the limits, the headline need not repeat their figures
-  local has_limits = style.is_terminal and (style.width or WIDTH) >= WIDTH
-  local word, text = verdicts.words(verdict, has_limits and explained.headline or nil)
-  local was = before and verdicts.words(before.verdict)
-  local mark = terminal.signs(style)[verdict.mark] .. " " .. word
-    .. (was and was ~= word and " (was " .. was .. ")" or "")
-  local lines = { paint(style, verdict.mark, mark) .. "  "
-    .. wrapped(text, style, format.columns(mark) + 2) }
-  lists.append(lines, explanation.cause(explained, (style.width or WIDTH) - 2, 0))
-  local is_over = lists.find(now.figures, function(figure) return figure.remark end)
-  if now.standing and not (has_limits and is_over) then
-    table.insert(lines, wrapped(now.standing, style))
+---@return sim.WatchedFigure[]
+local function shown_figures(page, before, now)
+  local needs_room, was_major = page.is_terminal and now.account.mark ~= "VALID", {}
+  for _, figure in ipairs(before and before.figures or {}) do
+    was_major[figure.label] = not figure.is_minor
   end
-  if now.additions and not (before and before.additions) then
-    table.insert(lines, paint(style, "dim", wrapped(now.additions, style)))
-  end
-  if now.note then
-    table.insert(lines, paint(style, "yellow", wrapped("Note: " .. now.note, style)))
-  end
-  if now.hides_log then
-    table.insert(lines, paint(style, "dim", "the nodes logged something; --log-stderr shows it"))
-  end
-  return lines
+  return lists.filter(now.figures, function(figure)
+    return not (needs_room and figure.is_minor) or was_major[figure.label]
+  end)
 end
 
----@param explained sim.Explanation
----@param style table
----@return string[][]
-local function evidence_of(explained, style)
-  local width = (style.width or math.maxinteger) - 2
-  local blocks = { explained.timeline and explanation.loss(explained, style, width) }
-  return lists.append(blocks, lists.map(explained.blocks, function(block)
-    return block.severity ~= "figure" and explanation.block(block, style, width) or nil
-  end))
+-- Returns the items that only `watch` has.
+---@param before sim.Watched?
+---@param now sim.Watched
+---@return sim.AccountItem[]
+local function own_items(before, now)
+  local items = {}
+  if now.note then
+    table.insert(items, items_of.new("condition", "Note", now.note))
+  end
+  if now.hides_log then
+    table.insert(items,
+      items_of.new("condition", "", "the nodes logged something; --log-stderr shows it"))
+  end
+  if now.additions and not (before and before.additions) then
+    table.insert(items, items_of.new("figure", "", now.additions))
+  end
+  return items
 end
 
 --- Shows a run beside the run before.
@@ -267,31 +239,24 @@ end
 ---@param style table? see cli.terminal
 ---@return string # the text of the screen, which ends with a line feed
 function changes.render(before, now, style)
-  style = style or {}
-  local lines, explained = setup_lines(before, now, style), now.explanation
-  local breakdowns = explanation.breakdowns(explained, now.spread, style,
-    explained.is_too_slow and MESSAGE_ROWS or nil)
-  local needs_room = style.is_terminal and (breakdowns[1] or now.verdict.mark ~= "VALID")
-  if is_same_run(before, now) then
-    table.insert(lines,
-      paint(style, "dim", "No change: every message is the same as in the last run."))
-  elseif now.figures[1] then
-    local was_major = {} -- such a figure stays, since its change may show that a fix has worked
-    for _, figure in ipairs(before and before.figures or {}) do
-      was_major[figure.label] = not figure.is_minor
+  local page = pages.new(style or {}, { pipe_width = pages.UNBOUNDED })
+  local is_same = is_same_run(before, now)
+  local has_limits = page.is_terminal == true and page.width >= WIDTH and not is_same
+    and now.figures[1] ~= nil and now.figures[1].limit ~= nil
+  local head = page:lines_of(function(part) add_setup(part, before, now) end)
+  local figures = page:lines_of(function(part)
+    if is_same then
+      part:paragraph("No change: every message is the same as in the last run.", { color = "dim" })
+    else
+      add_table(part, before, shown_figures(page, before, now), has_limits)
     end
-    lists.append(lines, table_lines(before, lists.filter(now.figures, function(figure)
-      return not (needs_room and figure.is_minor) or was_major[figure.label]
-    end), style))
-  end
-  for _, breakdown in ipairs(breakdowns) do
-    lists.append(lines, breakdown)
-  end
-  lists.append(lines, closing.lines({ mark = mark_lines(before, now, style),
-    evidence = evidence_of(explained, style),
-    step = next_step.lines(now.step, (style.width or math.huge) - 1),
-    width = style.width and style.width - 1, spare = BELOW }))
-  return " " .. table.concat(lines, "\n ") .. "\n"
+  end)
+  local account = accounts.only(now.account, function(item) return item.role ~= "figure" end)
+  result.add(page, accounts.with(account, own_items(before, now)), {
+    form = result.form(page, "spaced"), depth = "essential", head = head, figures = figures,
+    needs_figures = true, shows_limits = has_limits, step = now.step, reserved = AROUND + #head,
+    was = before and accounts.words(before.account) })
+  return page:text()
 end
 
 return changes

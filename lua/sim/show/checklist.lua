@@ -4,7 +4,6 @@
 local cells_of = require "sim.verdict.cells"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
-local terminal = require "cli.terminal"
 
 local checklist = {}
 
@@ -13,19 +12,27 @@ local NAMED = 4 -- the maximum number of cells that a sentence names
 ---@type table<sim.CellMark, sim.Mark>
 local PAINTS = { passed = "VALID", doubt = "DOUBT", failed = "INVALID", unknown = "UNKNOWN" }
 
----@type {mark: sim.CellMark, meaning: string, legend: string?}[]
+-- The marks of cells that have neither passed nor failed. `sentence` has places for the number of
+-- seeds and for the names of the cells.
+---@type {mark: sim.CellMark, meaning: string, sentence: string, legend: string?}[]
 local OPEN = {
-  { mark = "untried", meaning = "not tried", legend = "not tried, or not in all variants" },
+  { mark = "untried", meaning = "not tried", sentence = "$seeds could not try $cells",
+    legend = "not tried, or not in all variants" },
   { mark = "unknown", meaning = "too few operations to judge",
+    sentence = "too few operations followed $cells to judge the nodes",
     legend = "too few operations to judge, or it also fails without the fault" },
-  { mark = "idle", meaning = "no effect" },
+  { mark = "idle", meaning = "no effect", sentence = "$cells had no effect" },
 }
 
+-- JSON and pipes keep the names of the columns. A terminal gets the name that a fault has
+-- everywhere else.
+local TERMINAL_NAMES = { ["cut off"] = "partition", clock = "wrong clock" }
+
 ---@param mark sim.CellMark
----@param look table see cli.terminal
+---@param page sim.ScreenPage
 ---@return string
-local function sign_of(mark, look)
-  local signs = terminal.signs(look)
+local function sign_of(mark, page)
+  local signs = page.signs
   if mark == "partial" then
     return "(" .. signs.VALID .. ")"
   end
@@ -38,89 +45,124 @@ end
 ---@param field "role"|"column"
 ---@return string[]
 local function values_of(cells, field)
-  local values = {}
-  for _, cell in ipairs(cells) do
-    if not lists.contains(values, cell[field]) then
-      table.insert(values, cell[field])
-    end
-  end
-  return values
+  return lists.distinct(lists.map(cells, function(cell) return cell[field] end))
 end
 
 -- Returns the sign of a cell, centred in its column.
 ---@param cell sim.Cell?
 ---@param width integer
----@param look table
+---@param page sim.ScreenPage
 ---@return string
-local function cell_text(cell, width, look)
+local function cell_text(cell, width, page)
   if not cell then
     return (" "):rep(width)
   end
-  local sign, paint = sign_of(cell.mark, look), PAINTS[cell.mark]
+  local sign, paint = sign_of(cell.mark, page), PAINTS[cell.mark]
   local room = width - format.columns(sign)
-  return (" "):rep(room // 2) .. (paint and terminal.paint(look, paint, sign) or sign)
+  return (" "):rep(room // 2) .. (paint and page:paint(paint, sign) or sign)
     .. (" "):rep(room - room // 2)
 end
 
---- Returns the lines of the "Faults tried" table, with a row for each role and a column for each
---- fault. A combination that does not apply is blank. The list is empty if `cells` is empty.
+--- Returns whether the table says more than a list of faults does. It does if it has several roles,
+--- or if a search without a failure has a cell with a warning or without a verdict.
 ---@param cells sim.Cell[]
----@param look table see cli.terminal
+---@param has_failed boolean
+---@return boolean
+function checklist.is_informative(cells, has_failed)
+  local needs_attention = cells_of.with(cells, "doubt")[1] or cells_of.with(cells, "unknown")[1]
+  return values_of(cells, "role")[2] ~= nil or not has_failed and needs_attention ~= nil
+end
+
+-- Returns the lines of a table with a row for each role, and the given columns.
+---@param page sim.ScreenPage
+---@param cells sim.Cell[]
+---@param columns {name: string, heading: string}[]
+---@param margin integer the width of the roles' names
 ---@return string[]
-function checklist.lines(cells, look)
-  if not cells[1] then
-    return {}
-  end
-  local roles, columns, margin = values_of(cells, "role"), values_of(cells, "column"), 0
-  local names, headings = lists.map(roles, format.clean), lists.map(columns, format.clean)
-  for _, name in ipairs(names) do
-    margin = math.max(margin, format.columns(name))
-  end
-  local lines = { "Faults tried:", (" "):rep(margin + 3) .. table.concat(headings, "  ") }
-  for row, role in ipairs(roles) do
-    local texts = { " " .. names[row] .. (" "):rep(margin - format.columns(names[row])) }
+local function table_lines(page, cells, columns, margin)
+  local lines = { (" "):rep(margin + 3)
+    .. table.concat(lists.map(columns, function(column) return column.heading end), "  ") }
+  for _, role in ipairs(values_of(cells, "role")) do
+    local texts = { " " .. format.pad(format.clean(role), margin) }
     for i, column in ipairs(columns) do
       texts[i + 1] = cell_text(lists.find(cells, function(cell)
-        return cell.role == role and cell.column == column
-      end), format.columns(headings[i]), look)
+        return cell.role == role and cell.column == column.name
+      end), format.columns(column.heading), page)
     end
     table.insert(lines, (table.concat(texts, "  "):gsub(" +$", "")))
   end
+  return lines
+end
+
+--- Adds the "Faults tried" table, with a row for each role and a column for each fault. A
+--- combination that does not apply is blank. Columns that do not fit continue in a table below.
+---@param page sim.ScreenPage
+---@param cells sim.Cell[] at least one cell
+function checklist.add(page, cells)
+  local names, margin = lists.map(values_of(cells, "role"), format.clean), 0
+  for _, name in ipairs(names) do
+    margin = math.max(margin, format.columns(name))
+  end
+  local parts, used = { {} }, margin + 1
+  for _, name in ipairs(values_of(cells, "column")) do
+    local heading = format.clean(page.is_terminal and TERMINAL_NAMES[name] or name)
+    if parts[#parts][1] and used + 2 + format.columns(heading) > page.room then
+      parts[#parts + 1], used = {}, margin + 1
+    end
+    table.insert(parts[#parts], { name = name, heading = heading })
+    used = used + 2 + format.columns(heading)
+  end
+  page:line("Faults tried:")
+  for _, columns in ipairs(parts) do
+    page:add(table_lines(page, cells, columns, margin))
+  end
   local legend = lists.map(OPEN, function(open)
     return cells_of.with(cells, open.mark)[1]
-      and sign_of(open.mark, look) .. " " .. (open.legend or open.meaning)
+      and sign_of(open.mark, page) .. " " .. (open.legend or open.meaning)
   end)
   if cells_of.with(cells, "partial")[1] then
-    table.insert(legend, sign_of("partial", look) .. " only some of its runs had an effect")
+    table.insert(legend, sign_of("partial", page) .. " only some of its runs had an effect")
   end
-  return lists.append(lines, { legend[1] and (" "):rep(margin + 3) .. table.concat(legend, "   ") })
+  local lead = (" "):rep(page.is_terminal and 1 or margin + 3)
+  for _, text in ipairs(page.is_terminal and legend or { table.concat(legend, "   ") }) do
+    page:paragraph(text, { lead = lead, indent = 3 })
+  end
 end
 
 -- Returns a name for a combination of fault and role, such as "long pause of db".
 ---@param cell sim.Cell
 ---@param has_roles boolean
+---@param is_plain boolean true for the words of a terminal
 ---@return string
-local function name_of(cell, has_roles)
+local function name_of(cell, has_roles, is_plain)
   local open = lists.find(cell.runs, function(run) return run.mark == cell.mark end)
   local file, variation = open and open.file, open and open.variation
   local is_half = not (file or variation) and cell.runs[2] and cell.runs[1].mark == "passed"
-  if variation and cell.mark == "untried" then
-    variation = cell.runs[1].mark ~= "untried" and "some variants" or nil
+  local fault = is_plain and TERMINAL_NAMES[cell.column] or cell.column
+  local name = (is_half and "long " or "") .. fault .. (file and " of " .. file or "")
+    .. (has_roles and " of " .. cell.role or "")
+  if not variation or cell.mark == "untried" and cell.runs[1].mark == "untried" then
+    return format.clean(name)
+  elseif cell.mark == "untried" then
+    return format.clean(is_plain and "every kind of " .. name or name .. " (some variants)")
   end
-  return format.clean((is_half and "long " or "") .. cell.column .. (file and " of " .. file or "")
-    .. (has_roles and " of " .. cell.role or "") .. (variation and " (" .. variation .. ")" or ""))
+  return format.clean(("%s (%s)"):format(name, variation))
 end
 
 --- Names the combinations of fault and role that are still untested, as in "not tried: power of
 --- db". Returns nil if there is nothing to report.
 ---@param cells sim.Cell[]
+---@param seeds string? such as "10 seeds"; if given, the result is a sentence for a terminal
 ---@return string?
-function checklist.open(cells)
+function checklist.open(cells, seeds)
   local has_roles, needed = values_of(cells, "role")[2] ~= nil, 0
   local parts = lists.map(OPEN, function(open)
     local found = cells_of.with(cells_of.open(cells), open.mark)
-    return found[1] and ("%s: %s"):format(open.meaning,
-      format.list(found, NAMED, function(cell) return name_of(cell, has_roles) end))
+    local names = format.list(found, NAMED, function(cell)
+      return name_of(cell, has_roles, seeds ~= nil)
+    end, seeds and " and " or nil)
+    return found[1] and (seeds and open.sentence or open.meaning .. ": $cells")
+      :gsub("%$(%l+)", { seeds = seeds, cells = names })
   end)
   for _, cell in ipairs(cells) do
     for _, run in ipairs(cell.runs) do

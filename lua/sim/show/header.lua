@@ -2,11 +2,15 @@
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
-local pages = require "sim.show.page"
 local roles = require "sim.server.roles"
 local sources = require "sim.nemesis.sources"
 local spread = require "sim.show.spread"
 local workloads = require "sim.workloads"
+
+---@class (exact) sim.Title the first line of a header
+---@field workload string
+---@field program string
+---@field remark string the text at the right edge, such as "seed 1"
 
 local header = {}
 
@@ -71,6 +75,19 @@ function header.facts(opts, workload, figures)
   return lists.append(facts, sources.describe(opts))
 end
 
+--- Says that the nodes fell back to another gossip policy, because their graphs have no hub.
+---@param graphs string[]
+---@param policy string
+---@return string
+function header.without_hub(graphs, policy)
+  local subject = ("The graphs %s have"):format(format.join(graphs, " and "))
+  if not graphs[2] then
+    subject = (lists.contains(SHAPES, graphs[1]) and "A %s has" or "The graph %s has")
+      :format(graphs[1])
+  end
+  return ("%s no hub, so the nodes use the %s policy."):format(subject, policy)
+end
+
 --- Explains why the nodes do not use the gossip policy or the options that the script names.
 --- Returns nil if they do use them. It also returns nil if the run had no operations, because the
 --- nodes may not have had their graph yet.
@@ -80,9 +97,7 @@ function header.policy(run)
   local figures = run.results.spread
   local policy, sentences = run.history[1] and figures and figures.policy or {}, {}
   if policy.asked then
-    local graph = graph_of(run.opts, figures)
-    table.insert(sentences, ("%s has no hub, so the nodes use the %s policy."):format(
-      lists.contains(SHAPES, graph) and "A " .. graph or "This graph", policy.name))
+    table.insert(sentences, header.without_hub({ graph_of(run.opts, figures) }, policy.name))
   end
   if policy.unused then
     table.insert(sentences, ("The %s policy does not use %s."):format(policy.name,
@@ -91,23 +106,18 @@ function header.policy(run)
   return sentences[1] and format.clean(table.concat(sentences, " "))
 end
 
--- Joins the phrases that describe a run into lines, breaking lines between phrases. If that takes
--- more than `max_rows` rows, it breaks at any space and cuts the rest.
----@param facts string[]
+--- Adds the first line of a header: the workload, the program, and a remark at the right edge.
+--- Returns false if the remark does not fit there.
 ---@param page sim.ScreenPage
----@param max_rows integer?
----@return string[]
-local function fact_lines(facts, page, max_rows)
-  local lines, width, dot = {}, page.width - 2, page.signs.dot
-  for _, fact in ipairs(facts) do
-    if lines[1] and format.columns(lines[#lines] .. dot .. fact) <= width then
-      lines[#lines] = lines[#lines] .. dot .. fact
-    else
-      lists.append(lines, pages.wrap(fact, width))
-    end
-  end
-  return #lines <= (max_rows or #lines) and lines
-    or pages.wrap(table.concat(facts, dot), width, max_rows)
+---@param title sim.Title
+---@return boolean
+function header.add_title(page, title)
+  local workload, remark = format.cut(format.clean(title.workload), page.width // 2), title.remark
+  local program = format.cut(format.clean(title.program), page.room - 2 - format.columns(workload))
+  local gap = page.room - 2 - format.columns(workload .. program .. remark)
+  page:line(page:paint("bold", workload) .. "  " .. program
+    .. (gap > 1 and (" "):rep(gap) .. page:paint("dim", remark) or ""))
+  return gap > 1
 end
 
 --- Adds the header to a page, with a horizontal line below it.
@@ -116,22 +126,17 @@ end
 ---@param max_rows integer? the maximum number of rows for the conditions; the rest is cut
 function header.add(page, run, max_rows)
   local seed = ("seed %d"):format(run.results.seed)
-  local workload = format.cut(run.workload, page.width // 2)
-  local script = format.cut(run.script, page.width - 4 - format.columns(workload))
-  local gap = page.width - 4 - format.columns(workload .. script .. seed)
-  page:line(page:paint("bold", workload) .. "  " .. script
-    .. (gap > 1 and (" "):rep(gap) .. page:paint("dim", seed) or ""))
+  local has_seed = header.add_title(page,
+    { workload = run.workload, program = run.script, remark = seed })
   local facts = header.facts(run.opts, run.workload, run.results.spread)
   if lists.contains(SHAPES, facts[2]) then
     facts[1] = ("%s in a %s"):format(facts[1], table.remove(facts, 2))
   end
-  if gap <= 1 then
+  if not has_seed then
     table.insert(facts, seed)
   end
-  page:add(lists.map(fact_lines(facts, page, max_rows), function(line)
-    return page:paint("dim", line)
-  end))
-  page:paragraph(header.policy(run) or "", "dim", max_rows)
+  page:phrases(facts, "dim", max_rows)
+  page:paragraph(header.policy(run) or "", { color = "dim", max_rows = max_rows })
   page:rule()
 end
 

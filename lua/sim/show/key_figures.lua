@@ -1,87 +1,116 @@
---- Shows the most important figures of a run, beside the limits of its challenge.
+--- Draws a table of figures (sim.show.account.figures) beside their limits. `test`, `watch` and
+--- `challenge` all use it, each with its own columns.
 
-local challenges = require "sim.options.challenges"
 local format = require "sim.base.format"
-local frozen = require "sim.record.frozen"
 local lists = require "sim.base.lists"
+
+---@class (exact) sim.FigureColumn
+---@field headings string[] the heading, which may have several lines
+---@field width integer
+---@field cell fun(figure: sim.Figure): string?
+---@field color string?
+
+---@class (exact) sim.FigureTable
+---@field title string the heading of the column of names
+---@field name_width integer
+---@field name fun(figure: sim.Figure): string
+---@field columns sim.FigureColumn[]
+---@field after (fun(figure: sim.Figure): string, integer)? returns a coloured text that follows the
+---   last column, and its width
+---@field has_remarks boolean? true to say how a figure misses its limit, if there is room
 
 local key_figures = {}
 
 local NAME, CELL = 28, 13 -- the widths of the name column and of a value column
 local NARROW_CELL = 9 -- the width of a value column in a terminal of under 70 columns
 
---- Says how a figure misses its limit. Returns nil if it meets the limit, or has none.
----@param row table a figure with its limit, as challenges.judge returns it
----@return string?
-function key_figures.remark(row)
-  if row.is_met == false then
-    return row.key == "servers" and "too many" or "too slow"
-  end
-  return nil
+---@param page sim.ScreenPage
+---@param form sim.FigureTable
+---@return sim.FigureColumn[] # the columns that fit, and at least the first
+local function fitting_columns(page, form)
+  local used = form.name_width
+  return lists.filter(form.columns, function(column)
+    used = used + column.width
+    return used <= page.room or column == form.columns[1]
+  end)
 end
 
+-- Returns a line of the table, and its width. A wide first cell may use the free space after a
+-- short name.
 ---@param page sim.ScreenPage
 ---@param name string
----@param value string
----@param limit string?
+---@param name_width integer
+---@param columns sim.FigureColumn[]
+---@param text_of fun(column: sim.FigureColumn): string?
 ---@return string
-local function line_of(page, name, value, limit)
-  local cell = page.width < 70 and NARROW_CELL or CELL
-  local room = math.min(NAME, page.width - 2 - 2 * cell)
-  local label = format.cut(name, room) -- a wide value may use the free space after a short name
-  return label .. " " .. format.pad_left(value, room + cell - format.columns(label) - 1)
-    .. (limit and format.pad_left(limit, cell) or "")
-end
-
----@param page sim.ScreenPage
----@param row table a figure with its limit, as challenges.judge returns it
-local function add_row(page, row)
-  local line = line_of(page, "  " .. row.name, row.value .. row.unit,
-    row.limit and row.limit .. row.unit)
-  local remark = key_figures.remark(row)
-  if remark and format.columns(line .. "   " .. remark) <= page.width - 2 then
-    line = line .. "   " .. remark
+---@return integer
+local function line_of(page, name, name_width, columns, text_of)
+  local line = format.cut(name, name_width)
+  local used, goal = format.columns(line), name_width
+  for _, column in ipairs(columns) do
+    local text = text_of(column) or ""
+    goal = goal + column.width
+    if text ~= "" then
+      local gap = math.max(1, goal - used - format.columns(text))
+      line = line .. (" "):rep(gap) .. page:paint(column.color, text)
+      used = used + gap + format.columns(text)
+    end
   end
-  page:line(page:paint(remark and "UNKNOWN", line))
+  return line, used
 end
 
--- Returns the row with the median time in which a value reached every node. It is shown because
--- Maelstrom's stable latency can be far lower than that time.
----@param run sim.Run
----@return table?
-local function delivery_row(run)
-  local spread = run.results.spread
-  local median = spread and run.opts.node_count > 1 and spread["all-ms"] and spread["all-ms"]["0.5"]
-  return median and { name = "median time to all nodes", value = format.milliseconds(median),
-    unit = " ms" } or nil
-end
-
---- Adds the table of key figures to a page. Adds nothing if no operation succeeded.
+--- Adds a table of figures to a page. Adds nothing if there are no figures.
 ---@param page sim.ScreenPage
----@param run sim.Run
-function key_figures.add(page, run)
-  local figures, counts = run.details.figures, run.results.stats
-  if figures.is_empty then
+---@param figures sim.Figure[]
+---@param form sim.FigureTable
+function key_figures.add_table(page, figures, form)
+  if not figures[1] then
     return
   end
-  local task = run.challenge and challenges.is_plain(run.opts) and challenges.tasks[run.challenge]
-  local _, rows = challenges.judge(task or {}, figures)
-  if not task then
-    lists.append(rows, { delivery_row(run) })
+  local columns, rows = fitting_columns(page, form), 0
+  local name_width = math.min(form.name_width, page.room - columns[1].width)
+  for _, column in ipairs(columns) do
+    rows = math.max(rows, #column.headings)
   end
-  -- A workload may fail some operations on purpose, as kafka does when it crashes a client.
-  local tried = counts.count - #lists.filter(frozen.original(run.history), function(op)
-    return op.planned and op.outcome ~= "ok"
-  end)
-  if not task or counts["ok-count"] < tried then
-    table.insert(rows, { name = "successful operations", unit = "",
-      value = ("%s of %s"):format(format.whole(counts["ok-count"]), format.whole(tried)) })
+  for row = 1, rows do
+    page:line(page:paint("bold", (line_of(page, row == rows and form.title or "", name_width,
+      columns, function(column) return column.headings[#column.headings - rows + row] end))))
   end
-  page:line(page:paint("bold", line_of(page, task and "Challenge " .. run.challenge or "Figures",
-    "this run", task and "limit" or nil)))
-  for _, row in ipairs(rows) do
-    add_row(page, row)
+  for _, figure in ipairs(figures) do
+    local line, used = line_of(page, form.name(figure), name_width, columns, function(column)
+      return column.cell(figure)
+    end)
+    local after, after_width = "", 0
+    if form.after then
+      after, after_width = form.after(figure)
+    end
+    if used + after_width <= page.room then
+      line, used = line .. after, used + after_width
+    end
+    local remark = form.has_remarks and figure.remark
+    if remark and used + 1 + #remark <= page.room then
+      line = line .. (" "):rep(math.min(3, page.room - used - #remark))
+        .. page:paint("UNKNOWN", remark)
+    end
+    page:line(line)
   end
+end
+
+--- Adds the key figures of an account, as `test` shows them.
+---@param page sim.ScreenPage
+---@param account sim.Account
+function key_figures.add(page, account)
+  local cell = page.width < 70 and NARROW_CELL or CELL
+  local columns = { { headings = { "this run" }, width = cell,
+    cell = function(figure) return figure.text .. figure.unit end } }
+  if account.challenge then
+    table.insert(columns, { headings = { "limit" }, width = cell,
+      cell = function(figure) return figure.limit and figure.limit .. figure.unit end })
+  end
+  key_figures.add_table(page, account.figures, {
+    title = account.challenge and "Challenge " .. account.challenge or "Figures",
+    name_width = math.min(NAME, page.room - 2 * cell), columns = columns, has_remarks = true,
+    name = function(figure) return "  " .. figure.name end })
 end
 
 return key_figures

@@ -6,24 +6,30 @@ local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local losses = require "sim.diagnosis.losses"
-local pages = require "sim.show.page"
 local silence = require "sim.diagnosis.silence"
-local terminal = require "cli.terminal"
 
 ---@class sim.LossEvent
 ---@field time_us integer when the event happened, in microseconds since the load began
 ---@field text string
 
+--- Why a value is missing, as far as the record shows. It was "dropped" if the network dropped the
+--- last message with it, and "late" if it arrived after the read that missed it.
+---@alias sim.LossFate "dropped"|"late"|"unknown"
+
 ---@class sim.LossTimeline
 ---@field title string
 ---@field events sim.LossEvent[]
----@field has_drop boolean whether the network dropped the last message with the value
+---@field fate sim.LossFate
 
 ---@alias sim.AddLossEvent fun(time_us: integer, text: string, ...: any)
 
+---@class sim.LossLog a timeline that is being built
+---@field add sim.AddLossEvent
+---@field first sim.LossEvent the event in which the value became known
+---@field origin string the node of that event
+
 local loss_timeline = {}
 
-local TIME = 10 -- the width of the column of times
 local TYPE = 30 -- columns that the type of a message may take
 
 ---@type table<sim.DropReason, string>
@@ -96,15 +102,29 @@ local function add_fault(run, message, add)
   end
 end
 
+-- Adds the event in which a node sends the value. If that node has acknowledged the value in the
+-- same millisecond, the two events become one.
+---@param message sim.Carrier
+---@param rest string the words after the name of the receiver
+---@param log sim.LossLog
+local function add_send(message, rest, log)
+  local text, first = format.clean(("sends it to %s%s"):format(message.dest, rest)), log.first
+  if message.src == log.origin and message.sent_us // 1000 == first.time_us // 1000 then
+    first.text = first.text .. ", and " .. text
+  else
+    log.add(message.sent_us, "%s %s", message.src, text)
+  end
+end
+
 -- Adds the failed attempts to send the value to a node that lacks it. It shows the attempts of the
 -- last sender, and at most one attempt of another sender.
 ---@param run sim.Run
 ---@param way sim.LossWay
 ---@param all sim.Carrier[] the messages with the value that did not arrive
 ---@param is_late boolean? true if the value would arrive in a run that waits longer
----@param add sim.AddLossEvent
-local function add_tries(run, way, all, is_late, add)
-  local last, comes_again = all[#all], way.arrival or is_late
+---@param log sim.LossLog
+local function add_tries(run, way, all, is_late, log)
+  local last, comes_again, add = all[#all], way.arrival or is_late, log.add
   local tries = lists.filter(all, function(message) return message.src == last.src end)
   local received = way.got[last.src]
   if type(received) == "table" then
@@ -115,12 +135,11 @@ local function add_tries(run, way, all, is_late, add)
     add_fault(run, tries[1], add)
   end
   if tries[2] then
-    add(tries[1].sent_us, "%s sends it to %s", last.src, last.dest)
+    add_send(tries[1], "", log)
     add(last.sent_us, "%s sends it for the %s %stime; %s", last.src, ordinal(#tries),
       comes_again and "" or "and last ", fate_of(tries))
   else
-    add(last.sent_us, "%s sends it to %s%s; %s", last.src, last.dest,
-      comes_again and "" or ", only once", fate_of(tries))
+    add_send(last, (comes_again and "; " or ", only once; ") .. fate_of(tries), log)
   end
   local other = lists.filter(all, function(message) return message.src ~= last.src end)
   if other[1] then
@@ -175,15 +194,15 @@ end
 ---@param lost table
 ---@param way sim.LossWay
 ---@param is_late boolean? true if the value would arrive in a run that waits longer
----@param add sim.AddLossEvent
+---@param log sim.LossLog
 ---@return string?
-local function add_path(run, lost, way, is_late, add)
+local function add_path(run, lost, way, is_late, log)
   local read, known_us = lost["last-absent"], lost.known.time // 1000
-  local arrival, tries = way.arrival, way.tries
+  local arrival, tries, add = way.arrival, way.tries, log.add
   -- maps each node that could have lost the value in a kill to the time from which kills are shown
   local holders = { [way.origin] = known_us }
   if tries[1] then
-    add_tries(run, way, tries, is_late, add)
+    add_tries(run, way, tries, is_late, log)
     holders[tries[#tries].src] = tries[#tries].sent_us
   elseif way.dead_end then
     local last = way.dead_end.arrival
@@ -233,20 +252,14 @@ local function add_disappearance(run, seen, add)
   return later ~= nil
 end
 
--- Merges a node's acknowledgement of a value and its sending of that value into one event, if both
--- happened in the same millisecond.
----@param events sim.LossEvent[]
----@param known sim.LossEvent
----@param node string
-local function join_first_send(events, known, node)
-  for at, event in ipairs(events) do
-    local rest = event.text:match("^" .. node:gsub("%p", "%%%0") .. " (sends it to .*)$")
-    if rest and event.time_us // 1000 == known.time_us // 1000 then
-      known.text = known.text .. ", and " .. rest
-      table.remove(events, at)
-      return
-    end
+---@param way sim.LossWay
+---@param read table the read that lacks the value
+---@return sim.LossFate
+local function fate_of_value(way, read)
+  if way.tries[1] and way.tries[#way.tries].drop then
+    return "dropped"
   end
+  return way.arrival and way.arrival.received_us * 1000 > read.time and "late" or "unknown"
 end
 
 --- Returns the timeline of a lost value. It is plain data, so it can cross threads. Returns nil if
@@ -281,7 +294,8 @@ function loss_timeline.of(run, lost, is_late)
     -- values could not be traced, so omit the messages: their numbers may match by chance
     add_stops(run, read.node, known.time // 1000, add)
   else
-    ending = add_path(run, lost, way, is_late, add)
+    ending = add_path(run, lost, way, is_late,
+      { add = add, first = events[1], origin = known.node })
   end
   if seen and seen.node ~= read.node and add_disappearance(run, seen, add) then
     ending = "disappeared from " .. seen.node
@@ -293,30 +307,13 @@ function loss_timeline.of(run, lost, is_late)
   -- A value that only one final read lacks has no `outcome`, and its other reads are not recorded.
   add(read.time // 1000, "%s read at %s does not have it%s", op and op.final and "the final" or "a",
     read.node, lost.outcome and not seen and "; no read ever showed it" or "")
-  join_first_send(events, events[1], known.node)
   events = lists.filter(events, function(event) return event.time_us < math.huge end)
   table.sort(events, function(a, b)
     return a.time_us < b.time_us or a.time_us == b.time_us and order[a] < order[b]
   end)
-  return { events = events, has_drop = way.tries[1] ~= nil and way.tries[#way.tries].drop ~= nil,
+  return { events = events, fate = fate_of_value(way, read),
     title = format.clean(("For example, value %s %s:"):format(format.short(lost.element),
       ending or ("is missing at " .. read.node))) }
-end
-
---- Returns the lines of a timeline.
----@param timeline sim.LossTimeline
----@param style {color: boolean?}
----@param width integer the columns that a line may take
----@return string[]
-function loss_timeline.lines(timeline, style, width)
-  local lines = pages.wrap(timeline.title, width)
-  for _, event in ipairs(timeline.events) do
-    for i, line in ipairs(pages.wrap(event.text, width - TIME - 2)) do
-      local time = format.pad_left(i == 1 and format.seconds(event.time_us * 1000) or "", TIME)
-      table.insert(lines, terminal.paint(style, "dim", time) .. "  " .. line)
-    end
-  end
-  return lines
 end
 
 return loss_timeline

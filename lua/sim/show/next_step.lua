@@ -1,23 +1,22 @@
---- Chooses the command that the screen suggests after a verdict.
+--- Chooses every command that a screen suggests after its result. A command is a list of words,
+--- each quoted for a shell, and sim.show.page lays it out.
 
 local challenges = require "sim.options.challenges"
+local description = require "sim.options.description"
 local escape = require "sim.base.escape"
 local finding = require "sim.verdict.finding"
-local format = require "sim.base.format"
 local lists = require "sim.base.lists"
-local look_inside = require "sim.show.look_inside"
 local printer = require "sim.options.printer"
 local program = require "cli.program"
-local verdicts = require "sim.show.verdict"
 
---- The kind of command to suggest next. "story" shrinks the run to show the steps that led to its
---- failure. "inside" dumps the state of its nodes. "report" opens its report. "pass" runs the
---- program under Go's race detector if that is possible, and otherwise opens the report.
+--- The kind of command to suggest after a run. "story" shrinks the run to show the steps that led
+--- to its failure. "inside" dumps the state of its nodes. "report" opens its report. "pass" runs
+--- the program under Go's race detector if that is possible, and otherwise opens the report.
 ---@alias sim.StepKind "story"|"inside"|"report"|"pass"
 
----@class sim.NextStep
----@field heading string
----@field command string
+---@class (exact) sim.NextStep
+---@field heading string?
+---@field words string[]
 
 local next_step = {}
 
@@ -25,21 +24,54 @@ local next_step = {}
 local HAS_STORY = { "broken fact", "script error", "late", "late recovery", "stuck", "history",
   "defect", "inconclusive", "availability", "diverged", "no success" }
 
---- Chooses the kind of command to suggest. Returns nil after an interrupt or a data race, and for
---- an error whose source line is already on the screen.
+local LOOK_INSIDE = "To look inside the nodes"
+-- The suggested longer search takes LONGER times the user's --for, and at least LONG seconds.
+local LONGER, LONG = 4, 600
+
+-- After a run -------------------------------------------------------------------------------------
+
+--- Returns whether a closer look at a run is worth it: the run has failed, has a defect, or
+--- continued after a program exited.
+---@param run sim.Run
+---@return boolean
+function next_step.is_worth_a_look(run)
+  local mark = run.decision.mark
+  return mark == "INVALID" or mark == "DEFECT"
+    or mark == "DOUBT"
+      and finding.first(run.findings or {}, "restarted", "unclean shutdown", "crashed child") ~= nil
+end
+
 ---@param run sim.Run
 ---@param decision sim.Decision
+---@return boolean
+local function shows_faulty_line(run, decision)
+  local raised = finding.first(decision.findings, "script error")
+  local incident = raised and raised.evidence.incident
+  if incident and incident.excerpt and incident.excerpt[1] then
+    return true
+  end
+  return finding.first(decision.findings, "endless loop") ~= nil
+    and (run.opts.engine or {}).is_script == true
+end
+
+--- Chooses the kind of command to suggest. Returns nil after an interrupt or a data race. It also
+--- returns nil if the screen shows the line of an error, and that error explains all else.
+---@param run sim.Run
+---@param decision sim.Decision
+---@param items sim.AccountItem[]
 ---@return sim.StepKind?
-function next_step.kind(run, decision)
+function next_step.kind(run, decision, items)
   local cause, engine = decision.cause, run.opts.engine or {}
-  local shows_line = finding.first(decision.findings, "endless loop") and engine.is_script
-    or finding.first(decision.findings, "script error")
-      and verdicts.excerpts(verdicts.of(run, decision))[1]
-  if shows_line or finding.first({ cause }, "interrupted", "data race") then
+  if finding.first({ cause }, "interrupted", "data race") then
     return nil
+  elseif shows_faulty_line(run, decision) then
+    local has_more = lists.find(items, function(item)
+      return not item.explained_by and (item.role == "symptom" or item.role == "limit")
+    end)
+    return has_more and "report" or nil
   elseif not cause then
     return "pass"
-  elseif not (engine.is_virtual and look_inside.is_worth(run)) or run.interrupted then
+  elseif not (engine.is_virtual and next_step.is_worth_a_look(run)) or run.interrupted then
     return "report"
   elseif engine.server or run.opts.load or cause.code == "exited" then
     return "inside" -- servers take minutes to shrink, and an explicit load is already shrunk
@@ -58,45 +90,147 @@ function next_step.race_detector(opts, form)
   if source then
     variables, has_compiler = require("sim.program.races").variables(source)
   end
-  return variables and { command = variables .. " " .. printer.command(opts, form),
+  return variables and { words = lists.append({ variables }, printer.shell_words(opts, form)),
     heading = "To check for data races"
       .. (has_compiler and "" or ", install a C compiler for Go's detector, and run") }
 end
 
+--- Returns the command that replays a run and dumps its nodes; see sim.dump. Returns nil for a run
+--- in real time, which cannot be replayed.
+---@param opts sim.Description
+---@param stored string? the folder of the stored run; the dump is written there too
+---@return sim.NextStep?
+function next_step.look_inside(opts, stored)
+  if not (opts.engine and opts.engine.is_virtual) then
+    return nil
+  elseif stored then
+    return { heading = LOOK_INSIDE, words = { program.sim, "replay", escape.path(stored), "--dump",
+      escape.path(stored .. "/dump") } }
+  end
+  return { heading = LOOK_INSIDE,
+    words = printer.shell_words(opts, { command = "replay --dump dump" }) }
+end
+
+--- Returns the command to try after a run.
 ---@param kind sim.StepKind?
 ---@param opts sim.Description the description of the run
 ---@param where {challenge: string?, store: string?} the user's --challenge, and the run's folder
 ---@return sim.NextStep?
 function next_step.of(kind, opts, where)
-  local function form(words)
-    return { command = words, challenge = where.challenge,
+  local function form(command)
+    return { command = command, challenge = where.challenge,
       presets = where.challenge and challenges.presets(where.challenge, opts.given) }
-  end
-  local function command(words)
-    return printer.command(opts, form(words))
   end
   local detector = kind == "pass" and next_step.race_detector(opts, form("test"))
   if detector then
     return detector
   elseif kind == "story" then
-    return { heading = "See the steps that lead to this", command = command("shrink") }
+    return { heading = "See the steps that lead to this",
+      words = printer.shell_words(opts, form("shrink")) }
   elseif kind == "inside" then
-    return { heading = look_inside.HEADING,
-      command = assert(look_inside.command(opts, where.store)) }
+    return next_step.look_inside(opts, where.store)
+  elseif kind and where.store then
+    return { heading = "Open the report",
+      words = { program.sim, "report", "--open", escape.path(where.store) } }
   end
-  return kind and { heading = "Open the report", command = where.store
-    and ("%s report --open %s"):format(program.sim, escape.path(where.store))
-    or command("test --open") }
+  return kind
+    and { heading = "Open the report", words = printer.shell_words(opts, form("test --open")) }
 end
 
---- Returns the heading and the command of a step, in lines that can be pasted into a shell.
----@param step sim.NextStep?
----@param width integer
----@return string[]
-function next_step.lines(step, width)
-  return step and lists.append({ step.heading .. ":" },
-    lists.map(format.shell_lines(step.command, width - 2), function(line) return "  " .. line end))
-    or {}
+-- After several runs ------------------------------------------------------------------------------
+
+--- Returns a command that a result has recorded as text, as the files of a search do.
+---@param heading string?
+---@param command string
+---@return sim.NextStep
+function next_step.recorded(heading, command)
+  local words, quote = { "" }, nil
+  for character in command:gmatch(".") do
+    if character == " " and not quote then
+      table.insert(words, "")
+    else
+      words[#words] = words[#words] .. character
+    end
+    if character == quote then
+      quote = nil
+    elseif not quote and (character == "'" or character == '"') then
+      quote = character
+    end
+  end
+  return { heading = heading, words = words }
+end
+
+--- Returns the command to try after a challenge that passed without a warning. It looks for more
+--- bugs.
+---@param opts sim.Description the description of the challenge's first run
+---@param challenge string
+---@return sim.NextStep
+function next_step.after_pass(opts, challenge)
+  local bare = description.only(opts, { "bin", "native", "wasm", "real-time" })
+  return next_step.race_detector(bare,
+    { command = "challenge " .. challenge .. " --seeds 1", any_seed = true })
+    or { heading = "Other seeds or faults may still break it. To search for a failure",
+      words = printer.shell_words(bare,
+        { command = "explore --challenge " .. challenge, any_seed = true }) }
+end
+
+--- Returns the command that shows our variants of a solution, which cost less or are faster.
+---@return sim.NextStep
+function next_step.variants()
+  return { heading = "For ways to cut messages and latency",
+    words = { program.sim, "help", "variants" } }
+end
+
+--- Returns the user's own search again, with more time.
+---@param line sim.CommandLine the command line of `explore`
+---@return sim.NextStep
+function next_step.longer_search(line)
+  local seconds = math.max(LONG, LONGER * (line.duration or 0))
+  local words = { "explore", "--for", ("%.0f"):format(seconds) }
+  for _, name in ipairs({ "also", "without" }) do
+    if line.given[name] then
+      lists.append(words, { "--" .. name, line.given[name] })
+    end
+  end
+  local asked = setmetatable({ given = line.asked }, { __index = line.run })
+  return { heading = "To search longer", words = printer.shell_words(asked, {
+    command = escape.command(words), any_seed = true, challenge = line.challenge,
+    presets = line.challenge and challenges.search_presets(line.challenge, line.asked) }) }
+end
+
+--- Returns the command to try after a search has found a failure, but has not shrunk it.
+---@param failed sim.Failure
+---@param can_shrink boolean whether the run repeats exactly
+---@return sim.NextStep
+function next_step.after_failure(failed, can_shrink)
+  local heading, command = "To find the smallest run that still fails", "shrink"
+  if failed.style == "challenge" then
+    heading, command = "The challenge's own test fails. To see the report", "test --open"
+  elseif not can_shrink then
+    heading, command = "This run may not repeat exactly, so it cannot be shrunk. Rerun it", "test"
+  end
+  local step = next_step.recorded(heading, failed.command)
+  if step.words[2] == "test" then
+    step.words[2] = command
+  end
+  return step
+end
+
+--- Returns the command to try after a failure was shrunk, and before it any other commands that may
+--- help.
+---@param found sim.Shrunk
+---@param shows_lines boolean whether the story shows the lines of a script
+---@return sim.NextStep step
+---@return sim.NextStep[] others
+function next_step.after_shrinking(found, shows_lines)
+  local others = {}
+  if found["go-on"] then
+    table.insert(others, next_step.recorded("To resume shrinking", found["go-on"]))
+  end
+  if found["look-inside"] and not (found.parting or shows_lines) then
+    table.insert(others, next_step.recorded(LOOK_INSIDE, found["look-inside"]))
+  end
+  return next_step.recorded("Run it again after a fix", found.command), others
 end
 
 return next_step

@@ -1,5 +1,8 @@
---- A page collects the lines of a screen while the screen is being built. Each line of text begins
---- with a space.
+--- Cleans, wraps and fits all text of a result. A page collects the lines of a screen while the
+--- screen is being built.
+---
+--- Text is broken only at spaces. A word that is longer than a line, such as a path, gets a line of
+--- its own, which the terminal then wraps. So it can still be copied.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -7,110 +10,195 @@ local terminal = require "cli.terminal"
 
 ---@class sim.ScreenPage: sim.BreakdownStyle
 ---@field lines string[]
----@field width integer the number of columns, from 40 to 80
+---@field width integer the number of columns
+---@field margin string the spaces before each line
+---@field room integer the number of columns that a line may take after the margin
+---@field is_terminal boolean?
 ---@field signs table the symbols to use, such as ✔, or their ASCII forms (cli.terminal)
 ---@field color boolean? whether the page uses colours
 ---@field paint fun(self: sim.ScreenPage, color: string?, text: string): string
 local Page = { paint = terminal.paint }
 Page.__index = Page
 
+---@class (exact) sim.PageForm
+---@field margin integer? the number of spaces before each line; default: 1
+---@field pipe_width integer? the number of columns outside a terminal; default: 80
+
+---@class (exact) sim.Paragraph the options of a paragraph
+---@field color string?
+---@field lead string? a text before the first word, which is not wrapped
+---@field lead_color string?
+---@field indent integer? the column at which all lines but the first begin
+---@field max_rows integer? the number of lines after which the text is cut
+---@field last_word string? a path to append, which is not broken even if it has spaces
+
+---@class (exact) sim.ScreenPart some lines that are shown or left out together
+---@field lines string[]
+---@field rank integer the priority; parts with a lower rank get their rows first
+---@field name string the words by which a hint mentions the part if it does not fit
+---@field may_be_cut boolean? true if the first lines may be shown when the whole part does not fit
+
 local pages = {
   INDENT = 19, -- the column at which the text beside a label begins
+  WIDTH = 80, -- the most columns that a page takes in a terminal
+  ROWS = 23, -- the rows of a screen, without the row of the shell's prompt
+  UNBOUNDED = 1 << 30, -- a width at which no line is wrapped
 }
 
-local WIDTH, NARROWEST = 80, 40
+local WIDTH, NARROWEST = pages.WIDTH, 40
 local INDENT, CELL = pages.INDENT, 10
+local MIN_CUT_ROWS = 2
 
---- Returns an empty page.
----@param style {color: boolean?, ascii: boolean?, width: integer?} see cli.terminal
+--- Returns an empty page. In a terminal, it uses from 40 to 80 columns.
+---@param style {color: boolean?, ascii: boolean?, width: integer?, is_terminal: boolean?} see
+---   cli.terminal
+---@param form sim.PageForm?
 ---@return sim.ScreenPage
-function pages.new(style)
+function pages.new(style, form)
+  form = form or {}
+  local margin, width = form.margin or 1, form.pipe_width or WIDTH
+  if style.width or style.is_terminal then
+    width = math.max(NARROWEST, math.min(WIDTH, style.width or WIDTH))
+  end
   return setmetatable({ lines = {}, color = style.color, signs = terminal.signs(style),
-    width = math.max(NARROWEST, math.min(WIDTH, style.width or WIDTH)) }, Page)
+    is_terminal = style.is_terminal, width = width, margin = (" "):rep(margin),
+    room = width - margin - 1 }, Page)
 end
 
---- Breaks a text into lines, and cuts it after `max_rows` lines. A word that is longer than a line,
---- such as a path, is split, so that the terminal does not add rows of its own.
+--- Returns a page for a command whose lines are neither indented nor wrapped in a pipe, because
+--- scripts read them. In a terminal it is an ordinary page.
+---@param style table see cli.terminal
+---@return sim.ScreenPage
+function pages.plain(style)
+  return pages.new(style, { margin = style.is_terminal and 1 or 0, pipe_width = pages.UNBOUNDED })
+end
+
+--- Prints a message to standard error, after whatever standard output still holds.
 ---@param text string
----@param width integer
----@param max_rows integer?
+function pages.complain(text)
+  local page = pages.new({ width = terminal.columns(2) },
+    { margin = 0, pipe_width = pages.UNBOUNDED })
+  page:paragraph(text, { indent = 2 })
+  io.stdout:flush()
+  io.stderr:write(page:text())
+end
+
+-- Breaks a text into clean lines. A text that fits keeps its spaces.
+---@param text string
+---@param first integer the number of columns for the first line
+---@param rest integer the number of columns for the other lines
+---@param last_word string?
 ---@return string[]
-function pages.wrap(text, width, max_rows)
+local function wrap(text, first, rest, last_word)
+  text = format.clean((text:gsub("[\t\r\n]", " ")))
+  local fits = format.columns(text) <= first and text:find("%S")
+  local words = fits and { (text:gsub(" +$", "")) } or lists.matches(text, "%S+")
   local lines = {}
-  for _, line in ipairs(format.wrap(text, width)) do
-    while format.columns(line) > width do
-      local at = utf8.len(line) and utf8.offset(line, width + 1) or width + 1
-      table.insert(lines, line:sub(1, at - 1))
-      line = line:sub(at)
+  for _, word in ipairs(lists.append(words, { last_word and format.clean(last_word) })) do
+    local joined = lines[1] and lines[#lines] .. " " .. word
+    if joined and format.columns(joined) <= (lines[2] and rest or first) then
+      lines[#lines] = joined
+    else
+      table.insert(lines, word)
     end
-    table.insert(lines, line)
-  end
-  if max_rows and #lines > max_rows then
-    lines[max_rows] = format.cut(lines[max_rows] .. " " .. lines[max_rows + 1], width)
-    return table.move(lines, 1, max_rows, 1, {})
   end
   return lines
 end
 
 ---@param text string? the text of the line; nil for an empty line
 function Page:line(text)
-  table.insert(self.lines, text and " " .. text or "")
+  table.insert(self.lines, text and self.margin .. text or "")
 end
 
 --- Adds lines that are already wrapped and coloured.
 ---@param lines string[]
 function Page:add(lines)
   for _, line in ipairs(lines) do
-    self:line(line)
+    self:line(line ~= "" and line or nil)
   end
 end
 
 function Page:rule()
-  self:line(self:paint("dim", self.signs.rule:rep(self.width - 2)))
+  self:line(self:paint("dim", self.signs.rule:rep(self.room)))
 end
 
---- Adds a text that is wrapped to the full width of the page.
+--- Cleans a text and wraps it. Returns whether the text was cut.
 ---@param text string
----@param color string?
----@param max_rows integer?
-function Page:paragraph(text, color, max_rows)
-  self:add(lists.map(pages.wrap(text, self.width - 2, max_rows), function(line)
-    return self:paint(color, line)
-  end))
+---@param how sim.Paragraph?
+---@return boolean is_cut
+function Page:paragraph(text, how)
+  how = how or {}
+  local lead, indent = format.clean(how.lead or ""), how.indent or 0
+  local lines = wrap(text, self.room - format.columns(lead), self.room - indent, how.last_word)
+  local count = math.min(#lines, how.max_rows or #lines)
+  if count < #lines then
+    lines[count] = format.cut(lines[count] .. " " .. lines[count + 1],
+      self.room - (count == 1 and format.columns(lead) or indent))
+  end
+  local label, gap = lead:match("^(.-)( *)$")
+  local painted = (label == "" and "" or self:paint(how.lead_color, label))
+  if label ~= "" and (not lines[1] or format.columns(lead .. lines[1]) > self.room) then
+    self:line(painted)
+    painted, gap = "", (" "):rep(indent)
+  end
+  for i = 1, count do
+    local left = i == 1 and painted .. gap or (" "):rep(indent)
+    if format.columns(lines[i]) > self.room - indent and (i > 1 or painted == "") then
+      left = "" -- a long word needs all the room
+    end
+    self:line(left .. self:paint(how.color, lines[i]))
+  end
+  return count < #lines
 end
 
 --- Adds a label, and beside it a text that may take several lines.
 ---@param label string
 ---@param text string
----@param color string?
----@param label_color string?
-function Page:row(label, text, color, label_color)
-  if format.columns(label) >= INDENT then
-    self:line(self:paint(label_color or "dim", label))
+---@param how {color: string?, indent: integer?, last_word: string?}? by default, the text begins at
+---   the column pages.INDENT
+function Page:row(label, text, how)
+  how = how or {}
+  local indent = how.indent or INDENT
+  if format.columns(label) >= indent then
+    self:paragraph(label, { color = "dim" })
     label = ""
   end
-  for i, part in ipairs(format.wrap(text, self.width - INDENT - 2)) do
-    local left = self:paint(label_color or "dim", format.pad(i == 1 and label or "", INDENT))
-    self:line(left .. self:paint(color == "yellow" and "UNKNOWN" or color, part))
+  self:paragraph(text, { lead = format.pad(label, indent), lead_color = "dim", indent = indent,
+    color = how.color, last_word = how.last_word })
+end
+
+--- Adds short phrases with a dot between them, and breaks lines between phrases. If that takes more
+--- than `max_rows` rows, it breaks them at any space and cuts the rest.
+---@param phrases string[]
+---@param color string?
+---@param max_rows integer?
+function Page:phrases(phrases, color, max_rows)
+  local texts, dot = {}, self.signs.dot
+  for _, phrase in ipairs(phrases) do
+    if texts[1] and format.columns(texts[#texts] .. dot .. phrase) <= self.room then
+      texts[#texts] = texts[#texts] .. dot .. phrase
+    else
+      table.insert(texts, phrase)
+    end
+  end
+  local lines = self:lines_of(function(part)
+    for _, text in ipairs(texts) do
+      part:paragraph(text, { color = color })
+    end
+  end)
+  if #lines <= (max_rows or #lines) then
+    lists.append(self.lines, lines)
+  else
+    self:paragraph(table.concat(phrases, dot), { color = color, max_rows = max_rows })
   end
 end
 
---- Calls `add` with an empty copy of the page, and returns the lines that it adds. The page itself
---- does not change.
----@param add fun(part: sim.ScreenPage)
----@return string[]
-function Page:lines_of(add)
-  local part = setmetatable({ lines = {} }, { __index = self })
-  add(part)
-  return part.lines
-end
-
---- Adds a heading, and below it a command in lines that can be copied.
----@param heading string
----@param command string
-function Page:command(heading, command)
-  self:line(self:paint("dim", heading))
-  for _, part in ipairs(format.shell_lines(command, self.width - 3)) do
+--- Adds a command in lines that can be copied, below its heading if it has any.
+---@param step sim.NextStep
+function Page:command(step)
+  self:paragraph(step.heading or "", { color = "dim" })
+  local command = format.clean(table.concat(step.words, " "))
+  for _, part in ipairs(format.shell_lines(command, self.room - 1)) do
     self:line("  " .. part)
   end
 end
@@ -130,12 +218,66 @@ function Page:cells(rows, strong)
     local text = self:paint(i == 1 and "dim" or i == strong and "bold" or nil, table.concat(parts))
     local label, color = cells[1], i == 1 and "bold" or "dim"
     if format.columns(label) > INDENT then
-      self:line(self:paint(color, format.cut(label, self.width - 2)))
+      self:line(self:paint(color, format.cut(label, self.room)))
       label = ""
     end
     self:line(self:paint(color, format.pad(label, INDENT)) .. text)
   end
   self:line()
+end
+
+--- Calls `add` with an empty copy of the page, and returns the lines that it adds. The page itself
+--- does not change.
+---@param add fun(part: sim.ScreenPage)
+---@return string[]
+function Page:lines_of(add)
+  local part = setmetatable({ lines = {} }, { __index = self })
+  add(part)
+  return part.lines
+end
+
+--- Returns the text of the page. Each line ends with a line feed.
+---@return string
+function Page:text()
+  return self.lines[1] and table.concat(self.lines, "\n") .. "\n" or ""
+end
+
+--- Returns the number of terminal rows that lines take. A page that wraps no lines counts them as a
+--- terminal of 80 columns would show them.
+---@param lines string[] the lines, which may have colour codes and be wider than the page
+---@return integer
+function Page:rows(lines)
+  local rows, width = 0, math.min(self.width, WIDTH)
+  for _, line in ipairs(lines) do
+    rows = rows + math.max(1, math.ceil(format.columns((line:gsub("\27%[[%d;]*m", ""))) / width))
+  end
+  return rows
+end
+
+--- Chooses the lines to show of each part, so that all of them fit into `room` rows. Parts of equal
+--- rank get their rows in the order of the list.
+---@param parts sim.ScreenPart[]
+---@param room integer
+---@return table<sim.ScreenPart, string[]> shown # the lines to show of each part that gets any
+---@return integer left # the number of rows that remain
+function Page:fit(parts, room)
+  local shown, ranked, places = {}, lists.append({}, parts), {}
+  for place, part in ipairs(parts) do
+    places[part] = place
+  end
+  table.sort(ranked, function(a, b)
+    return a.rank < b.rank or a.rank == b.rank and places[a] < places[b]
+  end)
+  for _, part in ipairs(ranked) do
+    local lines = lists.append({}, part.lines)
+    while part.may_be_cut and #lines > MIN_CUT_ROWS and self:rows(lines) > room do
+      table.remove(lines)
+    end
+    if self:rows(lines) <= room then
+      shown[part], room = lines, room - self:rows(lines)
+    end
+  end
+  return shown, room
 end
 
 return pages

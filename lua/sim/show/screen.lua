@@ -2,26 +2,23 @@
 -- command. Pipes, files and --verbose get this form. Scripts read it, so its labels do not change.
 -- @module sim.show.screen
 
-local closing = require "sim.show.closing"
+local accounts = require "sim.show.account"
 local convergence = require "sim.checkers.convergence"
 local effects = require "sim.nemesis.effects"
-local explanation = require "sim.show.explanation"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local groups = require "sim.show.groups"
 local header = require "sim.show.header"
-local headline = require "sim.show.account.headline"
 local kinds = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
-local loss_timeline = require "sim.show.loss_timeline"
 local measures = require "sim.show.measures"
 local next_step = require "sim.show.next_step"
 local pages = require "sim.show.page"
 local program = require "cli.program"
+local result = require "sim.show.result"
 local sorted = require "hearsay.sorted"
 local spread = require "sim.show.spread"
 local stats = require "sim.base.stats"
-local verdicts = require "sim.show.verdict"
 
 local screen = {}
 
@@ -36,37 +33,6 @@ local screen = {}
 local INDENT = pages.INDENT
 local BAR_ROWS = 3
 local FAULTS = 6 -- windows that are listed
-local COLORS = { limit = "yellow", warning = "yellow", remark = "yellow" } -- by severity
-
-local function verdict(page, run, more)
-  local record = verdicts.of(run)
-  local mark = page:lines_of(function(part)
-    local word, text = verdicts.words(record)
-    part:row(page.signs[record.mark] .. " " .. word, text, "bold", record.mark)
-    for _, line in ipairs(format.wrap(headline.standing(run) or "", page.width - 2)) do
-      part:line(line)
-    end
-    part:line()
-  end)
-  local evidence = lists.map(verdicts.blocks(run), function(block)
-    return page:lines_of(function(part)
-      for _, row in ipairs(block) do
-        part:row(row.label, verdicts.text(row, run.store), row.color or COLORS[row.severity])
-      end
-    end)
-  end)
-  local step = next_step.of(next_step.kind(run, run.decision), run.opts,
-    { challenge = more.challenge, store = run.store })
-  local step_lines = step and page:lines_of(function(part)
-    if evidence[1] then
-      part:line()
-    end
-    part:command(step.heading, step.command)
-  end)
-  page:rule()
-  lists.append(page.lines, closing.lines({ mark = mark, evidence = evidence,
-    step = step_lines or {}, width = page.width }))
-end
 
 local function messages(page, net)
   local rows = { { "Messages", "per op", "sent", "received" } }
@@ -129,21 +95,6 @@ local function distribution(page, list)
   page:line()
 end
 
--- Adds the breakdowns and the timeline of a lost value.
-local function explain(page, run, is_verbose)
-  local explained = explanation.of(run)
-  local parts = explanation.breakdowns(
-    is_verbose and { is_too_slow = true, sends_too_much = true } or explained, run.results.spread,
-    page, is_verbose and math.maxinteger or nil)
-  if explained.timeline then
-    table.insert(parts, loss_timeline.lines(explained.timeline, page, page.width - 2))
-  end
-  for _, lines in ipairs(parts) do
-    page:add(lines)
-    page:line()
-  end
-end
-
 local function fault_windows(page, faults, duration_us)
   if #faults == 0 then
     return
@@ -181,7 +132,7 @@ local function footer(page, results, run, for_maelstrom)
   if counts.count > 0 then
     page:row("Availability", text)
   end
-  if results.converged and verdicts.of(run).mark == "VALID" then
+  if results.converged and run.decision.mark == "VALID" then
     page:row("Converged", convergence.good(results.converged))
   end
   local errors = {}
@@ -197,7 +148,7 @@ local function footer(page, results, run, for_maelstrom)
       longest.src, longest.dest))
   end
   fault_windows(page, run.faults, run.duration_us)
-  local struck = lists.filter(verdicts.of(run).faults, function(of)
+  local struck = lists.filter(accounts.of(run).faults, function(of)
     return (of.effects or 0) > 0
   end)
   if struck[1] then
@@ -213,17 +164,17 @@ local function footer(page, results, run, for_maelstrom)
     page:row("Fingerprint", results.fingerprint)
   end
   if run.store then
-    page:row("Results", run.store)
-    page:row("Report", run.has_report and run.store .. "/report.html"
-      or program.sim .. " report " .. run.store)
+    page:row("Results", "", { last_word = run.store })
+    page:row("Report", "", { last_word = run.has_report and run.store .. "/report.html"
+      or program.sim .. " report " .. run.store })
   end
   if for_maelstrom then
     page:row("Note", for_maelstrom.note)
   end
   if for_maelstrom and for_maelstrom.command then
-    page:command("Run it under Maelstrom", for_maelstrom.command)
+    page:command(next_step.recorded("Run it under Maelstrom", for_maelstrom.command))
   end
-  page:command("Run it again", run.command)
+  page:command(next_step.recorded("Run it again", run.command))
 end
 
 --- Returns the text of the screen.
@@ -247,13 +198,18 @@ function screen.render(run, style, more)
   end
   latencies(page, results)
   distribution(page, run.details.workload.stable_latencies or {})
-  explain(page, run, more.is_verbose)
   footer(page, results, run, more.for_maelstrom)
   lists.append(page.lines, { more.profile })
   page:add(more.stack or {})
   page:paragraph(more.additions or "")
-  verdict(page, run, more)
-  return table.concat(page.lines, "\n") .. "\n"
+  local account = accounts.of(run)
+  result.add(page, account, { form = "table", depth = "full", store = run.store,
+    breakdown = more.is_verbose
+      and { spread = results.spread, has_time = true, has_messages = true, has_all_types = true }
+      or nil,
+    step = next_step.of(account.next_kind, run.opts,
+      { challenge = more.challenge, store = run.store }) })
+  return page:text()
 end
 
 return screen

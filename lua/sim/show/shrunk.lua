@@ -1,13 +1,16 @@
 --- Prints the result of shrinking a failure: the size of the smallest run, its story, its cause,
 --- and the command that repeats it.
 
-local closing = require "sim.show.closing"
+local accounts = require "sim.show.account"
 local format = require "sim.base.format"
+local header = require "sim.show.header"
+local items_of = require "sim.show.account.items"
 local layout = require "sim.show.story.layout"
 local lists = require "sim.base.lists"
-local look_inside = require "sim.show.look_inside"
+local next_step = require "sim.show.next_step"
+local pages = require "sim.show.page"
 local repetition = require "sim.run.repetition"
-local terminal = require "cli.terminal"
+local result = require "sim.show.result"
 local verdicts = require "sim.show.verdict"
 
 local shrunk = {
@@ -17,13 +20,14 @@ local shrunk = {
       .. "as Raft" },
 }
 
-local COLUMNS = 100 -- the width of the output when it is not a terminal
+local COLUMNS = 100 -- the width of a story without source lines, outside a terminal
+local NARROWEST = 40
 
 local function cause_of(found)
   local challenge = found["in-challenge"]
   if found.swallowed then
     return ("Check the client first: it reported an operation as ok after an error (%s).")
-      :format(format.clean(found.swallowed))
+      :format(found.swallowed)
   elseif found.faults == 0 then
     return "This failure needs no faults."
   elseif challenge and not challenge["has-faults"] then
@@ -44,11 +48,17 @@ local function cause_of(found)
     :format(found.causes[1], failing, seeds)
 end
 
+-- Returns whether a run was judged by rules that Maelstrom does not have, as a server's run is.
+---@param found sim.Shrunk
+---@return boolean
+local function is_beyond_maelstrom(found)
+  local record = found[verdicts.KEY]
+  return type(record) == "table" and record.policy == "hearsay"
+end
+
 local function reach_of(found)
-  local record, challenge = found[verdicts.KEY], found["in-challenge"]
-  if type(record) == "table" and record.policy == "hearsay" then
-    return ""
-  elseif found.maelstrom then
+  local challenge = found["in-challenge"]
+  if found.maelstrom then
     return " This can also happen under Maelstrom."
   elseif challenge then
     return challenge["has-faults"]
@@ -58,72 +68,119 @@ local function reach_of(found)
     format.join(found.needs, " or "))
 end
 
---- Returns the lines that end the output for a failure: the timers and tasks that were still
---- waiting, the verdict with its cause, and the command in `step`.
----@param found sim.Shrunk|sim.Failure
----@param style table see cli.terminal
----@param step string[] the lines of the command
----@return string[]
-function shrunk.closing(found, style, step)
-  local function wrapped(text)
-    return table.concat(format.wrap(format.clean(text), (style.width or math.huge) - 2), "\n  ")
+-- Says which faults cause a failure, and whether Maelstrom can produce it.
+---@param found sim.Shrunk
+---@return string
+local function reason_of(found)
+  if is_beyond_maelstrom(found) then
+    return cause_of(found)
+  elseif found.faults == 0 and found.maelstrom and not found.swallowed then
+    return "This needs no faults, and can also happen under Maelstrom."
   end
-  local record = type(found[verdicts.KEY]) == "table" and found[verdicts.KEY] or {}
-  -- the mark can be DEFECT, if an interrupt came before --strict was added to the command
-  local mark = record.mark or "INVALID"
-  local sign = terminal.paint(style, mark, terminal.signs(style)[mark])
-  return lists.append(lists.map(verdicts.pending(record), wrapped), closing.lines({
-    mark = { sign .. " " .. wrapped(found.verdict) }, step = step, width = style.width }))
+  return cause_of(found) .. reach_of(found)
+end
+
+--- Returns the items that say why a failure may not repeat, or may not be the program's fault.
+---@param found sim.Shrunk|sim.Failure
+---@return sim.AccountItem[]
+function shrunk.caveats(found)
+  local items = {}
+  if not found[verdicts.KEY] then -- a record has the simulator's limits among its rows
+    for _, notice in ipairs(found["our-limits"] or {}) do
+      table.insert(items, items_of.new("simulator limit", "Simulator limit", notice))
+    end
+  end
+  if found.parting then
+    table.insert(items, { topic = "condition", rows = {}, lines = repetition.lines(found.parting) })
+  end
+  return items
+end
+
+-- Says why the run may not be the smallest that fails. Returns nil if it is.
+---@param found sim.Shrunk
+---@return string?
+local function why_unfinished(found)
+  if found["out-of-time"] then
+    return "The time for shrinking ran out, so a smaller run may fail too."
+  elseif found.unfinished then
+    return "Shrinking was interrupted, so a smaller run may fail too."
+  elseif found["go-on"] then -- files of earlier releases lack `out-of-budget`
+    return "Shrinking stopped at its limit of work, so a smaller run may fail too."
+  elseif found.minimal == false then
+    return "Parts of this run are still random, and some of them may be unnecessary."
+  end
+  return nil
+end
+
+---@param count integer
+---@param noun string
+---@param page sim.ScreenPage
+---@return string
+local function counted(count, noun, page)
+  return count == 0 and page.is_terminal and "no " .. noun .. "s" or format.count(count, noun)
+end
+
+-- Adds the size of the smallest run. A terminal gets a header like that of `test`.
+---@param page sim.ScreenPage
+---@param found sim.Shrunk
+---@param title sim.Title?
+local function add_header(page, found, title)
+  local size = ("%s, %s, %s"):format(format.count(found.nodes, "node"),
+    counted(found.faults, "fault", page), counted(found.operations, "operation", page))
+  if page.is_terminal and title then
+    header.add_title(page, title)
+  end
+  if found["from-seed"] then
+    page:paragraph(("Seed %d fails in the same way, and shrinks further."):format(
+      found["from-seed"]))
+  end
+  if page.is_terminal then
+    page:paragraph("Smallest failing run: " .. size, { color = "dim" })
+    page:rule()
+  else
+    page:paragraph("Smallest failing run found: " .. size .. ".")
+    page:line()
+  end
 end
 
 --- Returns the text for a shrunk finding.
 ---@param found sim.Shrunk
 ---@param style table see cli.terminal
----@param shows_all boolean? true to show the library's events too, which are hidden by default
+---@param how {shows_all: boolean?, title: sim.Title?, items: sim.AccountItem[]?}? `shows_all` is
+---   true to show the library's events too. `items` are added to the evidence
 ---@return string
-function shrunk.render(found, style, shows_all)
-  local width = math.max(style.width or COLUMNS, 40)
-  local lines = { ("Smallest failing run found: %s, %s, %s."):format(
-    format.count(found.nodes, "node"),
-    format.count(found.faults, "fault"), format.count(found.operations, "operation")), "" }
-  if found["from-seed"] then
-    table.insert(lines, 1, ("Seed %d fails in the same way, and shrinks further."):format(
-      found["from-seed"]))
-  end
-  if found.unfinished then
-    local why = found["out-of-time"] and "The time for shrinking is up" or "Interrupted"
-    table.insert(lines, 1, why .. "; a smaller run may fail, too.")
-  end
-  for i, notice in ipairs(found["our-limits"] or {}) do
-    table.insert(lines, i, "A simulator limit may be the cause. " .. format.clean(notice))
-  end
+function shrunk.render(found, style, how)
+  how = how or {}
+  local page = pages.plain(style)
   local events = lists.filter(found.story, function(event)
-    return shows_all or not event["is-folded"]
+    return how.shows_all or not event["is-folded"]
   end)
-  local has_steps = lists.find(events, function(event) return event.lines end)
-  lists.append(lines,
-    layout.story(events, has_steps and not style.width and layout.COLUMNS or width, style))
-  lines[#lines + 1] = ""
+  local shows_lines = lists.find(events, function(event) return event.lines end) ~= nil
+  local width = style.width and math.max(style.width, NARROWEST)
+    or shows_lines and layout.COLUMNS or COLUMNS
+  add_header(page, found, how.title)
+  lists.append(page.lines, layout.story(events, width, style))
   if #events < #found.story then
-    table.insert(lines, ("Hidden: %s inside the library. --all-messages shows them."):format(
-      format.count(#found.story - #events, "event")))
+    page:paragraph(("Hidden: %s inside the library. --all-messages shows them."):format(
+      format.count(#found.story - #events, "event")), { lead = "  ", indent = 4, color = "dim" })
   end
-  lists.append(lines, format.wrap(cause_of(found) .. reach_of(found), width))
-  if found["go-on"] then
-    lists.append(lines, { "Shrinking stopped before it was finished. To resume it:",
-      "  " .. format.clean(found["go-on"]) })
-  elseif found.minimal == false then
-    table.insert(lines, "Parts of this run are still random, and some of them may be unnecessary.")
+  if not page.is_terminal then
+    page:line()
   end
-  lists.append(lines, found.parting and repetition.lines(found.parting) or {})
-  if found["look-inside"] and not (found.parting or has_steps) then
-    lists.append(lines, { look_inside.HEADING .. ":", "  " .. format.clean(found["look-inside"]) })
+  local step, others = next_step.after_shrinking(found, shows_lines)
+  local items = lists.append(shrunk.caveats(found), how.items or {})
+  table.insert(items, items_of.new("reason", "", reason_of(found)))
+  local unfinished = why_unfinished(found)
+  if unfinished then
+    table.insert(items, items_of.new("condition", "", unfinished))
   end
-  -- in a terminal the cause may wrap, so a heading separates it from the command
-  local step = { style.width and "Run it again after a fix:" }
-  table.insert(step, "  " .. format.clean(found.command))
-  lists.append(lines, shrunk.closing(found, style, step))
-  return table.concat(lines, "\n") .. "\n"
+  for _, other in ipairs(others) do
+    table.insert(items, { topic = "condition", rows = {}, step = other })
+  end
+  local account = accounts.after_story(accounts.of_record(found[verdicts.KEY], found.verdict))
+  result.add(page, accounts.with(account, items),
+    { form = result.form(page, "signed"), step = step })
+  return page:text()
 end
 
 return shrunk

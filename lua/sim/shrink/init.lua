@@ -11,8 +11,8 @@ local interrupts = require "sim.base.interrupts"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local logs = require "sim.show.story.logs"
-local look_inside = require "sim.show.look_inside"
 local machine = require "hearsay.machine"
+local next_step = require "sim.show.next_step"
 local printer = require "sim.options.printer"
 local provenance = require "sim.run.provenance"
 local recording = require "sim.run.recording"
@@ -185,6 +185,7 @@ end
 ---@param shown table the progress display, from sim.base.progress
 ---@return sim.Shrunk? shrunk # the result; nil if the run does not fail
 ---@return sim.Description? opts # the options of the shrunk run
+---@return string? workload # its workload, which the options may leave open
 function shrinker.run(opts, limits, shown)
   local trials = trials_of.new(function(self)
     shown:step(self.runs, self.run and ("shrunk to %s and %s"):format(
@@ -227,6 +228,7 @@ function shrinker.run(opts, limits, shown)
   end
   local verdict = verdicts.plain(verdicts.of(run))
   local notices = verdicts.limits(verdict)
+  local inside = next_step.look_inside(run.opts)
   local swallowed = run.cluster.servers and run.cluster.servers.swallowed[1]
   return {
     command = run.command, verdict = verdicts.line(verdict), [verdicts.KEY] = verdict,
@@ -243,10 +245,10 @@ function shrinker.run(opts, limits, shown)
     needs = found.beyond, parting = parting, unfinished = why and true or nil,
     ["out-of-time"] = why and not interrupts.is_pending() or nil,
     ["out-of-budget"] = found.is_complete == false or nil,
-    ["look-inside"] = look_inside.command(run.opts),
+    ["look-inside"] = inside and table.concat(inside.words, " "),
     minimal = found.is_complete and is_listed(trials) or false,
     ["go-on"] = not found.is_complete and printer.command(run.opts, { command = "shrink" }) or nil,
-  }, run.opts
+  }, run.opts, run.workload
 end
 
 return shrinker

@@ -1,6 +1,7 @@
 --- A finding is one thing that a run shows, such as lost values or a crashed node. It has a code,
 --- which sim.verdict.policy maps to a verdict.
 
+local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 
 ---@alias sim.Code
@@ -238,6 +239,15 @@ end
 ---@return sim.Finding?
 function finding.symptom(found)
   return found and found.evidence.effects and found.evidence.effects[1] or found
+end
+
+--- Returns the `kind` of the warning that reports a finding, such as "script errors"; nil if no
+--- warning reports it.
+---@param found sim.Finding
+---@return string?
+function finding.warning_kind(found)
+  return found.evidence.incident and incidents.label(found.evidence.incident)
+    or found.evidence.group
 end
 
 --- Returns the findings that no other finding explains.

@@ -31,7 +31,9 @@ local schema = require "sim.base.schema"
 ---@field unknown sim.Unknowns[]
 ---@field is-partial true? true if some seeds ran with a release that did not keep this record
 
-local tried = {}
+local tried = {
+  PARTIAL = "Some seeds ran with an earlier release, which did not record all this.",
+}
 
 local FEW = 2 -- with up to this many faults, the summary describes the effects of each
 local QUOTED = 160 -- columns that a quoted headline may take
@@ -148,11 +150,11 @@ local function fault_lines(self)
   return lines
 end
 
--- Returns a line for each reason why faults were left out. A fault that was left out of some seeds
--- but is in `self.faults` is not listed.
+--- Returns a phrase for each reason why faults were left out. A fault that was left out of some
+--- seeds but is in `self.faults` is not listed.
 ---@param self sim.Tried
 ---@return string[]
-local function left_out_lines(self)
+function tried.left_out(self)
   local names_by_why, whys = {}, {}
   for _, omission in ipairs(self["left-out"]) do
     if not lists.filter(self.faults, function(of) return of.fault == omission.name end)[1] then
@@ -163,25 +165,34 @@ local function left_out_lines(self)
     end
   end
   return lists.map(whys, function(why)
-    return ("Not tried: %s (%s)."):format(table.concat(names_by_why[why], ", "), why)
+    return ("%s (%s)"):format(table.concat(names_by_why[why], ", "), why)
   end)
+end
+
+--- Returns the reason why some seeds were unknown, cut to a length that suits a summary.
+---@param unknowns sim.Unknowns
+---@return string
+function tried.quoted(unknowns)
+  return format.cut(unknowns.headline, QUOTED)
 end
 
 --- Says what was tried, in a few lines.
 ---@param self sim.Tried
 ---@return string[]
 function tried.lines(self)
-  local lines = lists.append(fault_lines(self), left_out_lines(self))
+  local lines = lists.append(fault_lines(self), lists.map(tried.left_out(self), function(phrase)
+    return ("Not tried: %s."):format(phrase)
+  end))
   for _, off in ipairs(self["checks-off"]) do
     table.insert(lines, ("Not checked%s: %s, since %s."):format(
       off.seeds and " in " .. format.count(off.seeds, "seed") or "", off.name, off.why))
   end
   for _, of in ipairs(self.unknown) do
     table.insert(lines, ("Unknown in %s, first in seed %d: %s."):format(
-      format.count(of.seeds, "seed"), of.seed, format.cut(of.headline, QUOTED)))
+      format.count(of.seeds, "seed"), of.seed, tried.quoted(of)))
   end
   if self["is-partial"] then
-    table.insert(lines, "Some seeds ran with an earlier release, which did not record all this.")
+    table.insert(lines, tried.PARTIAL)
   end
   return lists.map(lines, format.clean)
 end

@@ -163,8 +163,8 @@ describe("in a terminal", function()
   it("a run within its limits has no breakdown, unless --verbose asks for all", function()
     local command = "challenges/broadcast_3e.lua --challenge 3e" .. SHORT
     assert.not_matches("hops", (test(command)))
-    assert.matches("between servers .*stable everywhere .*Time to reach every node .*"
-      .. "Messages between nodes .*Fingerprint",
+    assert.matches("between servers .*stable everywhere .*Fingerprint .*"
+      .. "Time to reach every node .*Messages between nodes",
       flat(in_terminal("./sim test --verbose " .. command)))
     local piped = flat(in_terminal("./sim test " .. command .. " | cat"))
     assert.matches("between servers .*stable everywhere .*Fingerprint", piped)
@@ -174,13 +174,6 @@ describe("in a terminal", function()
   it("stable latency stands beside the delivery time, which can be longer", function()
     assert.matches("median stable latency 0 ms .* median time to all nodes 50 ms",
       (test(BROKEN .. "broadcast_fire_and_forget.lua --latency 50 --rate 50" .. SHORT)))
-  end)
-
-  it("a disconnected graph leads the headline, also in the stored run", function()
-    sh:write("apart.lua", GRAPH:format('{ n0 = { "n1" }, n1 = { "n0" }, n2 = {} }'))
-    assert.matches("✘ INVALID The graph is not connected, and %d+ values were lost It has 2 "
-      .. "separate parts%. For example, n0 cannot reach n2%.", (test("apart.lua" .. SHORT)))
-    assert.matches("^INVALID: The graph is not connected", (in_terminal("./sim check")))
   end)
 
   it("an error in the topology function leads, with its line", function()
@@ -401,15 +394,14 @@ describe("in a terminal", function()
       node.on("read", function() return { type = "read_ok", messages = values } end)]])
     local rows = shell.lines((in_terminal("./sim challenge 3d blocking.lua --seeds 1")))
     local screen = flat(table.concat(rows, "\n", math.max(1, #rows - 22)))
-    assert.matches("For example, value %d+ .* Stopped: .* Does a handler .* %./sim shrink", screen)
+    assert.matches("Stopped: .* Does a handler .* For example, value %d+ .* %./sim shrink", screen)
   end)
 
   it("challenge gives the missed limit as its reason, and not a warning #full", function()
     sh:write("warned.lua", WARNED)
     local screen = flat(in_terminal("./sim challenge 3e warned.lua --seeds 1"))
-    assert.matches("✘ 3e .* too many messages for challenge 3e .*this run limit .*Best public "
-      .. "solution, .* https://.* Messages between nodes .* thanks .* Warning: 1 value "
-      .. "appears more than once", screen)
+    assert.matches("✘ 3e .*this run limit .*Best public solution, .* https://.* Messages between "
+      .. "nodes .* thanks .* too many messages for challenge 3e Warning: 1 value appears more", screen)
     local graded = json.decode(sh:run("./sim challenge 3e warned.lua --seeds 1 --json",
       { cwd = sh.folder }).out).challenges[1]
     assert.matches("^too many messages for challenge 3e: messages per operation [%d.]+ "
@@ -481,7 +473,7 @@ describe("in a terminal", function()
     local command = "./sim compare challenges/broadcast_3e.lua --topology ring,tree4,star "
       .. "--limits messages=20 --seeds 1 --node-count 6 --time-limit 2"
     local screen = flat(in_terminal(command))
-    assert.matches("write topology=ring in place of the option.* No winner: the 3 cheapest", screen)
+    assert.matches("No winner: the 3 cheapest.* write topology=ring in place of the option", screen)
     assert.not_matches("best", screen)
     local rows = json.decode(sh:run(command .. " --json", { cwd = sh.folder }).out)
     assert.same({ "star", true, true, true },

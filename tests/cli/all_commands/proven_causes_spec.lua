@@ -170,8 +170,8 @@ describe("a diagnosis", function()
   end)
 
   it("follows a lost value only if it can follow those that arrived", function()
-    assert.matches("misses it; n%d sent it to", sim("test tells.lua --challenge 3c").text)
-    local text = sim("test tells.lua --challenge 3c -- v").text
+    assert.matches("misses it; n%d sent it to", sim("test tells.lua --challenge 3c --json").text)
+    local text = sim("test tells.lua --challenge 3c --json -- v").text
     assert.matches("misses it%.", text)
     assert.not_matches("misses it;", text)
   end)

@@ -131,6 +131,6 @@ it("compare ends with the verdicts in a terminal, also with several seeds", func
   end
   local out = sh:run("script -qec 'stty rows 24 cols 80; ./sim compare challenges/broadcast_3c.lua "
     .. "--seeds 3 --time-limit 1 --color never 2>/dev/null' /dev/null").out
-  assert.matches("Means of 3 seeds under faults.* verdict ", out)
-  assert.not_matches(" verdict .*Means of", out)
+  assert.matches("Means of 3 seeds under faults.* VALID ", out)
+  assert.not_matches(" VALID .*Means of", out)
 end)

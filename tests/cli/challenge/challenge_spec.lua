@@ -78,7 +78,7 @@ describe("./sim challenge", function()
         return { type = "echo_ok", echo = msg.bdoy or msg.body.echo }
       end)
     ]])
-    assert.matches('^ ✔ 1  Echo\n.*g_counter.new.*typo.lua:4 uses the field "bdoy"',
+    assert.matches('^ ✔ 1  Echo\n.*typo.lua:4 uses the field "bdoy".*g_counter.new',
       challenge("1 typo.lua").out)
   end)
 

@@ -171,7 +171,7 @@ describe("./sim explore", function()
       drawn = drawn + 1
     end
     assert.is_true(drawn > 1)
-    assert.matches("\r\27%[K20 seeds: %d+ valid, 0 invalid", out)
+    assert.matches("\r\27%[K \27%[1munique%-ids", out)
   end)
 
   it("says that it was interrupted, as compare does", function()

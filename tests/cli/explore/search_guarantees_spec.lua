@@ -172,7 +172,7 @@ describe("the judgement", function()
       node.on("all", function(msg) set:merge(msg.body.values) end)
       node.on("add", function(msg) set:add(msg.body.element) share() return { type = "add_ok" } end)
       node.on("read", function() share() return { type = "read_ok", value = set } end)]],
-      "-w g-set --node-count 2 --time-limit 3 --rate 10 --faults partition:n0@1-3 --seed 1")
+      "-w g-set --node-count 2 --time-limit 3 --rate 10 --faults partition:n0@1-3 --seed 1 --json")
     assert.matches("too late: .* partition from 1.000 s to 3.000 s, and then nobody did for 10",
       out)
   end)

@@ -5,6 +5,12 @@ local json = require "hearsay.json"
 local shell = dofile("tests/cli/shell.lua")
 local verdicts = require "sim.show.verdict"
 
+local function pending_of(verdict)
+  return require("sim.base.lists").find(verdict.rows, function(row)
+    return row.kind == "pending"
+  end).text
+end
+
 -- Its reads come from a copy, which a timer renews.
 local CACHE = [[local node = require "hearsay"
   local values = require("hearsay.seen").new()
@@ -44,7 +50,7 @@ describe("a search", function()
     local script = CACHE:format("copy = values:since(0)")
     local found = explore(script, ALONE)
     assert.equal("late", failure_of(found).kind)
-    assert.matches("mine.lua:4: a timer every 100 s", verdicts.pending(failure_of(found))[1])
+    assert.matches("mine.lua:4: a timer every 100 s", pending_of(failure_of(found)))
     assert.matches("mine.lua:4$", failure_of(found).findings[1].location)
     local test = found.failures[1].command .. " --no-report --store " .. sh:path("store") .. " "
     local option = verdicts.remedies(failure_of(found))[1]:match("%-%-quiet%-time %d+")
@@ -68,7 +74,7 @@ describe("a search", function()
   it("waits for a long sleep too, or says that it cannot", function()
     local late = failure_of(explore(SLEEPER, ALONE))
     assert.matches("late: they arrive about [89]%d%d s", late.headline)
-    assert.matches("mine.lua:4: a task waiting up to 8%d%d s more", verdicts.pending(late)[1])
+    assert.matches("mine.lua:4: a task waiting up to 8%d%d s more", pending_of(late))
     local busy = explore(SLEEPER .. " node.on_init(function() node.every(0.005, node.now) end)",
       ALONE)
     assert.matches("timer of 900 s would take too long", json.encode(busy.failures[1]))

@@ -33,7 +33,7 @@ describe("./sim shrink", function()
         .. "(%d+) nodes?, (%d+) faults?, (%d+) operations?%.$"))))
     end
     assert.matches("^ +%d+%.%d%d%d s  %S", lines[3])
-    found.verdict = lines[#lines - 1]
+    found.verdict = ran.out:match("\n(✘ [^\n]*)")
     found.command = lines[#lines]:match("^  (%./sim test .*)$")
     local results, operations = test(found.command)
     assert.same({ false, found.operations }, { results["valid?"], operations })

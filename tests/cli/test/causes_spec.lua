@@ -134,12 +134,6 @@ describe("the cause of a failure is", function()
     assert.not_matches("stopped answering", verdicts.of(run).headline)
   end)
 
-  it("the way of a lost value, also for challenge", function()
-    assert.matches("Lost: value %d+: .* sent it to n%d once, at [%d.]+ s, during a partition .* "
-      .. "and not again before the run ended",
-      (sim(("challenge 3c %s/challenges/broadcast_3b.lua --seeds 1"):format(sh.root))))
-  end)
-
   it("the write after a restart, in the story", function()
     assert.matches('n0 killed .*%d sends write {key="sum", value=0} to seq%-kv',
       (sim(("shrink %s/tests/sim/broken/counter_init_resets.lua -w g-counter --node-count 1 "

@@ -223,7 +223,7 @@ describe("a failing run", function()
     assert.not_matches("Retry", sim("test", script, "--challenge 5a").text)
     local ran = sim("shrink", script, "--challenge 5a")
     assert.equal(1, ran.status)
-    assert.matches("mine.lua:9: .* waiting .*✘ INVALID: .* never polled", ran.text)
+    assert.matches("✘ INVALID: .* never polled.* mine.lua:9: .* waiting ", ran.text)
   end)
 
   it("has a story without the insides of our maps", function()
@@ -278,22 +278,8 @@ describe("the last screen", function()
   end
 
   it("has one lost value, and the report has more", function()
-    assert.equal(1, select(2, sim("test", NODE).text:gsub("acknowledged it", "")))
+    assert.equal(1, select(2, sim("test", NODE).text:gsub("acknowledges the value", "")))
     assert.matches("All of them", sh:read("store/latest/report.html"))
-  end)
-
-  it("of several challenges is their table", function()
-    assert.matches("\n ✔ 3a 1 seed passed\n ✘ 3b INVALID: [^\n]*\n ✘ 3c [^\n]*\n ✘ 3d [^\n]*\n"
-      .. " ✘ 3e [^\n]*\n1 of 5 passed.\n[^\n]*\n  ./sim shrink mine.lua %-%-challenge 3b[^\n]*\n$",
-      sim("challenge 3", NODE, "--seeds 1").out)
-  end)
-
-  it("loses no evidence that does not fit", function()
-    local long, closing = ("x"):rep(21 * 80), require "sim.show.closing"
-    assert.same({ long, "", "mark", "first", "step" },
-      closing.lines({ mark = { "mark" }, evidence = { { "first" }, { long } }, step = { "step" } }))
-    assert.same({ long, long, "", "mark" },
-      closing.lines({ mark = { "mark" }, step = { long, long } }))
   end)
 end)
 

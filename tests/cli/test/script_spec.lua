@@ -27,11 +27,11 @@ local CASES = {
   { "nothing", STORE:format("array(values)", KEEP), ONE_NODE, 0, { " VALID .* none lost" } },
   { "values that it loses", STORE:format("array(values)", "if value % 10 ~= 3 then " .. KEEP
     .. "end"), ONE_NODE, 1, { "INVALID %d+ values lost",
-      "Lost value 3: n0 acknowledged it at %d+%.%d+ s; no read ever showed it; the read at n0 that "
-        .. "began at %d+%.%d+ s misses it%. Waited" } },
+      "value 3 is missing at n0: [%d.]+ s n0 acknowledges the value [%d.]+ s the final read at n0 "
+        .. "does not have it; no read ever showed it Waited" } },
   { "values that it forgets", STORE:format("array(values)", KEEP
     .. "if value == 20 then values = {} end"),
-    ONE_NODE, 1, { "value 0: .- n0 still showed it at .- misses it%." } },
+    ONE_NODE, 1, { "value 0 .- a read at n0 still shows it .- does not have it" } },
   { "a value that it has twice, which Maelstrom allows", STORE:format("array(values)", KEEP
     .. "if value == 5 then " .. KEEP .. "end"),
     ONE_NODE, 0, { "than once in one read Duplicate value 5 appears 2 times in the read at n0" } },

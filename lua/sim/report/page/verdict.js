@@ -4,17 +4,15 @@ hearsay.panel({
   name: "verdict", title: "Verdict", bare: true, isOnFirstScreen: () => true,
   draw(root, data, { h, themeButton, MARKS }) {
     const { run } = data;
-    const { mark, word, headline, title, detail } = data.verdict;
+    const { mark, title, detail } = data.verdict;
     const [kind, sign] = MARKS[mark];
-    const isWarning = word === "VALID" && mark !== "VALID"; // "! Valid" would read as "not valid"
     root.append(
       h("div", { class: "top muted" },
         h("p", {}, h("b", {}, run.workload), "  ", h("code", {}, run.script)),
         h("div", { class: "controls no-print" }, themeButton())),
       h("div", { class: `verdict ${kind}` },
-        h("h1", {}, h("span", { "aria-hidden": "true" }, `${sign} `),
-          title ?? (isWarning ? "Warning" : word[0] + word.slice(1).toLowerCase())),
-        h("p", {}, detail ?? (isWarning ? `Valid ${headline}` : headline)),
+        h("h1", {}, h("span", { "aria-hidden": "true" }, `${sign} `), title),
+        h("p", {}, detail),
         data.spread && data.hasFailed && data.anomalies.length > 0
           && h("a", { href: "#anomalies", class: "no-print" }, "What went wrong ↓")),
       h("ul", { class: "facts" }, run.facts.map((fact) => h("li", {}, fact)),

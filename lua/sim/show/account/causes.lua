@@ -5,12 +5,18 @@
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
+local json = require "hearsay.json"
 local script_errors = require "sim.diagnosis.script_errors"
 
----@class sim.KnownCause
+---@class (exact) sim.KnownCause the details of a root cause, as plain data
+---@field source string[] the source line of a script's error, and advice about it
+---@field sentence string
+---@field log string? the path of the log with the traceback, relative to the run's folder
+
+---@class (exact) sim.RootCause
 ---@field incident sim.Incident
 ---@field phrase string the start of the headline
----@field sentence string a sentence with details, shown below the headline
+---@field known sim.KnownCause
 ---@field explains sim.Problem? the problem that ended the run, if its text only repeats the error
 
 local causes = {}
@@ -30,7 +36,7 @@ end
 
 ---@param run sim.Run
 ---@param decision sim.Decision
----@return sim.KnownCause?
+---@return sim.RootCause?
 local function script_error(run, decision)
   local found = finding.first(decision.findings, "script error")
   local fatal = finding.fatal(decision.findings)
@@ -41,18 +47,21 @@ local function script_error(run, decision)
   local located, origin = script_errors.split(incident.text)
   local subject = origin and origin:gsub("^%l", string.upper) .. " failed" or "This error occurred"
   return { incident = incident, phrase = located or assert(found.evidence.summary),
-    sentence = ("%s on %s."):format(subject, where_raised(run, incident)),
+    known = { source = incident.excerpt or json.array(),
+      sentence = ("%s on %s."):format(subject, where_raised(run, incident)),
+      log = ("node-logs/%s.log"):format(incident.node) },
     explains = problem and problem.text:find(incident.text, 1, true) and problem or nil }
 end
 
 ---@param run sim.Run
 ---@param decision sim.Decision
----@return sim.KnownCause?
+---@return sim.RootCause?
 local function disconnected_graph(run, decision)
   local incident = incidents.first(run, "disconnected graph")
   local symptom = finding.symptom(decision.cause)
   if incident and finding.first({ symptom }, "history", "diverged") then
-    return { incident = incident, phrase = "The graph is not connected", sentence = incident.text }
+    return { incident = incident, phrase = "The graph is not connected",
+      known = { source = json.array(), sentence = incident.text } }
   end
   return nil
 end
@@ -61,13 +70,21 @@ end
 --- script error or a stuck node decides the verdict, since the headline then names that finding.
 ---@param run sim.Run
 ---@param decision sim.Decision
----@return sim.KnownCause?
+---@return sim.RootCause?
 function causes.find(run, decision)
   if decision.mark ~= "INVALID"
     or finding.first({ decision.cause }, "broken fact", "script error", "stuck") then
     return nil
   end
   return script_error(run, decision) or disconnected_graph(run, decision)
+end
+
+--- Returns the script's error if that error itself decides the verdict, or else nil.
+---@param run sim.Run
+---@param decision sim.Decision
+---@return sim.RootCause?
+function causes.deciding_error(run, decision)
+  return finding.first({ decision.cause }, "script error") and script_error(run, decision) or nil
 end
 
 return causes

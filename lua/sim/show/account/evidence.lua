@@ -1,5 +1,5 @@
---- Builds the rows that appear below a verdict: the evidence for each finding, and the run's
---- warnings. A row has a label and a text; see sim.diagnosis.rows.
+--- Words the evidence for each finding of a run, and the run's warnings, as rows. A row has a label
+--- and a text; see sim.diagnosis.rows. sim.show.account.order decides which rows come first.
 
 local causes = require "sim.show.account.causes"
 local convergence = require "sim.checkers.convergence"
@@ -53,8 +53,8 @@ local function add_silences(run, severity, add)
       ("%s last answered at %s. %s later requests timed out, starting with a %s at %s."):format(
         of.node, format.seconds(of.last_us * 1000), format.whole(of.count),
         workloads.message(run.workload, of.first.f), format.seconds(of.first.invoke_us * 1000)),
-      { kind = "silence", log = ("node-logs/%s.log"):format(of.node),
-        case = witness.case(of.first) })
+      { kind = "silence", code = hung.code, log = ("node-logs/%s.log"):format(of.node),
+        case = witness.case(of.first), depth = i > 1 and "full" or nil })
   end
   local ids = run.opts.nodes
   if #ending.live_nodes(run, ids) == #ids then -- otherwise a node may wait for a dead peer
@@ -71,12 +71,14 @@ local function add_failures(run, decision, add)
   for _, found in ipairs(finding.all(run.findings, "no success")) do
     local op, message = found.evidence.first, workloads.message(run.workload, found.location)
     if decision.policy[found.code] == "VALID" then
-      add("No success", "warning", headline.phrase(found, run), { kind = found.code })
+      add("No success", "warning", headline.phrase(found, run),
+        { kind = found.code, code = found.code })
     elseif op and op.error.name ~= workloads.MALFORMED then -- a malformed reply has its own warning
       local cause = not has_stalled and replies.why_timed_out(run, op)
       add("No " .. message, "error", ("%s: %s%s"):format(op.node, printable(op.error.text),
         cause and "; " .. printable(cause) or ""),
-        { kind = found.code, quote = op.error.name == "crash" and op.error.text or nil })
+        { kind = found.code, code = found.code,
+          quote = op.error.name == "crash" and op.error.text or nil })
     end
   end
   local cause = decision.cause
@@ -84,7 +86,7 @@ local function add_failures(run, decision, add)
     local op = assert(cause.evidence.first)
     add("First failure", "remark", ("%s at %s: %s"):format(op.node,
       format.seconds(op.invoke_us * 1000), printable(op.error.text)),
-      { case = witness.case(op) })
+      { code = cause.code, case = witness.case(op) })
   end
 end
 
@@ -114,10 +116,13 @@ local function add_warnings(run, decision, add)
       or warning.kind == incidents.LABELS["disconnected graph"]
     if warning.text ~= crash and not warning["our-limit"] and not is_harmless then
       local log = lists.contains(FROM_LOGS, warning.kind) and "node-logs/" .. warning.node .. ".log"
+      local found = lists.find(run.findings, function(one)
+        return finding.warning_kind(one) == warning.kind
+      end)
       add((warning.kind:gsub("^%l", string.upper)),
         lists.contains(REMARKS, warning.kind) and "remark" or "warning",
         source_of(warning, run) .. ": " .. printable(warning.text),
-        { kind = warning.kind, log = log or nil,
+        { kind = warning.kind, code = found and found.code, log = log or nil,
           quote = log and (script_errors.split(warning.text) or warning.text) or nil })
       for _, line in ipairs(warning.excerpt or {}) do
         if not is_quoted[line] then
@@ -141,19 +146,20 @@ local function of_nodes(run, decision)
   ---@type sim.AddRow
   local function add(label, severity, text, more)
     table.insert(rows, { label = label, severity = severity, text = text, about = "nodes",
-      kind = more.kind, log = more.log, case = more.case, quote = more.quote })
+      kind = more.kind, code = more.code, log = more.log, case = more.case, quote = more.quote,
+      depth = more.depth })
   end
-  local known = causes.find(run, decision)
-  if known and known.incident.kind == "disconnected graph" then
-    add("Graph", "error", known.sentence, { kind = incidents.label(known.incident) })
+  local root = causes.find(run, decision)
+  if root and root.incident.kind == "disconnected graph" then
+    add("Graph", "error", root.known.sentence, { kind = incidents.label(root.incident) })
   end
   for _, found in ipairs(run.findings) do
     local problem = found.evidence.problem
-    local is_repeated = problem and (problem["our-limit"] or known and known.explains == problem)
+    local is_repeated = problem and (problem["our-limit"] or root and root.explains == problem)
     if problem and not is_repeated then
       add("Nodes", "error", ("%s at %s: %s"):format(problem.node, format.seconds(problem.time),
         printable(problem.brief or problem.text)),
-        { kind = "problem", log = problem.log, quote = problem.headline })
+        { kind = "problem", code = found.code, log = problem.log, quote = problem.headline })
     end
   end
   local failed = finding.first(run.findings, "checker failed")
@@ -196,20 +202,28 @@ local function of_history(run, decision)
   page.is_late = finding.first(findings, "late", "late recovery") ~= nil
   local judged = finding.first(findings, "history", "inconclusive", "nothing to judge", "undecided",
     "too little")
+  local function attribute_to(found) -- the rows that the page has got since the last call
+    for _, row in ipairs(page.rows) do
+      row.code = row.code or found.code
+    end
+  end
   if judged and decision.policy[judged.code] ~= "VALID" then
     phrases.explain(judged.evidence.result, page)
     if run.stale_reads then
       stale.explain(run.stale_reads, page)
     end
+    attribute_to(judged)
   end
   for _, found in ipairs(finding.all(findings, "defect")) do
     for _, row in ipairs(found.evidence.defect.evidence or {}) do
       page:row(row.label, row.text, nil, row.case)
     end
+    attribute_to(found)
   end
   local diverged = finding.first(findings, "diverged")
   if diverged and decision.policy[diverged.code] == "INVALID" then
     convergence.explain(diverged.evidence.result, page)
+    attribute_to(diverged)
   end
   -- skip these notes if a simulator limit may have distorted the history
   if not finding.first(findings, "cannot judge") then
@@ -250,15 +264,13 @@ local function of_pending(run, decision)
   return rows
 end
 
---- Returns all rows of a verdict. Simulator limits come first. The rows about the nodes follow,
---- since an error in a script may cause all the other findings.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return sim.Row[]
 return function(run, decision)
   local rows = lists.map(finding.all(run.findings, "cannot judge"), function(limit)
     return limit ~= decision.cause and { label = "Simulator limit", severity = "limit",
-      text = headline.phrase(limit, run), about = "simulator" } or nil
+      text = headline.phrase(limit, run), about = "simulator", code = limit.code } or nil
   end)
   lists.append(lists.append(rows, of_nodes(run, decision)), of_history(run, decision))
   lists.append(lists.append(rows, of_pending(run, decision)), timing.rows(run))

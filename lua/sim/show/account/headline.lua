@@ -6,6 +6,7 @@ local challenges = require "sim.options.challenges"
 local convergence = require "sim.checkers.convergence"
 local ending = require "sim.diagnosis.ending"
 local exit_warnings = require "sim.run.exit_warnings"
+local extension = require "sim.base.extension"
 local fidelity = require "sim.diagnosis.fidelity"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
@@ -140,15 +141,15 @@ end
 
 ---@param run sim.Run
 ---@param decision sim.Decision
----@param known sim.KnownCause? the cause that the headline names first; it is not repeated here
----@return string
+---@param known sim.RootCause? the cause that the headline names first; it is not repeated here
+---@return sim.Finding[] # the findings that the headline of an invalid run names
 local function symptoms(run, decision, known)
   local cause = assert(decision.cause)
   local findings = lists.filter(finding.unexplained(decision.findings), function(found)
     return not known or found.evidence.incident ~= known.incident
   end)
   if finding.first({ cause }, "broken fact", "script error", "stuck") then -- enough on its own
-    return headline.phrase(cause, run)
+    return { cause }
   end
   local failing = lists.filter(findings, function(found)
     return decision.policy[found.code] == "INVALID"
@@ -157,7 +158,7 @@ local function symptoms(run, decision, known)
   local named = lists.append({ finding.fatal(findings) }, stalls_in(findings))
   lists.append(named, refutations)
   if finding.fatal(findings) and ending.is_early(run) then -- the other findings are consequences
-    return phrases(named, run)
+    return named
   end
   -- In a short load, it is common that some kind of operation never succeeds. So for such a load,
   -- mention that only if it decides the verdict.
@@ -167,7 +168,7 @@ local function symptoms(run, decision, known)
   lists.append(named, finding.all(failing, "availability"))
   lists.append(named, defects_in(refutations[1] and failing or findings))
   lists.append(named, finding.all(failing, "diverged"))
-  return phrases(lists.contains(named, cause) and named or { cause, table.unpack(named) }, run)
+  return lists.contains(named, cause) and named or { cause, table.unpack(named) }
 end
 
 ---@param run sim.Run
@@ -176,15 +177,17 @@ end
 local function invalid(run, decision)
   local known = causes.find(run, decision)
   if not known then
-    return symptoms(run, decision)
+    return phrases(symptoms(run, decision), run)
   elseif known.explains then
     return known.phrase
   end
-  local text, lost = symptoms(run, decision, known), run.results.workload["lost-count"]
-  if math.type(lost) == "integer" and text == format.count(lost, "value") .. " lost" then
-    return ("%s, and %s lost"):format(known.phrase, format.count(lost, "value was", "values were"))
+  local named = symptoms(run, decision, known)
+  local is_set = workloads.get(run.workload).spreads and not extension.is_file(run.workload)
+  if is_set and #named == 1 and named[1].code == "history" and not run.stale_reads then
+    return ("%s, and %s lost"):format(known.phrase,
+      format.count(named[1].evidence.result["lost-count"], "value was", "values were"))
   end
-  return known.phrase .. "; " .. text
+  return known.phrase .. "; " .. phrases(named, run)
 end
 
 ---@param run sim.Run
@@ -260,13 +263,14 @@ end
 --- Says whether a run meets the limits of its challenge, such as "within the limits of 3d". Returns
 --- nil if the headline already reports a missed limit, or if there is nothing to compare.
 ---@param run sim.Run
+---@param decision sim.Decision
 ---@return string?
-function headline.standing(run)
+function headline.standing(run, decision)
   local missed = finding.first(run.findings, "over the limits")
   if not run.challenge or run.details.figures.is_empty then
     return nil
   elseif missed then
-    return not headline.reservation(run, run.decision) and headline.phrase(missed, run) or nil
+    return not headline.reservation(run, decision) and headline.phrase(missed, run) or nil
   end
   if not challenges.is_plain(run.opts) then
     return ("%s's limits do not apply to a run with faults"):format(run.challenge)
@@ -277,30 +281,41 @@ function headline.standing(run)
     own_topology.warning(run) and ", but without using --topology " .. run.opts.topology or "")
 end
 
+-- Returns the headline of a run with the mark "!".
+---@param run sim.Run
+---@param decision sim.Decision
+---@param reservation string
+---@return string
+local function qualified(run, decision, reservation)
+  if decision.valid == "unknown" then
+    return ("%s. That is wrong, but %s gives no verdict on this run"):format(reservation,
+      checker_of(run))
+  end
+  return ("%s, %s %s"):format(run.policy == "maelstrom" and "in Maelstrom" or "for the checker",
+    decision.mark == "DEFECT" and "which overlooks a defect:" or "but", reservation)
+end
+
 --- Returns the headline, which is the text that follows the word VALID, INVALID or UNKNOWN.
 ---@param run sim.Run
 ---@param decision sim.Decision
----@param is_brief boolean? true to omit the figures of missed limits, because a table shows them
----@return string
-function headline.of(run, decision, is_brief)
-  local reservation = headline.reservation(run, decision)
-  local missed = finding.first(decision.findings, "over the limits")
-  if reservation and missed then
-    local limits = is_brief and timing.brief_limits(missed) or timing.limits(missed)
-    reservation = missed == decision.cause and limits or reservation .. "; " .. limits
-  end
+---@return string headline
+---@return string? short # the same without the figures of missed limits, if it has any
+function headline.of(run, decision)
   if decision.mark == "VALID" then
     return good(run, decision)
   elseif decision.mark == "INVALID" then
     return with_caveats(invalid(run, decision), run, decision)
   elseif decision.mark == "UNKNOWN" then
     return unjudged(run, decision)
-  elseif decision.valid == "unknown" then
-    return ("%s. That is wrong, but %s gives no verdict on this run"):format(reservation,
-      checker_of(run))
   end
-  return ("%s, %s %s"):format(run.policy == "maelstrom" and "in Maelstrom" or "for the checker",
-    decision.mark == "DEFECT" and "which overlooks a defect:" or "but", reservation)
+  local reservation = assert(headline.reservation(run, decision))
+  local missed = finding.first(decision.findings, "over the limits")
+  if not missed then
+    return qualified(run, decision, reservation)
+  end
+  local before = missed == decision.cause and "" or reservation .. "; "
+  return qualified(run, decision, before .. timing.limits(missed)),
+    qualified(run, decision, before .. timing.brief_limits(missed))
 end
 
 return headline

@@ -1,5 +1,6 @@
 --- Builds the sentences about late values, slow replies and missed limits.
 
+local figures = require "sim.show.account.figures"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -44,24 +45,13 @@ function words.slow_reply(_, run)
     slow.seconds, slow.timeout)
 end
 
---- Says what kind of limit a run has missed, such as "too slow".
----@param found sim.Finding a finding with the code "over the limits"
----@return string
-function words.shortfall(found)
-  local missed = found.evidence.missed or {}
-  local is_slow = lists.find(missed, function(row) return row.key ~= "servers" end)
-  if is_slow and missed[1].key == "servers" then
-    return "too slow and too many messages"
-  end
-  return is_slow and "too slow" or "too many messages"
-end
-
 --- Names the challenge whose limits a run has missed, without the figures.
 ---@param found sim.Finding
 ---@return string
 function words.brief_limits(found)
   return found.evidence.summary
-    or ("%s for challenge %s"):format(words.shortfall(found), found.location)
+    or ("%s for challenge %s"):format(figures.describe_missed(found.evidence.missed),
+      found.location)
 end
 
 ---@param found sim.Finding

@@ -173,7 +173,7 @@ function story.failure_us(run)
   local problem, cause = proofs.problem(run), finding.symptom(run.decision.cause)
   if problem then
     return problem.time // 1000
-  elseif cause and proofs.warning_kind(cause) then
+  elseif cause and finding.warning_kind(cause) then
     return cause.time and cause.time // 1000
   end
   return cause and proofs.witness(run, proofs.evidence(run)).end_us

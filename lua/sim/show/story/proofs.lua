@@ -3,7 +3,6 @@
 
 local ending = require "sim.diagnosis.ending"
 local finding = require "sim.verdict.finding"
-local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 local verdicts = require "sim.show.verdict"
 local witness = require "sim.diagnosis.witness"
@@ -25,15 +24,6 @@ function proofs.problem(run)
   return cause and cause.evidence.problem
 end
 
---- Returns the `kind` of the warning that reports a finding, such as "script errors"; nil if no
---- warning reports it.
----@param found sim.Finding
----@return string?
-function proofs.warning_kind(found)
-  return found.evidence.incident and incidents.label(found.evidence.incident)
-    or found.evidence.group
-end
-
 --- Returns the rows of the verdict that say why the run fails. Returns none if a problem, such as a
 --- crash, ended the run.
 ---@param run sim.Run
@@ -43,7 +33,7 @@ function proofs.evidence(run)
     return {}
   end
   local verdict, cause = verdicts.of(run), finding.symptom(run.decision.cause)
-  local kind = cause and proofs.warning_kind(cause)
+  local kind = cause and finding.warning_kind(cause)
   if kind then
     return lists.filter(verdict.rows, function(row) return row.kind == kind end)
   end

@@ -26,7 +26,7 @@ describe("a failure in real time", function()
     local shown = stub(overload, "is_shown", is_overloaded)
     local attempt = task.summarize(run, has_fallen_back)
     shown:revert()
-    return attempt.verdict.mark
+    return attempt.account.mark
   end
 
   it("is not judged only after a fall-back on an overloaded machine", function()

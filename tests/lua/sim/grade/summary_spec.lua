@@ -28,5 +28,5 @@ it("the only row on a terminal says that a challenge with a long warning has pas
   local result = { task = { name = "3e" },
     verdict = verdicts.new("DOUBT", "doubt", "with partitions: " .. ("a value lost; "):rep(30)) }
   local row = require("sim.grade.show").row(result, { width = 80, is_terminal = true }, false)
-  assert.matches("3e Passed, with warnings: with partitions: [^\n]*$", row)
+  assert.matches("3e Passed, with warnings: with partitions: [^\n]*\n$", row)
 end)

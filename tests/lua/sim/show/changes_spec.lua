@@ -1,6 +1,8 @@
 -- How ./sim watch shows a run beside the run before.
 
+local accounts = require "sim.show.account"
 local changes = require "sim.show.changes"
+local items = require "sim.show.account.items"
 
 local FIGURES = { -- name, kind, before, now, the line
   { "messages/op", "ratio", 1.5, 0.75, "1.50 0.75 ▼ 50 %" },
@@ -20,14 +22,15 @@ local function run(column, verdict, evidence)
     figures[#figures + 1] = figure[column]
       and { label = figure[1], kind = figure[2], value = figure[column] } or nil
   end
+  verdict = verdict or { mark = "VALID", headline = "every echo came back" }
   return { fingerprint = tostring(column), figures = figures,
-    explanation = { source = {}, blocks = { evidence and { label = "", texts = { evidence } } } },
-    verdict = verdict or { mark = "VALID", valid = true, headline = "every echo came back" } }
+    account = accounts.with(accounts.new(verdict.mark, "any", verdict.headline),
+      { evidence and items.new("wrong result", "", evidence) }) }
 end
 
 describe("./sim watch", function()
   it("keeps a figure that has just become perfect, also if the run still fails", function()
-    local failed = { mark = "INVALID", valid = false, headline = "1 value lost" }
+    local failed = { mark = "INVALID", headline = "1 value lost" }
     local before, now = run(3, failed), run(4, failed)
     for _, figure in ipairs(now.figures) do
       figure.name, figure.is_minor = figure.label, figure.label == "operations ok"
@@ -45,7 +48,7 @@ describe("./sim watch", function()
   end)
 
   it("shows a change of the verdict, and what handlers raised", function()
-    local bad = run(4, { mark = "INVALID", valid = false, headline = "3 echoes wrong" },
+    local bad = run(4, { mark = "INVALID", headline = "3 echoes wrong" },
       "Script errors: n1: x.lua:3: boom")
     assert.matches(" ✘ INVALID %(was VALID%)  3 echoes wrong\n Script errors: n1: x.lua:3: boom\n",
       changes.render(run(3), bad))
@@ -54,7 +57,7 @@ describe("./sim watch", function()
 
   it("breaks long errors between words, at the width of the terminal", function()
     local long = ("use a colon "):rep(20)
-    local text = changes.render(nil, run(4, { mark = "INVALID", valid = false, headline = long },
+    local text = changes.render(nil, run(4, { mark = "INVALID", headline = long },
       long), { width = 80 })
     for line in text:gmatch("[^\n]+") do
       assert(utf8.len(line) <= 80, line)
@@ -80,7 +83,7 @@ describe("./sim watch", function()
   end)
 
   it("keeps the earlier figures after a run that has none", function()
-    local broken = run(5, { mark = "INVALID", valid = false, headline = "x.lua:1: boom" })
+    local broken = run(5, { mark = "INVALID", headline = "x.lua:1: boom" })
     broken.figures = {}
     local kept = changes.baseline(run(3), broken)
     assert.matches("messages/op +1.50 +0.75 .*VALID %(was INVALID%)", changes.render(kept, run(4)))

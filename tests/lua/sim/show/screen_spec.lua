@@ -1,6 +1,8 @@
 -- sim.show.screen: what a run prints.
 
 local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+local verdicts = require "sim.show.verdict"
 local history = dofile("tests/lua/sim/checkers/history.lua")
 local parser = require "sim.options.parser"
 local printer = require "sim.options.printer"
@@ -24,7 +26,13 @@ local function render(ops, changes, style)
     command = printer.command(opts),
   }
   run.results, run.details = results.build(run)
-  return screen.render(run, style)
+  return screen.render(run, style), run
+end
+
+-- Returns the evidence of a run in sentences, as the report and --json have it.
+local function sentences(ops)
+  local _, run = render(ops)
+  return table.concat(lists.map(verdicts.of(run).rows, function(row) return row.text end), " ")
 end
 
 -- Everything on one line, one space wide, to look for sentences that may be broken anywhere.
@@ -126,13 +134,14 @@ describe("the screen", function()
     h:did(200, "n5", "read", nil, { 1 })
     local text = render(h.ops)
     has(text, "✘ INVALID 2 values lost")
-    has(text, "value 2: n2 acknowledged it at 0.021 s; n4 still showed it at 0.100 s; the read at "
-      .. "n5 that began at 0.200 s misses it.")
-    assert.not_matches("value [13]:", text)
+    has(text, "value 2 is missing at n5: 0.021 s n2 acknowledges the value 0.200 s a read at n5")
+    assert.not_matches("value [13]", text)
+    has(sentences(h.ops), "value 2: n2 acknowledged it at 0.021 s; n4 still showed it at 0.100 s; "
+      .. "the read at n5 that began at 0.200 s misses it.")
     h = history.new()
     h:did(30, "n3", "broadcast", 3)
     h:did(200, "n5", "read", nil, {})
-    has(render(h.ops), "value 3: n3 acknowledged it at 0.031 s; no read ever showed it; the read")
+    has(sentences(h.ops), "value 3: n3 acknowledged it at 0.031 s; no read ever showed it; the")
   end)
 
   it("tells the events of a lost value in order, also if they overlap", function()
@@ -141,11 +150,11 @@ describe("the screen", function()
     h:ok(h:invoke(20, "n2", "broadcast", 2), 101)
     h:ok(h:invoke(100, "n3", "read"), 105, { 1, 2 })
     h:did(200, "n4", "read", nil, {})
-    local text = render(history.number(h.ops))
+    local text = sentences(history.number(h.ops))
     local rest = "; no read that began later showed it; the read at n4 that began at 0.200 s misses"
     has(text, "value 2: n2 acknowledged it at 0.101 s" .. rest)
     h.ops[#h.ops].result = { 2 }
-    has(render(history.number(h.ops)), "value 1: n3 showed it at 0.105 s" .. rest)
+    has(sentences(history.number(h.ops)), "value 1: n3 showed it at 0.105 s" .. rest)
   end)
 
   it("says what was twice, and what nobody sent", function()
@@ -193,9 +202,8 @@ describe("the screen", function()
         text = "it has no echo" },
       { kind = "script errors", count = 1200, node = "n3", text = "mine.lua:7: oops" },
     } })
-    has(text, "Malformed replies n2 at 1.500 s: it has no echo Script errors 1,200, "
-      .. "starting with n3: "
-      .. "mine.lua:7: oops (store/broadcast/1/node-logs/n3.log)")
+    has(text, "Script errors 1,200, starting with n3: mine.lua:7: oops "
+      .. "(store/broadcast/1/node-logs/n3.log) Malformed replies n2 at 1.500 s: it has no echo")
   end)
 
   it("shows when there were faults", function()

@@ -16,6 +16,7 @@ describe("a shrunk finding", function()
     end }
     local text = shrunk.render(assert(shrinker.run(opts,
       { given = {}, args = {}, faults = { "partition" } }, progress)), {})
-    assert.matches("^The time for shrinking is up; a smaller run may fail, too.\n", text)
+    assert.matches("\nThe time for shrinking ran out, so a smaller run may fail too.\n"
+      .. "To resume shrinking:\n", text)
   end)
 end)

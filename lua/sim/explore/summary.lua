@@ -1,0 +1,213 @@
+--- Says what a search has tried. A pipe gets all counts, in lines that scripts read. A terminal
+--- gets the faults in plain words, and the table of roles and faults only if that shows more.
+
+local checklist = require "sim.show.checklist"
+local effects = require "sim.nemesis.effects"
+local format = require "sim.base.format"
+local header = require "sim.show.header"
+local lists = require "sim.base.lists"
+local totals_of = require "sim.explore.totals"
+local tried = require "sim.verdict.tried"
+
+local summary = {}
+
+local LABEL = 13 -- the column at which the text beside a label begins
+local SLOW_SEEDS = 8 -- the most seeds that are named for taking too long
+
+-- The everyday names of faults, in the order in which they are listed. Any other fault is listed
+-- under its own name.
+---@type {name: string, faults: string[]}[]
+local KINDS = {
+  { name = "partitions", faults = { "partition", "cut", "one-way", "region" } },
+  { name = "pauses", faults = { "pause", "stall" } },
+  { name = "kills", faults = { "kill", "kill-at", "crash" } },
+  { name = "power losses", faults = { "power", "power-at", "zero-tail" } },
+  { name = "shutdowns", faults = { "term", "rolling-term" } },
+  { name = "connection resets", faults = { "reset" } },
+  { name = "slow disks", faults = { "slow-disk", "stuck-disk" } },
+  { name = "wrong clocks", faults = { "skew", "drift", "stutter" } },
+}
+
+-- The same for the faults of single messages, which are listed as "lost or late messages".
+---@type {name: string, faults: string[]}[]
+local MESSAGE_KINDS = {
+  { name = "lost", faults = { "loss", "peer-loss", "drop" } },
+  { name = "late", faults = { "delay", "hold", "spike" } },
+  { name = "repeated", faults = { "duplicate", "replay" } },
+  { name = "reordered", faults = { "reorder" } },
+}
+
+---@param fault string
+---@return string
+local function kind_of(fault)
+  local kind = lists.find(lists.append(lists.append({}, KINDS), MESSAGE_KINDS), function(kind)
+    return lists.contains(kind.faults, fault)
+  end)
+  return kind and kind.name or fault
+end
+
+-- Lists faults in everyday words, as in "partitions, pauses, and lost or late messages".
+---@param faults string[]
+---@return string
+local function in_words(faults)
+  local kinds = lists.map(faults, kind_of)
+  local function among(known)
+    return lists.map(known, function(kind)
+      return lists.contains(kinds, kind.name) and kind.name or nil
+    end)
+  end
+  local names, of_messages = among(KINDS), among(MESSAGE_KINDS)
+  lists.append(names, lists.filter(faults, function(fault) return kind_of(fault) == fault end))
+  if of_messages[1] then
+    table.insert(names, format.join(of_messages, " or ") .. " messages")
+  end
+  return format.join(names, of_messages[2] and names[2] and ", and " or " and ")
+end
+
+---@param page sim.ScreenPage
+---@param label string
+---@param texts string[] each begins a line
+local function add_rows(page, label, texts)
+  for i, text in ipairs(texts) do
+    page:row(i == 1 and label or "", text, { indent = LABEL })
+  end
+end
+
+-- Adds the faults that the nodes survived, those without an effect, and those that no seed began.
+-- Similar faults share a name, which appears only in the first of these lists that has any of them.
+---@param page sim.ScreenPage
+---@param faults sim.Effects[]
+local function add_faults(page, faults)
+  local listed = {}
+  local function add(label, test)
+    local names = lists.map(faults, function(sum)
+      return test(sum) and not lists.contains(listed, kind_of(sum.fault)) and sum.fault or nil
+    end)
+    add_rows(page, label, { names[1] and in_words(names) })
+    lists.append(listed, lists.map(names, kind_of))
+  end
+  add("Survived", function(sum) return effects.has_any(sum) or effects.stop_only(sum) end)
+  add("No effect", function(sum) return sum.windows > 0 end)
+  add("Not started", function(sum) return sum.windows == 0 end)
+end
+
+-- Returns a phrase for each check that was off, with the first of its reasons.
+---@param omissions sim.Omission[]
+---@return string[]
+local function checks_off(omissions)
+  local names = lists.distinct(lists.map(omissions, function(off) return off.name end))
+  return lists.map(names, function(name)
+    local alike = lists.filter(omissions, function(off) return off.name == name end)
+    local seeds = 0
+    for _, off in ipairs(alike) do
+      seeds = seeds + (off.seeds or math.huge)
+    end
+    return ("%s%s, %s %s"):format(name,
+      seeds < math.huge and " in " .. format.count(seeds, "seed") or "",
+      alike[2] and "for example since" or "since", alike[1].why)
+  end)
+end
+
+-- Adds what a search without a failure has tried, for a terminal.
+---@param page sim.ScreenPage
+---@param totals sim.Totals
+local function add_tried_in_words(page, totals)
+  local record = totals.tried
+  add_faults(page, record.faults)
+  add_rows(page, "Also passed", { totals["challenge-seeds"] and totals["challenge-seeds"] > 0
+    and not lists.find(totals.doubts, function(doubt) return doubt.kind == "challenge" end)
+    and ("the challenge's own test, with %s"):format(
+      format.count(totals["challenge-seeds"], "seed")) or nil })
+  add_rows(page, "Not tried", tried.left_out(record))
+  add_rows(page, "Not checked", checks_off(record["checks-off"]))
+  add_rows(page, "Not judged", lists.map(record.unknown, function(unknown)
+    return ("%s, such as seed %d: %s"):format(format.count(unknown.seeds, "seed"), unknown.seed,
+      tried.quoted(unknown))
+  end))
+  add_rows(page, "Not reached", totals_of.unreached(totals))
+  page:paragraph(record["is-partial"] and tried.PARTIAL or "")
+end
+
+-- Adds the same for a pipe.
+---@param page sim.ScreenPage
+---@param totals sim.Totals
+local function add_tried_in_full(page, totals)
+  if (totals["longest-outage"] or 0) > 0 then
+    page:line(("The longest period of continuous faults lasted %d s."):format(
+      totals["longest-outage"]))
+  end
+  if totals["challenge-seeds"] then
+    page:line(("The challenge's own test also ran for %s, with your options added."):format(
+      format.count(totals["challenge-seeds"], "seed")))
+  end
+  page:add(tried.lines(totals.tried))
+  for i, name in ipairs(totals_of.unreached(totals)) do
+    page:paragraph(i == 1 and "No run reached these situations:" or "")
+    page:paragraph(name, { lead = "  " })
+  end
+end
+
+---@param page sim.ScreenPage
+---@param totals sim.Totals
+local function add_counts(page, totals)
+  if totals["cannot-judge"] then
+    page:paragraph("Cannot judge, because of a simulator limit: " .. totals["cannot-judge"],
+      { indent = 2 })
+  end
+  if not page.is_terminal then
+    page:line(("%s: %d valid, %d invalid, %d unknown; %d operations, %d messages; fingerprint %s")
+      :format(format.count(totals.seeds, "seed"), totals["valid-count"], totals["invalid-count"],
+        totals["unknown-count"], totals.operations, totals.messages, totals.fingerprint))
+  elseif totals.failures[2] then
+    page:paragraph(("%s of %s failed."):format(format.whole(#totals.failures),
+      format.count(totals.seeds, "seed")))
+  end
+  if totals["slow-seeds"] then
+    page:paragraph(("Stopped for taking too long: %s %s."):format(
+      totals["slow-seeds"][2] and "seeds" or "seed", format.list(totals["slow-seeds"], SLOW_SEEDS)))
+  end
+end
+
+--- Adds the header of a search in a terminal: what ran, and how large the runs were.
+---@param page sim.ScreenPage
+---@param totals sim.Totals
+---@param title sim.Title
+function summary.add_header(page, totals, title)
+  if not page.is_terminal then
+    return
+  end
+  local facts, largest, outage = {}, totals.largest, totals["longest-outage"] or 0
+  lists.append(facts, { not header.add_title(page, title) and title.remark or nil })
+  if not totals.failures[1] then
+    lists.append(facts, { largest and "up to " .. format.count(largest.nodes, "node") })
+    table.insert(facts, format.count(totals.operations, "operation"))
+    lists.append(facts, { outage > 0 and ("up to %d s of faults"):format(outage) or nil })
+  end
+  page:phrases(facts, "dim")
+  page:rule()
+end
+
+--- Adds the totals of a search, its table of faults, and what it has tried if nothing failed.
+---@param page sim.ScreenPage
+---@param totals sim.Totals
+function summary.add(page, totals)
+  local failed = totals.failures[1]
+  add_counts(page, totals)
+  if totals.seeds == 0 or failed and failed.style == "survey" then
+    return
+  end
+  local cells = totals.checklist
+  if cells[1] and (not page.is_terminal or checklist.is_informative(cells, failed ~= nil)) then
+    checklist.add(page, cells)
+    page:line()
+  end
+  if failed or totals["checker-error"] then
+    return
+  elseif page.is_terminal then
+    add_tried_in_words(page, totals)
+  else
+    add_tried_in_full(page, totals)
+  end
+end
+
+return summary

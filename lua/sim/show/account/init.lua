@@ -1,0 +1,233 @@
+--- An account is the one description of a result: its mark, its headline, its figures, its evidence
+--- in order, and the kind of command to try next. Every screen, the report, JSON, JUnit and
+--- Markdown are made from it, so none of them has to order evidence or read a sentence.
+---
+--- An account is plain data. It can be kept after its run, and accounts.plain prepares it for
+--- another thread. core/README.md says how a finding gets from a detector to the screen.
+
+local build_items = require "sim.show.account.build"
+local effects = require "sim.nemesis.effects"
+local figures = require "sim.show.account.figures"
+local headlines = require "sim.show.account.headline"
+local items_of = require "sim.show.account.items"
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+local marks = require "sim.verdict.marks"
+local next_step = require "sim.show.next_step"
+local order = require "sim.show.account.order"
+local sources = require "sim.nemesis.sources"
+
+---@alias sim.Word "VALID"|"WARNING"|"UNKNOWN"|"INVALID"
+
+---@class sim.Account
+---@field mark sim.Mark
+---@field valid sim.Validity
+---@field kind string a code for the reason; lua/docs/results.md lists them
+---@field headline string the reason, in one line
+---@field short_headline string? the headline for a screen whose table shows the missed limits
+---@field is_qualified boolean? true if the headline continues the word VALID, as in "VALID in
+---   Maelstrom, but too slow"
+---@field reservation string? the reason for the mark "!"
+---@field standing string? says whether the run meets the limits of its challenge
+---@field challenge string? the challenge whose limits apply to `figures`
+---@field figures sim.Figure[]
+---@field items sim.AccountItem[] the evidence, in its final order
+---@field next_kind sim.StepKind? the kind of command to suggest
+---@field policy sim.PolicyName? the policy that judged the run; nil unless there was a single run
+---@field findings sim.Detected[]? the findings with their codes but without their evidence; nil
+---   unless there was a single run
+---@field limit string? a description of the simulator limit that kept the run from being judged
+---@field faults sim.Effects[] the effects of each fault that the options asked for
+---@field checks-off sim.Omission[]
+
+local accounts = {}
+
+---@type table<sim.Decision, sim.Account>
+local built = setmetatable({}, { __mode = "k" })
+
+-- Maps newer finding codes to the `kind` that earlier releases reported for them, so that programs
+-- which read `kind` keep working.
+---@type table<sim.Code, sim.Code>
+local KINDS = { ["nothing to judge"] = "too little", ["undecided"] = "too little",
+  ["late recovery"] = "late" }
+
+---@generic T: table
+---@param from T
+---@return T
+local function copy_of(from)
+  local copy = {}
+  for key, field in pairs(from) do
+    copy[key] = field
+  end
+  return copy
+end
+
+---@param run sim.Run
+---@param decision sim.Decision
+---@return sim.Account
+local function build(run, decision)
+  local cause, task = decision.cause, figures.task(run)
+  local headline, short_headline = headlines.of(run, decision)
+  local items = build_items(run, decision, headline)
+  return { mark = decision.mark, valid = decision.valid, policy = run.policy,
+    kind = cause and (KINDS[cause.code] or cause.code) or "valid",
+    headline = headline, short_headline = short_headline,
+    is_qualified = decision.valid == true and decision.mark ~= "VALID",
+    reservation = headlines.reservation(run, decision),
+    standing = headlines.standing(run, decision), challenge = task and task.name,
+    figures = figures.of(run), items = items, next_kind = next_step.kind(run, decision, items),
+    findings = lists.map(run.findings, function(found)
+      return { code = found.code, class = found.class, node = found.node, time = found.time,
+        location = found.location }
+    end),
+    limit = cause and cause.code == "cannot judge" and headlines.phrase(cause, run) or nil,
+    faults = effects.of(sources.names(run.opts), run.faults),
+    ["checks-off"] = lists.map(run.warnings, function(warning)
+      return warning.kind == "checks off" and { name = warning.node, why = warning.text } or nil
+    end) }
+end
+
+--- Returns the account of a judged run. It is built on the first call, and then shared, so callers
+--- must not change it.
+---@param run sim.Run
+---@param decision sim.Decision? the decision under a command's own policy; default: the run's
+---   decision
+---@return sim.Account
+function accounts.of(run, decision)
+  decision = decision or run.decision
+  built[decision] = built[decision] or build(run, decision)
+  return built[decision]
+end
+
+--- Returns an account without evidence, such as that of a whole search.
+---@param mark sim.Mark
+---@param kind string
+---@param headline string
+---@return sim.Account
+function accounts.new(mark, kind, headline)
+  return { mark = mark, valid = marks.validity(mark), kind = kind, headline = headline,
+    figures = json.array(), items = json.array(), faults = json.array(),
+    ["checks-off"] = json.array() }
+end
+
+--- Returns the account of a run that was abandoned. Its mark is UNKNOWN.
+---@param kind string
+---@param limit string a sentence that says why the run was abandoned
+---@return sim.Account
+function accounts.given_up(kind, limit)
+  local account = accounts.new("UNKNOWN", kind, headlines.CANNOT_JUDGE .. limit)
+  account.limit = limit
+  return account
+end
+
+--- Returns a copy of an account with further items, each in its place in the order.
+---@param account sim.Account
+---@param items sim.AccountItem[]
+---@return sim.Account
+function accounts.with(account, items)
+  local copy = copy_of(account)
+  copy.items = order.arrange(lists.append(lists.append({}, account.items), items))
+  return copy
+end
+
+--- Returns the account of a failure in a search, from its verdict record. The record may come from
+--- a file of an earlier release. Releases up to 0.4.0 wrote only a line such as "INVALID: 3 values
+--- lost".
+---@param record sim.Verdict?
+---@param line string
+---@return sim.Account
+function accounts.of_record(record, line)
+  if type(record) ~= "table" or not (record.mark and record.headline) then
+    return accounts.new("INVALID", "failure", (line:gsub("^INVALID: ", "")))
+  end
+  local account = accounts.new(record.mark, record.kind, record.headline)
+  account.is_qualified, account.policy = account.valid == true, record.policy
+  return accounts.with(account, items_of.of_rows(record.rows or {}))
+end
+
+--- Returns a copy of an account with only some of its items.
+---@param account sim.Account
+---@param is_kept fun(item: sim.AccountItem): any
+---@return sim.Account
+function accounts.only(account, is_kept)
+  local copy = copy_of(account)
+  copy.items = lists.filter(account.items, is_kept)
+  return copy
+end
+
+--- Returns a copy of an account without the items that its story tells.
+---@param account sim.Account
+---@return sim.Account
+function accounts.after_story(account)
+  return accounts.only(account, function(item) return order.entry(item.topic).follows_story end)
+end
+
+--- Returns a copy of an account that can be sent to another thread. Its rows do not refer to the
+--- checker's results.
+---@param account sim.Account
+---@return sim.Account
+function accounts.plain(account)
+  local copy = copy_of(account)
+  copy.items = lists.map(account.items, function(item)
+    local plain = copy_of(item)
+    plain.rows = lists.map(item.rows, function(row)
+      local plain_row = copy_of(row)
+      plain_row.case = nil
+      return plain_row
+    end)
+    return plain
+  end)
+  return copy
+end
+
+--- Returns the first item with a topic, or nil.
+---@param account sim.Account
+---@param topic sim.Topic
+---@return sim.AccountItem?
+function accounts.find(account, topic)
+  return lists.find(account.items, function(item) return item.topic == topic end)
+end
+
+--- Returns the item that leads the evidence: the first cause, symptom or missed limit, or else the
+--- first item of any role.
+---@param account sim.Account
+---@return sim.AccountItem?
+function accounts.lead(account)
+  return lists.find(account.items, function(item)
+    return item.role == "cause" or item.role == "symptom" or item.role == "limit"
+  end) or account.items[1]
+end
+
+--- Returns the rows of all items, in order.
+---@param account sim.Account
+---@return sim.Row[]
+function accounts.rows(account)
+  local rows = json.array()
+  for _, item in ipairs(account.items) do
+    lists.append(rows, item.rows)
+  end
+  return rows
+end
+
+--- Returns the word that follows the sign of a verdict, and the text after that word. A valid run
+--- with the sign "!" gets the word WARNING, since "! VALID" reads as "not valid".
+---@param account sim.Account
+---@param is_short boolean? true to prefer the short headline
+---@return sim.Word word
+---@return string text
+function accounts.words(account, is_short)
+  local text = is_short and account.short_headline or account.headline
+  if account.valid == true and account.mark ~= "VALID" then
+    return "WARNING", (account.is_qualified and "VALID " or "") .. text
+  end
+  return assert(marks.word(account.valid)), text
+end
+
+--- Returns the result as one line, such as "INVALID: 3 values lost".
+---@param result sim.Account|sim.Verdict
+---@return string
+function accounts.line(result)
+  return marks.word(result.valid) .. ": " .. result.headline
+end
+
+return accounts

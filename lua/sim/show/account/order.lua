@@ -1,0 +1,144 @@
+--- Decides the order of the items of a result, and which item explains another. Every command, the
+--- report and the JSON keys follow this one table.
+---
+--- Each item has a topic, which is the key of its row in the table. Most topics stand for one kind
+--- of finding. A finding gets several topics if the recorded facts tell its cases apart, as they do
+--- for a value that the network dropped and a value that no node passed on.
+
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+
+---@alias sim.Topic
+---| "simulator limit"
+---| "script error" # an error that the headline names
+---| "disconnected graph"
+---| "problem" # whatever ended the run, such as a crash
+---| "other script error"
+---| "repeated error" # a failed operation or a problem that only quotes the script's error
+---| "refused message" # a message without a handler, or without a field that its handler declares
+---| "misread" # a script read a name or a field that does not exist
+---| "silence"
+---| "no success"
+---| "reason" # what a search has learned about the cause of its failure
+---| "dropped value" # the network dropped the last message with a lost value
+---| "late value" # a lost value arrived after the final read
+---| "lost value"
+---| "doubt" # a reason for the mark "!" of several runs
+---| "warning"
+---| "node warning" # a line that a script has logged as a warning
+---| "wrong result"
+---| "missed limit"
+---| "defect" # a wrong result that does not refute the history, such as a value that is read twice
+---| "history warning"
+---| "aside" # a warning that does not count against a pass
+---| "difference" # the nodes' data differ in the end
+---| "stack"
+---| "condition" # a condition of the run that the user must know, such as a check that was off
+---| "favour" # the program relies on something that only the simulator provides
+---| "remedy"
+---| "history note"
+---| "dead tasks"
+---| "pending"
+---| "waited"
+---| "remark"
+---| "figure"
+
+--- A "cause" names a mistake in the program, and a "symptom" shows its effect on clients. A "limit"
+--- is a limit of a challenge that the run has missed. A "remedy" names an option that accepts the
+--- behaviour. A "note" may help, but proves nothing.
+---@alias sim.ItemRole "cause"|"symptom"|"limit"|"warning"|"remedy"|"note"|"figure"
+
+---@class (exact) sim.TopicEntry
+---@field topic sim.Topic
+---@field role sim.ItemRole
+---@field explains sim.Topic[]? the topics that add nothing once this topic is shown. A screen that
+---   is short of rows leaves them out, but pipes and the report keep them
+---@field after_pass "warning"|"hint"|nil how `challenge` treats a warning of this topic in a run
+---   that passes. A "warning" gives the challenge the mark "!", and a "hint" is only printed
+---@field follows_story boolean? true if a story does not tell this topic, so it is shown after one
+
+local order = {}
+
+---@type sim.TopicEntry[]
+local TOPICS = {
+  { topic = "simulator limit", role = "warning", follows_story = true },
+  { topic = "script error", role = "cause", after_pass = "warning",
+    explains = { "repeated error", "lost value", "history warning", "history note", "pending",
+      "waited" } },
+  { topic = "disconnected graph", role = "cause",
+    explains = { "lost value", "missed limit", "node warning", "wrong result", "history warning",
+      "history note", "pending", "waited" } },
+  { topic = "problem", role = "cause" },
+  { topic = "other script error", role = "cause", after_pass = "warning" },
+  { topic = "refused message", role = "cause", after_pass = "warning" },
+  { topic = "misread", role = "cause", after_pass = "hint" },
+  { topic = "silence", role = "cause" },
+  { topic = "repeated error", role = "symptom" },
+  { topic = "no success", role = "symptom" },
+  { topic = "reason", role = "cause", follows_story = true },
+  { topic = "dropped value", role = "symptom", explains = { "missed limit", "difference" } },
+  { topic = "late value", role = "symptom", explains = { "difference" } },
+  { topic = "lost value", role = "symptom", explains = { "missed limit", "difference" } },
+  { topic = "doubt", role = "warning", follows_story = true },
+  { topic = "warning", role = "warning", after_pass = "warning" },
+  { topic = "node warning", role = "warning", after_pass = "hint" },
+  { topic = "wrong result", role = "symptom", explains = { "missed limit" } },
+  { topic = "missed limit", role = "limit" },
+  { topic = "defect", role = "symptom" },
+  { topic = "history warning", role = "warning", after_pass = "warning" },
+  { topic = "aside", role = "warning" },
+  { topic = "difference", role = "warning" },
+  { topic = "stack", role = "warning" },
+  { topic = "condition", role = "warning", follows_story = true },
+  { topic = "favour", role = "warning", after_pass = "hint" },
+  { topic = "remedy", role = "remedy", follows_story = true },
+  { topic = "history note", role = "note" },
+  { topic = "dead tasks", role = "note" },
+  { topic = "pending", role = "note", follows_story = true },
+  { topic = "waited", role = "note" },
+  { topic = "remark", role = "note" },
+  { topic = "figure", role = "figure" },
+}
+
+---@type table<sim.Topic, sim.TopicEntry>
+local BY_TOPIC = {}
+for _, entry in ipairs(TOPICS) do
+  BY_TOPIC[entry.topic] = entry
+end
+
+--- Returns the row of the table for a topic.
+---@param topic sim.Topic
+---@return sim.TopicEntry
+function order.entry(topic)
+  return (assert(BY_TOPIC[topic], "not the topic of an item"))
+end
+
+--- Returns copies of the items in their final order, each with its `role` and `explained_by`. Items
+--- of one topic keep their order. An item that is explained itself explains no other item.
+---@param items sim.AccountItem[]
+---@return sim.AccountItem[]
+function order.arrange(items)
+  local by_topic, arranged, explainers = {}, json.array(), {}
+  for _, item in ipairs(items) do
+    lists.add(by_topic, order.entry(item.topic).topic, item)
+  end
+  for _, entry in ipairs(TOPICS) do
+    local explained_by = explainers[entry.topic]
+    for _, item in ipairs(by_topic[entry.topic] or {}) do
+      local copy = {}
+      for key, field in pairs(item) do
+        copy[key] = field
+      end
+      copy.role, copy.explained_by = entry.role, explained_by
+      table.insert(arranged, copy)
+    end
+    if by_topic[entry.topic] and not explained_by then
+      for _, topic in ipairs(entry.explains or {}) do
+        explainers[topic] = explainers[topic] or entry.topic
+      end
+    end
+  end
+  return arranged
+end
+
+return order

@@ -1,0 +1,123 @@
+--- Reads from the account of one run what `challenge` says about that run: why it did not pass, or
+--- what casts doubt on its pass.
+
+local accounts = require "sim.show.account"
+local json = require "hearsay.json"
+local lists = require "sim.base.lists"
+local order = require "sim.show.account.order"
+local rows_of = require "sim.diagnosis.rows"
+local timing = require "sim.record.timing"
+
+---@class (exact) sim.Reason why a run does not pass its challenge
+---@field kind string a code, like the `kind` of an account
+---@field text string
+---@field short_text string? the text for a screen whose table shows the missed limits
+
+local reasons = {}
+
+local AFTER_QUIET = ("%g s after the load and the faults ended, "):format(timing.QUIET)
+
+---@param code string?
+---@param phrase string
+---@return string
+local function with_time(code, phrase)
+  return (code == "diverged" and AFTER_QUIET or "") .. phrase
+end
+
+--- Says why a valid run has the mark "!". Returns the headline for any other run.
+---@param account sim.Account
+---@return string
+function reasons.doubt(account)
+  return account.reservation and with_time(account.kind, account.reservation) or account.headline
+end
+
+--- Says why a run does not pass. A valid run fails only by missing a limit. But if a mistake in the
+--- script or a lost value leads its evidence, that is named instead, since it may be the cause.
+---@param account sim.Account
+---@return sim.Reason
+function reasons.failure(account)
+  local missed = accounts.find(account, "missed limit")
+  if account.valid ~= true then
+    return { kind = account.kind, text = accounts.line(account) }
+  elseif missed and (accounts.lead(account) == missed or account.kind == missed.code) then
+    return { kind = "over the limits", text = missed.phrase, short_text = missed.short_phrase }
+  end
+  return { kind = account.kind, text = reasons.doubt(account) }
+end
+
+--- Returns the first example of what is wrong, as a sentence, or nil.
+---@param account sim.Account
+---@return string?
+function reasons.example(account)
+  local item = lists.find(account.items, function(item)
+    return item.role == "symptom" and item.rows[1].about == "history"
+      or item.topic == "aside" and item.code == account.kind
+  end)
+  return item and rows_of.sentence(item.rows[1])
+end
+
+--- Returns the kind of command to suggest after a run. The report explains a missed limit.
+---@param account sim.Account
+---@return sim.StepKind?
+function reasons.next_kind(account)
+  local is_limit = account.valid == true and reasons.failure(account).kind == "over the limits"
+  return is_limit and "report" or account.next_kind
+end
+
+--- Returns the lines to show below a warning: the script's lines that raised an error, and the
+--- timers and tasks that were still waiting.
+---@param account sim.Account
+---@return string[]
+function reasons.quoted_lines(account)
+  return lists.map(accounts.rows(account), function(row)
+    return (row.kind == "excerpt" or row.kind == "pending") and rows_of.sentence(row) or nil
+  end)
+end
+
+--- Says how the nodes' data differ in the end, unless another finding already reports that.
+---@param account sim.Account
+---@return string?
+function reasons.difference(account)
+  local item = accounts.find(account, "difference")
+  return item and with_time(item.code, assert(item.phrase))
+end
+
+--- Returns a sentence for each warning that gives a pass the mark "!". It leaves out a warning that
+--- the headline already quotes.
+---@param account sim.Account
+---@return string[]
+function reasons.warnings(account)
+  return lists.map(account.items, function(item)
+    local row = item.rows[1]
+    local is_quoted = row and row.brief or item.code == "data race" and item.code == account.kind
+    return order.entry(item.topic).after_pass == "warning" and row.severity == "warning"
+      and not is_quoted and rows_of.sentence(row) or nil
+  end)
+end
+
+--- Returns the items that are worth showing after a pass, but do not count against it.
+---@param account sim.Account
+---@return sim.AccountItem[]
+function reasons.hints(account)
+  return lists.filter(account.items, function(item)
+    return order.entry(item.topic).after_pass == "hint"
+  end)
+end
+
+--- Returns the evidence as the sentences that --json has under `notes`: the causes, the warnings,
+--- the first example of each symptom, and the tasks that died or were still waiting.
+---@param account sim.Account
+---@return string[]
+function reasons.notes(account)
+  local notes = json.array()
+  for _, item in ipairs(account.items) do
+    local is_noted = item.role == "cause" or item.role == "symptom"
+      or order.entry(item.topic).after_pass or item.topic == "pending" or item.topic == "dead tasks"
+    for _, row in ipairs(is_noted and item.rows or {}) do
+      lists.append(notes, { row.depth ~= "all" and rows_of.sentence(row) or nil })
+    end
+  end
+  return notes
+end
+
+return reasons

@@ -1,0 +1,133 @@
+--- Writes one item of an account (sim.show.account), or one command, onto a page.
+
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+local pages = require "sim.show.page"
+local rows_of = require "sim.diagnosis.rows"
+
+---@class (exact) sim.ItemForm
+---@field depth sim.Depth
+---@field has_label_column boolean? true to put labels into a column of their own, as the table of
+---   `test` in a pipe does
+---@field store string? the folder of the stored run, which has the nodes' logs
+---@field indent integer the column at which the headline begins
+
+local item_lines = {}
+
+local DEPTHS = { essential = 1, full = 2, all = 3 }
+local INDENT = 2 -- indents all lines of an item but the first
+local TIME = 12 -- the column at which the text of an event begins
+local SOURCE_INDENT, SOURCE_ROWS = 3, 3 -- for one quoted source line
+-- the colour of a label, by the severity of its row
+local LABEL_COLORS = { limit = "UNKNOWN", warning = "UNKNOWN", error = "INVALID" }
+-- the colour of a text beside the column of labels, by its severity or the colour of a workload
+local TEXT_COLORS = { limit = "UNKNOWN", warning = "UNKNOWN", remark = "UNKNOWN",
+  yellow = "UNKNOWN" }
+
+---@param page sim.ScreenPage
+---@param row sim.Row
+---@param is_first boolean
+---@param form sim.ItemForm
+local function add_row(page, row, is_first, form)
+  local text = rows_of.text(row)
+  local log = form.store and row.log and ("(%s/%s)"):format(form.store, row.log) or nil
+  if form.has_label_column then
+    page:row(row.label, text,
+      { color = TEXT_COLORS[row.color or row.severity] or row.color, last_word = log })
+  elseif row.label ~= "" then
+    page:paragraph(text, { lead = row.label .. ": ", indent = INDENT, last_word = log,
+      lead_color = LABEL_COLORS[row.severity] or "dim" })
+  else
+    local indent = is_first and 0 or INDENT
+    page:paragraph(text, { lead = (" "):rep(indent), indent = indent, last_word = log })
+  end
+end
+
+---@param page sim.ScreenPage
+---@param known sim.KnownCause
+---@param form sim.ItemForm
+local function add_known(page, known, form)
+  for _, quoted in ipairs(known.source) do
+    page:paragraph((quoted:gsub("^%S+:(%d+ | )", "%1")),
+      { lead = (" "):rep(SOURCE_INDENT), indent = SOURCE_INDENT, max_rows = SOURCE_ROWS })
+  end
+  local log = form.store and known.log and form.store .. "/" .. known.log
+  page:paragraph(known.sentence .. (log and " The traceback is in" or ""),
+    { lead = (" "):rep(form.indent), indent = form.indent, last_word = log })
+end
+
+---@param page sim.ScreenPage
+---@param item sim.AccountItem
+---@param form sim.ItemForm
+local function add_timeline(page, item, form)
+  local indent = TIME
+  if form.has_label_column then
+    page:row(item.rows[1].label, item.timeline.title)
+    indent = pages.INDENT
+  else
+    page:paragraph(item.timeline.title)
+  end
+  for _, event in ipairs(item.timeline.events) do
+    page:paragraph(event.text, { lead_color = "dim", indent = indent,
+      lead = format.pad_left(format.seconds(event.time_us * 1000), indent - 2) .. "  " })
+  end
+end
+
+--- Adds a command with its heading. In a terminal they share a line if they fit.
+---@param page sim.ScreenPage
+---@param step sim.NextStep
+---@param has_label_column boolean? true for a heading without a colon, like the other labels
+function item_lines.step(page, step, has_label_column)
+  local heading = step.heading and step.heading .. (has_label_column and "" or ":")
+  local command = table.concat(step.words, " ")
+  local is_short = heading and format.columns(heading .. "  " .. command) <= page.room
+  if is_short and page.is_terminal and not has_label_column then
+    page:paragraph(command, { lead = heading .. "  ", lead_color = "dim" })
+  else
+    page:command({ heading = heading, words = step.words })
+  end
+end
+
+---@param page sim.ScreenPage
+---@param item sim.AccountItem
+---@param form sim.ItemForm
+local function add_rows(page, item, form)
+  local rows = lists.filter(item.rows, function(row)
+    return DEPTHS[row.depth or "essential"] <= DEPTHS[form.depth]
+  end)
+  for i, row in ipairs(rows) do
+    add_row(page, row, i == 1, form)
+  end
+  for _, line in ipairs(item.lines or {}) do
+    page:paragraph(line, { lead = (" "):rep(rows[1] and INDENT or 0), indent = 2 * INDENT })
+  end
+  if item.step then
+    item_lines.step(page, item.step, form.has_label_column)
+  end
+end
+
+--- Returns whether an item is shown directly below the headline, and indented like it.
+---@param item sim.AccountItem
+---@param form sim.ItemForm
+---@return boolean
+function item_lines.continues_headline(item, form)
+  return item.topic == "reason" or form.depth == "essential" and item.known ~= nil
+end
+
+--- Adds an item. An item that another item explains is left out at the depth "essential".
+---@param page sim.ScreenPage
+---@param item sim.AccountItem
+---@param form sim.ItemForm
+function item_lines.add(page, item, form)
+  if form.depth == "essential" and item.explained_by then
+    return
+  elseif item_lines.continues_headline(item, form) then
+    add_known(page, item.known or { source = {}, sentence = item.rows[1].text }, form)
+  elseif form.depth ~= "all" and item.timeline then
+    add_timeline(page, item, form)
+  else
+    add_rows(page, item, form)
+  end
+end
+
+return item_lines
