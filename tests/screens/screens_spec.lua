@@ -1,16 +1,30 @@
 -- Runs the commands of each file in tests/screens/recorded, and compares their whole output with
--- the file. UPDATE=1 rewrites the files.
+-- the file. UPDATE=1 rewrites the files. Each screen in a terminal must also follow the rules of
+-- rules.lua, both as it is recorded and at another width.
 
 local recording = dofile("tests/screens/recording.lua")
+local rules = dofile("tests/screens/rules.lua")
 local shell = dofile("tests/cli/shell.lua")
 
 local FOLDER = "tests/screens/recorded/"
 local QUICK = { echo_passes = true, echo_wrong = true, read_raises = true, long_error = true,
   counter_lost_update = true }
 
-local has_terminal = recording.has_terminal()
+local WIDTHS = { 40, 52, 64, 72, 120 } -- each file is also tried at one of these widths
 
-for _, file in ipairs(shell.lines(shell.output("ls " .. FOLDER) .. "\n")) do
+local has_terminal = recording.has_terminal()
+local NO_TERMINAL = "needs the program script of util-linux, for a terminal"
+
+local function check_rules(folder, section, screen, columns)
+  for _, found in ipairs({ rules.too_wide(screen, columns), rules.too_long(screen, columns),
+    rules.broken_paths(screen, folder.sh.folder), rules.broken_commands(screen, section.text),
+    rules.silent_omissions(screen, section.text) }) do
+    assert(not found[1], ("%s, at %d columns: %s\n%s"):format(section.words, columns,
+      table.concat(found, "\n"), screen))
+  end
+end
+
+for place, file in ipairs(shell.lines(shell.output("ls " .. FOLDER) .. "\n")) do
   local name = file:match("^(.*)%.txt$")
   local parsed = recording.parse(shell.read(FOLDER .. file))
 
@@ -18,7 +32,7 @@ for _, file in ipairs(shell.lines(shell.output("ls " .. FOLDER) .. "\n")) do
     for _, kind in ipairs({ "terminal", "pipe" }) do
       it("in a " .. kind, function()
         if kind == "terminal" and not has_terminal then
-          return pending("needs the program script of util-linux, for a terminal")
+          return pending(NO_TERMINAL)
         end
         local folder <close> = recording.open(parsed)
         for _, section in ipairs(parsed.sections) do
@@ -31,9 +45,26 @@ for _, file in ipairs(shell.lines(shell.output("ls " .. FOLDER) .. "\n")) do
             end
             assert(section.text == text, ("%s%s: %s now prints this. If that is right, run the "
               .. "spec with UPDATE=1.\n%s"):format(FOLDER, file, section.words, text))
+            if kind == "terminal" then
+              check_rules(folder, section, screen, 80)
+            end
           end
         end
       end)
     end
+
+    local columns = WIDTHS[place % #WIDTHS + 1]
+    it(("in a terminal of %d columns, with colours #slow"):format(columns), function()
+      if not has_terminal then
+        return pending(NO_TERMINAL)
+      end
+      local folder <close> = recording.open(parsed)
+      for _, section in ipairs(parsed.sections) do
+        if section.kind == "terminal" then
+          check_rules(folder, section,
+            recording.run(folder, section, { columns = columns, has_color = true }), columns)
+        end
+      end
+    end)
   end)
 end
