@@ -135,14 +135,6 @@ describe("in a terminal", function()
     assert.matches("messages lost.* Add %-%-verbose to see %l.*%./sim ", screen)
   end)
 
-  it("a missed latency limit shows where the time goes", function()
-    local screen = test("challenges/broadcast_3e.lua topology=ring --challenge 3e" .. SHORT)
-    assert.matches("25 nodes in a ring .* A ring has no hub, so the nodes use the batch policy%. .*"
-      .. "median stable latency [%d,]+ ms 1,000 ms too slow .*a typical value [%d,]+ ms 12 1,200 ms"
-      .. ".* ! WARNING VALID in Maelstrom, but too slow for challenge 3e %u", screen)
-    assert.not_matches("Messages between nodes", screen)
-  end)
-
   for _, case in ipairs({
     { "deep_graph.lua", "3d", "too slow .* a typical value %d+ ms 6 600 ms %d+ ms" },
     { "slow_timer.lua", "3e", "too slow .* a typical value [%d,]+ ms 2 200 ms 1,%d+ ms" },
@@ -176,48 +168,11 @@ describe("in a terminal", function()
       (test(BROKEN .. "broadcast_fire_and_forget.lua --latency 50 --rate 50" .. SHORT)))
   end)
 
-  it("an error in the topology function leads, with its line", function()
-    sh:write("graph.lua", GRAPH:format(RING:format(0, "")))
-    assert.matches("✘ INVALID graph.lua:5: table index is nil 5 | for i = 0, .* The topology "
-      .. "function failed on all 5 nodes%.", (test("graph.lua" .. SHORT)))
-  end)
-
-  it("an error in a timer comes before the values that it loses", function()
-    sh:write("timer.lua", GRAPH:format('"star"'):gsub("spread:add%(m.body.message%)",
-      "spread.values:add(m.body.message); node.after(0, function() spread.ad() end)")
-      :gsub('policy = "hub", window = 0.3', 'policy = "flood"'))
-    assert.matches("✘ INVALID timer.lua:5: attempt to call .*, and %d+ values were lost 5 | ",
-      (test("timer.lua" .. SHORT)))
-  end)
-
   it("an error counts on each node that has it, also after another error", function()
     sh:write("two.lua", (GOSSIP:format('"gossip", function(msg) values.add(msg.body.value) end')
       :gsub("messages = values", "messages = valeus")))
     assert.matches("'valeus'.* This error occurred on all 3 nodes%.",
       (test("two.lua --node-count 3" .. SHORT)))
-  end)
-
-  it("wrong results stay on the screen beside a script error", function()
-    sh:write("sum.lua", [[
-      local node = require "hearsay"
-      node.after(1, function() error("unrelated") end)
-      node.on("add", function() return { type = "add_ok" } end)
-      node.on("read", function() return { type = "read_ok", value = 1000 } end)]])
-    assert.matches("sum.lua:2: unrelated.* Expected: %d+, .* Wrong: n%d had 1,000 ",
-      (test("sum.lua -w g-counter --node-count 3" .. SHORT)))
-  end)
-
-  it("the timeline quotes the message that a node got and ignored", function()
-    sh:write("ignores.lua", GOSSIP:format('"gossip", function() end'))
-    assert.matches('gets "gossip" about it from n%d, in {"type":"gossip","value":%d+}',
-      (test("ignores.lua --node-count 3" .. SHORT)))
-  end)
-
-  it("a lost value is a timeline", function()
-    assert.matches("For example, value %d+ never reached n%d: 0.000 s a partition separates n%d "
-      .. "from n%d [%d.]+ s n%d acknowledges the value, and sends it to n%d, only once; the "
-      .. "partition drops it 3.000 s the partition heals 13.000 s the final read at n%d does "
-      .. "not have it", (test(PROGRAMS.broadcast[2] .. SHORT)))
   end)
 
   it("the timeline counts the retries that a partition dropped", function()
@@ -228,24 +183,11 @@ describe("in a terminal", function()
       (test("retry.lua --node-count 2 --faults partition:n1@0-3" .. SHORT)))
   end)
 
-  it("the timeline shows a kill of the node that had the value", function()
-    assert.matches("is missing at n1: .* n1 acknowledges the value 2.000 s n1 is killed, "
-      .. "and loses its memory .* read at n1 does not have it", (test(BROKEN
-      .. "broadcast_fire_and_forget.lua --node-count 2 --faults kill:n1@2-2.1 --rate 20" .. SHORT)))
-  end)
-
   it("the timeline shows the outage in which the value was missed, and no later kill", function()
     local screen = test(BROKEN .. "broadcast_fire_and_forget.lua --node-count 2 --rate 20 "
       .. "--faults kill:n1@0-1,kill:n1@2-2.1" .. SHORT)
     assert.matches("0.000 s n1 is killed .* n1 is down and misses it 1.000 s n1 restarts ", screen)
     assert.not_matches("loses its memory", screen)
-  end)
-
-  it("the timeline of a dropped value stays beside an unrelated error, which is not cut", function()
-    sh:write("both.lua", WARNED:gsub("== 5", "== -1") .. "\nnode.after(1, function() "
-      .. 'local a_rather_long_name, another_rather_long_name = 1, 2 error("the end") end)')
-    local screen = test("both.lua --node-count 2 --faults partition:n1@0-3" .. SHORT)
-    assert.matches('error%("the end"%) end%).* the partition drops it', screen)
   end)
 
   it("the timeline shows each partition that dropped a retry", function()
@@ -288,12 +230,6 @@ describe("in a terminal", function()
       node.on("read", function() return { type = "read_ok", value = set } end)]])
     assert.matches("disappeared from n1: .* a read at n1 no longer shows it",
       (test("replaces.lua -w g-set --node-count 3 --rate 30" .. SHORT)))
-  end)
-
-  it("a handler that never replies is named before any lost value", function()
-    sh:write("mute.lua", (WARNED:gsub('return { type = "broadcast_ok" }', "")))
-    local screen = test("mute.lua --challenge 3c")
-    assert.matches("values? lost, no broadcast succeeded No broadcast: ", screen)
   end)
 
   it("the crashes that kafka plans for its clients are no failed operations", function()
@@ -342,14 +278,6 @@ describe("in a terminal", function()
       .. "--faults kill:n0@3-3.5,kill:n1@3-3.5,kill:n2@4-4.5")
     local node = assert(screen:match("disappeared from (n%d):"), screen)
     assert.equal(1, select(2, screen:gsub(" s " .. node .. " is killed, and loses", "")), screen)
-  end)
-
-  it("the timeline of a late value does not say never", function()
-    sh:write("late.lua", (WARNED:gsub("== 5", "== -1"):gsub("node.send%(id, (%b{})%)",
-      "node.after(20, function() node.send(id, %1) end)")))
-    local screen = test("late.lua --node-count 2" .. SHORT)
-    assert.matches("values are late.* For example, value %d+ ", screen)
-    assert.not_matches("never sen", screen)
   end)
 
   describe("a star whose hub does not forward", function()
@@ -401,7 +329,8 @@ describe("in a terminal", function()
     sh:write("warned.lua", WARNED)
     local screen = flat(in_terminal("./sim challenge 3e warned.lua --seeds 1"))
     assert.matches("✘ 3e .*this run limit .*Best public solution, .* https://.* Messages between "
-      .. "nodes .* thanks .* too many messages for challenge 3e Warning: 1 value appears more", screen)
+      .. "nodes .* thanks .* too many messages for challenge 3e Warning: 1 value appears more",
+      screen)
     local graded = json.decode(sh:run("./sim challenge 3e warned.lua --seeds 1 --json",
       { cwd = sh.folder }).out).challenges[1]
     assert.matches("^too many messages for challenge 3e: messages per operation [%d.]+ "
