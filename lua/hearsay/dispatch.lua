@@ -20,6 +20,7 @@ local dispatch = {
   unfinished_inits = {}, -- a set: the coroutines of those that have begun, and not returned
   last_on_init = nil, -- a function that runs after those
   give_way = {}, -- by type: a function that moves the library's handler, see hearsay.internal.own
+  defaults = nil, -- the table that the script has given node.parameters
   explain = nil, -- function(msg): logs why a message has no handler, and returns whether it knows
   all_started_at = math.huge, -- the time from which every node is known to run
   keeps_disks = false, -- whether the host never replaces a disk. Only Maelstrom is known not to

@@ -269,6 +269,7 @@ function node.parameters(defaults, ...)
         .. "not a %s"):format(tostring(name), type(value)), 2)
     end
   end
+  dispatch.defaults = defaults
   local source, arguments = debug.getinfo(2, "S").source, parameters.without_data({ ... })
   return dispatch.watch(parameters.read(defaults, arguments, function(name)
     -- The shipped scripts had other names in earlier releases.

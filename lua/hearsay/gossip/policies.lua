@@ -58,6 +58,26 @@ function policies.foreign_options(name, given)
   return found
 end
 
+--- The given options that a built-in policy lacks, and that the script's default policy lists in
+--- its `OPTIONS`. So an argument can replace a policy of the user's by a built-in one.
+---@param name string? of a built-in policy; without one, there are none
+---@param given table
+---@param default any the default of the script's parameter `policy`
+---@return string[]
+function policies.options_of_default(name, given, default)
+  local found = {}
+  for option in pairs(name and default and given or {}) do
+    if type(option) == "string" and not has_word(policies.options[name], option) then
+      local declared = (policies.find(default) or {}).OPTIONS
+      if type(declared) == "table" and declared[option] then
+        table.insert(found, option)
+      end
+    end
+  end
+  table.sort(found)
+  return found
+end
+
 ---@param name string of a file
 ---@return function? chunk
 local function find_file(name)

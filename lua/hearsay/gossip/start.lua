@@ -23,6 +23,18 @@ local function with_own_options(text)
   return start .. table.concat(require("hearsay.sorted").keys(is_known), ", ")
 end
 
+-- Removes the options of other policies, and says so.
+---@param options table
+---@param names string[]
+---@param policy_name string?
+local function drop_options(options, names, policy_name)
+  for _, option in ipairs(names) do
+    options[option] = nil
+    node.log("hearsay: note the policy %s has no option %s", policy_name, option)
+    dispatch.declare("unused option " .. option, policy_name)
+  end
+end
+
 ---@param options table
 ---@return table spread
 return function(options)
@@ -51,11 +63,8 @@ return function(options)
   elseif durable ~= nil and not name then
     guess = require("hearsay.compat.durable_option")(own, durable)
   end
-  for _, option in ipairs(policies.foreign_options(name, own)) do
-    own[option] = nil
-    node.log("hearsay: note the policy %s has no option %s", name, option)
-    dispatch.declare("unused option " .. option, name)
-  end
+  drop_options(own, policies.foreign_options(name, own), name)
+  drop_options(own, policies.options_of_default(name, own, (dispatch.defaults or {}).policy), name)
   local start = wanted and wanted ~= "star" and policy.start_without_star or policy.start
   local has_started, spread = pcall(start, own)
   if not has_started then -- an error about an option names the script's line

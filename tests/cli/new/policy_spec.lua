@@ -48,6 +48,13 @@ describe("a policy of one's own", function()
     assert.equal(slower, fingerprint("edited_node.lua"))
   end)
 
+  it("can be compared with a built-in one, which lacks its options", function()
+    local ran = sim("compare --json my_policy_node.lua policy=./my_policy.lua,batch" .. SMALL)
+    assert.equal(2, #assert(json.decode(ran.out), ran.err))
+    sh:write("typo.lua", (sh:read("my_policy_node.lua"):gsub("topology = ", "toplogy = ")))
+    assert.matches("unknown option toplogy", test("typo.lua policy=batch").err)
+  end)
+
   it("lists all options after a typo, also those that the policy never gets", function()
     sh:write("typo.lua", (sh:read("my_policy_node.lua"):gsub("topology = ", "toplogy = ")))
     assert.matches("unknown option toplogy; known are durable, fanout, policy, retry, topology, "
