@@ -9,7 +9,6 @@ local figures = require "sim.graph.figures"
 local format = require "sim.base.format"
 local graph = require "sim.graph"
 local interrupts = require "sim.base.interrupts"
-local json = require "hearsay.json"
 local kinds = require "sim.base.kinds"
 local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
@@ -26,7 +25,6 @@ local terminal = require "cli.terminal"
 
 local DEFAULT_NODES, LABEL = 25, 26
 local NOT_CONNECTED = 1
-local NO_PATHS = "none: some nodes cannot reach others"
 -- The bytes that one link needs at least. The estimate is low on purpose, so that the memory check
 -- refuses only graphs that are certainly too large.
 local LINK_BYTES = 400
@@ -183,10 +181,19 @@ local function of_name(opts)
   local net = opts.network and reading(opts.network, network.build, opts.network, ids)
     or { regions = {}, region_of = {} }
   local built = reading(name, build, name, ids, opts.seed, net.region_of)
+  local why_apart, notes = graph.why_apart(built.neighbours, ids), built.notes
+  if graph.is_file(name) then
+    local both, one_way = checks.both_ways(built.neighbours, ids)
+    if one_way then
+      local is_refused = why_apart ~= nil
+      why_apart, notes = graph.why_apart(both, ids), lists.append({}, notes or {})
+      table.insert(notes, "their reverse links are added here, as they are for a script. "
+        .. "--topology adds none" .. (is_refused and ", and refuses the graph" or ""))
+    end
+  end
   return { name = name, ids = ids, rows = graph.rows(built.neighbours, ids),
     latencies = built.latencies, regions = net.regions, region_of = net.region_of,
-    why_apart = graph.why_apart(built.neighbours, ids), notes = built.notes,
-    warning = built.warning }
+    why_apart = why_apart, notes = notes, warning = built.warning }
 end
 
 ---@param folder string
@@ -215,9 +222,6 @@ local function measure(drawing)
   local rows = drawing.rows
   local diameter, mean = with_progress("measuring paths", figures.distances, rows)
   local parts = #figures.parts(rows)
-  if drawing.why_apart and parts == 1 then -- the rows have each one-way link in both directions
-    diameter, mean = json.null, json.null
-  end
   return {
     name = drawing.name, nodes = #rows, links = #figures.links(rows), parts = parts,
     degree = figures.degree(rows), diameter = diameter, ["mean-path"] = mean,
@@ -232,15 +236,10 @@ local function render(drawing)
   local found = measure(drawing)
   local degree, cut = found.degree, figures.cut_nodes(drawing.rows)
   local within = found.parts > 1 and ", within each connected part" or ""
-  local diameter, mean = NO_PATHS, NO_PATHS
-  if found.diameter ~= json.null then
-    diameter = format.count(found.diameter, "hop") .. within
-    mean = ("%.2f hops%s"):format(found["mean-path"], within)
-  end
   local rows = {
     { "Degree", ("min %d, mean %.2f, max %d"):format(degree.min, degree.mean, degree.max) },
-    { "Diameter", diameter },
-    { "Mean path", mean },
+    { "Diameter", format.count(found.diameter, "hop") .. within },
+    { "Mean path", ("%.2f hops%s"):format(found["mean-path"], within) },
     { "Clustering", ("%.4f"):format(found.clustering) },
     { "Single points of failure", cut[1] and graph.listed(cut, drawing.ids) or "none" },
   }

@@ -53,16 +53,16 @@ end]])
     assert.matches("line 2 has none, so --latency applies there (default: 0 ms)", ran.out, 1, true)
   end)
 
-  it("has no diameter if its one-way links leave nodes apart", function()
+  it("is shown as a script gets it, with the reverse of each one-way link", function()
     local command = "./sim topology " .. file("hubs.lua", [[return function(ids)
       local graph = {}
       for i, id in ipairs(ids) do graph[id] = i <= 2 and {} or { ids[1], ids[2] } end
       return graph
     end]])
     local ran = sh:run(command)
-    assert.matches("not connected", ran.err)
-    assert.matches("Diameter +none", ran.out)
-    assert.equal(json.null, json.decode(sh:run(command .. " --json").out).diameter)
+    assert.same({ 0, "" }, { ran.status, ran.err })
+    assert.matches("one%-way links: n2 to n0.* added here.*%-%-topology adds none", ran.out)
+    assert.equal(2, json.decode(sh:run(command .. " --json").out).diameter)
   end)
 
   it("may name its nodes as it likes", function()
