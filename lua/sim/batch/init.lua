@@ -14,7 +14,8 @@ local batch = {}
 -- @tparam {table,...} runs their descriptions, see sim.options
 -- @tparam[opt] table how `task` (default: sim.batch.figures); `seeds` of each run, from its own up
 --   (default: 1); `data` for the task; `threads`. By default tests in real time run one after the
---   other, since they would slow each other down. `on_interrupt` gets the outcomes so far
+--   other, since they would slow each other down. `on_interrupt` gets the outcomes so far.
+--   `explain` gets the place of a run that cannot start and the reason, and returns the message
 -- @return the outcomes: those of all seeds of the first run, then those of the second, ..
 function batch.run(runs, how)
   how = how or {}
@@ -26,10 +27,13 @@ function batch.run(runs, how)
   shown:step(0)
   local job = { task = how.task or "sim.batch.figures", runs = runs, seeds = seeds,
     data = how.data }
-  sweep.run(job, range, function(number, outcome)
+  local _, why, status = failure.catch(sweep.run, job, range, function(number, outcome)
     outcomes[number] = outcome
     shown:step(number)
   end)
+  if why then
+    failure.raise(how.explain and how.explain(#outcomes // seeds + 1, why) or why, status)
+  end
   if how.on_interrupt and not machine.wait(0) then
     shown:clear()
     how.on_interrupt(outcomes)

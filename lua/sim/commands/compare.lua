@@ -11,6 +11,7 @@ local failure = require "sim.base.failure"
 local figures = require "sim.compare.figures"
 local format = require "sim.base.format"
 local kinds = require "sim.base.kinds"
+local labels = require "sim.compare.labels"
 local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
@@ -219,6 +220,10 @@ local function run(opts, goal)
   local outcomes = batch.run(runs, { task = "sim.compare.task", seeds = opts.seeds,
     threads = opts.threads, data = { challenge = opts.challenge,
       has_own_limits = opts.bounds ~= nil, must_converge = opts.run.converge },
+    explain = function(place, why) -- each row has a run without faults, and one with them
+      local name = labels.names(rows)[rows[(place + 1) // 2]]
+      return rows[2] and ("%s\nThis happened in the row %s"):format(why, name) or why
+    end,
     on_interrupt = function(so_far) tell_failures(rows, so_far, opts.seeds) end })
   warn(outcomes, lists.map(runs, options.unread_arguments), lists.append({}, opts.notes))
   prefer_measures(opts, goal, function(name)

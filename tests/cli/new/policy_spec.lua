@@ -53,6 +53,8 @@ describe("a policy of one's own", function()
     assert.equal(2, #assert(json.decode(ran.out), ran.err))
     sh:write("typo.lua", (sh:read("my_policy_node.lua"):gsub("topology = ", "toplogy = ")))
     assert.matches("unknown option toplogy", test("typo.lua policy=batch").err)
+    assert.matches("not btach.* in the row policy=btach",
+      sim("compare my_policy_node.lua policy=batch,btach,hub" .. SMALL).err)
   end)
 
   it("lists all options after a typo, also those that the policy never gets", function()
