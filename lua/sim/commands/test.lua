@@ -198,20 +198,16 @@ function test.shortcut(args)
   return paths and busted.run(paths, busteds or {})
 end
 
-local function is_spec(run)
-  return run.engine.is_script and busted.is_spec(run.program.words[1], run.args)
-end
-
 function test.why_unused(opts, name)
-  if name ~= "bin" and is_spec(opts.run) then
-    return "a spec starts its own nodes. Busted's options go after --"
+  if name ~= "bin" and busted.is_run_of_spec(opts.run) then
+    return busted.WHY_UNUSED
   elseif name == "no-report" and opts.open then
     return "--open needs the report"
   end
 end
 
 function test.main(opts)
-  if is_spec(opts.run) then
+  if busted.is_run_of_spec(opts.run) then
     return busted.run({ opts.run.program.words[1] }, opts.run.args)
   end
   local has_script = lists.find(opts.run.engine.parts or { opts.run.engine }, function(engine)

@@ -2,6 +2,7 @@
 -- @module sim.commands.watch
 
 local accounts = require "sim.show.account"
+local busted = require "sim.program.busted"
 local caches = require "sim.base.caches"
 local challenge_runs = require "sim.options.challenge_runs"
 local challenges = require "sim.options.challenges"
@@ -24,17 +25,19 @@ local printer = require "sim.options.printer"
 local results = require "sim.run.results"
 local runner = require "sim.run.runner"
 local saves = require "sim.run.saves"
+local spec_runs = require "sim.run.spec_runs"
 local system = require "sim.base.system"
 local terminal = require "cli.terminal"
 
 local watch = {
   summary = "run a script again at each save, and show what changed",
-  usage = { "SCRIPT [OPTIONS] [-- ARGUMENTS]" },
+  usage = { "SCRIPT [OPTIONS] [-- ARGUMENTS]", "SPEC.. [-- BUSTED'S OPTIONS]" },
   about = {
     "Runs the script, and again whenever you save it or a file that it uses. Prints the "
       .. "verdict and the figures beside those of the previous run. When the script does not load, "
       .. "it prints the error with file and line, and waits for the next save. Ctrl-C stops it.",
     "Saving cancels the current run. With --open, one page in the browser shows each new run.",
+    "Specs run again, as under test, when you save them or a script or module that they use.",
   },
   examples = {
     { "edit a gossip policy, and see its messages and latency",
@@ -182,7 +185,21 @@ local function has_failed(outcome)
   return outcome.problem ~= nil or outcome.account.mark ~= "VALID"
 end
 
+--- Watches several specs, if the arguments name nothing else.
+function watch.shortcut(args)
+  local paths = busted.find(args)
+  return paths and spec_runs.watch(paths, args)
+end
+
+function watch.why_unused(opts, name)
+  return name ~= "bin" and busted.is_run_of_spec(opts.run) and busted.WHY_UNUSED or nil
+end
+
 function watch.main(opts)
+  if busted.is_run_of_spec(opts.run) then
+    local path = opts.run.program.words[1]
+    return spec_runs.watch({ path }, lists.append({ path, "--" }, opts.run.args))
+  end
   local style, is_live = terminal.style(opts), terminal.is_live(1)
   local erase = is_live and "\r\27[K" or ""
   local page <close> = opts.open and require("sim.report.live").new(printer.command(opts.run))

@@ -8,10 +8,14 @@ local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local probe = require "sim.program.probe"
 local program = require "cli.program"
+local spec_inputs = require "sim.program.spec_inputs"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
 
-local busted = {}
+local busted = {
+  --- Why the options of a run have no effect on a spec.
+  WHY_UNUSED = "a spec starts its own nodes. Busted's options go after --",
+}
 
 local MISSING = "%s is a busted spec, and busted for Lua 5.4 is not installed. Get it with "
   .. "`sudo apt install lua-busted`, or with `luarocks --lua-version 5.4 install busted`"
@@ -52,6 +56,13 @@ function busted.is_spec(path, args)
   end
   local node = probe({ path, table.unpack(args) }) or probe({ path })
   return not (node and node.types[1])
+end
+
+--- Returns whether the program on a command line is a spec.
+---@param run sim.Description
+---@return boolean
+function busted.is_run_of_spec(run)
+  return run.engine.is_script and busted.is_spec(run.program.words[1], run.args)
 end
 
 -- Returns the specs in a folder. Returns none if the folder also holds a program, because the user
@@ -152,11 +163,15 @@ function busted.run(paths, args)
   end
   coverage.stand_in()
   explain_errors()
-  local exit = os.exit
+  local exit, list_inputs = os.exit, spec_inputs.record()
   -- The exit status is 0 or 1, never the number of failed tests.
-  rawset(os, "exit", function(failed) exit(math.min(failed, 1), true) end)
+  rawset(os, "exit", function(failed)
+    list_inputs()
+    exit(math.min(failed, 1), true)
+  end)
   rawset(_G, "arg", lists.append(lists.append({}, paths), args))
   require("busted.runner")({ standalone = false })
+  list_inputs()
   return 0
 end
 

@@ -62,6 +62,34 @@ describe("./sim watch", function()
     return runs
   end
 
+  it("runs a spec again when it, its script or a file of either is saved", function()
+    os.execute("mkdir -p " .. sh:path("spec"))
+    sh:write("wanted.lua", 'return "a"')
+    sh:write("helper.lua", 'return "a"')
+    sh:write("spec/mine_spec.lua", [[
+      it("echoes", function()
+        local nodes = require("hearsay.testing").start("ours.lua")
+        local reply = nodes:ask("n0", { type = "echo", echo = require "helper" })
+        assert.equal(dofile("wanted.lua"), reply.echo)
+      end)]])
+    local runs = watch([[
+      echo "return { of = function() return 'b' end }" >text.lua
+      await 2
+      echo 'return "ab"' >wanted.lua
+      await 3
+      echo 'return "c"' >helper.lua
+      await 4
+      echo 'it(' >spec/mine_spec.lua
+      await 5
+      echo 'it("a", function() end)' >spec/mine_spec.lua
+      await 6]], "spec/mine_spec.lua -- -o plainTerminal")
+    for at, expected in ipairs({ "1 success", "text.lua saved.*1 failure",
+      "wanted.lua saved.*1 success", "helper.lua saved.*1 failure", "1 error", "1 success" }) do
+      assert.matches(expected, runs[at])
+    end
+    assert.matches("1 success", watch("", "spec")[1])
+  end)
+
   it("waits for a save after an error in a workload or graph, also at its start", function()
     sh:write("load.lua", "local w = require 'sim.workloads.ecko'\nreturn w")
     sh:write("links.txt", "n0 n1 fast\n")
