@@ -13,7 +13,8 @@
  * Under `hearsay live node`, whose clients time out, so do requests that have waited too long.
  *
  * Peers may forward a flood too. So once an overloaded node has very many tasks, it answers their
- * requests with error 11, and queues their one-way messages. */
+ * requests with error 11, and queues their one-way messages. lua/docs/limits.md lists the floods
+ * that this rule does not bound. */
 #ifndef HEARSAY_NODE_ADMISSION_H
 #define HEARSAY_NODE_ADMISSION_H
 
