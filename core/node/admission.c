@@ -21,7 +21,8 @@ void admission_init(struct admission *a, struct node *n)
   *a = (struct admission){.node = n,
                           .is_live = n->platform.vtable->monitor != NULL,
                           .step = USUAL_STEP,
-                          .max_tasks = USUAL_STEP};
+                          .max_tasks = USUAL_STEP,
+                          .slice_us = MIN_SLICE_US};
   a->lines_until_look = a->is_live ? 1 : LINES_PER_LOOK;
 }
 
@@ -54,17 +55,11 @@ static int may_start(const struct admission *a)
   return has_room(a) && !a->is_slice_used;
 }
 
-/* The time that requests may take where `usual_us` would do on a node without a job. */
-static int64_t allowed_us(const struct admission *a, int64_t usual_us)
-{
-  return a->share_us > usual_us ? a->share_us : usual_us;
-}
-
 /* A handler that never waits adds no task. Without the slice, a flood of such requests would delay
  * heartbeats, and grow old in the input where the node cannot see its age. */
 static void check_slice(struct admission *a)
 {
-  a->is_slice_used = node_turn_us(a->node) >= allowed_us(a, MIN_SLICE_US);
+  a->is_slice_used = node_turn_us(a->node) >= a->slice_us;
 }
 
 /* Sets the limit for the next tick from what the requests have needed in the last one. */
@@ -75,10 +70,9 @@ static void begin_tick(struct admission *a)
   const size_t late = n->is_behind ? n->ready_requests : 0;
   const int64_t needed_us = runs == 0 ? 0 : used_us + used_us * (int64_t)late / runs;
   const int was_used_up = n->busy_count >= a->max_tasks;
-  const int64_t tick_us = allowed_us(a, ADMISSION_TICK_US);
-  a->is_overloaded = needed_us >= tick_us;
+  a->is_overloaded = needed_us >= ADMISSION_TICK_US;
   if (a->is_overloaded) {
-    const size_t possible = MIN_STEP + (size_t)(runs * tick_us / used_us);
+    const size_t possible = MIN_STEP + (size_t)(runs * ADMISSION_TICK_US / used_us);
     a->step = possible < USUAL_STEP ? possible : USUAL_STEP;
     /* The requests that wait for the processor are a part of this tick's work. */
     a->max_tasks = (late < n->busy_count ? n->busy_count - late : 0) + a->step;
@@ -308,11 +302,9 @@ void admission_begin_turn(struct admission *a)
 
 void admission_end_turn(struct admission *a)
 {
-  /* Beside a steady job, the share approaches nine times the job's step. After a single long step,
-   * it makes no turn longer than that step, and fades. */
-  const int64_t share_us = (a->share_us + a->node->own_us) * 9 / 10;
-  a->share_us = share_us < ADMISSION_MAX_SHARE_US ? share_us : ADMISSION_MAX_SHARE_US;
-  a->node->own_us = 0;
+  /* Beside a job that makes every turn long, requests still get a third of the time. */
+  const int64_t third_us = node_turn_us(a->node) / 3;
+  a->slice_us = third_us > MIN_SLICE_US ? third_us : MIN_SLICE_US;
   a->is_slice_used = 0;
 }
 

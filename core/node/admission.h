@@ -3,9 +3,8 @@
  * The rule: requests start in the order in which they came, and in each tick they may add only a
  * limited number of tasks. If the started requests need more than a tick of the processor, that
  * number is what the node can finish in a tick. Otherwise it doubles, so requests that wait for a
- * later request cannot keep it out. No request starts while the disk lags, or after the turn has
- * spent its slice on the input. The time of the script's own tasks does not count. Instead it
- * lengthens the slice and the tick, so that requests can have nine tenths of the processor.
+ * later request cannot keep it out. The time of the script's own tasks does not count. No request
+ * starts while the disk lags, or after the turn has spent its slice on the input.
  *
  * A request that cannot start stays in the input, unless a reply or a peer's message may be behind
  * it. Then the node reads on, handles such messages at once, and queues the requests as text. When
@@ -23,7 +22,6 @@
 
 enum {
   ADMISSION_TICK_US = 50000,
-  ADMISSION_MAX_SHARE_US = 500000, /* of one turn, since timers and heartbeats wait meanwhile */
   ADMISSION_QUEUE_BYTES = 16 << 20,
   ADMISSION_MAX_WAIT_US = 4 * 1000000, /* under a live host, as for the requests to its services */
   ADMISSION_DISK_LAG_BYTES = 4 << 20,  /* of input that starts during one sync */
@@ -40,7 +38,7 @@ struct admission {
   size_t max_tasks;  /* no request starts while the node has this many tasks */
   int is_overloaded; /* in the last tick, the requests needed more than a tick */
 
-  int64_t share_us; /* of a turn, which requests are owed because of the script's own tasks */
+  int64_t slice_us; /* how long this turn may start requests */
   int is_slice_used;
   int lines_until_look; /* at the clock, for the slice */
 

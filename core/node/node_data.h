@@ -44,7 +44,6 @@ struct node {
 
   /* The work of requests after their first wait, which admission.c takes in each tick. */
   int64_t request_runs, request_us;
-  int64_t own_us; /* the work of the script's own tasks, which it takes in each turn */
 
   struct task *current; /* the running task, or NULL */
   struct heap urgent;   /* wait queue of tasks that run right after this line, with one argument */

@@ -207,16 +207,14 @@ void task_resume(struct task *t, int arguments)
   struct node *n = t->node;
   struct error e;
   const int32_t left_us = t->request_left_us;
-  const int64_t began_us = node_turn_us(n);
+  const int64_t began_us = left_us > 0 ? node_turn_us(n) : 0;
   const int result = task_run(t, arguments, &e);
-  const int64_t used_us = node_turn_us(n) - began_us;
   if (left_us > 0) {
+    const int64_t used_us = node_turn_us(n) - began_us;
     n->request_runs++;
     n->request_us += used_us;
     /* A task that has ended is still there, since the collector has not run meanwhile. */
     t->request_left_us = used_us < left_us ? left_us - (int32_t)used_us : 0;
-  } else {
-    n->own_us += used_us;
   }
   if (result == 0)
     return;

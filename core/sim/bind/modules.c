@@ -2,13 +2,11 @@
 
 #include <string.h>
 
-static const luaL_Reg modules[] = {{"hearsay.editor", bind_editor},
-                                   {"hearsay.images", bind_images},
-                                   {"hearsay.inputs", bind_inputs},
-                                   {"hearsay.journal", bind_journal},
-                                   {"hearsay.machine", bind_machine},
-                                   {"hearsay.world", bind_world},
-                                   {NULL, NULL}};
+static const luaL_Reg modules[] = {
+  {"hearsay.editor", bind_editor},   {"hearsay.images", bind_images},
+  {"hearsay.inputs", bind_inputs},   {"hearsay.journal", bind_journal},
+  {"hearsay.machine", bind_machine}, {"hearsay.tracer", bind_tracer},
+  {"hearsay.world", bind_world},     {NULL, NULL}};
 
 /* The last searcher that `require` tries. It finds the simulator's modules under the names that
  * they had in earlier releases. */

@@ -223,6 +223,11 @@ static void note_arrival(struct carriers *c, struct carried_value *v, int field,
     v->held_us[p->to] = p->arrived_us;
 }
 
+static int could_send(const struct carried_value *v, size_t node, int64_t sent_us)
+{
+  return v != NULL && v->held_us[node] != 0 && v->held_us[node] <= sent_us;
+}
+
 uint32_t carriers_take(struct carriers *c, struct slice line, const struct passage *p)
 {
   uint32_t mask = 0;
@@ -237,7 +242,7 @@ uint32_t carriers_take(struct carriers *c, struct slice line, const struct passa
     if (known == &ruled_out)
       continue;
     struct carried_value *v = carriers_find(c, n.integer);
-    if (v == NULL || v->held_us[p->from] == 0 || v->held_us[p->from] > p->sent_us) {
+    if (!could_send(v, p->from, p->sent_us)) {
       rule_out(c, key_of(c, n), known);
       known = &ruled_out;
       mask &= c->used;
@@ -249,6 +254,30 @@ uint32_t carriers_take(struct carriers *c, struct slice line, const struct passa
   for (uint32_t rest = mask; rest != 0; rest &= rest - 1)
     c->fields[__builtin_ctz(rest)].beside |= mask;
   return mask;
+}
+
+void carriers_miss(struct carriers *c, struct slice line, size_t from, int64_t sent_us)
+{
+  if (scan(c, line) != 0)
+    return;
+  for (size_t i = 0; i < numbers_count(&c->numbers); i++) {
+    const struct number_found n = numbers_at(&c->numbers, i);
+    void *known = map_get(&c->by_path, key_of(c, n));
+    if (known != &ruled_out && !could_send(carriers_find(c, n.integer), from, sent_us))
+      rule_out(c, key_of(c, n), known);
+  }
+}
+
+int carriers_has(struct carriers *c, struct slice line, int64_t integer)
+{
+  if (scan(c, line) != 0)
+    return 0;
+  for (size_t i = 0; i < numbers_count(&c->numbers); i++) {
+    const struct number_found n = numbers_at(&c->numbers, i);
+    if (n.integer == integer && map_get(&c->by_path, key_of(c, n)) != &ruled_out)
+      return 1;
+  }
+  return 0;
 }
 
 size_t carriers_count(struct carriers *c, struct slice line)

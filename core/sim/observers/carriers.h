@@ -102,6 +102,13 @@ void carriers_give(struct carriers *c, struct slice line, size_t to, int64_t now
  * that carry values in this message. */
 uint32_t carriers_take(struct carriers *c, struct slice line, const struct passage *p);
 
+/* Processes a message that node `from` has sent, but that never arrived. It can only rule fields
+ * out. */
+void carriers_miss(struct carriers *c, struct slice line, size_t from, int64_t sent_us);
+
+/* Returns whether a message has a client's value in a field that is not ruled out. */
+int carriers_has(struct carriers *c, struct slice line, int64_t integer);
+
 /* Counts the clients' values in a message, ignoring the fields that are ruled out. */
 size_t carriers_count(struct carriers *c, struct slice line);
 

@@ -1,9 +1,8 @@
 --- Finds out why a value was lost, by its own way: who sent it to the node that lacks it, what
 -- became of those messages, and whether anyone tried again.
 --
--- sim.diagnosis.carriers guesses which messages carried the value. This says nothing of messages if
--- that guess fails for values that did arrive, and that no message carried a value only if it works
--- for them.
+-- sim.diagnosis.carriers finds the messages that carried the value. This says nothing of messages
+-- if it cannot follow values that did arrive, and that no message carried a value only if it can.
 -- @module sim.diagnosis.losses
 
 local carriers_in = require "sim.diagnosis.carriers"
@@ -21,7 +20,7 @@ local causes = {}
 local contains, span = lists.contains, ending.span
 
 local MAX_DRAWN, NAMED = 8, 4 -- messages and nodes
-local CONTROLS = 3 -- values that arrived, on which the guess is tried
+local CONTROLS = 3 -- values that arrived, which must be traceable too
 
 local function seconds(time_us)
   return format.seconds(time_us * 1000)

@@ -262,13 +262,11 @@ local function fate_of_value(way, read)
   return way.arrival and way.arrival.received_us * 1000 > read.time and "late" or "unknown"
 end
 
---- Returns the timeline of a lost value. It is plain data, so it can cross threads. Returns nil if
---- it would omit messages and have no event between the acknowledgement and the read. The verdict's
---- row then says more, since it quotes the message that has the same number.
+--- Returns the timeline of a lost value. It is plain data, so it can cross threads.
 ---@param run sim.Run
 ---@param lost table an entry of `worst-lost`, see sim.checkers.set_full
 ---@param is_late boolean? true if the value would arrive in a run that waits longer
----@return sim.LossTimeline?
+---@return sim.LossTimeline
 function loss_timeline.of(run, lost, is_late)
   local known, seen, read = lost.known, lost["last-present"], lost["last-absent"]
   local events, order = {}, {}
@@ -287,21 +285,10 @@ function loss_timeline.of(run, lost, is_late)
     add(seen.time // 1000, "a read at %s still shows it", seen.node)
   end
   local way = losses.way(run, lost)
-  local ending
-  local omits_messages = (run.results.spread or {}).untraced
-    and (way.arrival or way.tries[1] or way.dead_end)
-  if omits_messages then
-    -- values could not be traced, so omit the messages: their numbers may match by chance
-    add_stops(run, read.node, known.time // 1000, add)
-  else
-    ending = add_path(run, lost, way, is_late,
-      { add = add, first = events[1], origin = known.node })
-  end
+  local ending = add_path(run, lost, way, is_late,
+    { add = add, first = events[1], origin = known.node })
   if seen and seen.node ~= read.node and add_disappearance(run, seen, add) then
     ending = "disappeared from " .. seen.node
-  end
-  if omits_messages and not events[2] then
-    return nil
   end
   local op = lists.find(run.history, function(of) return of.invoke_index == read.index end)
   -- A value that only one final read lacks has no `outcome`, and its other reads are not recorded.

@@ -212,7 +212,7 @@ describe("in a terminal", function()
   it("the screen says that no read ever showed a value, and which message brought it", function()
     sh:write("hides.lua", (WARNED:gsub("messages = values", 'messages = require("hearsay.json")'
       .. ".array({ values[1] })")))
-    assert.matches("; no read ever showed it; .* got that number from ",
+    assert.matches('gets "copy" about it from .*; no read ever showed it',
       (test("hides.lua" .. SHORT)))
     assert.matches("does not have it; no read ever showed it",
       (test("hides.lua --node-count 1" .. SHORT)))
@@ -255,7 +255,7 @@ describe("in a terminal", function()
       end)
       node.on("add", function(msg) set:add(msg.body.element) return { type = "add_ok" } end)
       node.on("read", function() return { type = "read_ok", value = set } end)]])
-    assert.matches('got that number from n%d .*"state"',
+    assert.matches('gets "state" about it from n%d, in {',
       (test("larger.lua -w g-set --node-count 3 --time-limit 8")))
   end)
 

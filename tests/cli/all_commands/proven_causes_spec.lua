@@ -50,16 +50,19 @@ SCRIPTS["overcounts.lua"] = [[
   node.on("read", function() return { type = "read_ok", value = sum() } end)]]
 
 SCRIPTS["tells.lua"] = [[
-  local prefix, values = ... or "", json.array()
+  local prefix, values = ..., json.array()
   node.on("topology", function() return { type = "topology_ok" } end)
   node.on("broadcast", function(msg)
     table.insert(values, msg.body.message)
     for _, id in ipairs(node.peers) do
-      node.send(id, { type = "tell", value = prefix .. msg.body.message })
+      local value = msg.body.message
+      node.send(id, { type = "tell", value = prefix and prefix .. value or value })
     end
     return { type = "broadcast_ok" }
   end)
-  node.on("tell", function(msg) table.insert(values, tonumber(msg.body.value:match("%d+"))) end)
+  node.on("tell", function(msg)
+    table.insert(values, tonumber(tostring(msg.body.value):match("%d+")))
+  end)
   node.on("read", function() return { type = "read_ok", messages = values } end)]]
 
 SCRIPTS["beats.lua"] = [[

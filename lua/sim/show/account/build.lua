@@ -37,7 +37,7 @@ local function add_timeline(items, run, decision)
         timeline = loss_timeline.of(run, item.rows[1].case, is_late)
         item.timeline = timeline
       end
-      item.topic = LOSSES[timeline and timeline.fate or "unknown"]
+      item.topic = LOSSES[timeline.fate]
     end
   end
 end

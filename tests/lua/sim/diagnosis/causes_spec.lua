@@ -9,12 +9,14 @@ local function event(time_us, kind, id, src, dest, body)
     :format(START + time_us, kind, id, src, dest, body)
 end
 
--- Value 7 was acknowledged by n0 at 5 s and missing at n1 at 20 s. `rest` is the journal after the
--- request; by default n0 sends the value to n1 at 5 s, and it does not arrive.
+-- Clients gave n0 the values 3 and 7. Value 7 was acknowledged by n0 at 5 s and missing at n1
+-- at 20 s. `rest` is the journal after the requests; by default n0 sends the value to n1 at 5 s,
+-- and it does not arrive.
 local function cause(faults, rest, warnings, history)
   return (causes.find({
     drops = faults.drops,
-    journal = event(4000000, "send", 1, "c1", "n0", '{"type":"broadcast","message":7}')
+    journal = event(500000, "recv", 0, "c1", "n0", '{"type":"broadcast","message":3}')
+      .. event(4000000, "recv", 1, "c1", "n0", '{"type":"broadcast","message":7}')
       .. (rest or event(5000000, "send", 2, "n0", "n1", '{"values":[3,7]}')),
     faults = faults, warnings = warnings, start_us = START, problems = {}, workload = "broadcast",
     history = history or {},
@@ -104,15 +106,20 @@ describe("a value is lost because", function()
     assert.equal("nobody sent it to n1; n0 sent it to n2 once, at 5.000 s, " .. CUT
       .. ", and not again before the run ended",
       cause(fault("partition", { cut = { n2 = { "n0" } } }, "partition"),
-      delivered(1000000, 2, "n2", "n1", '{"values":[3]}')
+      delivered(1000000, 2, "n2", "n1", '{"values":[]}')
       .. event(5000000, "send", 3, "n0", "n2", VALUE)))
   end)
 
   it("it was never sent, although a digest has its number", function()
-    for _, digest in ipairs({ "[7,7,7,7]", "[8,7,7,7]", "[7,912837465,7,5]" }) do
-      assert.is_nil(cause({}, delivered(5000000, 2, "n0", "n1", '{"digest":' .. digest .. "}"), nil,
-        { { f = "broadcast", value = 8 } }))
+    for _, digest in ipairs({ "[0,7,7,7]", "[8,7,7,7]", "[7,912837465,7,5]" }) do
+      assert.is_nil(cause({}, delivered(5000000, 2, "n0", "n1", '{"digest":' .. digest .. "}")))
     end
+  end)
+
+  it("it was never sent, although a counter in a dropped message has its number", function()
+    assert.is_nil(cause(fault("partition", { cut = { n1 = { "n0" } } }, "partition"),
+      event(5000000, "send", 2, "n0", "n1", '{"value":7}')
+      .. event(6000000, "send", 3, "n0", "n1", '{"value":8}')))
   end)
 
   it("the node that got it lost it", function()
@@ -124,15 +131,15 @@ describe("a value is lost because", function()
   end)
 
   it("nobody was told, whatever other numbers the messages have", function()
-    local other = event(4500000, "send", 2, "c1", "n0", '{"type":"broadcast","message":3}')
-      .. delivered(5000000, 3, "n0", "n1", '{"msg_id":7,"values":[3]}')
+    local other = delivered(5000000, 3, "n0", "n1", '{"msg_id":7,"values":[3]}')
     assert.is_nil(cause({}, other)) -- nothing shows that values travel as numbers
     assert.equal("no message between nodes contains it", cause({}, other, nil, {
       { f = "broadcast", node = "n0", value = 3 },
       { f = "read", node = "n1", outcome = "ok", final = true, result = { 3 }, invoke_us = 0,
         complete_us = 0 } }))
     assert.equal("no message to n1 contains it", cause({}, delivered(5000000, 2, "n0", "n2", VALUE)
-      .. delivered(5000000, 3, "n0", "n1", '{"version": 7}')))
+      .. delivered(5000000, 3, "n0", "n1", '{"version": 7}')
+      .. delivered(6000000, 4, "n0", "n1", '{"version": 8}')))
   end)
 end)
 
