@@ -44,6 +44,14 @@ local function check(text, event, messages, counts)
         and (message.dest == dest or dest == "anyone") and test(message)
     end)
   end
+  local callee = text:match("to (%S+) times out .*; it arrived, but the reply is lost")
+  if callee then
+    assert(lists.find(messages, function(message)
+      return message.src == callee and message.dest == event.node and message.is_lost
+        and message.body.in_reply_to and message.sent <= event.time
+    end), text)
+    return
+  end
   local lost = text:match("which is lost for ([nad%d, ]+)")
     or text:match("to (n%d[nad%d, ]*), which is lost") or text:find("is lost") and "anyone" or ""
   for dest in lost:gmatch(lost == "anyone" and ".+" or "n%d+") do
