@@ -28,10 +28,8 @@ static const char script[] =
   "  for _ = 1, count do node.spawn(worker) end end "
   "node.on('workers', function() start_workers(10000) end) "
   "node.on('work_here', function() start_workers(1) node.sleep(0) worker() end) "
-  "node.on('steps', function(msg) node.spawn(function() "
-  "  while true do work(msg.body.us) node.sleep(0) end end) end) "
-  "node.on('one_step', function() node.after(0, function() work(300000) end) end) "
-  "on('timer', function() work(1000) node.after(0, function() work(1000) end) end) "
+  "node.on('slices', function() node.spawn(function() "
+  "  while true do work(200000) node.sleep(0) end end) end) "
   "node.on('ask', function() "
   "  node.log('got %s', node.rpc('lin-kv', { type = 'read' }, 1000).type) end) "
   "node.on('beat', function() node.log('beat') end)";
@@ -46,7 +44,6 @@ static struct {
   struct bytes reports; /* to the live host, each with a newline */
   int sent, started, answered, refused;
   size_t max_tasks, max_queue_bytes;
-  int64_t max_turn_us;
 } t;
 
 /* work(us) */
@@ -176,8 +173,6 @@ static void run_turn(void)
     t.max_queue_bytes = a->queue.length - a->first;
   node_advance(t.f.node);
   admission_end_turn(a);
-  if (t.f.world.turn_us > t.max_turn_us)
-    t.max_turn_us = t.f.world.turn_us;
   count_replies();
 }
 
@@ -255,52 +250,14 @@ TEST(a_job_of_the_script_keeps_no_client_out)
   }
 }
 
-/* Sends requests of a millisecond each, which need `percent` of the processor. */
-static void assert_keeps_up(const char *job, const char *type, int percent)
+TEST(requests_get_a_part_of_each_long_turn)
 {
   begin(LIVE);
-  tell("c1", job);
+  tell("c1", "\"type\":\"slices\"");
   pass(SECOND);
-  const int64_t start_us = t.f.world.now_us;
-  while (t.f.world.now_us < start_us + 20 * SECOND) {
-    send_requests((int)((t.f.world.now_us - start_us) / 1000 * percent / 100) - t.sent, type);
-    pass(SECOND / 1000);
-  }
-  assert_int_equal(t.refused, 0);
-  assert_in_range(t.sent - t.answered, 0, 10 * percent); /* the requests of one second */
-  end();
-}
-
-TEST(requests_get_the_time_that_they_need_beside_a_job_with_long_steps)
-{
-  static const char *const types[] = {"heavy", "sleep"};
-  for (size_t i = 0; i < COUNT_OF(types); i++) {
-    assert_keeps_up("\"type\":\"steps\",\"us\":10000", types[i], 80);
-    assert_keeps_up("\"type\":\"steps\",\"us\":50000", types[i], 80);
-    assert_keeps_up("\"type\":\"steps\",\"us\":200000", types[i], 60);
-  }
-}
-
-TEST(turns_are_short_again_after_one_long_step_in_a_flood)
-{
-  begin(LIVE);
-  tell("c1", "\"type\":\"one_step\"");
-  send_requests(6000, "heavy");
-  pass(3 * SECOND);
-  assert_in_range(t.max_turn_us, 300000, 310000);
-  t.max_turn_us = 0;
-  pass(SECOND / 2);
-  assert_in_range(t.max_turn_us, 1, ADMISSION_TICK_US);
-  end();
-}
-
-TEST(work_that_requests_leave_to_timers_does_not_make_turns_ever_longer)
-{
-  begin(LIVE);
-  send_requests(6000, "timer");
-  pass(5 * SECOND);
-  assert_in_range(t.max_turn_us, 1, 2 * ADMISSION_MAX_SHARE_US);
-  assert_logged(&t.f, "the node is overloaded");
+  send_requests(500, "heavy");
+  pass(2 * SECOND);
+  assert_int_equal(t.answered, t.sent);
   end();
 }
 

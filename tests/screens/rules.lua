@@ -22,10 +22,12 @@ local function is_verdict(line)
 end
 
 -- Whether a line has nothing that could move to the next line: a single word such as a path, or a
--- single option of a command with its value. The source line that Lua's error quotes counts too.
+-- single option of a command with its value. The beginning of a command, and the source line that
+-- Lua's error quotes, count too.
 local function is_unbreakable(line)
   local text = line:gsub(" \\$", ""):gsub("'[^']*'", "quoted")
   return text:find("^ *%S+$") or text:find("^ *%-%-%S+ %S+$") or text:find("^\t> ")
+    or text:find("^ *%./sim %l+ %S+$")
 end
 
 --- No line is wider than the terminal, unless it cannot be broken.

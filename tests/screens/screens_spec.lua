@@ -24,7 +24,7 @@ local function check_rules(folder, section, screen, columns)
   end
 end
 
-for place, file in ipairs(shell.lines(shell.output("ls " .. FOLDER) .. "\n")) do
+for _, file in ipairs(shell.lines(shell.output("ls " .. FOLDER) .. "\n")) do
   local name = file:match("^(.*)%.txt$")
   local parsed = recording.parse(shell.read(FOLDER .. file))
 
@@ -53,7 +53,7 @@ for place, file in ipairs(shell.lines(shell.output("ls " .. FOLDER) .. "\n")) do
       end)
     end
 
-    local columns = WIDTHS[place % #WIDTHS + 1]
+    local columns = WIDTHS[#name % #WIDTHS + 1]
     it(("in a terminal of %d columns, with colours #slow"):format(columns), function()
       if not has_terminal then
         return pending(NO_TERMINAL)

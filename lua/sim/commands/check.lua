@@ -138,7 +138,11 @@ function check.main(opts)
       part:rule()
     end
   end)
-  result.add(page, account, { form = result.form(page, "unsigned"), head = head, store = run.store,
+  local has_more = page.is_terminal and lists.find(accounts.rows(account), function(row)
+    return row.depth == "all"
+  end)
+  result.add(page, account, { omitted = has_more and "more examples" or nil,
+    form = result.form(page, "unsigned"), head = head, store = run.store,
     depth = not page.is_terminal and "all" or nil, reserved = 1 })
   if before then
     before[verdicts.KEY] = nil -- its words may change from one release to the next

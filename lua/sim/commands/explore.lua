@@ -30,7 +30,6 @@ local shrinker = require "sim.shrink"
 local shrunk = require "sim.show.shrunk"
 local smallest = require "sim.explore.smallest"
 local sweep = require "sim.batch.sweep"
-local terminal = require "cli.terminal"
 local totals_of = require "sim.explore.totals"
 local traits_of = require "sim.calibration.traits"
 local verdicts = require "sim.show.verdict"
@@ -244,8 +243,7 @@ local function run(opts)
     local failed = totals_of.add(totals, seed, outcome, origin_of(plan, seed))
     if failed and (opts.collect or not (outcome.goes_on and alone)) then
       shown:clear()
-      screen.failure(failed, opts, opts.collect or outcome.goes_on
-        or not (opts.shrinks or terminal.style(opts).is_terminal))
+      screen.failure(failed, opts, opts.collect or not opts.shrinks or outcome.goes_on)
     end
     if failed and not outcome.goes_on then
       first = first or failed

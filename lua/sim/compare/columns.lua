@@ -11,6 +11,7 @@ local columns = {}
 ---@class sim.compare.Column
 ---@field heading string
 ---@field above? string the first line of a heading that has two lines
+---@field short_above? string that line on a narrow terminal
 ---@field limit? string the cell in the row of limits
 ---@field short? string the heading on a narrow terminal
 ---@field first? string the heading when the column comes first in a table that was split
@@ -43,7 +44,8 @@ local function align(rows, list, headings)
   local lines, total = {}, -2
   for i, one in ipairs(list) do
     local heading = i == 1 and one.first or headings == "short" and one.short or one.heading
-    local cells, width = { [0] = one.above or "", heading }, 0
+    local above = headings == "short" and one.short_above or one.above
+    local cells, width = { [0] = above or "", heading }, 0
     for r, row in ipairs(rows) do
       cells[r + 1] = row.footer and (one.limit or "") or one.text(row)
     end

@@ -7,6 +7,7 @@ local figures = require "sim.compare.figures"
 local format = require "sim.base.format"
 local gauges = require "sim.base.gauges"
 local lists = require "sim.base.lists"
+local pages = require "sim.show.page"
 local paired = require "sim.compare.paired"
 local rows_of = require "sim.compare.rows"
 local statistics = require "sim.compare.statistics"
@@ -91,7 +92,9 @@ local function titled(title, lines, list, style)
   end)
   local names = { columns.of_text("", "name") }
   names[2] = lines[1] and lines[1].group and columns.of_text("group", "group")
-  return filled[1] and ("\n%s\n%s"):format(format.clean(title),
+  local page = pages.new(style, { margin = 0, pipe_width = pages.UNBOUNDED })
+  page:paragraph(title)
+  return filled[1] and ("\n%s%s"):format(page:text(),
     columns.render_in_parts(lines, names, filled, style)) or ""
 end
 

@@ -8,6 +8,7 @@ local header = require "sim.show.header"
 local items_of = require "sim.show.account.items"
 local kinds = require "sim.base.kinds"
 local labels = require "sim.compare.labels"
+local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
 local means = require "sim.compare.means"
 local next_step = require "sim.show.next_step"
@@ -39,9 +40,10 @@ local NOTES = 12 -- the most notes that are shown
 local NAMED = 5 -- the most rows that a sentence names
 local NOTE_COLUMNS = 400 -- a longer note is cut
 
----@type table<string, sim.Topic>
-local TOPICS = { INVALID = "wrong result", unknown = "doubt", ["!"] = "doubt",
-  ["note:"] = "condition" }
+-- The topic and the label that a note has in a terminal, by its sign.
+---@type table<string, [sim.Topic, string]>
+local ITEMS = { INVALID = { "wrong result", "Failed" }, unknown = { "history warning", "Unknown" },
+  ["!"] = { "history warning", "Warning" }, ["note:"] = { "condition", "Note" } }
 
 ---@type table<sim.Validity, sim.Mark>
 local MARKS = { [true] = "VALID", [false] = "INVALID", unknown = "UNKNOWN" }
@@ -99,7 +101,7 @@ local function notes_of(compared, names)
   return notes
 end
 
----@param notes sim.compare.Note[]
+---@param notes any[]
 ---@return string # empty unless some notes are not shown
 local function further_notes(notes)
   return #notes > NOTES and ("and %d more; --json has them all"):format(#notes - NOTES) or ""
@@ -150,17 +152,49 @@ local function conclusion(rows, outcome, names)
       :format(format.list(best.overlaps, 3, name_of, ", or ")) or nil
 end
 
--- Returns the headline of a comparison without limits.
+-- Returns the mark and the headline of a comparison without limits.
 ---@param rows sim.compare.Row[]
 ---@param valid sim.Validity
+---@param notes sim.compare.Note[]
+---@return sim.Mark
 ---@return string
-local function headline_of(rows, valid)
-  local count = #lists.filter(rows, function(row) return rows_of.validity(row) == valid end)
-  if valid == true then
-    return "Every row is valid, with and without faults"
+local function without_limits(rows, valid, notes)
+  local warned = lists.distinct(lists.map(notes, function(note)
+    return note.sign == "!" and note.row or nil
+  end))
+  local function share(some)
+    return ("%s of %s"):format(format.whole(#some), format.count(#rows, "row"))
   end
-  return ("%s of %s %s"):format(format.whole(count), format.count(#rows, "row"),
-    valid == false and "failed" or "could not be judged")
+  if valid ~= true then
+    return MARKS[valid], share(lists.filter(rows, function(row)
+      return rows_of.validity(row) == valid
+    end)) .. (valid == false and " failed" or " could not be judged")
+  elseif warned[1] then
+    return "DOUBT", ("No row failed, but %s got a warning"):format(share(warned))
+  end
+  return "VALID", "Every row is valid, with and without faults"
+end
+
+-- Returns the mark and the headline of a comparison with limits, and a doubt about its winner.
+---@param compared sim.compare.Result
+---@param outcome sim.compare.Outcome
+---@param names table<sim.compare.Row, string>
+---@return sim.Mark
+---@return string
+---@return string?
+local function with_limits(compared, outcome, names)
+  local goal, best = compared.goal, outcome.best
+  local headline, doubt = conclusion(compared.rows, outcome, names)
+  local is_within = lists.find(compared.rows, function(row)
+    return row.unmixed ~= row.script and not limits.missed(row, goal)
+  end)
+  if not best and is_within then
+    headline = "No row wins, since each row within the limits has a failure or a warning"
+  elseif best and best.faulty.valid == "INVALID"
+    and not (goal.needs_faults or goal.shows_faults) then
+    return "DOUBT", headline .. ". It fails under faults, which count only if you name some", doubt
+  end
+  return MARKS[outcome.valid], (headline:gsub("%.$", "")), doubt
 end
 
 -- Returns the account of a whole comparison, and the command that repeats its first failure.
@@ -171,23 +205,25 @@ end
 local function account_of(compared, outcome)
   local rows, names = compared.rows, labels.names(compared.rows)
   local notes, items = notes_of(compared, names), {}
-  local headline, doubt = headline_of(rows, outcome.valid), nil
+  local mark, headline, doubt
   if outcome.has_limits then
-    headline, doubt = conclusion(rows, outcome, names)
+    mark, headline, doubt = with_limits(compared, outcome, names)
+  else
+    mark, headline = without_limits(rows, outcome.valid, notes)
   end
-  for i = 1, math.min(#notes, NOTES) do
-    items[i] = items_of.new(TOPICS[notes[i].sign], "", notes[i].text)
+  for i, note in ipairs(notes) do
+    local topic, label = table.unpack(ITEMS[note.sign])
+    items[i] = items_of.new(topic, label, note.text)
   end
-  table.insert(items, items_of.new("condition", "", further_notes(notes)))
   lists.append(items, { doubt and items_of.new("reason", "", doubt) })
-  local mark = MARKS[outcome.valid]
-  if mark == "VALID" and not outcome.has_limits
-    and lists.find(notes, function(note) return note.sign == "!" end) then
-    mark = "DOUBT"
-  end
   local failed = lists.find(notes, function(note) return note.sign == "INVALID" end)
   local failure = failed and (failed.row.plain.stats.failure or failed.row.faulty.stats.failure)
-  return accounts.with(accounts.new(mark, "compared", (headline:gsub("%.$", ""))), items),
+  local account = accounts.with(accounts.new(mark, "compared", headline), items)
+  if account.items[NOTES + 1] then
+    account.items[NOTES].lines = { further_notes(account.items) }
+    account.items = table.move(account.items, 1, NOTES, 1, {})
+  end
+  return account,
     failure and failure.command and next_step.recorded("To see the first failure", failure.command)
 end
 
@@ -203,20 +239,22 @@ end
 ---@param style table
 ---@return string
 local function for_terminal(compared, outcome, style)
-  local page = pages.new(style)
-  local inner = setmetatable({ width = (style.width or page.width) - #page.margin },
-    { __index = style })
+  local page = pages.new(style, { margin = outcome.is_brief and 1 or 0 })
+  local width = math.max(style.width or page.width, page.width)
+  local inner = setmetatable({ width = width - #page.margin }, { __index = style })
   local main, delivery = tables.brief(compared, inner, outcome.challenge), ""
   if not outcome.is_brief then
     main, delivery = tables.wide(compared.rows, inner)
   end
   local above = (delivery .. means.text(compared.rows, inner, compared.goal)):gsub("^\n", "")
   local account, step = account_of(compared, outcome)
-  result.add(page, account, { form = "aligned", step = step, needs_figures = true,
+  result.add(page, account, { step = step, needs_figures = true,
+    form = outcome.has_limits and "ranking" or "aligned",
     head = page:lines_of(function(part)
       part:add(lines_of(above == "" and "" or above .. "\n"))
     end),
     figures = page:lines_of(function(part)
+      part:paragraph(above ~= "" and "The worst figures of all seeds" or "")
       part:add(lines_of(main))
       add_changed_policies(part, outcome.is_brief and compared.rows or {})
     end) })

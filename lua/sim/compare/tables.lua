@@ -99,28 +99,40 @@ function tables.wide(rows, style)
   return columns.render(rows, list, style), delivery
 end
 
+-- Returns the worst verdict among the runs of a row that count. Returns nil if all are valid.
+---@param row sim.compare.Row
+---@param goal sim.compare.Goal
+---@return string?
+local function verdict_of(row, goal)
+  local do_faults_count = goal.needs_faults or not row.limits
+  local function word_of(side)
+    return side.valid ~= "valid" and side.valid:upper() or side.defect and "WARNING"
+  end
+  for _, word in ipairs({ "INVALID", "UNKNOWN", "WARNING" }) do
+    if word_of(row.plain) == word then
+      return word
+    elseif do_faults_count and word_of(row.faulty) == word then
+      return word .. " under faults"
+    end
+  end
+  return not goal.shows_faults and row.faulty.valid == "INVALID" and "fails under faults" or nil
+end
+
 -- Says in a few words how a row has fared. Returns "" if there is nothing special to say.
 ---@param row sim.compare.Row
 ---@param goal sim.compare.Goal
 ---@return string
 local function remark_of(row, goal)
-  for _, side in ipairs({ "plain", "faulty" }) do
-    local runs, condition = row[side], side == "faulty" and " under faults" or ""
-    local counts = side == "plain" or goal.needs_faults or not goal.shows_faults
-    if counts and runs.valid ~= "valid" then
-      return runs.valid:upper() .. condition
-    elseif counts and runs.defect then
-      return "WARNING" .. condition
-    end
+  local remarks = { verdict_of(row, goal) }
+  local has_limits = row.limits and row.plain.valid == "valid"
+  for _, bound in ipairs(has_limits and limits.missed_bounds(row, goal) or {}) do
+    table.insert(remarks, MISSES[bound.figure.name]
+      or format.clean(bound.name) .. (bound.is_floor and " too low" or " too high"))
   end
-  local missed = row.limits and limits.missed_bounds(row, goal) or {}
-  if missed[1] then
-    return format.join(lists.distinct(lists.map(missed, function(bound)
-      return MISSES[bound.figure.name] or format.clean(bound.name)
-        .. (bound.is_floor and " too low" or " too high")
-    end)), " and ")
+  if row.is_tied or row.limits == "best" then
+    table.insert(remarks, row.is_tied and "tied for cheapest" or "cheapest")
   end
-  return row.is_tied and "tied for cheapest" or row.limits == "best" and "cheapest" or ""
+  return table.concat(lists.distinct(remarks), ", ")
 end
 
 --- Renders the table that a terminal gets by default. It has the figures of `test` with their
@@ -137,6 +149,7 @@ function tables.brief(compared, style, challenge)
     local bound = lists.find(goal.bounds, function(bound) return bound.figure.name == name end)
     has_limit = has_limit or bound ~= nil
     return { above = above:gsub(" $", ""), heading = heading, is_number = true,
+      short_above = above:match("^%S+"), short = name == "messages" and "per op" or nil,
       limit = bound and format.number(bound.number) .. (name == "messages" and "" or " ms"),
       text = function(row) return row.plain.is_empty and "" or show(row.plain.worst[name]) end }
   end

@@ -56,7 +56,7 @@ local MAX_NODES, LARGE_NODES = 7, 12
 local USES = { ["always"] = "mixed", ["with a disk"] = "mixed", ["by the adversary"] = "adversary",
   ["for programs with a disk"] = "disks" }
 
-local NO_DISK = "no disk use was seen; add --also kill"
+local NO_DISK = "the nodes saved nothing on a disk; to kill them anyway, add --also kill"
 local ONLY_ASKED = "off by default; add them with --also"
 
 -- Whether the options are valid with `count` nodes. A network or a graph may name particular nodes,
@@ -255,7 +255,7 @@ local function why_left_out(self, fault, has_disk)
   elseif fault.needs == "workload" then
     return ONLY_ASKED
   elseif fault.needs == "disk" and not has_disk and not (may_kill and strikes == "nodes") then
-    return may_kill and "no disk use was seen" or NO_DISK
+    return may_kill and "the nodes saved nothing on a disk" or NO_DISK
   elseif traits.has_sockets and not traits.has_peers
     and (strikes == "links" or strikes == "messages") then
     return "the nodes exchanged no messages"

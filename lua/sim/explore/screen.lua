@@ -192,6 +192,7 @@ function screen.totals(totals, verdict, opts, about)
     figures = page:lines_of(function(part) summary.add(part, totals) end) }
   local account
   if failed then
+    lists.append(page.lines, { page.is_terminal and "" or nil }) -- ends the list of failures
     account = account_of(failed)
     view.step = next_step.after_failure(failed, totals_of.can_shrink(failed))
   else

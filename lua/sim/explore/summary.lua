@@ -37,6 +37,11 @@ local MESSAGE_KINDS = {
   { name = "reordered", faults = { "reorder" } },
 }
 
+-- The everyday names of other things that a search may leave out.
+local OMISSIONS = { ["crowd of clients"] = "many clients at once",
+  checklist = "each common fault alone", variations = "variations of the common faults",
+  loss = "loss (also at services)" }
+
 ---@param fault string
 ---@return string
 local function kind_of(fault)
@@ -57,7 +62,9 @@ local function in_words(faults)
     end)
   end
   local names, of_messages = among(KINDS), among(MESSAGE_KINDS)
-  lists.append(names, lists.filter(faults, function(fault) return kind_of(fault) == fault end))
+  lists.append(names, lists.filter(lists.distinct(faults), function(fault)
+    return kind_of(fault) == fault
+  end))
   if of_messages[1] then
     table.insert(names, format.join(of_messages, " or ") .. " messages")
   end
@@ -77,7 +84,8 @@ end
 -- Similar faults share a name, which appears only in the first of these lists that has any of them.
 ---@param page sim.ScreenPage
 ---@param faults sim.Effects[]
-local function add_faults(page, faults)
+---@param has_passed boolean false if no run could be judged
+local function add_faults(page, faults, has_passed)
   local listed = {}
   local function add(label, test)
     local names = lists.map(faults, function(sum)
@@ -86,7 +94,9 @@ local function add_faults(page, faults)
     add_rows(page, label, { names[1] and in_words(names) })
     lists.append(listed, lists.map(names, kind_of))
   end
-  add("Survived", function(sum) return effects.has_any(sum) or effects.stop_only(sum) end)
+  add(has_passed and "Survived" or "Injected", function(sum)
+    return effects.has_any(sum) or effects.stop_only(sum)
+  end)
   add("No effect", function(sum) return sum.windows > 0 end)
   add("Not started", function(sum) return sum.windows == 0 end)
 end
@@ -113,12 +123,12 @@ end
 ---@param totals sim.Totals
 local function add_tried_in_words(page, totals)
   local record = totals.tried
-  add_faults(page, record.faults)
+  add_faults(page, record.faults, totals["valid-count"] > 0)
   add_rows(page, "Also passed", { totals["challenge-seeds"] and totals["challenge-seeds"] > 0
     and not lists.find(totals.doubts, function(doubt) return doubt.kind == "challenge" end)
     and ("the challenge's own test, with %s"):format(
       format.count(totals["challenge-seeds"], "seed")) or nil })
-  add_rows(page, "Not tried", tried.left_out(record))
+  add_rows(page, "Not tried", tried.left_out(record, OMISSIONS))
   add_rows(page, "Not checked", checks_off(record["checks-off"]))
   add_rows(page, "Not judged", lists.map(record.unknown, function(unknown)
     return ("%s, such as seed %d: %s"):format(format.count(unknown.seeds, "seed"), unknown.seed,
@@ -178,10 +188,16 @@ function summary.add_header(page, totals, title)
   end
   local facts, largest, outage = {}, totals.largest, totals["longest-outage"] or 0
   lists.append(facts, { not header.add_title(page, title) and title.remark or nil })
-  if not totals.failures[1] then
-    lists.append(facts, { largest and "up to " .. format.count(largest.nodes, "node") })
-    table.insert(facts, format.count(totals.operations, "operation"))
-    lists.append(facts, { outage > 0 and ("up to %d s of faults"):format(outage) or nil })
+  if totals.failures[1] then
+    local faults = lists.map(totals.failures[1].suspects or {}, function(suspect)
+      return suspect.fault
+    end)
+    lists.append(facts, { faults[1] and "The failing run had " .. in_words(faults) })
+  else
+    table.insert(facts, format.count(totals.operations, "operation") .. " in all")
+    lists.append(facts, { largest and ("runs with %s%s%s"):format(
+      (largest.nodes > 1 or outage > 0) and "up to " or "", format.count(largest.nodes, "node"),
+      outage > 0 and (" and %d s of faults"):format(outage) or "") })
   end
   page:phrases(facts, "dim")
   page:rule()

@@ -163,7 +163,10 @@ end
 local function items_of_failure(result)
   local shown = assert(result.shown)
   local account = shown.account
-  local items = lists.filter(account.items, function(item) return item.role ~= "figure" end)
+  local items = lists.filter(account.items, function(item)
+    local is_incidental = item.topic == "remark" or item.topic == "aside" and not item.code
+    return item.role ~= "figure" and not is_incidental
+  end)
   if account.valid == true and account.kind ~= result.verdict.kind then
     table.insert(items, items_of.new("doubt", "Warning", reasons.doubt(account)))
   end
@@ -206,7 +209,8 @@ local function add_details(page, result, is_alone)
       part:paragraph(line)
     end
   end)
-  results.add(page, account_of(result, is_alone), { form = "bare", head = head,
+  results.add(page, account_of(result, is_alone), { head = head, is_one_of_several = true,
+    form = page.is_terminal and "marked" or "bare",
     figures = lists.append(lists.append({}, figures), tried_lines), reserved = FRAME,
     needs_figures = result.is_passed, omits_verdict = result.is_passed,
     shows_limits = figures[1] ~= nil })

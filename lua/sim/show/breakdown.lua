@@ -73,7 +73,8 @@ local TIME_PARTS = {
     meaning = "After drops: the value was stuck in a node after messages were dropped." },
 }
 local EXAMPLES = { { "typical", "a typical value" }, { "slowest", "the slowest value" } }
-local STABLE_NOTE = "Stable latency can be lower: Maelstrom sees a delay only when a read misses."
+local STABLE_NOTE = "Stable latency can be below these times, since Maelstrom notices a delay only "
+  .. "if a read lacks the value."
 
 -- Rounds the total and its parts so that the printed parts add up to the printed total. The largest
 -- part absorbs the rounding error.

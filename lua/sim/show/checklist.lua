@@ -158,11 +158,12 @@ function checklist.open(cells, seeds)
   local has_roles, needed = values_of(cells, "role")[2] ~= nil, 0
   local parts = lists.map(OPEN, function(open)
     local found = cells_of.with(cells_of.open(cells), open.mark)
-    local names = format.list(found, NAMED, function(cell)
-      return name_of(cell, has_roles, seeds ~= nil)
-    end, seeds and " and " or nil)
-    return found[1] and (seeds and open.sentence or open.meaning .. ": $cells")
-      :gsub("%$(%l+)", { seeds = seeds, cells = names })
+    local function name(cell) return name_of(cell, has_roles, seeds ~= nil) end
+    if found[1] and seeds then
+      local names = lists.append(lists.map(found, name, NAMED), { found[NAMED + 1] and "more" })
+      return (open.sentence:gsub("%$(%l+)", { seeds = seeds, cells = format.join(names, " and ") }))
+    end
+    return found[1] and ("%s: %s"):format(open.meaning, format.list(found, NAMED, name))
   end)
   for _, cell in ipairs(cells) do
     for _, run in ipairs(cell.runs) do

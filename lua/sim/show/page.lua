@@ -129,6 +129,9 @@ end
 function Page:paragraph(text, how)
   how = how or {}
   local lead, indent = format.clean(how.lead or ""), how.indent or 0
+  if format.columns(lead) > self.room then -- a long label is wrapped like the text
+    text, lead = lead .. text, ""
+  end
   local lines = wrap(text, self.room - format.columns(lead), self.room - indent, how.last_word)
   local count = math.min(#lines, how.max_rows or #lines)
   if count < #lines then

@@ -16,6 +16,8 @@ local pages = require "sim.show.page"
 --- The ways to write the line of a verdict. A terminal gets "aligned". The others are the forms
 --- that the commands have in a pipe, where scripts search for them.
 ---@alias sim.VerdictForm "aligned"|"table"|"spaced"|"signed"|"unsigned"|"sentence"|"bare"
+---| "marked" # for a terminal: the reason below the line of a challenge
+---| "ranking" # for a terminal: the result of a comparison, which is no verdict on a run
 
 --- What a command adds to an account, and how it wants the account shown.
 ---@class (exact) sim.View
@@ -33,6 +35,8 @@ local pages = require "sim.show.page"
 ---@field store string? the folder of the stored run
 ---@field verbose_option string? the option that shows everything. With it, a terminal gets only one
 ---   screen, including the header
+---@field is_one_of_several boolean? true if a summary follows, which has the command's own notes
+---@field omitted string? the name of something that the command itself leaves out
 ---@field reserved integer? the number of rows that the command prints after the result
 
 local result = {
@@ -58,6 +62,8 @@ local FORMS = {
   unsigned = { lead = "$doubt$word: " },
   sentence = { lead = "$sign " },
   bare = { lead = "" },
+  marked = { lead = "$sign " },
+  ranking = { lead = "$sign ", is_framed = true },
 }
 
 ---@type table<sim.ItemRole, {rank: integer, name: string}>
@@ -89,7 +95,7 @@ function result.add_verdict(page, account, view)
   local form = FORMS[view.form]
   local word, text = accounts.words(account, view.shows_limits)
   if view.form == "sentence" then
-    text = text:gsub("^%l", string.upper):gsub("[^.?]$", "%0.")
+    text = text:gsub("[^.?]$", "%0.")
   end
   local lead = form.lead:gsub("%$(%l+)", { sign = page.signs[account.mark],
     doubt = page.signs[account.mark] == "!" and "! " or "",
@@ -113,7 +119,7 @@ local function verdict_lines(page, account, view)
     if not (view.shows_limits and accounts.find(account, "missed limit")) then
       part:paragraph(account.standing or "", { lead = (" "):rep(indent), indent = indent })
     end
-    local note = view.form ~= "bare" and clone.note()
+    local note = not view.is_one_of_several and clone.note()
     part:paragraph(note and "Note: " .. note or "")
   end)
   return lines, is_cut
@@ -155,7 +161,9 @@ local function parts_below(page, account, view)
   local parts, attached, lead = {}, nil, account.mark ~= "VALID" and accounts.lead(account)
   for _, item in ipairs(account.items) do
     local role = ROLES[item.role]
-    local part = { rank = role.rank, name = item.timeline and "how a value was lost" or role.name,
+    local name = item.timeline and "how a value was lost"
+      or item.topic == "condition" and ROLES.note.name or role.name
+    local part = { rank = role.rank, name = name,
       lines = page:lines_of(function(lines) item_lines.add(lines, item, form) end) }
     if part.lines[1] then
       part.rank = item == lead and role.rank == RANKS.evidence and RANKS.cause or role.rank
@@ -282,7 +290,8 @@ function result.add(page, account, view)
     step = {}
   end
   local fitted = fit(page, view, lists.append(lists.append({}, below), above),
-    room - page:rows(step), { is_cut and "the whole verdict" or nil })
+    room - page:rows(step), lists.append({ is_cut and "the whole verdict" or nil },
+      { view.omitted }))
 
   -- Spare rows become empty lines, first before the next command and then before the evidence.
   local function gap(is_wanted)

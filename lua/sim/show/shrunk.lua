@@ -112,21 +112,15 @@ local function why_unfinished(found)
   return nil
 end
 
----@param count integer
----@param noun string
----@param page sim.ScreenPage
----@return string
-local function counted(count, noun, page)
-  return count == 0 and page.is_terminal and "no " .. noun .. "s" or format.count(count, noun)
-end
-
 -- Adds the size of the smallest run. A terminal gets a header like that of `test`.
 ---@param page sim.ScreenPage
 ---@param found sim.Shrunk
 ---@param title sim.Title?
 local function add_header(page, found, title)
   local size = ("%s, %s, %s"):format(format.count(found.nodes, "node"),
-    counted(found.faults, "fault", page), counted(found.operations, "operation", page))
+    page.is_terminal and found.faults == 0 and "no faults" or format.count(found.faults, "fault"),
+    page.is_terminal and found.operations == 0 and "no load"
+      or format.count(found.operations, "operation"))
   if page.is_terminal and title then
     header.add_title(page, title)
   end

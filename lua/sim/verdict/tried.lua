@@ -153,15 +153,16 @@ end
 --- Returns a phrase for each reason why faults were left out. A fault that was left out of some
 --- seeds but is in `self.faults` is not listed.
 ---@param self sim.Tried
+---@param names table<string, string>? names to show in place of those in the record
 ---@return string[]
-function tried.left_out(self)
+function tried.left_out(self, names)
   local names_by_why, whys = {}, {}
   for _, omission in ipairs(self["left-out"]) do
     if not lists.filter(self.faults, function(of) return of.fault == omission.name end)[1] then
       if not names_by_why[omission.why] then
         table.insert(whys, omission.why)
       end
-      lists.add(names_by_why, omission.why, omission.name)
+      lists.add(names_by_why, omission.why, names and names[omission.name] or omission.name)
     end
   end
   return lists.map(whys, function(why)

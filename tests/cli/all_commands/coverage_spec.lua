@@ -130,7 +130,7 @@ describe("what was tried", function()
     local ran, totals = sim(line .. "--junit j.xml"), json.decode(sim(line .. "--json").out)
     for _, text in ipairs({ ran.text, at.sh:read("j.xml") }) do
       assert.matches("Faults with an effect: [^.]*partition in %d+", text)
-      assert.matches("Not tried: kill, slow%-disk %(no disk use was seen; add %-%-also kill", text)
+      assert.matches("Not tried: kill, slow%-disk %(the nodes saved nothing on a disk; ", text)
       assert.matches("Not tried: skew, stutter %(excluded by %-%-without%)", text)
     end
     assert.same({ "VALID", "kill" },

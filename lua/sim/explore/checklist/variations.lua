@@ -78,7 +78,7 @@ local function obstacle_of(plan, variation)
     local option = lists.find(NEEDS_FREE[value] or {}, function(name) return plan.fixed[name] end)
     if option then
       return { name = NAMES[value] or value,
-        why = (plan.is_challenge and "--%s is fixed" or "you set --%s"):format(option) }
+        why = (plan.is_challenge and "the challenge sets --%s" or "you set --%s"):format(option) }
     end
   end
   if variation.load == "sparse load" and not plan.traits.sample then

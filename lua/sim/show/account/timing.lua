@@ -73,7 +73,7 @@ local function waited_in_vain(run, options)
     return ("The run also fails with %s: %s"):format(options, format.clean(wait.crash))
   elseif quiet_time and workloads.get(run.workload).spreads
     and (workload["lost-count"] or 0) > 0 then
-    return ("The values were still missing after %g s."):format(quiet_time)
+    return ("The values were still missing %g s after the load."):format(quiet_time)
   end
   return ("The run also fails with %s."):format(options)
 end
