@@ -33,6 +33,7 @@ local format = require "sim.base.format"
 local graph = require "sim.graph"
 local graphs = require "hearsay.internal.graph"
 local json = require "hearsay.json"
+local inputs = require "hearsay.inputs"
 local lists = require "hearsay.internal.lists"
 local own_services = require "sim.services.declared"
 local parameters = require "hearsay.internal.parameters"
@@ -147,6 +148,9 @@ function testing.load(script, options)
     file:close()
   end
   local found = worlds.find_script(path) or path -- our challenges, from any folder
+  if path == script then
+    inputs.note(found) -- for `watch`; the nodes record only the files that a script loads
+  end
   local command = lists.append({ found }, words_of(options.args))
   local cluster, message = clusters.new({
     command = command,

@@ -1,6 +1,6 @@
---- Tells a parent `watch` which files the specs of this process read: see sim.run.spec_runs. The
---- simulator records the nodes' scripts by itself. This module adds the Lua files that the specs
---- load, such as the declaration of a service.
+--- Tells a parent `watch` which files the specs of this process read: see sim.run.spec_runs.
+--- hearsay.testing records the nodes' scripts, and the nodes record their modules. This module adds
+--- the Lua files that the specs load, such as the declaration of a service.
 
 local inputs = require "hearsay.inputs"
 local json = require "hearsay.json"

@@ -90,6 +90,23 @@ describe("./sim watch", function()
     assert.matches("1 success", watch("", "spec")[1])
   end)
 
+  it("runs a spec again when the script itself is created or saved", function()
+    sh:write("late_spec.lua", [[
+      it("echoes", function()
+        local nodes = require("hearsay.testing").start("late.lua")
+        assert.equal("a", nodes:ask("n0", { type = "echo", echo = "a" }).echo)
+      end)]])
+    local runs = watch([[
+      cp ours.lua late.lua
+      await 2
+      sed 's/text.of(msg)/"b"/' ours.lua >next && mv next late.lua
+      await 3]], "late_spec.lua -- -o plainTerminal")
+    for at, expected in ipairs({ "1 error", "late.lua saved.*1 success",
+      "late.lua saved.*1 failure" }) do
+      assert.matches(expected, runs[at])
+    end
+  end)
+
   it("waits for a save after an error in a workload or graph, also at its start", function()
     sh:write("load.lua", "local w = require 'sim.workloads.ecko'\nreturn w")
     sh:write("links.txt", "n0 n1 fast\n")
