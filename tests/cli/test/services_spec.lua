@@ -59,6 +59,31 @@ describe("a workload's service", function()
     assert.matches("to mailer, which is lost", (forgotten:gsub("%s+", " ")))
   end)
 
+  -- Writes the manual's node with another time-out, and perhaps a pause before each repeat.
+  local function slow(seconds, pause)
+    local script = sh:read("signup.lua"):gsub("0%.5%)", seconds .. ")")
+      :gsub("\n    end\n", ("%%0    node.sleep(%d)\n"):format(pause or 0))
+    return sh:write("slow.lua", script)
+  end
+
+  it("still gets a call that a node repeats long after the load", function()
+    for _, waits in ipairs({ { 9 }, { 30 }, { 30, 60 } }) do
+      local script = slow(table.unpack(waits)) .. " --concurrency 2n"
+      assert.same({ "user1 got 2 mails" },
+        results(script .. " key=false" .. LOST_REPLY).workload.errors)
+      local correct = results(script .. LOST_REPLY)
+      assert.same({ true, {} }, { correct["valid?"], correct.warnings })
+    end
+  end)
+
+  it("is said to be unchecked if a call stays open", function()
+    local words = slow(400) .. " key=false" .. LOST_REPLY
+    assert.matches("a handler still waits at .*slow.lua:9", results(words).warnings[1].text)
+    assert.is_false(results(words .. " --quiet-time 400")["valid?"])
+    assert.matches("real time does not wait",
+      results("signup.lua --real-time" .. LOST_REPLY).warnings[1].text)
+  end)
+
   it("shows the checker its messages on the history's clock, without those of probes", function()
     assert.is_true(results("signup.lua --recovery 10 --faults pause@0-1" .. changed([[
       function w.check(history, opts)

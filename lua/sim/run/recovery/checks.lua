@@ -6,6 +6,7 @@ local culprits = require "sim.run.recovery.culprits"
 local extension = require "sim.base.extension"
 local lists = require "sim.base.lists"
 local readiness = require "sim.run.recovery.readiness"
+local service_calls = require "sim.run.recovery.service_calls"
 local stats = require "sim.checkers.stats"
 local timeline = require "sim.record.timeline"
 
@@ -75,6 +76,10 @@ return {
         and not stats.check(run.history)["valid?"]
     end,
     steps = require "sim.run.recovery.more_load" },
+
+  { name = "service calls", phase = "history",
+    demand = "the checker also sees the calls to your own services that nodes repeat late",
+    applies = service_calls.may_be_open, steps = service_calls },
 
   { name = "last changes", phase = "history",
     demand = "with `--read-back`, every change can be read",
