@@ -76,6 +76,12 @@ describe("a workload's service", function()
     end
   end)
 
+  it("has a story that goes on to the repeated call", function()
+    local story = sim(("shrink %s key=false --node-count 1 --time-limit 2%s"):format(slow(30),
+      LOST_REPLY)).out:gsub("%s+", " ")
+    assert.matches("times out after 30.000 s.* sends send_mail .* Errors: user1 got 2 mails", story)
+  end)
+
   it("is said to be unchecked if a call stays open", function()
     local words = slow(400) .. " key=false" .. LOST_REPLY
     assert.matches("a handler still waits at .*slow.lua:9", results(words).warnings[1].text)

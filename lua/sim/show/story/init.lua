@@ -306,6 +306,19 @@ local function build_for_servers(self)
   sort(self.events, RANKS, {})
 end
 
+-- Returns when a workload's service last received a request, or 0. The checker has read the
+-- service's state, which a request can change long after its operation has ended.
+---@param run sim.Run
+---@return integer
+local function last_service_request_us(run)
+  local last_us = 0
+  for _, service in pairs(run.services or {}) do
+    local request = service.received[#service.received]
+    last_us = math.max(last_us, request and request.time_us or 0)
+  end
+  return last_us
+end
+
 --- Returns the story of a failing run.
 ---@param run sim.Run a run from sim.run.recording; any other run may lack steps or messages
 ---@param is_open boolean whether the run's world is still open, so that logs and steps can be read
@@ -316,6 +329,7 @@ end
 function story.build(run, is_open, passing, fails_without_reloads)
   local evidence, problem = proofs.evidence(run), proofs.problem(run)
   local proof, events, is_added = proofs.witness(run, evidence), {}, {}
+  proof.end_us = proof.end_us and math.max(proof.end_us, last_service_request_us(run))
   local function add(time_us, kind, text, node, arrows)
     text = kind == "fault" and roles.in_text(text, run.opts.roles) or text
     -- `line` is the key that detects duplicate events. Operations and steps are never dropped as
