@@ -178,6 +178,13 @@ describe("a file as users save it", function()
     end)
   end
 
+  it("may link names with dashes to numbers, if the file shows that they are nodes", function()
+    for _, text in ipairs({ "source,target\nsw-1,1\nsw-2,2\n", "from,to\na-b,1\nb-c,2\n",
+      "sw-1,1\nsw-1,2\nsw-2,2\n" }) do
+      assert.is_nil(assert(parse(text)).warning, text)
+    end
+  end)
+
   it("gets a warning if both readings are likely", function()
     for text, warning in pairs({
       ["us-east 1\nus-west 1\n"] = 'line 1: is "us-east" one node',

@@ -197,7 +197,7 @@ function edge_list.read(rows, header)
   if #names < 3 then
     notes[#notes + 1] = latencies.take(edges, texts_of(3), "the third column")
   end
-  return { nodes = {}, edges = edges, notes = notes,
+  return { nodes = {}, edges = edges, notes = notes, names_ends = header and header.is_sure,
     warning = not header and warning_of_counts(edges) or nil }
 end
 

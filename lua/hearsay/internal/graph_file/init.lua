@@ -22,6 +22,7 @@ local rows_of = require "hearsay.internal.graph_file.rows"
 ---@field nodes { name: string, line: integer }[] those that have a line of their own
 ---@field edges sim.graph.Edge[]
 ---@field notes string[]
+---@field names_ends? boolean a header says that both columns hold nodes
 ---@field warning? string about a line that may be misread
 
 local NO_LINKS = "it has no links; expected lines such as: n0 n1"

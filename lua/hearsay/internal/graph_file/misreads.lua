@@ -50,16 +50,21 @@ end
 
 -- Looks for a link with a latency, such as "A-B 5", that was read as the nodes A-B and 5. Names
 -- such as us-east have dashes too. So this only warns, unless the links join up, as A-B and B-C do.
+-- A name with two different numbers is a node, since a link has only one latency.
 ---@param edges sim.graph.Edge[]
 ---@param is_source table<string, true>
 ---@param is_target table<string, true>
 ---@return string? warning
 local function check_dashes(edges, is_source, is_target)
-  local first, lefts, rights, joins_up = nil, {}, {}, false
+  local first, lefts, rights, joins_up, number_of = nil, {}, {}, false, {}
   for _, edge in ipairs(edges) do
     local left, right = edge.from:gsub("–", "-"):match("^([^-]+)%-+([^-]+)$")
     if left and latencies.number(edge.to) and not edge.latency and not is_target[edge.from]
       and not is_source[edge.to] then
+      number_of[edge.from] = number_of[edge.from] or edge.to
+      if number_of[edge.from] ~= edge.to then
+        return nil
+      end
       first, joins_up = first or edge, joins_up or rights[left] or lefts[right]
       lefts[left], rights[right] = true, true
     end
@@ -108,7 +113,8 @@ function misreads.check(file)
     has_line[node.name] = true
   end
   local of_placeholders = check_placeholders(edges, has_line)
-  return check_dashes(edges, is_source, is_target) or of_placeholders or warning
+  local of_dashes = not file.names_ends and check_dashes(edges, is_source, is_target)
+  return of_dashes or of_placeholders or warning
 end
 
 return misreads
