@@ -185,6 +185,21 @@ describe("a file as users save it", function()
     end
   end)
 
+  it("is refused with the line of a title that would be read as a link", function()
+    for _, title in ipairs({ "Table 1", "My ring" }) do
+      local texts = { "n0: n1\nn1: n2\n", "n0: n1 n2\nn1:\n" }
+      if title == "Table 1" then -- any other title above a header is skipped
+        lists.append(texts, variants("source_target\na_b\nb_c\n"))
+        lists.append(texts, variants("source_target_latency\na_b_5\nb_c_6\n"))
+      end
+      for _, text in ipairs(texts) do
+        assert.matches(('^line 2: "%s" seems to be a title'):format(title),
+          select(2, parse("\n" .. title .. "\n" .. text)) or text)
+      end
+    end
+    assert.equal("0-start start-end end-1", (read("0 start\nstart end\nend 1\n")))
+  end)
+
   it("gets a warning if both readings are likely", function()
     for text, warning in pairs({
       ["us-east 1\nus-west 1\n"] = 'line 1: is "us-east" one node',

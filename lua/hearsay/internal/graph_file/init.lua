@@ -10,6 +10,7 @@ local message = require "hearsay.internal.graph_file.message"
 local misreads = require "hearsay.internal.graph_file.misreads"
 local neighbour_table = require "hearsay.internal.graph_file.neighbour_table"
 local rows_of = require "hearsay.internal.graph_file.rows"
+local titles = require "hearsay.internal.graph_file.titles"
 
 ---@class sim.graph.Edge
 ---@field from string
@@ -80,6 +81,7 @@ local function read(rows, text, is_node)
     return matrix.read(square)
   end
   matrix.refuse_near_miss(rows)
+  titles.refuse(rows)
   return edge_list.read(rows, header)
 end
 

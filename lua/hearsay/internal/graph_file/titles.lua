@@ -1,0 +1,55 @@
+--- Finds a title that would be read as a link, such as "Table 1" or "My ring". Its own words do not
+--- show that it is a title, but the rows below it do.
+
+local edge_list = require "hearsay.internal.graph_file.edge_list"
+local failure = require "hearsay.internal.failure"
+local lists = require "hearsay.internal.lists"
+local rows_of = require "hearsay.internal.graph_file.rows"
+
+local MAX_ROWS = 4 -- of a title
+
+local titles = {}
+
+-- Whether a row is a header. Words such as "start" and "end" may also be nodes, but then at least
+-- one of them has another link.
+---@param rows sim.graph.Row[]
+---@param place integer
+---@return boolean
+local function is_header(rows, place)
+  local header = rows[place]
+  return rows[place + 1] ~= nil and edge_list.names_both_ends(header.cells)
+    and not lists.find(rows, function(row)
+      return row.text ~= header.text and (lists.contains(row.cells, header.cells[1])
+        or lists.contains(row.cells, header.cells[2]))
+    end)
+end
+
+-- Whether all rows from a place on, and none above it, have the form "a: b c".
+---@param rows sim.graph.Row[]
+---@param place integer
+---@return boolean
+local function begins_neighbours(rows, place)
+  for i, row in ipairs(rows) do
+    local has_colon = (row.text .. " "):find("^%s*[^%s:,;]+%s*:%s") ~= nil
+    if has_colon ~= (i >= place) then
+      return false
+    end
+  end
+  return true
+end
+
+--- Raises a failure that names the line of a title.
+---@param rows sim.graph.Row[] rows that are about to be read as links, from the first one on
+function titles.refuse(rows)
+  for place = 2, math.min(#rows, MAX_ROWS + 1) do
+    local below = is_header(rows, place) and "is a header"
+      or begins_neighbours(rows, place) and "begins a list of neighbours"
+    if below then
+      failure.raise(('line %d: "%s" seems to be a title, since line %d %s; delete it, or put # in '
+        .. "front of it"):format(rows[1].number, rows_of.shown(rows[1].text), rows[place].number,
+        below))
+    end
+  end
+end
+
+return titles
