@@ -59,6 +59,17 @@ local function check_schedule(opts, scheduled)
   end
 end
 
+-- Refuses a workload's services if the nodes are not on the simulated network of messages.
+---@param opts sim.Description
+local function check_services(opts)
+  local is_apart = opts.engine.server or not opts.engine.is_simulated
+  local service = is_apart and workloads.service_names(opts.workload)[1]
+  if service then
+    refuse("%s declares the service %s, which %s cannot reach. Use a workload without services",
+      opts.workload, service, opts.live and "a live cluster" or "a server")
+  end
+end
+
 --- Raises a failure if --faults names a node that does not exist, or a node whose role the server
 --- file exempts from that fault.
 ---@param opts sim.Description
@@ -139,6 +150,7 @@ function limits.check(opts, layout)
     refuse("--faults: finding the leader needs the messages, and --live does not record them")
   end
   check_schedule(opts, layout.faults)
+  check_services(opts)
   for _, word in ipairs(lists.append(command, opts.args)) do
     if not utf8.len(word) then
       refuse("%s is not valid UTF-8", word)

@@ -288,11 +288,6 @@ function runner.run(opts, how)
     return nil, ("--converge: nodes of the workload %s have no data to compare")
       :format(name)
   end
-  local service = declared.find(rules.services)[1]
-  if service and (opts.engine.server or not opts.engine.is_simulated) then
-    return nil, ("%s declares the service %s, which %s cannot reach. Use a workload without "
-      .. "services"):format(name, service.name, opts.live and "a live cluster" or "a server")
-  end
   local wrong_load = opts.load and load.why_not(opts, rules) or generated_load.why_not(opts, name)
   if wrong_load then
     return nil, wrong_load

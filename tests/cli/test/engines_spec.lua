@@ -60,5 +60,16 @@ describe("each engine", function()
         :format(url)).out:find('"is_ready":true')
     end)
     passes(("-w echo --live %s/one"):format(url))
+
+    local workload = sh:write("mailing.lua", [[
+      local w = dofile("lua/sim/workloads/echo.lua")
+      w.services = { require("sim.workloads").service("mailer", {}, print) }
+      return w]])
+    local logged = sh:read("node.out")
+    local ran = sh:run(("./sim test -w %s --live %s/one"):format(workload, url))
+    assert.equal(254, ran.status)
+    assert.matches("declares the service mailer, which a live cluster cannot reach", ran.err)
+    assert.matches("reset", logged)
+    assert.equal(logged, sh:read("node.out")) -- the refusal comes before another reset
   end)
 end)
