@@ -254,7 +254,11 @@ end
 
 -- Returns what `test` would say about the nodes, and why the latest request that timed out did.
 local function script_hints(self)
-  return lists.append(spec_hints.find(self.cluster, self.start_us), { self.why_unanswered })
+  local hints = spec_hints.find(self.cluster, self.start_us)
+  if not self.has_warned.ignored then
+    lists.append(hints, { spec_hints.ignored_node(self.cluster) })
+  end
+  return lists.append(hints, { self.why_unanswered })
 end
 
 -- `nodes`: the cluster of the running test, unless an error has given its hint. `raised`: whether
@@ -414,7 +418,7 @@ function Nodes:ask(id, body, timeout)
     self.world:stop()
   end)
   self:run(timeout or 5)
-  if err and err.cause then
+  if err and err.cause and err.cause.kind ~= "ignored" then -- an ignored node has its own hint
     self.why_unanswered = format.clean(("%s: %s"):format(err.text, err.cause.text))
   end
   return reply, err

@@ -5,6 +5,7 @@
 local crashes = require "sim.program.crashes"
 local dead_tasks = require "sim.diagnosis.dead_tasks"
 local engines = require "sim.engines"
+local errors = require "hearsay.errors"
 local facts = require "sim.diagnosis.facts"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -12,6 +13,7 @@ local misreads = require "sim.diagnosis.misreads"
 local program = require "cli.program"
 local refusals = require "sim.diagnosis.refusals"
 local script_errors = require "sim.diagnosis.script_errors"
+local sorted = require "hearsay.sorted"
 
 local spec_hints = {}
 
@@ -38,6 +40,22 @@ local function describe(warning)
   return table.concat({ head .. ": " .. warning.text, table.unpack(warning.excerpt or {}) }, "\n  ")
 end
 
+-- A service that returns a string as its error sends `crash`. That error is not definite, so the
+-- node may repeat its call until the spec sees only a time-out.
+---@param name string
+---@param service sim.Service
+---@return string?
+local function describe_crashes(name, service)
+  local code = errors.new("crash").code
+  local crashed = lists.filter(service.received, function(request)
+    return request.reply ~= nil and request.reply.type == "error" and request.reply.code == code
+  end)
+  return crashed[1] and format.clean(('the service %s answered %s with the error crash: %s. That '
+    .. "error is not definite, and any error that is a string becomes it. To refuse a request, "
+    .. 'return nil, errors.new("abort", "why")'):format(name, format.count(#crashed, "request"),
+    crashed[1].reply.text))
+end
+
 --- Returns the hints for a cluster whose world is still open. A hint may have further lines, which
 --- quote the script.
 ---@param cluster table see sim.run.cluster
@@ -60,7 +78,9 @@ function spec_hints.find(cluster, start_us)
   if broken.first then
     table.insert(hints, broken.first.node .. " " .. facts.describe_broken(broken, start_us))
   end
-  lists.append(hints, { spec_hints.ignored_node(cluster) })
+  for _, name in ipairs(sorted.keys(cluster.services or {})) do
+    lists.append(hints, { describe_crashes(name, cluster.services[name]) })
+  end
   return lists.append(hints, lists.map(dead_tasks.read(run) or {}, dead_tasks.describe))
 end
 

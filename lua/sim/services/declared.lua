@@ -101,8 +101,8 @@ end
 
 ---@param err any
 ---@return any
-local function with_traceback(err)
-  return errors.is(err) and err or debug.traceback(tostring(err), 2)
+local function with_users_line(err)
+  return errors.is(err) and err or user_code.describe(err)
 end
 
 -- Calls a service's function, and returns the body of its reply, if there is one. As in a node, the
@@ -112,9 +112,9 @@ end
 ---@param state table
 ---@return table?
 local function call(declaration, msg, state)
-  local ok, reply, err = xpcall(declaration.handler, with_traceback, msg, state)
+  local ok, reply, err = xpcall(declaration.handler, with_users_line, msg, state)
   if not ok and not errors.is(reply) then
-    error(reply, 0)
+    failure.raise(reply, failure.BAD_OPTIONS)
   elseif not ok then
     reply, err = nil, reply
   end

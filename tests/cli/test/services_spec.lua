@@ -225,6 +225,28 @@ describe("a failing spec", function()
       output("typo.lua", 'assert(nodes:ask("n0", { type = "raise" }) ~= nil)', "strict = false"))
   end)
 
+  local SIGNUP = 'assert(nodes:ask("n0", { type = "signup", user = "a" }))'
+  local MAILER = 'services = require("sim.workloads").service("mailer", {}, function(msg) %s end)'
+
+  it("shows an error in a service's function without a traceback", function()
+    local said = output("signup.lua", SIGNUP, MAILER:format("return msg.bdy.to"))
+    assert.matches("\n[^ ]*mine_spec.lua:2: attempt to index", said)
+    assert.not_matches("traceback", said)
+    assert.not_matches("testing.lua", said)
+  end)
+
+  it("explains a service's error that is a string", function()
+    assert.matches("the service mailer answered .* with the error crash: declined",
+      output("signup.lua", SIGNUP, MAILER:format('return nil, "declined"')))
+  end)
+
+  it("names an undeclared service once", function()
+    for _, options in ipairs({ "", "strict = false" }) do
+      local said = output("signup.lua", SIGNUP, options)
+      assert.equal(1, select(2, said:gsub("mailer, which does not exist", "")), said)
+    end
+  end)
+
   it("names a message to a name that nobody has declared, even if it passes", function()
     local said = output("signup.lua", 'nodes:ask("n0", { type = "signup", user = "a" })',
       "strict = true, services = { mailer = print }")
