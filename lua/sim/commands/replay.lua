@@ -109,7 +109,7 @@ end
 -- Marks each answer of seq-kv from an old state, and those that made the verdict wrong.
 local function each_stale_answer(run, say)
   local is_blamed = {}
-  for _, read in ipairs(run.stale_reads or {}) do
+  for _, read in ipairs(stale.blamed(run) or {}) do
     is_blamed[read.node .. " " .. read.time_us] = true
   end
   for _, answer in ipairs(run.cluster.stale_answers or {}) do

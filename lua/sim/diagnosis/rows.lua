@@ -26,7 +26,13 @@
 ---@field log string? the path of a node's log with more details, relative to the run's folder
 ---@field case any the part of the checker's result that the row describes
 ---@field color string? the colour that a workload has asked for
+---@field event sim.RowEvent? the same fact as `text`, for a screen to show as a line of a timeline
 
+---@class (exact) sim.RowEvent
+---@field time_us integer when the event happened, in microseconds since the load began
+---@field text string
+
+local format = require "sim.base.format"
 local losses = require "sim.diagnosis.losses"
 local records = require "sim.record"
 
@@ -44,6 +50,16 @@ Page.__index = Page
 local rows = {}
 
 local IS_SEVERITY = { error = true, warning = true, remark = true, figure = true }
+
+--- Returns a row that continues the row `first` with one event of a timeline.
+---@param first sim.Row
+---@param event sim.RowEvent
+---@return sim.Row
+function rows.event(first, event)
+  return { label = "", severity = first.severity, about = first.about, kind = first.kind,
+    code = first.code, event = event,
+    text = ("At %s, %s."):format(format.seconds(event.time_us * 1000), event.text) }
+end
 
 --- Adds a row about the history. For compatibility with workloads of earlier releases, `severity`
 --- may be a colour. "yellow" then means a warning if `case` is given, and everything else a remark.

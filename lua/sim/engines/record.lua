@@ -22,7 +22,7 @@ local services = require "sim.services"
 ---@field first_delay number? the maximum of a random extra delay in starting the first node, in
 ---   seconds
 ---@field set_up fun(world: table, opts: table, note: sim.Note): table? adds the services to a new
----   world, or raises a failure. It returns the list that records the services' stale answers
+---   world, or raises a failure. It returns what the stores record; see sim.services
 ---@field target fun(cluster: table): table returns the object that the nemesis applies faults to
 ---@field why_not fun(fault: sim.Fault, opts: sim.Description): string? explains why the engine does
 ---   not support a fault, and what would help. It is called only for unsupported faults

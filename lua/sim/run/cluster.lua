@@ -81,14 +81,16 @@ function cluster.new(options)
     options.on_world(world)
   end
   local warn, note = options.warn or function() end, options.note or function() end
-  local stale_answers, why = failure.catch(engine.set_up, world, options, note)
+  local of_stores, why = failure.catch(engine.set_up, world, options, note)
   if why then
     return nil, why
   end
   local self = setmetatable({ world = world, nodes = options.nodes, next_client = 0,
     starts = draw_starts(options), starting = 0, contend = options.contend, warn = warn }, Cluster)
   self.opts, self.events, self.note_readers, self.note = options, events.new(), {}, note
-  self.stale_answers = stale_answers -- see sim.services.stale
+  if of_stores then -- see sim.services
+    self.stale_answers, self.overwrites = of_stores.stale_answers, of_stores.overwrites
+  end
   self.is_large, self.max_line = options.is_large, options.max_line
   self.client_nodes = options.client_nodes or self.nodes
   local words = lists.append({ table.unpack(engine.launcher()) }, options.command)

@@ -124,6 +124,7 @@
 ---@field has_no_read_back true? true if no node answered the last reads of --read-back
 ---@field contents sim.Contents[]? each node's data at the end, with --converge
 ---@field stale_reads table[]? old answers of seq-kv that made a counter wrong
+---@field overwrites sim.Overwrites? the lost updates at the key-value services, if there were any
 ---@field journal string? the text of messages.jsonl, if `on_start` has called world:journal
 ---@field drops string? the text of drops.jsonl, see sim.record.drops; nil up to release 0.14.0
 ---@field start_us integer when the load began, on the world's clock

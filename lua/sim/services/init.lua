@@ -4,6 +4,7 @@
 local json = require "hearsay.json"
 local kv = require "sim.services.kv"
 local lists = require "sim.base.lists"
+local overwrites = require "sim.services.overwrites"
 local randoms = require "hearsay.random"
 local retries = require "sim.services.retries"
 local sorted = require "hearsay.sorted"
@@ -117,10 +118,11 @@ end
 -- @tparam string name one of services.names
 -- @param random stream of random numbers, see hearsay.random
 -- @tparam[opt] function watch for seq-kv, see sim.services.stale
+-- @tparam[opt] function watch_access for the stores, see sim.services.overwrites
 -- @treturn function that takes the body of a request and the id of the node that sent it, and
 --   returns the reply's body, without in_reply_to; or nil when it knows no request of that type. It
 --   does not copy bodies, so do not change them
-function services.new(name, random, watch)
+function services.new(name, random, watch, watch_access)
   if name == "lin-tso" then -- a timestamp oracle: 0, 1, 2, .., each once
     local next_ts = -1
     return function(body)
@@ -131,7 +133,11 @@ function services.new(name, random, watch)
   local handle = stores[name](random, watch)
   return function(body, src)
     local request = kv.parse(body)
-    return request and handle(request, src)
+    local reply = request and handle(request, src)
+    if reply and watch_access then
+      watch_access(name, src, request, reply)
+    end
+    return reply
   end
 end
 
@@ -140,13 +146,15 @@ end
 -- @tparam integer seed of their random streams, one for each
 -- @tparam function note gets an incident (see sim.record.incidents) when a request is of an
 --   unknown type. As in Maelstrom, it gets no reply. See also sim.services.retries
--- @treturn table a list that collects the answers of seq-kv from an old state, see
---   sim.services.stale
+-- @treturn table what the stores record during the run: `stale_answers` (see sim.services.stale)
+--   and `overwrites` (see sim.services.overwrites)
 function services.add_all(world, seed, note)
-  local watch, stale_answers = stale.recorder(function() return world:now_us() end)
+  local function now_us() return world:now_us() end
+  local watch, stale_answers = stale.recorder(now_us)
+  local watch_access, overwritten = overwrites.recorder(now_us)
   local delay_of = retries.watch(world, note)
   for _, name in ipairs(services.names) do
-    local answer = services.new(name, randoms.stream(seed, "service " .. name), watch)
+    local answer = services.new(name, randoms.stream(seed, "service " .. name), watch, watch_access)
     world:add(name, "service", function(body, src)
       local reply = answer(body, src)
       if not reply then
@@ -162,7 +170,7 @@ function services.add_all(world, seed, note)
       world:send(name, src, reply)
     end)
   end
-  return stale_answers
+  return { stale_answers = stale_answers, overwrites = overwritten }
 end
 
 return services

@@ -127,6 +127,15 @@ function stale.blame(answers, run)
   return blamed[1] and blamed or nil
 end
 
+--- Returns the stale reads that a run's result blames, or nil. A stale read before a write is not
+--- blamed if the nodes also lose updates after fresh reads, since they would fail on any store.
+---@param run sim.Run
+---@return sim.StaleRead[]?
+function stale.blamed(run)
+  local reads = run.stale_reads
+  return reads and not (run.overwrites and reads[1].effect == "overwrites") and reads or nil
+end
+
 local function cut(text)
   return format.cut(format.clean(text), 40)
 end

@@ -25,13 +25,24 @@ local TEXT_COLORS = { limit = "UNKNOWN", warning = "UNKNOWN", remark = "UNKNOWN"
   yellow = "UNKNOWN" }
 
 ---@param page sim.ScreenPage
+---@param event sim.RowEvent|sim.LossEvent
+---@param form sim.ItemForm
+local function add_event(page, event, form)
+  local indent = form.has_label_column and pages.INDENT or TIME
+  page:paragraph(event.text, { lead_color = "dim", indent = indent,
+    lead = format.pad_left(format.seconds(event.time_us * 1000), indent - 2) .. "  " })
+end
+
+---@param page sim.ScreenPage
 ---@param row sim.Row
 ---@param is_first boolean
 ---@param form sim.ItemForm
 local function add_row(page, row, is_first, form)
   local text = rows_of.text(row)
   local log = form.store and row.log and ("(%s/%s)"):format(form.store, row.log) or nil
-  if form.has_label_column then
+  if row.event then
+    add_event(page, row.event, form)
+  elseif form.has_label_column then
     page:row(row.label, text,
       { color = TEXT_COLORS[row.color or row.severity] or row.color, last_word = log })
   elseif row.label ~= "" then
@@ -60,16 +71,13 @@ end
 ---@param item sim.AccountItem
 ---@param form sim.ItemForm
 local function add_timeline(page, item, form)
-  local indent = TIME
   if form.has_label_column then
     page:row(item.rows[1].label, item.timeline.title)
-    indent = pages.INDENT
   else
     page:paragraph(item.timeline.title)
   end
   for _, event in ipairs(item.timeline.events) do
-    page:paragraph(event.text, { lead_color = "dim", indent = indent,
-      lead = format.pad_left(format.seconds(event.time_us * 1000), indent - 2) .. "  " })
+    add_event(page, event, form)
   end
 end
 

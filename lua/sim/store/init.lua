@@ -26,6 +26,7 @@ local measures = require "sim.run.measures"
 local membership = require "sim.checkers.membership"
 local node_events = require "sim.record.events"
 local partition = require "sim.nemesis.partition"
+local overwrites = require "sim.services.overwrites"
 local pending = require "sim.diagnosis.pending"
 local policy = require "sim.verdict.policy"
 local printer = require "sim.options.printer"
@@ -108,7 +109,7 @@ local KEPT_IF_THERE = {
   views = membership.schema, roles = roles.schema, policy = one_of(policy.NAMES),
   provenance = provenance.schema, events = node_events.schema, incidents = incidents.schema,
   wait = timing.wait_schema, slow_reply = timing.slow_reply_schema, challenge = text,
-  pending = pending.schema, services = declared.schema,
+  pending = pending.schema, services = declared.schema, overwrites = overwrites.schema,
   date = text, verdict = text, fingerprint = text, interrupted = schema.exactly(true),
   has_recovered = schema.exactly(true), has_no_read_back = schema.exactly(true),
   stale_reads = schema.list(object({ node = text, time_us = integer, key = text, seen = text,

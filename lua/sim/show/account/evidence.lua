@@ -10,6 +10,7 @@ local format = require "sim.base.format"
 local headline = require "sim.show.account.headline"
 local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
+local lost_update = require "sim.show.account.lost_update"
 local misreads = require "sim.diagnosis.misreads"
 local pages = require "sim.diagnosis.rows"
 local pending = require "sim.diagnosis.pending"
@@ -209,10 +210,12 @@ local function of_history(run, decision)
   end
   if judged and decision.policy[judged.code] ~= "VALID" then
     phrases.explain(judged.evidence.result, page)
-    if run.stale_reads then
+    if stale.blamed(run) then
       stale.explain(run.stale_reads, page)
     end
     attribute_to(judged)
+    lists.append(page.rows, finding.refutes_history(judged) and lost_update.rows(run, judged.code)
+      or {})
   end
   for _, found in ipairs(finding.all(findings, "defect")) do
     for _, row in ipairs(found.evidence.defect.evidence or {}) do

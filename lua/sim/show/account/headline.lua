@@ -37,7 +37,7 @@ end
 local function refuted(found, run, beside)
   local wrong = {}
   words[run.workload].bad(found.evidence.result, wrong)
-  local is_stale = run.stale_reads and stale.is_certain(run.stale_reads)
+  local is_stale = stale.is_certain(stale.blamed(run) or {})
   return anomalies(wrong, beside)
     .. (is_stale and ", because seq-kv answered from an old state" or "")
 end

@@ -34,6 +34,7 @@ local KINDS = {
   { misreads.NAMES, "misread" },
   { misreads.FIELDS, "misread" },
   { "problem", "problem" },
+  { "lost update", "lost update" },
   { "journal", "aside" },
   { "node warnings", "node warning" },
   { "dead tasks", "dead tasks" },

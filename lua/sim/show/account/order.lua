@@ -20,6 +20,7 @@ local lists = require "sim.base.lists"
 ---| "silence"
 ---| "no success"
 ---| "reason" # what a search has learned about the cause of its failure
+---| "lost update" # a node wrote a key of a service that had changed since its read
 ---| "dropped value" # the network dropped the last message with a lost value
 ---| "late value" # a lost value arrived after the final read
 ---| "lost value"
@@ -76,6 +77,7 @@ local TOPICS = {
   { topic = "repeated error", role = "symptom" },
   { topic = "no success", role = "symptom" },
   { topic = "reason", role = "cause", follows_story = true },
+  { topic = "lost update", role = "cause" },
   { topic = "dropped value", role = "symptom", explains = { "missed limit", "difference" } },
   { topic = "late value", role = "symptom", explains = { "difference" } },
   { topic = "lost value", role = "symptom", explains = { "missed limit", "difference" } },

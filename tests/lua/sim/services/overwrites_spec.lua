@@ -1,0 +1,53 @@
+-- What the key-value services record about lost updates.
+
+local kv = require "sim.services.kv"
+local lists = require "sim.base.lists"
+local overwrites = require "sim.services.overwrites"
+
+describe("the record of lost updates", function()
+  -- Each step is a node, the type of its request, and the value that it reads or stores.
+  local function record(steps, service)
+    local watch, found = overwrites.recorder(function() return 0 end)
+    for _, step in ipairs(steps) do
+      local node, kind, value = table.unpack(step)
+      watch(service or "lin-kv", node, kv.parse({ type = kind, key = "k", value = value,
+        to = value }), { type = kind .. "_ok", value = kind == "read" and value or nil })
+    end
+    return found.count, found.steps and table.concat(lists.map(found.steps, function(step)
+      return ("%s %s %s"):format(step.node, step.verb, step.value)
+    end), "; ")
+  end
+
+  local RACE = { { "n1", "read" }, { "n0", "read" }, { "n0", "write", 1 }, { "n1", "write", 2 } }
+
+  it("has both reads and both writes, in the order of the service", function()
+    assert.same({ 1, "n1 reads nothing; n0 reads nothing; n0 writes 1; n1 writes 2" },
+      { record(RACE) })
+  end)
+
+  it("leaves out lww-kv, where a write need not replace another", function()
+    assert.same({ 0 }, { record(RACE, "lww-kv") })
+  end)
+
+  it("leaves out writes in turn, a cas, and a node's own value", function()
+    assert.same({ 0 }, { record({ { "n0", "read", 0 }, { "n0", "write", 1 }, { "n1", "read", 1 },
+      { "n1", "write", 2 }, { "n1", "write", 3 }, { "n0", "cas", 4 } }) })
+  end)
+
+  it("leaves out a write that replaces the value which its node has read", function()
+    assert.same({ 0 }, { record({ { "n0", "read", 5 }, { "n1", "read", 5 }, { "n0", "write", 5 },
+      { "n1", "write", 6 } }) })
+  end)
+
+  it("takes no example from a write after a stale read", function()
+    assert.same({ 1 }, { record({ { "n0", "read", 0 }, { "n0", "write", 1 }, { "n1", "read", 0 },
+      { "n1", "write", 2 } }) })
+  end)
+
+  it("shows the ends of long values", function()
+    local long = ("x"):rep(50)
+    assert.same({ 1, "n0 reads ..,1]; n1 reads ..,1]; n0 writes ..,1,2]; n1 writes ..,1,3]" },
+      { record({ { "n0", "read", { long, 1 } }, { "n1", "read", { long, 1 } },
+        { "n0", "write", { long, 1, 2 } }, { "n1", "write", { long, 1, 3 } } }) })
+  end)
+end)
