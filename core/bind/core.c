@@ -212,7 +212,9 @@ static int rpc(lua_State *L)
 static int sleep_for(lua_State *L)
 {
   int64_t duration_us = bind_check_duration_us(L, 1);
-  task_sleep(task_that_may_wait(L, "node.sleep"), duration_us);
+  struct task *t = task_that_may_wait(L, "node.sleep");
+  WAIT_OBSERVER_NOTE(t->node, task_waits, t, WAIT_SLEEP, duration_us);
+  task_sleep(t, duration_us);
   return lua_yield(L, 0);
 }
 

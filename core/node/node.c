@@ -378,6 +378,8 @@ void node_receive(struct node *n, struct slice line)
   begin_line(n, line);
   struct error e;
   struct task *t = task_new(n, TASK_MESSAGE, take_line);
+  if (t != NULL)
+    WAIT_OBSERVER_NOTE(n, task_handles, t);
   if (t == NULL || task_run(t, 0, &e) != 0)
     node_refuse(n, ERROR_CRASH, t == NULL ? "out of memory" : e.text);
   while (n->urgent.first != NULL)

@@ -7,6 +7,7 @@
 #include "node/inspect/figures.h"
 #include "node/long_waits.h"
 #include "node/platform.h"
+#include "node/wait_observer.h"
 #include "script/state.h"
 
 /* The first member of tasks and timers. The node calls `wake` at the deadline. */
@@ -64,6 +65,7 @@ struct node {
   int is_behind;          /* the last turn's share was too short for the tasks that could run */
 
   struct long_waits long_waits;
+  struct wait_observer *wait_observer; /* or NULL */
 
   struct figures received, measures; /* by type, and by name */
   uint64_t sent_count;               /* of messages */

@@ -276,6 +276,7 @@ struct task *task_spawn(lua_State *L)
     lua_xmove(L, t->co, lua_gettop(L));
     note_spawner(t, L);
     inherit(t, node_of(L)->current);
+    WAIT_OBSERVER_NOTE(t->node, task_follows, t);
     return t;
   }
   if (t != NULL)
@@ -315,6 +316,7 @@ struct task *task_wake_first(struct heap *queue)
   struct task *t = (struct task *)heap_pop(queue);
   if (t->alarm.item.sequence != 0)
     heap_remove(&t->node->waiting, &t->alarm.item);
+  WAIT_OBSERVER_NOTE(t->node, task_follows, t);
   task_sleep(t, 0);
   return t;
 }
@@ -346,6 +348,7 @@ void task_wait_at_most(struct task *t, struct heap *queue, int64_t timeout_us)
 {
   task_wait_in(t, queue);
   long_waits_note(&t->node->long_waits, timeout_us);
+  WAIT_OBSERVER_NOTE(t->node, task_waits, t, WAIT_CONDITION, timeout_us);
   t->queue = queue;
   t->has_timed_out = 0;
   t->alarm.wake = leave_queue;
@@ -360,6 +363,7 @@ static void time_out(struct waiter *self)
   struct task *t = (struct task *)self;
   (void)map_remove(&t->node->rpcs, (uint64_t)t->rpc_id);
   t->node->timed_out_requests++;
+  WAIT_OBSERVER_NOTE(t->node, rpc_expires, t);
   lua_pushnil(t->co);
   lua_pushboolean(t->co, t->node->input_is_closed);
   observer_note(t->node, NODE_WAIT_EXPIRES, t);
@@ -381,6 +385,7 @@ int task_request(struct task *t, struct slice dest, int index, int64_t timeout_u
     if (map_set(&n->rpcs, (uint64_t)t->rpc_id, t) != 0)
       return error_set(e, "out of memory");
   }
+  WAIT_OBSERVER_NOTE(n, task_waits, t, WAIT_RPC, timeout_us);
   task_sleep(t, n->input_is_closed ? 0 : timeout_us);
   t->waiter.wake = time_out;
   return 0;

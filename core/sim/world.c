@@ -66,6 +66,7 @@ void world_free(struct world *w)
   tally_free(&w->modules.loaded);
   tally_free(&w->modules.missing);
   network_free(&w->network);
+  wakes_free(&w->wakes);
   facts_free(&w->facts);
   measures_free(&w->measures);
   holds_free(&w->holds);

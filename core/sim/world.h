@@ -19,6 +19,7 @@
 #include "sim/observers/growth.h"
 #include "sim/observers/measures.h"
 #include "sim/observers/samples.h"
+#include "sim/observers/wakes.h"
 #include "sim/recorder/steps.h"
 #include "turn/ending.h"
 #include "wire/envelope.h"
@@ -53,6 +54,7 @@ struct world {
   int is_profiled;
   struct steps_record steps; /* its `effort` is 0 unless the scripts are recorded */
   struct dead_tasks dead_tasks;
+  struct wakes wakes;
   struct facts facts;
   struct measures measures;
   int is_strict;    /* a statement that breaks a rule ends the run */

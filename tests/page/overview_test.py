@@ -46,6 +46,12 @@ class OverviewTest(DiagramCase):
         self.assertIn(time, self.all("#figures .true .value"))
         self.assertEqual(slowest["hops"], self.count(".link.to-last"))
 
+    def test_the_long_waits_and_the_network_are_named_as_in_the_terminal(self):
+        self.open("ring", WIDTH, HEIGHT)
+        self.assertRegex(self.text("#where-time .wait"),
+                         r"ms at \d+ nodes, until the timer of the library sent it \(it fires every \d+ ms\)")
+        self.assertIn("in the network alone exceed the limit of 1,000 ms.", self.text("#where-time"))
+
     def test_the_typical_value_of_the_graph_is_that_of_the_table(self):
         self.open("ring", WIDTH, HEIGHT).click(".choose button")
         self.assertEqual(self.rows("#where-time")[0][1], self.press(".stage", "end") and self.text(".clock"))

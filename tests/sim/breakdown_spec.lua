@@ -51,6 +51,14 @@ describe("the time of a value", function()
     local typical = spread["time-breakdown"].typical
     assert.same({ 6, 600, 0 }, { typical.hops, typical["network-ms"], typical["dropped-ms"] })
     assert.matches("a typical value +770 ms +6 +600 ms +170 ms", text(breakdown.time, spread))
+    local function under(limits)
+      return table.concat(breakdown.time(spread, {}, limits), "\n")
+    end
+    assert.matches("The 600 ms in the network alone exceed the limit of 400 ms",
+      under({ median = 400, most = 600 }))
+    assert.matches("The 800 ms in the network alone exceed the limit of 700 ms",
+      under({ median = 700, most = 700 }))
+    assert.not_matches("alone", under({ median = 700 }))
   end)
 
   it("goes to waiting under a slow timer", function()
@@ -105,6 +113,11 @@ describe("the messages of", function()
     end)
   end
 
+  it("early_retry.lua are resent before a reply can come", function()
+    assert.matches("resend came after 150 ms, and the mean round trip is 200 ms",
+      text(breakdown.messages, spread_of("early_retry.lua")))
+  end)
+
   it("echoes.lua are too many, in words that fit the table of saves", function()
     local run = bench.run("tests/sim/costly/echoes.lua", SHORT)
     run = require("sim.run.results").for_challenge(run, "3e")
@@ -121,6 +134,7 @@ describe("the messages of", function()
     local spread = spread_of("ack_each.lua", SHORT .. " --rate 100")
     assert.equal("ack", spread["message-types"][1].type)
     assert.is_true(type_of(spread, "ack").sent > 2 * type_of(spread, "batch").sent)
+    assert.matches("ack +[%d,]+ +messages without new values", text(breakdown.messages, spread))
     assert.matches("No message of type ack brought a new value", text(breakdown.messages, spread))
   end)
 

@@ -44,11 +44,17 @@ local function check_times(run)
       1e-6, run.command)
     bench.expect(math.min(delay["network-ms"], delay["waiting-ms"], delay["dropped-ms"]) >= 0, run)
     bench.expect(run.faults[1] or delay["dropped-ms"] == 0, run)
+    local waited_ms = 0
+    for _, wait in ipairs(delay.waits) do
+      waited_ms = waited_ms + wait.ms
+      bench.expect(wait.ms > 0 and (wait["earlier-ms"] or 0) <= wait.ms, run)
+    end
+    assert.near(delay["waiting-ms"], waited_ms, 1e-6, run.command)
     local total_ms = delay["missed-nodes"] == 0 and delay["total-ms"] or nil
     assert.equal((spread["all-ms"] or {})[point], total_ms, run.command)
   end
-  for _, line in ipairs(breakdown.time(spread, {})) do
-    local total, parts = nil, 0
+  for _, row in ipairs((breakdown.time_table(spread) or { rows = {} }).rows) do
+    local line, total, parts = table.concat(row.cells, " "), nil, 0
     for digits in line:gsub(",", ""):gmatch("([%d.]+) ms") do
       total, parts = total or tonumber(digits), parts + (total and tonumber(digits) or 0)
     end

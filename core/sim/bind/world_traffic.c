@@ -93,7 +93,7 @@ static void push_fields(lua_State *L, const struct carriers *c)
   }
 }
 
-/*** Returns the traffic so far. Each field but `problem` is a list of rows of integers. A node is
+/*** Returns the traffic so far. Most fields are lists of rows of integers. A node is
  * given by its index in the list that world:measure got, and times are on the clock of `now_us`.
  *
  * - loads: for each node, {messages sent, messages received, bytes sent, bytes received}
@@ -103,6 +103,7 @@ static void push_fields(lua_State *L, const struct carriers *c)
  * - fields: for each message field that may carry values, {its bit in a mask, a hash of the message
  *   type, 1 for a list or else 0, how many values it has carried, the mask of the fields that have
  *   shared a message with it}. Nil if the values could not be traced
+ * - network_us: the sum of the times that the messages in `links` were in the network
  * - problem: why the values could not be traced: "out-of-memory", "unreadable-message",
  *   "unclear-values" or "too-many-fields"
  * @treturn table */
@@ -118,6 +119,8 @@ static int traffic(lua_State *L)
   lua_setfield(L, -2, "loads");
   push_links(L, t);
   lua_setfield(L, -2, "links");
+  lua_pushinteger(L, (lua_Integer)t->network_us);
+  lua_setfield(L, -2, "network_us");
   push_changes(L, t);
   lua_setfield(L, -2, "changes");
   push_values(L, &t->carriers);
@@ -164,19 +167,23 @@ static void set_item(lua_State *L, int list, size_t index, int is_reached, int64
   lua_rawseti(L, list, (lua_Integer)index + 1);
 }
 
-/* Sets `times`, `senders` and `network_us` in the table at the top of the stack. Each is a list by
+/* Sets `times`, `senders`, `network_us`, `paused_us` and `ids` in the table at the top of the stack. Each is a list by
  * node, with false for a node that the value did not reach. */
 static void set_paths(lua_State *L, const struct reached *paths, size_t nodes)
 {
   const int result = lua_gettop(L);
-  for (int i = 0; i < 3; i++)
-    lua_createtable(L, (int)nodes, 0); // result times senders network_us
+  for (int i = 0; i < 5; i++)
+    lua_createtable(L, (int)nodes, 0); // result times senders network_us paused_us ids
   for (size_t i = 0; i < nodes; i++) {
     const struct arrival a = paths[i].arrival;
     set_item(L, result + 1, i, a.at_us != 0, a.at_us);
     set_item(L, result + 2, i, a.at_us != 0, (int64_t)a.from + 1);
     set_item(L, result + 3, i, a.at_us != 0, a.network_us);
+    set_item(L, result + 4, i, a.at_us != 0, a.paused_us);
+    set_item(L, result + 5, i, a.at_us != 0, a.id);
   }
+  lua_setfield(L, result, "ids");
+  lua_setfield(L, result, "paused_us");
   lua_setfield(L, result, "network_us");
   lua_setfield(L, result, "senders");
   lua_setfield(L, result, "times"); // result
@@ -186,9 +193,10 @@ static void set_paths(lua_State *L, const struct reached *paths, size_t nodes)
  * values.
  * @tparam integer value a value that a client has given to a node
  * @tparam integer mask the sum of the fields' bits, which world:traffic lists in `fields`
- * @tparam[opt=false] boolean by_node whether to also return the lists `times`, `senders` and
- *   `network_us`. They say for each node when the value first arrived, from which node, and how
- *   long that message was in the network. A node that the value did not reach has false
+ * @tparam[opt=false] boolean by_node whether to also return the lists `times`, `senders`,
+ *   `network_us`, `paused_us` and `ids`. They say for each node when the value first arrived, from
+ *   which node, how long that message was in the network, how long it then waited for a paused
+ *   node, and its id. A node that the value did not reach has false
  * @treturn[1] table `took`: the microseconds until the value reached each node, in ascending order.
  *   `hops`: the largest number of hops to a node. `copies`: how often the value arrived.
  *   `teachers`: the mask of the fields that were the first to bring it to some node
@@ -263,6 +271,39 @@ static int stalled_us(lua_State *L)
   return 1;
 }
 
+/*** Returns what had woken the task of a script that sent a message.
+ * @tparam integer id the message's id, see `trace`
+ * @treturn ?table nil if that is unknown. `kind` is "message", "periodic-timer", "timer", "sleep",
+ *   "reply", "rpc-timeout" or "condition-timeout". `name` is the type of the message, or the file
+ *   of a wait in one of the script's modules. `line` is 0 in the library. `duration_us` is the
+ *   period, delay or time-out. `count` waits in a row began at that place, the first at `first_us`
+ *   and the last at `began_us` */
+static int wake(lua_State *L)
+{
+  static const char *const kinds[WAKE_KINDS] = {[WAKE_MESSAGE] = "message",
+                                                [WAKE_PERIODIC_TIMER] = "periodic-timer",
+                                                [WAKE_TIMER] = "timer",
+                                                [WAKE_SLEEP] = "sleep",
+                                                [WAKE_REPLY] = "reply",
+                                                [WAKE_RPC_TIME_OUT] = "rpc-timeout",
+                                                [WAKE_CONDITION_TIME_OUT] = "condition-timeout"};
+  const struct wakes *w = &world_check(L)->world->wakes;
+  const struct wake *found = wakes_find(w, (uint64_t)luaL_checkinteger(L, 2));
+  if (found == NULL)
+    return 0;
+  lua_createtable(L, 0, 7);
+  lua_pushstring(L, kinds[found->kind]);
+  lua_setfield(L, -2, "kind");
+  lua_pushstring(L, wakes_name(w, found)); /* NULL gives nil */
+  lua_setfield(L, -2, "name");
+  set_integer(L, "line", (uint64_t)found->line);
+  set_integer(L, "count", found->count);
+  set_integer(L, "duration_us", (uint64_t)found->duration_us);
+  set_integer(L, "began_us", (uint64_t)found->began_us);
+  set_integer(L, "first_us", (uint64_t)found->first_us);
+  return 1;
+}
+
 /* Sets a field for each class of message, with its count, in the table at the top of the stack. */
 static void set_classes(lua_State *L, struct message_classes classes)
 {
@@ -275,6 +316,8 @@ static void set_classes(lua_State *L, struct message_classes classes)
     set_integer(L, names[i], classes.counts[i]);
   lua_pushboolean(L, classes.has_lookalikes);
   lua_setfield(L, -2, "has_lookalikes");
+  if (classes.soonest_repeat_us != INT64_MAX)
+    set_integer(L, "resent_after_us", (uint64_t)classes.soonest_repeat_us);
 }
 
 /*** Counts the messages between servers so far by type, in no particular order. Each row has:
@@ -287,6 +330,7 @@ static void set_classes(lua_State *L, struct message_classes classes)
  * With a mask, a row also divides the delivered messages between two nodes into `new`, `resent`,
  * `sent_back`, `duplicate` and `without_values`. `has_lookalikes` is true if a message without
  * values had a number that looks like a client's value, in a field outside the mask.
+ * `resent_after_us` is the shortest time after which a value was resent, if that is known.
  * @tparam[opt] integer mask the sum of the bits of the fields that hold values, see `traffic`
  * @treturn ?{table,...} nil if memory ran out */
 static int message_types(lua_State *L)
@@ -323,4 +367,5 @@ const luaL_Reg world_traffic_methods[] = {{"arrivals", arrivals},
                                           {"stalled_us", stalled_us},
                                           {"trace", trace},
                                           {"traffic", traffic},
+                                          {"wake", wake},
                                           {NULL, NULL}};

@@ -21,6 +21,7 @@ struct virtual_node {
   int has_random; /* the stream is seeded once, and continues after restarts */
   struct disk disk;
   int64_t clock_offset_us;
+  struct wake_watch wake_watch;
   struct rng batch_random;
   int64_t batch_end_us; /* its tasks and timers wait until then; 0: it is not in a batch */
   int is_busy;          /* the batch lasts until then even if no message comes */
@@ -54,13 +55,15 @@ static uint64_t random_bits(void *ctx)
 static int send_line(void *ctx, struct slice dest, struct slice line)
 {
   struct virtual_node *v = ctx;
-  if (v->node->observer == NULL)
-    return world_send(&v->member, dest, line);
   const struct network *network = &v->member.world->network;
   const uint64_t id = network->next_message_id;
   const int result = world_send(&v->member, dest, line);
-  if (network->next_message_id > id)
+  if (network->next_message_id == id)
+    return result;
+  if (v->node->observer != NULL)
     steps_note_send(v->node, id);
+  if (v->node->wait_observer != NULL && v->node->current != NULL)
+    wakes_note_send(v->wake_watch.wakes, v->node->current, id);
   return result;
 }
 
@@ -226,6 +229,9 @@ static void wake(struct event *self)
 static void receive(struct member *m, struct slice line)
 {
   struct node *n = ((struct virtual_node *)m)->node;
+  /* A script sets timers while it loads, before we know whether the run measures its traffic. */
+  if (m->world->network.traffic == NULL)
+    n->wait_observer = NULL;
   if (line.length > n->limits.line_bytes)
     node_refuse_long_line(n, (struct slice){line.data, (size_t)n->limits.line_bytes});
   else
@@ -266,6 +272,8 @@ static int start(struct member *m, struct error *e)
   v->node = node_new(&platform, &options, 1, e);
   if (v->node == NULL)
     return -1;
+  v->wake_watch = wakes_watch(&w->wakes, m->words[0], &w->schedule.now_us);
+  v->node->wait_observer = &v->wake_watch.observer;
   if (w->is_profiled)
     profile_start(v->node, &w->profile);
   if (w->steps.effort > 0)

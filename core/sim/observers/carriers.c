@@ -120,7 +120,8 @@ static struct carrier_field *add_field(struct carriers *c, struct number_found n
     c->problem = CARRIERS_NO_MEMORY;
     return NULL;
   }
-  *f = (struct carrier_field){1, (int)(n.path & 1), c->numbers.type, .serial = ++c->fields_added};
+  *f = (struct carrier_field){1, (int)(n.path & 1), c->numbers.type, .serial = ++c->fields_added,
+                              .soonest_repeat_us = INT64_MAX};
   c->used |= bit_of(c, f);
   return f;
 }
@@ -196,6 +197,31 @@ static inline void add_history(struct carriers *c, struct copy_history h)
     c->problem = CARRIERS_NO_MEMORY;
 }
 
+static uint32_t at_most_32_bits(uint64_t number)
+{
+  return number < UINT32_MAX ? (uint32_t)number : UINT32_MAX;
+}
+
+static struct arrival arrival_of(const struct passage *p)
+{
+  return (struct arrival){p->arrived_us, (uint32_t)p->from,
+                          at_most_32_bits((uint64_t)p->network_us),
+                          at_most_32_bits((uint64_t)p->paused_us), at_most_32_bits(p->id)};
+}
+
+/* Measures how soon the sender of `p` repeated the copy that arrived `first`. A duplicate that the
+ * network made has the same id, and does not count. */
+static void note_repeat(struct carrier_field *f, const struct arrival *first,
+                        const struct passage *p)
+{
+  if (first->from != p->from || first->id == at_most_32_bits(p->id))
+    return;
+  const int64_t first_sent_us = first->at_us - first->network_us - first->paused_us;
+  const int64_t gap_us = llabs(p->arrived_us - p->network_us - p->paused_us - first_sent_us);
+  if (gap_us < f->soonest_repeat_us)
+    f->soonest_repeat_us = gap_us;
+}
+
 static void note_arrival(struct carriers *c, struct carried_value *v, int field,
                          const struct passage *p)
 {
@@ -203,6 +229,7 @@ static void note_arrival(struct carriers *c, struct carried_value *v, int field,
   v->copies[field]++;
   if (was_delivered(c, v, field, p)) { /* a resent copy, so the other fields do not matter */
     add_history(c, (struct copy_history){bit, bit, bit, 0});
+    note_repeat(&c->fields[field], &v->arrivals[field][p->to], p);
     return;
   }
   add_history(c, history_of(c, v, field, p));
@@ -214,9 +241,8 @@ static void note_arrival(struct carriers *c, struct carried_value *v, int field,
     c->problem = CARRIERS_NO_MEMORY;
     return;
   }
-  const uint32_t network_us = p->network_us < UINT32_MAX ? (uint32_t)p->network_us : UINT32_MAX;
   if (v->arrivals[field][p->to].at_us == 0)
-    v->arrivals[field][p->to] = (struct arrival){p->arrived_us, (uint32_t)p->from, network_us};
+    v->arrivals[field][p->to] = arrival_of(p);
   else
     mark_delivered(c, v, field, p);
   if (v->held_us[p->to] == 0)
@@ -338,7 +364,7 @@ int carriers_trace(const struct carriers *c, const struct carried_value *v, uint
     out[node] = (struct reached){field < 0 ? (struct arrival){0} : v->arrivals[field][node], 0};
     *first_fields |= field < 0 ? 0 : (uint32_t)1 << field;
   }
-  out[v->origin] = (struct reached){{v->given_us, (uint32_t)v->origin, 0}, 0};
+  out[v->origin] = (struct reached){{.at_us = v->given_us, .from = (uint32_t)v->origin}, 0};
   for (size_t node = 0; node < c->nodes; node++)
     if (out[node].arrival.at_us != 0 && count_hops(out, c->nodes, v->origin, node) != 0)
       return -1;

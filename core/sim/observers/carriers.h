@@ -8,7 +8,7 @@
  * and checks them against the reads.
  *
  * A node is identified by its index, starting at 0. For each pair of a value and a node, we use 8
- * bytes, plus 16 for each remaining field. When a value reaches a node again, that takes one more
+ * bytes, plus 24 for each remaining field. When a value reaches a node again, that takes one more
  * bit for the link and field. */
 #ifndef HEARSAY_SIM_OBSERVERS_CARRIERS_H
 #define HEARSAY_SIM_OBSERVERS_CARRIERS_H
@@ -23,12 +23,15 @@ struct passage {
   size_t from, to;
   int64_t sent_us, arrived_us;
   int64_t network_us; /* its time in the network, excluding any wait for a paused receiver */
+  int64_t paused_us;  /* that wait */
+  uint64_t id;
 };
 
+/* The last three fields are those of struct passage, but at most UINT32_MAX. */
 struct arrival {
-  int64_t at_us;       /* 0 if the value never arrived */
-  uint32_t from;       /* the sender's index */
-  uint32_t network_us; /* see struct passage; at most UINT32_MAX */
+  int64_t at_us; /* 0 if the value never arrived */
+  uint32_t from; /* the sender's index */
+  uint32_t network_us, paused_us, id;
 };
 
 /* How a value first reached a node. */
@@ -63,6 +66,9 @@ struct carrier_field {
   size_t values;   /* how many distinct values the field has carried */
   uint32_t serial; /* `fields_added` when it became a candidate */
   uint32_t beside; /* the mask of the fields that have shared a message with this field */
+  /* The shortest time between two messages that had the same value in this field, on the link that
+   * first brought the value to their receiver. INT64_MAX if there were no such messages. */
+  int64_t soonest_repeat_us;
 };
 
 enum carriers_problem {

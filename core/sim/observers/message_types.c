@@ -171,6 +171,7 @@ struct message_classes message_types_classify(const struct message_type *type,
                                               const struct carriers *c, uint32_t mask)
 {
   struct message_classes classes = {0};
+  uint32_t resent_fields = 0;
   for (const struct message_pattern *p = type->patterns; p != NULL; p = p->next) {
     const uint32_t candidates = fields_of(p, c);
     enum message_class first = MESSAGE_WITHOUT_VALUES;
@@ -182,6 +183,11 @@ struct message_classes message_types_classify(const struct message_type *type,
     }
     classes.counts[first] += p->messages;
     classes.has_lookalikes |= first == MESSAGE_WITHOUT_VALUES && present != 0;
+    resent_fields |= first == MESSAGE_RESENT ? present & mask : 0;
   }
+  classes.soonest_repeat_us = INT64_MAX;
+  for (int i = 0; i < CARRIERS_FIELDS; i++)
+    if ((resent_fields >> i & 1) && c->fields[i].soonest_repeat_us < classes.soonest_repeat_us)
+      classes.soonest_repeat_us = c->fields[i].soonest_repeat_us;
   return classes;
 }

@@ -68,7 +68,8 @@ void message_types_deliver_taken(struct message_types *t, uint64_t id, struct sl
 
 struct message_classes {
   uint64_t counts[MESSAGE_CLASSES];
-  int has_lookalikes; /* a message without values had a number that may repeat a value */
+  int has_lookalikes;        /* a message without values had a number that may repeat a value */
+  int64_t soonest_repeat_us; /* of the fields of the resent messages: see struct carrier_field */
 };
 
 /* Classifies the delivered messages of a type, given that the fields of `mask` hold the values. */

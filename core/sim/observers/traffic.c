@@ -93,8 +93,13 @@ void traffic_receive(struct traffic *t, const struct transit *m, struct slice li
     return;
   }
   const int64_t sent_us = first_sent_us(t, m);
-  const struct passage p = {m->from - 1, m->to - 1, m->sent_us, now_us,
-                            now_us - sent_us - paused_us};
+  const struct passage p = {.from = m->from - 1,
+                            .to = m->to - 1,
+                            .sent_us = m->sent_us,
+                            .arrived_us = now_us,
+                            .network_us = now_us - sent_us - paused_us,
+                            .paused_us = paused_us,
+                            .id = m->id};
   const uint32_t fields = carriers_take(&t->carriers, line, &p);
   message_types_deliver_taken(&t->types, m->id, line, &t->carriers);
   stalls_deliver(&t->stalls, p.from, p.to, sent_us);
@@ -104,6 +109,7 @@ void traffic_receive(struct traffic *t, const struct transit *m, struct slice li
     return;
   }
   link->messages++;
+  t->network_us += (uint64_t)p.network_us;
   if (fields != 0)
     link->carrying++;
 }

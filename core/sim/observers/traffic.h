@@ -34,6 +34,7 @@ struct traffic {
   uint64_t payload_bytes; /* added to a message for each value in it */
   struct load *loads;     /* indexed by place; entry 0 sums up all services */
   struct used_link *links;
+  uint64_t network_us;  /* the time in the network of all messages that `links` counts */
   struct bytes changes; /* an array of struct change, in order of time */
   struct carriers carriers;
   struct message_types types;

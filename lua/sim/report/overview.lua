@@ -98,9 +98,10 @@ end
 ---@return table
 function overview.build(run, challenge, has_saves)
   local spread, journeys = run.results.spread, run.picture and run.picture.journeys
+  local missed = accounts.find(accounts.of(run), "missed limit")
   return {
     figures = overview.figures(run, challenge),
-    time = breakdown.time_table(spread),
+    time = breakdown.time_table(spread, missed and missed.breakdown and missed.breakdown.limits),
     messages = breakdown.message_table(spread, has_saves and TYPES_BESIDE_SAVES or TYPES),
     hops = journeys and { journeys.typical.hops, journeys.slowest.hops },
   }

@@ -6,6 +6,7 @@
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local terminal = require "cli.terminal"
+local waits = require "sim.show.waits"
 
 local breakdown = {}
 
@@ -19,6 +20,7 @@ local breakdown = {}
 ---@field label string
 ---@field cells string[] a text for each column, or fewer if `remark` replaces the remaining cells
 ---@field remark string?
+---@field details string[]? lines that stand below the row
 
 ---@class sim.BreakdownTable
 ---@field title string
@@ -33,6 +35,7 @@ local breakdown = {}
 
 ---@class (exact) sim.Breakdown the tables to show for a run
 ---@field spread table? the `spread` of the run's results
+---@field limits table<string, number>? the limits that the run missed, by the key of their figure
 ---@field has_time boolean
 ---@field has_messages boolean
 ---@field has_all_types boolean? true to give every type of message a row of its own
@@ -72,7 +75,9 @@ local TIME_PARTS = {
   { key = "dropped-ms", heading = "after drops", short = "after drops",
     meaning = "After drops: the value was stuck in a node after messages were dropped." },
 }
-local EXAMPLES = { { "typical", "a typical value" }, { "slowest", "the slowest value" } }
+-- `limit` is the key of the figure whose limit such a value has to meet.
+local EXAMPLES = { { key = "typical", label = "a typical value", limit = "median" },
+  { key = "slowest", label = "the slowest value", limit = "most" } }
 local STABLE_NOTE = "Stable latency can be below these times, since Maelstrom notices a delay only "
   .. "if a read lacks the value."
 
@@ -116,11 +121,27 @@ local function time_row(label, delay, columns)
   return { label = label, cells = lists.map(columns, function(of) return texts[of.key] end) }
 end
 
+-- Returns a note if a value would have exceeded a missed limit even without waiting in any node.
+---@param delays table `time-breakdown`
+---@param limits table<string, number>
+---@return string?
+local function network_note(delays, limits)
+  for _, example in ipairs(EXAMPLES) do
+    local delay, limit = delays[example.key], limits[example.limit]
+    if limit and delay["missed-nodes"] == 0 and delay["network-ms"] > limit then
+      return ("The %s in the network alone exceed the limit of %s ms."):format(
+        rounded_times(delay)["network-ms"], format.whole(limit))
+    end
+  end
+  return nil
+end
+
 --- Builds the table that splits a value's delivery time into time in the network and time in nodes.
 --- Returns nil if the run has no such figures, or only one node.
 ---@param spread table? the `spread` of a run's results
+---@param limits table<string, number>? the limits that the run missed
 ---@return sim.BreakdownTable?
-function breakdown.time_table(spread)
+function breakdown.time_table(spread, limits)
   local delays = spread and spread["time-breakdown"]
   local built = { title = "Time to reach every node", short = "Time to all nodes", rows = {},
     columns = { { key = "total-ms", heading = "total", short = "total" },
@@ -132,6 +153,7 @@ function breakdown.time_table(spread)
   elseif not delays or delays.slowest.hops + delays.slowest["missed-nodes"] == 0 then
     return nil
   end
+  built.notes[1] = network_note(delays, limits or {})
   local complete = lists.filter({ delays.typical, delays.slowest }, function(delay)
     return delay["missed-nodes"] == 0
   end)
@@ -143,7 +165,10 @@ function breakdown.time_table(spread)
     table.insert(built.notes, STABLE_NOTE)
   end
   built.rows = lists.map(EXAMPLES, function(example)
-    return time_row(example[2], delays[example[1]], built.columns)
+    local delay = delays[example.key]
+    local row = time_row(example.label, delay, built.columns)
+    row.details = waits.lines(delay, example.key == "typical" and delays.slowest or nil)
+    return row
   end)
   return built
 end
@@ -176,6 +201,15 @@ local function percent(part, whole)
   return whole > 0 and math.floor((part or 0) / whole * 100 + 0.5) or 0
 end
 
+-- Whether a type had values, but never a new one, and did not merely repeat earlier messages. Such
+-- messages are usually acknowledgements that name their values, so we do not call them resent.
+---@param row table an entry of `message-types`
+---@return boolean
+local function may_acknowledge(row)
+  local with_values = row.sent - row.undelivered - (row["without-values"] or 0)
+  return row.new == 0 and (row.resent or 0) < with_values
+end
+
 -- Returns the remark that replaces the percentages of a message type, if they would be meaningless.
 ---@param row table an entry of `message-types`
 ---@return string?
@@ -186,6 +220,8 @@ local function remark_on(row)
   elseif delivered > 0 and row["without-values"] == delivered then
     return (row["is-reply"] and "replies" or "messages")
       .. (row["may-repeat-values"] and " without new values" or " without values")
+  elseif may_acknowledge(row) then
+    return "messages without new values"
   end
   return nil
 end
@@ -236,16 +272,33 @@ local function sum_of(types, key)
   return sum
 end
 
+-- Says how soon values were resent, so that the reader can compare it with the round trip.
+---@param types table[] the entries of `message-types` that are shown with percentages
+---@param round_trip_ms number?
+---@return string?
+local function resend_note(types, round_trip_ms)
+  local soonest = math.huge
+  for _, row in ipairs(types) do
+    if percent(row.resent, row.sent) > 0 then
+      soonest = math.min(soonest, row["resent-after-ms"] or math.huge)
+    end
+  end
+  return round_trip_ms and soonest < math.huge
+    and ("The quickest resend came after %s ms, and the mean round trip is %s ms."):format(
+      format.milliseconds(soonest), format.milliseconds(round_trip_ms)) or nil
+end
+
 -- Returns a note that explains the largest group of wasted messages, unless that group is small.
 -- The group is either one kind of waste, such as "resent", or a message type that never brought a
 -- new value.
 ---@param types table[] the entries of `message-types` that are shown with percentages
+---@param others table[] the entries that had values, but are shown with a remark
 ---@param columns sim.BreakdownColumn[]
 ---@param total number the number of all messages
 ---@return string?
-local function largest_waste(types, columns, total)
+local function largest_waste(types, others, columns, total)
   local meaning, most = nil, NOTABLE * total
-  for _, row in ipairs(types) do
+  for _, row in ipairs(lists.append(lists.append({}, types), others)) do
     if row.new == 0 and row.sent - row.undelivered > most then
       meaning, most = ("No message of type %s brought a new value."):format(label_of(row)), row.sent
     end
@@ -287,9 +340,11 @@ function breakdown.message_table(spread, max_types)
     table.insert(rows, { label = format.count(#rest, "more type"),
       cells = { format.whole(sum_of(rest, "sent")) } })
   end
+  local note = spread.untraced and untraced_note(spread.untraced)
+    or largest_waste(shared, lists.filter(shown, may_acknowledge), columns, sum_of(all, "sent"))
   return { title = "Messages between nodes", short = "Messages", columns = columns, rows = rows,
-    notes = { spread.untraced and untraced_note(spread.untraced)
-      or largest_waste(shared, columns, sum_of(all, "sent")) } }
+    notes = { note,
+      note == WASTES[1].meaning and resend_note(shared, spread["round-trip-ms"]) or nil } }
 end
 
 -- Lines for the terminal --------------------------------------------------------------------------
@@ -343,6 +398,29 @@ local function fitting_layout(built, width)
   return layout
 end
 
+-- Indents and wraps a line that stands below a row. Words in parentheses at its end stay together.
+---@param detail string
+---@param width integer
+---@return string[]
+local function detail_lines(detail, width)
+  local first_indent, indent = "    ", "      "
+  if #first_indent + format.columns(detail) <= width then
+    return { first_indent .. detail }
+  end
+  local room = width - #indent
+  local main, aside = detail:match("^(.*) (%b())$")
+  local lines = format.wrap(main or detail, room)
+  if aside and format.columns(lines[#lines] .. " " .. aside) <= room then
+    lines[#lines] = lines[#lines] .. " " .. aside
+  elseif aside then
+    lists.append(lines, format.wrap(aside, room))
+  end
+  for at, line in ipairs(lines) do
+    lines[at] = format.cut((at == 1 and first_indent or indent) .. line, width)
+  end
+  return lines
+end
+
 ---@param built sim.BreakdownTable?
 ---@param style sim.BreakdownStyle
 ---@param shorten fun(label: string, width: integer): string a function that cuts a wide label
@@ -368,6 +446,9 @@ local function lines_of(built, style, shorten)
     local line = format.pad("  " .. shorten(row.label, layout.label - 2), layout.label)
       .. cells(row.cells) .. (row.remark and (" "):rep(GAPS.wide) .. row.remark or "")
     table.insert(lines, format.cut(line, width))
+    for _, detail in ipairs(row.details or {}) do
+      lists.append(lines, detail_lines(detail, width))
+    end
   end
   for _, note in ipairs(built.notes) do
     for _, line in ipairs(format.wrap(note, width)) do
@@ -381,9 +462,10 @@ end
 --- The list may be empty.
 ---@param spread table? the `spread` of a run's results
 ---@param style sim.BreakdownStyle
+---@param limits table<string, number>? the limits that the run missed
 ---@return string[]
-function breakdown.time(spread, style)
-  return lines_of(breakdown.time_table(spread), style, format.cut)
+function breakdown.time(spread, style, limits)
+  return lines_of(breakdown.time_table(spread, limits), style, format.cut)
 end
 
 --- Returns the lines of the table of useful and wasted messages. The list may be empty.
@@ -412,7 +494,8 @@ function breakdown.tables(wanted, style)
     and breakdown.messages(spread, style, wanted.has_all_types and math.maxinteger or max_rows)
     or {}
   local repeats_note = messages[1] and spread and spread.untraced
-  local time = wanted.has_time and not repeats_note and breakdown.time(spread, style) or {}
+  local time = wanted.has_time and not repeats_note
+    and breakdown.time(spread, style, wanted.limits) or {}
   return lists.filter({ time, messages }, function(lines) return lines[1] end)
 end
 

@@ -203,10 +203,11 @@ function screen.render(run, style, more)
   page:add(more.stack or {})
   page:paragraph(more.additions or "")
   local account = accounts.of(run)
+  local missed = accounts.find(account, "missed limit")
   result.add(page, account, { form = "table", depth = "full", store = run.store,
     breakdown = more.is_verbose
-      and { spread = results.spread, has_time = true, has_messages = true, has_all_types = true }
-      or nil,
+      and { spread = results.spread, has_time = true, has_messages = true, has_all_types = true,
+        limits = missed and missed.breakdown and missed.breakdown.limits } or nil,
     step = next_step.of(account.next_kind, run.opts,
       { challenge = more.challenge, store = run.store }) })
   return page:text()

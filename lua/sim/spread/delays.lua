@@ -2,6 +2,7 @@
 --- network, the time waiting in nodes, and the time in nodes after messages were dropped.
 
 local json = require "hearsay.json"
+local waits = require "sim.spread.waits"
 
 local delays = {}
 
@@ -27,6 +28,7 @@ local delays = {}
 ---@param path sim.spread.Path
 ---@param counts sim.spread.Counts
 ---@return sim.spread.Journey
+---@return sim.spread.Wait[] # the parts of its waiting time, in the order of the path
 function delays.follow(run, path, counts)
   local world = run.world
   local trace = assert(world:trace(path.value, path.mask, true))
@@ -41,7 +43,7 @@ function delays.follow(run, path, counts)
       end
     end
   end
-  local hops, to = json.array(), last
+  local hops, stays, ids, to = json.array(), json.array(), run.opts.nodes, last
   while to ~= path.origin do
     local from, network_us = trace.senders[to], trace.network_us[to]
     local got_us = trace.times[from]
@@ -49,17 +51,28 @@ function delays.follow(run, path, counts)
     local dropped_us = world:stalled_us(from, to, got_us, sent_us)
     table.insert(hops, 1, { from = from, to = to, waiting_us = sent_us - got_us - dropped_us,
       dropped_us = dropped_us, network_us = trace.times[to] - sent_us })
+    local paused_us = math.min(trace.paused_us[to], hops[1].waiting_us)
+    if paused_us > 0 then
+      table.insert(stays, 1, waits.for_receiver(ids[to], paused_us))
+    end
+    if hops[1].waiting_us > paused_us then
+      -- After a drop, the wake of the message that arrived says nothing about the time before it.
+      local wake = dropped_us == 0 and world:wake(trace.ids[to]) or nil
+      table.insert(stays, 1,
+        waits.in_sender(ids[from], got_us, hops[1].waiting_us - paused_us, wake))
+    end
     to = from
   end
   return { value = path.value, origin = path.origin, start_us = path.born_us - run.start_us,
-    last = last, missed = missed, times = times, senders = trace.senders, hops = hops }
+    last = last, missed = missed, times = times, senders = trace.senders, hops = hops }, stays
 end
 
 --- Sums up a journey for `time-breakdown` in results.json.
 ---@param journey sim.spread.Journey
+---@param stays sim.spread.Wait[]
 ---@param ids string[] the node ids, by node index
 ---@return table
-function delays.sum(journey, ids)
+function delays.sum(journey, stays, ids)
   local network_us, waiting_us, dropped_us = 0, 0, 0
   for _, hop in ipairs(journey.hops) do
     network_us = network_us + hop.network_us
@@ -70,7 +83,7 @@ function delays.sum(journey, ids)
     value = journey.value, origin = ids[journey.origin], ["last-node"] = ids[journey.last],
     hops = #journey.hops, ["missed-nodes"] = journey.missed,
     ["total-ms"] = journey.times[journey.last] / 1000, ["network-ms"] = network_us / 1000,
-    ["waiting-ms"] = waiting_us / 1000, ["dropped-ms"] = dropped_us / 1000,
+    ["waiting-ms"] = waiting_us / 1000, ["dropped-ms"] = dropped_us / 1000, waits = stays,
   }
 end
 

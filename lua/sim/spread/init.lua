@@ -169,6 +169,17 @@ local function used_links(links, is_known)
   return used
 end
 
+-- Returns twice the mean time that a message between nodes was in the network, if any arrived.
+---@param traffic table see world:traffic
+---@return number?
+local function round_trip_ms(traffic)
+  local count = 0
+  for _, link in ipairs(traffic.links) do
+    count = count + link[3]
+  end
+  return count > 0 and 2 * traffic.network_us // count / 1000 or nil
+end
+
 -- Returns a curve for the report: the milliseconds until each percent of the nodes had a value.
 ---@param name string
 ---@param reach sim.spread.Reach
@@ -209,13 +220,13 @@ local function add_examples(figures, picture, reaches, run, counts)
   picture.curves = lists.map({ "fastest", "median", "slowest" }, function(name)
     return curve_of(name, examples[name])
   end)
-  local typical = delays.follow(run, examples.median.path, counts)
-  local slowest = delays.follow(run, examples.slowest.path, counts)
+  local typical, typical_waits = delays.follow(run, examples.median.path, counts)
+  local slowest, slowest_waits = delays.follow(run, examples.slowest.path, counts)
   picture.way = { value = typical.value, origin = typical.origin, senders = typical.senders,
     times = typical.times }
   picture.journeys = { typical = typical, slowest = slowest }
-  figures["time-breakdown"] = { typical = delays.sum(typical, run.opts.nodes),
-    slowest = delays.sum(slowest, run.opts.nodes) }
+  figures["time-breakdown"] = { typical = delays.sum(typical, typical_waits, run.opts.nodes),
+    slowest = delays.sum(slowest, slowest_waits, run.opts.nodes) }
 end
 
 --- Measures a run that has ended.
@@ -238,6 +249,7 @@ function spread.measure(run, chosen)
     ["shown-fraction"] = shown_fraction(run, #traffic.values),
     ["node-messages"] = load_of(traffic.loads, 1, opts.nodes),
     ["node-bytes"] = load_of(traffic.loads, 3, opts.nodes),
+    ["round-trip-ms"] = round_trip_ms(traffic),
   }
   ---@type sim.spread.Counts
   local function counts(place, from_us, to_us)

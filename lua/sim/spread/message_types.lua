@@ -57,6 +57,7 @@ function message_types.count(world, paths)
       new = row.new, resent = row.resent, ["sent-back"] = row.sent_back, duplicate = row.duplicate,
       ["without-values"] = row.without_values, ["may-repeat-values"] = row.has_lookalikes or nil,
       ["is-reply"] = row.replies > 0 and row.replies == row.delivered or nil,
+      ["resent-after-ms"] = row.resent_after_us and row.resent_after_us / 1000,
     }
   end)
   table.sort(rows, is_busier)

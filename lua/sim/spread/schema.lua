@@ -19,13 +19,17 @@ local QUANTILES = schema.map(number)
 local LOAD = schema.object({ busiest = number, median = number, node = text })
 local OR_NEVER = schema.either(integer, schema.exactly(false), "a whole number or false")
 
+local WAIT = schema.object({ node = text, ms = number }, {
+  ["ended-by"] = text, type = text, line = integer, file = text, ["set-ms"] = number,
+  ["earlier-ms"] = number, ["in-a-row"] = schema.boolean, count = integer,
+}, schema.any)
 local DELAY = schema.object({
   value = integer, origin = text, ["last-node"] = text, hops = integer, ["missed-nodes"] = integer,
   ["total-ms"] = number, ["network-ms"] = number, ["waiting-ms"] = number, ["dropped-ms"] = number,
-}, {}, schema.any)
+}, { waits = list(WAIT) }, schema.any)
 local MESSAGE_TYPE = schema.object({ route = text, sent = number, undelivered = number }, {
   type = text, new = number, resent = number, ["sent-back"] = number, duplicate = number,
-  ["without-values"] = number,
+  ["without-values"] = number, ["resent-after-ms"] = number,
 }, schema.any)
 local JOURNEY = schema.object({
   value = integer, origin = integer, last = integer, missed = integer, start_us = schema.number,
@@ -45,7 +49,7 @@ local FIGURES = schema.object({
     { ["is-given"] = schema.exactly(true), ["leaves-chosen"] = schema.exactly(true) }),
   policy = schema.object({ name = text }, { asked = text, unused = list(text), caveat = text }),
   ["time-breakdown"] = schema.object({ typical = DELAY, slowest = DELAY }),
-  ["message-types"] = list(MESSAGE_TYPE), untraced = text,
+  ["message-types"] = list(MESSAGE_TYPE), untraced = text, ["round-trip-ms"] = number,
 }, schema.any)
 
 ---@param v any

@@ -381,7 +381,7 @@ function a_world:remove_wall(number) end
 ---@param payload integer bytes that each value adds to a message between servers
 function a_world:measure(ids, giving_type, payload) end
 
----Returns the traffic so far. Each field but `problem` is a list of rows of integers. A node is
+---Returns the traffic so far. Most fields are lists of rows of integers. A node is
 ---given by its index in the list that world:measure got, and times are on the clock of `now_us`.
 ---
 ---- loads: for each node, {messages sent, messages received, bytes sent, bytes received}
@@ -391,6 +391,7 @@ function a_world:measure(ids, giving_type, payload) end
 ---- fields: for each message field that may carry values, {its bit in a mask, a hash of the message
 ---  type, 1 for a list or else 0, how many values it has carried, the mask of the fields that have
 ---  shared a message with it}. Nil if the values could not be traced
+---- network_us: the sum of the times that the messages in `links` were in the network
 ---- problem: why the values could not be traced: "out-of-memory", "unreadable-message",
 ---  "unclear-values" or "too-many-fields"
 ---@return table
@@ -400,7 +401,7 @@ function a_world:traffic() end
 ---values.
 ---@param value integer a value that a client has given to a node
 ---@param mask integer the sum of the fields' bits, which world:traffic lists in `fields`
----@param by_node? boolean (default false) whether to also return the lists `times`, `senders` and `network_us`. They say for each node when the value first arrived, from which node, and how long that message was in the network. A node that the value did not reach has false
+---@param by_node? boolean (default false) whether to also return the lists `times`, `senders`, `network_us`, `paused_us` and `ids`. They say for each node when the value first arrived, from which node, how long that message was in the network, how long it then waited for a paused node, and its id. A node that the value did not reach has false
 ---@return table|nil # `took`: the microseconds until the value reached each node, in ascending order. `hops`: the largest number of hops to a node. `copies`: how often the value arrived. `teachers`: the mask of the fields that were the first to bring it to some node; or if the mask cannot be right, because a node sent the value before these fields had brought it to that node
 function a_world:trace(value, mask, by_node) end
 
@@ -419,6 +420,11 @@ function a_world:arrivals(place, mask) end
 ---@return integer # microseconds, at most `sent_us - got_us`
 function a_world:stalled_us(from, to, got_us, sent_us) end
 
+---Returns what had woken the task of a script that sent a message.
+---@param id integer the message's id, see `trace`
+---@return table? # nil if that is unknown. `kind` is "message", "periodic-timer", "timer", "sleep", "reply", "rpc-timeout" or "condition-timeout". `name` is the type of the message, or the file of a wait in one of the script's modules. `line` is 0 in the library. `duration_us` is the period, delay or time-out. `count` waits in a row began at that place, the first at `first_us` and the last at `began_us`
+function a_world:wake(id) end
+
 ---Counts the messages between servers so far by type, in no particular order. Each row has:
 ---
 ---- name: the type; absent in the row that sums up a route's types after its first hundred
@@ -429,6 +435,7 @@ function a_world:stalled_us(from, to, got_us, sent_us) end
 ---With a mask, a row also divides the delivered messages between two nodes into `new`, `resent`,
 ---`sent_back`, `duplicate` and `without_values`. `has_lookalikes` is true if a message without
 ---values had a number that looks like a client's value, in a field outside the mask.
+---`resent_after_us` is the shortest time after which a value was resent, if that is known.
 ---@param mask? integer the sum of the bits of the fields that hold values, see `traffic`
 ---@return table[]? # nil if memory ran out
 function a_world:message_types(mask) end

@@ -9,7 +9,8 @@
 static uint32_t take_news(struct carriers *c, size_t from, size_t to, int64_t sent_us,
                           int64_t now_us)
 {
-  return carriers_take(c, NEWS, &(struct passage){from, to, sent_us, now_us, now_us - sent_us});
+  return carriers_take(c, NEWS,
+                       &(struct passage){from, to, sent_us, now_us, now_us - sent_us, 0, 0});
 }
 
 TEST(the_items_of_a_list_are_one_field_and_ids_are_no_numbers)

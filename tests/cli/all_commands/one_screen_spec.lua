@@ -141,7 +141,8 @@ describe("in a terminal", function()
     { "early_retry.lua", "3d", "too many .* push [%d,]+ 50%% 50%% 0%% .* Resent: " },
     { "attempt.lua", "3d", "too many .* 50%% 50%% 0%% .* Resent: " },
     { "echoes.lua", "3d", "too many .* 50%% 0%% 50%% .* Sent back: " },
-    { "ack_each.lua", "3e", "too many .* ack [%d,]+ 0%% .* batch .* No message of type ack" },
+    { "ack_each.lua", "3e", "too many .* ack [%d,]+ messages without new values batch .* "
+      .. "No message of type ack" },
     { "endless_resend.lua", "3e", "too many .* Messages between nodes .* Resent: " },
     { "pull.lua window=0.1", "3e", "too many .* pull [%d,]+ messages without values" },
     { "codec.lua codec=string", "3d", "too slow .* Values could not be traced" },

@@ -7,7 +7,8 @@
  * @typedef {{number: number, mark: string, outcome: string, topology?: string,
  *   figures: MainFigure[]}} Save
  * @typedef {{key: string, heading: string, short: string, meaning?: string}} BreakdownColumn
- * @typedef {{label: string, cells: string[], remark?: string}} BreakdownRow
+ * @typedef {{label: string, cells: string[], remark?: string,
+ *   details?: string[]}} BreakdownRow
  * @typedef {{title: string, columns: BreakdownColumn[], rows: BreakdownRow[],
  *   notes: string[]}} Breakdown
  * @typedef {{from: number, to: number, waiting_us: number, dropped_us: number,
@@ -108,7 +109,9 @@
           columns.length > 4 ? short : text]))],
       rows.map((row, i) => [breakdownRow(row, columns.length), paths[i].length > 0
         && h("tr", { class: "path-row" },
-          h("td", { colspan: columns.length + 1 }, drawPath(paths[i], fullUs, data)))])),
+          h("td", { colspan: columns.length + 1 }, drawPath(paths[i], fullUs, data),
+            listOf(row.details).map((/** @type {string} */ text) =>
+              h("p", { class: "note wait" }, text))))])),
     drawNotes(notes));
   }
 

@@ -2,6 +2,7 @@
 --- not show well: the known cause, the timeline of a lost value, and the tables of a missed limit.
 
 local causes = require "sim.show.account.causes"
+local challenges = require "sim.options.challenges"
 local evidence = require "sim.show.account.evidence"
 local extension = require "sim.base.extension"
 local finding = require "sim.verdict.finding"
@@ -104,9 +105,13 @@ end
 ---@return sim.AccountItem
 local function missed_limit(run, found)
   local missed = found.evidence.missed -- nil if the run was stopped for sending too many messages
+  local limits = {}
+  for _, row in ipairs(missed or {}) do
+    limits[row.key] = challenges.tasks[found.location].limits[row.key]
+  end
   return { topic = "missed limit", code = found.code, rows = json.array(),
     phrase = timing.limits(found), short_phrase = timing.brief_limits(found),
-    breakdown = { spread = run.results.spread,
+    breakdown = { spread = run.results.spread, limits = limits,
       has_time = missed ~= nil and missed[#missed].key ~= "servers" and not is_mostly_lost(run),
       has_messages = not missed or missed[1].key == "servers" } }
 end

@@ -1,0 +1,237 @@
+#include "sim/observers/wakes.h"
+
+#include "base/hash.h"
+#include "node/task_data.h"
+#include "node/timer_data.h"
+#include "script/frames.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* The wake of a task, or the wake that a timer gives to its tasks. When a new task or timer gets
+ * the address of an earlier one, it overwrites that entry. */
+struct kept_wake {
+  struct wake wake;
+  struct kept_wake *next;
+};
+
+/* The messages from `first_id` up to, but not including, `end_id` have the same wake. */
+struct sent_wake {
+  uint64_t first_id, end_id;
+  struct wake wake;
+};
+
+void wakes_free(struct wakes *w)
+{
+  for (struct kept_wake *kept = w->kept, *next; kept != NULL; kept = next) {
+    next = kept->next;
+    free(kept);
+  }
+  bytes_free(&w->sent);
+  bytes_free(&w->names);
+  map_free(&w->by_address);
+  map_free(&w->by_name);
+}
+
+/* --- the wakes of tasks and timers ---------------------------------------- */
+
+/* Finds or adds the wake of a task or a timer. Returns NULL once the recording has stopped. */
+static struct wake *wake_at(struct wakes *w, const void *address)
+{
+  if (w->has_stopped)
+    return NULL;
+  struct kept_wake *kept = map_get(&w->by_address, (uintptr_t)address);
+  if (kept != NULL)
+    return &kept->wake;
+  kept = calloc(1, sizeof *kept);
+  if (kept == NULL || map_set(&w->by_address, (uintptr_t)address, kept) != 0) {
+    free(kept);
+    w->has_stopped = 1;
+    return NULL;
+  }
+  kept->next = w->kept;
+  w->kept = kept;
+  return &kept->wake;
+}
+
+static void set_wake(struct wakes *w, const void *address, const struct wake *wake)
+{
+  struct wake *kept = wake_at(w, address);
+  if (kept != NULL)
+    *kept = wake != NULL ? *wake : (struct wake){0};
+}
+
+/* Returns the number that stands for a text in `name`. */
+static uint32_t add_name(struct wakes *w, const char *text, size_t length)
+{
+  const uint64_t key = hash_bytes(text, length, 0);
+  const uintptr_t known = (uintptr_t)map_get(&w->by_name, key), added = w->names.length + 1;
+  if (known != 0)
+    return (uint32_t)known;
+  if (added > WAKES_MAX_BYTES || bytes_append(&w->names, text, length + 1) != 0 ||
+      map_set(&w->by_name, key, (void *)added) != 0)
+    w->has_stopped = 1;
+  return (uint32_t)added;
+}
+
+/* Like wake_at, but adds the type of a handler's message, which is unknown when the task begins. */
+static const struct wake *wake_of_task(struct wakes *w, const struct task *t)
+{
+  struct wake *wake = wake_at(w, t);
+  if (wake != NULL && wake->kind == WAKE_MESSAGE && wake->name == 0 && t->figure != NULL)
+    wake->name = add_name(w, t->figure->name, t->figure->length);
+  return w->has_stopped ? NULL : wake;
+}
+
+static int is_in_script(const struct wake_watch *watch, const lua_Debug *at)
+{
+  return at->source[0] == '@' && strcmp(at->source + 1, watch->script) == 0;
+}
+
+/* Returns the innermost line of the user's files, or a line of the library if there is none. Every
+ * RPC calls this, so it asks for less than frames_find_script, and only about the inner calls. */
+static lua_Debug waiting_line(const struct wake_watch *watch, lua_State *L)
+{
+  enum { MAX_LEVELS = 32 };
+  lua_Debug at;
+  for (int level = 1; level < MAX_LEVELS && lua_getstack(L, level, &at); level++)
+    if (lua_getinfo(L, "S", &at) && (is_in_script(watch, &at) || frames_is_scripts(&at)) &&
+        lua_getinfo(L, "l", &at))
+      return at;
+  return (lua_Debug){.source = "=library"};
+}
+
+/* Returns the wake of a wait that begins now, at the line `at`. */
+static struct wake begin_wait(const struct wake_watch *watch, enum wake_kind kind,
+                              const lua_Debug *at, int64_t duration_us)
+{
+  struct wake wake = {kind, 0, 0, 1, duration_us, *watch->now_us, *watch->now_us};
+  if (at->currentline < 0)
+    return (struct wake){0};
+  if (is_in_script(watch, at)) {
+    wake.line = at->currentline;
+  } else if (frames_is_scripts(at)) {
+    wake.line = at->currentline;
+    wake.name = add_name(watch->wakes, at->source + 1, strlen(at->source + 1));
+  }
+  return wake;
+}
+
+/* --- the observer of a node ----------------------------------------------- */
+
+static struct wakes *wakes_of(struct wait_observer *self)
+{
+  return ((struct wake_watch *)self)->wakes;
+}
+
+static void task_handles(struct wait_observer *self, const struct task *t)
+{
+  static const struct wake message = {.kind = WAKE_MESSAGE};
+  set_wake(wakes_of(self), t, &message);
+}
+
+static void task_follows(struct wait_observer *self, const struct task *t)
+{
+  struct wakes *w = wakes_of(self);
+  const struct task *running = t->node->current;
+  set_wake(w, t, running != NULL ? wake_of_task(w, running) : NULL);
+}
+
+static void task_waits(struct wait_observer *self, const struct task *t, enum wait_kind kind,
+                       int64_t duration_us)
+{
+  /* A notification replaces the wake of a condition, and rpc_expires changes that of an RPC. */
+  static const enum wake_kind endings[] = {
+    [WAIT_SLEEP] = WAKE_SLEEP, [WAIT_RPC] = WAKE_REPLY, [WAIT_CONDITION] = WAKE_CONDITION_TIME_OUT};
+  struct wake *last = wake_at(wakes_of(self), t);
+  if (last == NULL || duration_us == 0)
+    return;
+  const struct wake_watch *watch = (struct wake_watch *)self;
+  const lua_Debug at = waiting_line(watch, t->co);
+  struct wake wake = begin_wait(watch, endings[kind], &at, duration_us);
+  const enum wake_kind last_kind = last->kind == WAKE_RPC_TIME_OUT ? WAKE_REPLY : last->kind;
+  if (last_kind == wake.kind && last->line == wake.line && last->name == wake.name) {
+    wake.count = last->count + 1;
+    wake.first_us = last->first_us;
+  }
+  *last = wake;
+}
+
+static void rpc_expires(struct wait_observer *self, const struct task *t)
+{
+  struct wake *wake = wake_at(wakes_of(self), t);
+  if (wake != NULL && wake->kind == WAKE_REPLY)
+    wake->kind = WAKE_RPC_TIME_OUT;
+}
+
+static void timer_is_set(struct wait_observer *self, const struct timer *timer, lua_State *L,
+                         int64_t delay_us)
+{
+  const struct task *running = timer->node->current;
+  struct wakes *w = wakes_of(self);
+  if (timer->period_us == 0 && delay_us == 0) { /* this is no wait, so it acts like a spawn */
+    set_wake(w, timer, running != NULL ? wake_of_task(w, running) : NULL);
+    return;
+  }
+  const lua_Debug at = frames_line(L);
+  const struct wake_watch *watch = (struct wake_watch *)self;
+  const struct wake wake = timer->period_us != 0
+                             ? begin_wait(watch, WAKE_PERIODIC_TIMER, &at, timer->period_us)
+                             : begin_wait(watch, WAKE_TIMER, &at, delay_us);
+  set_wake(w, timer, &wake);
+}
+
+static void timer_fires(struct wait_observer *self, const struct timer *timer, const struct task *t)
+{
+  set_wake(wakes_of(self), t, wake_at(wakes_of(self), timer));
+}
+
+struct wake_watch wakes_watch(struct wakes *w, const char *script, const int64_t *now_us)
+{
+  return (struct wake_watch){
+    {task_handles, task_follows, task_waits, rpc_expires, timer_is_set, timer_fires},
+    w,
+    script,
+    now_us};
+}
+
+/* --- the wakes of messages ------------------------------------------------ */
+
+void wakes_note_send(struct wakes *w, const struct task *t, uint64_t id)
+{
+  const struct wake *wake = wake_of_task(w, t);
+  if (wake == NULL || wake->kind == WAKE_UNKNOWN)
+    return;
+  if (w->sent.length > 0) {
+    struct sent_wake *last = (struct sent_wake *)(void *)(w->sent.data + w->sent.length) - 1;
+    if (last->end_id == id && memcmp(&last->wake, wake, sizeof *wake) == 0) {
+      last->end_id++;
+      return;
+    }
+  }
+  const struct sent_wake sent = {id, id + 1, *wake};
+  if (w->sent.length + sizeof sent > WAKES_MAX_BYTES ||
+      bytes_append(&w->sent, &sent, sizeof sent) != 0)
+    w->has_stopped = 1;
+}
+
+const struct wake *wakes_find(const struct wakes *w, uint64_t id)
+{
+  const struct sent_wake *sent = (const void *)w->sent.data;
+  size_t low = 0, high = w->sent.length / sizeof *sent;
+  while (low < high) {
+    const size_t middle = low + (high - low) / 2;
+    if (id < sent[middle].first_id)
+      high = middle;
+    else if (id >= sent[middle].end_id)
+      low = middle + 1;
+    else
+      return &sent[middle].wake;
+  }
+  return NULL;
+}
+
+const char *wakes_name(const struct wakes *w, const struct wake *wake)
+{
+  return wake->name != 0 ? w->names.data + wake->name - 1 : NULL;
+}

@@ -1,0 +1,55 @@
+--- Describes each stay of a value in a node: how long it took, and what ended it. The core records
+--- what woke the task that sent each message of a script (core/sim/observers/wakes.h).
+
+local waits = {}
+
+---@alias sim.spread.Ending "message"|"periodic-timer"|"timer"|"sleep"|"reply"|"rpc-timeout"
+---| "condition-timeout"|"pause"
+
+---@class sim.spread.Wait an entry of `waits` in results.json; store/README.md defines its keys
+---@field node string
+---@field ms number
+---@field ended-by sim.spread.Ending?
+---@field type string?
+---@field line integer?
+---@field file string?
+---@field set-ms number?
+---@field earlier-ms number?
+---@field in-a-row boolean?
+---@field count integer?
+
+--- Describes the stay of a value in the node that passed it on.
+---@param node string the node's id
+---@param got_us integer when the node got the value
+---@param waited_us integer
+---@param wake table? what had woken the task that sent the value on, see world:wake
+---@return sim.spread.Wait
+function waits.in_sender(node, got_us, waited_us, wake)
+  ---@type sim.spread.Wait
+  local wait = { node = node, ms = waited_us / 1000, ["ended-by"] = wake and wake.kind }
+  if not wake then
+    return wait
+  elseif wake.kind == "message" then
+    wait.type = wake.name
+    return wait
+  end
+  wait.line = wake.line > 0 and wake.line or nil
+  wait.file = wake.name and wake.name:match("[^/]*$")
+  wait["set-ms"] = wake.duration_us / 1000
+  wait["earlier-ms"] = math.max(0, wake.first_us - got_us) / 1000
+  if wake.count > 1 and wake.began_us > got_us then
+    -- If the row began before the value came, we do not know how many of its waits the value saw.
+    wait["in-a-row"], wait.count = true, wake.first_us >= got_us and wake.count or nil
+  end
+  return wait
+end
+
+--- Describes the time for which a message with the value waited for its paused receiver.
+---@param node string the receiver's id
+---@param paused_us integer
+---@return sim.spread.Wait
+function waits.for_receiver(node, paused_us)
+  return { node = node, ms = paused_us / 1000, ["ended-by"] = "pause" }
+end
+
+return waits
