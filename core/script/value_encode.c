@@ -104,13 +104,22 @@ static int encode_array(struct encoder *c, int index)
   return append_byte(c, ']');
 }
 
+static int refuse_key(struct encoder *c, int key)
+{
+  static const char rule[] = "object keys must be strings, and arrays must be 1..n without holes";
+  if (!lua_isinteger(c->L, key))
+    return error_set(c->e, ": %s", rule);
+  return error_set(c->e, ": %s. The key %lld is an integer, so use tostring(key)", rule,
+                   (long long)lua_tointeger(c->L, key));
+}
+
 /* Writes one field. Its key is at `key`, and its value above it, at the top of the stack. */
 ALWAYS_INLINE int encode_field(struct encoder *c, int key)
 {
   lua_State *L = c->L;
   struct slice name;
   if (lua_type(L, key) != LUA_TSTRING)
-    return error_set(c->e, ": object keys must be strings, and arrays must be 1..n without holes");
+    return refuse_key(c, key);
   name.data = lua_tolstring(L, key, &name.length);
   const int is_body = c->reserved != NULL && c->depth == 1;
   if (is_body && name.length > 0 && slice_equal(name, *c->reserved))

@@ -42,7 +42,8 @@ describe("json.encode", function()
       { { "\xff" }, "^%[1%]: a string that is not valid UTF%-8$" },
       { { ["\xff"] = 1 }, "a key that is not valid UTF%-8$" },
       { { [true] = 1 }, "object keys must be strings" },
-      { { [2] = "b" }, "object keys must be strings, and arrays must be 1%.%.n without holes$" },
+      { { [2] = "b" }, "object keys must be strings, and arrays must be 1%.%.n without holes%. "
+        .. "The key 2 is an integer, so use tostring%(key%)$" },
       { { 1, 2, x = 3 }, "an array that also has other keys" },
       { json.array({ x = 3 }), "an array that also has other keys" },
       { { 1, 2, nil, 4 }, "^%[3%]: cannot encode a nil$" },
