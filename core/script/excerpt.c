@@ -90,6 +90,23 @@ static int read_line(const char *path, long number, struct error *line)
   return length > 0;
 }
 
+/* Whether one of the last lines up to `number` ends as the head of a block does in C or Python. */
+static int has_foreign_block(const char *path, long number)
+{
+  enum { LINES = 20 };
+  struct error line;
+  for (long at = number; at > 0 && at > number - LINES; at--) {
+    if (!read_line(path, at, &line))
+      continue;
+    size_t length = strlen(line.text);
+    while (length > 1 && line.text[length - 1] == ' ')
+      length--;
+    if (line.text[length - 1] == '{' || line.text[length - 1] == ':')
+      return 1;
+  }
+  return 0;
+}
+
 static void quote(const char *path, long number, const char *error, int is_before_init,
                   struct error *to)
 {
@@ -97,6 +114,8 @@ static void quote(const char *path, long number, const char *error, int is_befor
   if (!read_line(path, number, &line))
     return;
   const char *advice = advice_for(error, line.text, is_before_init), *slash = strrchr(path, '/');
+  if (advice == BLOCKS && !has_foreign_block(path, number))
+    advice = NULL;
   const char *end = line.text + strlen(line.text), *stop = line.text;
   while (stop < end && stop < line.text + MAX_LINE_BYTES && utf8_printable(stop, end) > 0)
     stop += utf8_printable(stop, end);

@@ -105,6 +105,12 @@ describe("a script's error", function()
     end
   end)
 
+  it("gives no such advice if no line has a brace or a colon at its end", function()
+    local err = run("if not x then return\nif x then return 1 end").err
+    has("unexpected symbol near 'if'", err)
+    assert.not_matches("A block begins", err)
+  end)
+
   it("quotes the line of a module that does not compile", function()
     sh:write("part.lua", "return 1 != 2")
     has("> part.lua:1 | return 1 != 2", run('require "part"').err)
