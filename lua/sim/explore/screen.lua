@@ -2,6 +2,7 @@
 --- verdict and a command to run next.
 
 local accounts = require "sim.show.account"
+local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
 local format = require "sim.base.format"
 local item_lines = require "sim.show.item_lines"
@@ -167,6 +168,21 @@ local function title_of(totals, opts, workload)
       or format.count(totals.seeds, "seed") }
 end
 
+-- Returns a hint if a failure needs several nodes, but those never sent a message. The program may
+-- have been written for the first challenge of its workload, which has a single node.
+---@param found sim.Shrunk
+---@param workload string?
+---@return sim.AccountItem?
+local function one_node_hint(found, workload)
+  local task = found.nodes > 1 and found["server-messages"] == 0
+    and lists.find(challenges.tasks, function(task)
+      local asked = challenges.describe(task)
+      return asked.workload == workload and asked.node_count == 1
+    end)
+  return task and items_of.new("remedy", "", ("The nodes never sent each other a message. If the "
+    .. "program is meant for one node, add --challenge %s."):format(task.name)) or nil
+end
+
 --- Prints the end of a search.
 ---@param totals sim.Totals
 ---@param verdict sim.Verdict
@@ -180,7 +196,8 @@ function screen.totals(totals, verdict, opts, about)
   if failed and failed.shrunk then
     summary.add(page, totals)
     if not verdicts.remedies(failed.shrunk[verdicts.KEY] or {})[1] then
-      lists.append(items, { accounts.find(account_of(failed), "remedy") })
+      lists.append(items, { accounts.find(account_of(failed), "remedy")
+        or not opts.challenge and one_node_hint(failed.shrunk, about.workload) or nil })
     end
     io.stdout:write(page:text(), "\n", shrunk.render(failed.shrunk, style,
       { shows_all = opts.all_messages, title = title, items = items }))

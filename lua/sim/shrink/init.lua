@@ -54,6 +54,7 @@ local verdicts = require "sim.show.verdict"
 ---@field go-on string? the command that resumes shrinking, if the time or the budget ran out
 ---@field unfinished boolean? true if an interrupt or the deadline ended the shrinking
 ---@field out-of-time boolean? true if it was the deadline
+---@field server-messages integer? the messages that the nodes sent to nodes and services
 ---@field out-of-budget boolean? true if the shrinker used up its budget of work, which does not
 ---   depend on the clock, before it had tried to remove each fault and operation
 
@@ -244,6 +245,7 @@ function shrinker.run(opts, limits, shown)
     swallowed = swallowed and swallowed.text,
     needs = found.beyond, parting = parting, unfinished = why and true or nil,
     ["out-of-time"] = why and not interrupts.is_pending() or nil,
+    ["server-messages"] = run.counts.servers.sent,
     ["out-of-budget"] = found.is_complete == false or nil,
     ["look-inside"] = inside and table.concat(inside.words, " "),
     minimal = found.is_complete and is_listed(trials) or false,
