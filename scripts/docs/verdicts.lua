@@ -9,6 +9,7 @@ local SIGNS = { VALID = "✔", DOUBT = "!", DEFECT = "!", UNKNOWN = "?", INVALID
 local AMENDMENTS = { { "strict", "with `--strict`" }, { "search", "in a search" },
   { "slowed", "if a search chose the latency or the size" },
   { "short", "in a short load" }, { "challenge", "in a challenge" },
+  { "refuted", "in a challenge or a search, if the checker gives no verdict" },
   { "compared", "if a search adds `--converge`" }, { "latency", "with added latency" } }
 
 ---@return string

@@ -49,6 +49,7 @@ local lists = require "sim.base.lists"
 ---| "crashed child"
 ---| "degraded"
 ---| "unread node"
+---| "empty register"
 ---| "few answers"
 ---| "over the limits"
 ---| "defects failed"
@@ -165,6 +166,8 @@ finding.CODES = {
     .. "faults, or are still improving. Or some requests fail, but the control run also fails or "
     .. "gets worse over time"),
   entry("unread node", "gap", "a node accepted changes, and never answered a read"),
+  entry("empty register", "gap", "your workload uses our checker of registers, and no read shows "
+    .. "any acknowledged write"),
   entry("few answers", "gap", "under faults, fewer than 10 of 200 or more planned operations were "
     .. "answered"),
   entry("over the limits", "violation", "the run misses a limit of `--challenge`, so it does not "

@@ -1,6 +1,8 @@
 --- A policy maps the code of each finding to the mark that it gives a run. The table of findings in
 --- lua/docs/results.md is generated from this file.
 
+local finding = require "sim.verdict.finding"
+local lists = require "sim.base.lists"
 local workloads = require "sim.workloads"
 
 --- The names of the base policies. "maelstrom" judges nodes in one of Maelstrom's workloads.
@@ -15,11 +17,13 @@ local workloads = require "sim.workloads"
 --- a search omits both if the user has set --converge. "latency" applies if latency was added to a
 --- challenge that has none, and "slowed" if the search has chosen a latency, a size or a load.
 --- "deadline" applies if the user or a challenge has said how long nodes may take. "hopeless"
---- applies if a challenge has stopped the run for sending too many messages.
+--- applies if a challenge has stopped the run for sending too many messages. "refuted" applies in a
+--- challenge or a search if the checker gives no verdict on a history that is known to be wrong.
 ---@alias sim.Amendment "strict"|"short"|"search"|"challenge"|"compared"|"latency"
 ---| "slowed"
 ---| "deadline"
 ---| "hopeless"
+---| "refuted"
 
 --- Maps each finding code to a mark. "SAME" is for a finding that only explains other findings, as
 --- "late" explains lost values; it gets the mark of those findings.
@@ -79,6 +83,7 @@ local MAELSTROM = {
   ["crashed child"] = "DOUBT",
   ["degraded"] = "DOUBT",
   ["unread node"] = "DOUBT",
+  ["empty register"] = "DOUBT",
   ["few answers"] = "DOUBT",
   ["over the limits"] = "DOUBT",
   ["defects failed"] = "VALID",
@@ -112,6 +117,7 @@ policy.CHANGES = {
   slowed = { ["slow reply"] = "DOUBT" },
   deadline = { ["late recovery"] = "SAME" },
   hopeless = { ["over the limits"] = "INVALID" },
+  refuted = { ["defect"] = "INVALID" },
   -- The challenges do not require that nodes agree. If another program ran in place of the script,
   -- the script cannot pass.
   challenge = { ["diverged"] = "DOUBT", ["other program"] = "UNKNOWN" },
@@ -168,6 +174,16 @@ function policy.choose(workload, has_servers)
   return not has_servers and workloads.is_maelstroms(workload) and "maelstrom" or "hearsay"
 end
 
+-- Returns whether we know that a history is wrong, although Maelstrom's checker cannot judge it.
+---@param findings sim.Finding[]
+---@return boolean
+local function is_refuted(findings)
+  local in_history = lists.find(finding.all(findings, "defect"), function(found)
+    return not found.evidence.incident
+  end)
+  return in_history ~= nil and finding.first(findings, "undecided", "too little") ~= nil
+end
+
 --- Returns the policy of a run, with the given amendments and the amendments that its options
 --- imply.
 ---@param run sim.Run
@@ -175,6 +191,10 @@ end
 ---@return sim.Policy
 function policy.of(run, ...)
   local amendments = { ... }
+  local is_ours = lists.contains(amendments, "challenge") or lists.contains(amendments, "search")
+  if is_ours and is_refuted(run.findings) then
+    table.insert(amendments, 1, "refuted")
+  end
   if run.opts.strict then
     table.insert(amendments, 1, "strict")
   end

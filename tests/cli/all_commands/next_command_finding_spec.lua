@@ -171,6 +171,11 @@ local CASES = {
     "--node-count 1 --time-limit 10 --rate 20 --recovery 5 --faults pause:n0@2-4" },
   { "unread node", SET:format("tell()", 'if node.id == "n1" then ' .. REFUSE .. " end", ""),
     TWO .. G_SET },
+  { "empty register", [[local node = require "hearsay"
+    node.on("write", function() return { type = "write_ok" } end)
+    node.on("read", function()
+      return { type = "read_ok", value = require("hearsay.json").null }
+    end)]], ONE .. "-w register.lua" },
   { "few answers", echo(""), "--node-count 1 --time-limit 10 --rate 30 --faults pause:n0@0.1-10" },
   { "over the limits", nil, "challenges/broadcast_3e.lua window=5 --challenge 3e" },
 }
@@ -191,6 +196,12 @@ describe("the next command", function()
   sh:write("misnamed.lua", WORKLOAD:format('require("sim.checkers.unique_ids").check'))
   sh:write("census.lua", WORKLOAD:format('function() return { ["valid?"] = true } end, census = '
     .. '{ every = 1, request = { type = "echo", echo = 1 }, measure = function() error("x") end }'))
+  sh:write("register.lua", [[return { check = require("sim.checkers.linearizable").check,
+    operations = { write = { reply = {} },
+      read = { reply = { value = require("sim.base.schema").any }, is_read = true } },
+    generator = function(_, random)
+      return function() return random:upto(2) == 1 and "read" or "write", { value = 1 } end
+    end }]])
   sh:write("contradicts.lua",
     WORKLOAD:format('function() return { ["valid?"] = true, errors = { "wrong" } } end'))
 

@@ -107,11 +107,37 @@ local function find_unread(run, report)
   end
 end
 
+-- Reports registers whose reads all return null, although writes were acknowledged before. The
+-- linearizability checker accepts that, since null matches any value, as it does in Knossos. The
+-- workload lin-kv reports such reads as a defect itself.
+---@param run sim.Run
+---@param report sim.Report
+---@param result table
+local function find_empty_register(run, report, result)
+  if not (result["valid?"] == true and result["null-read"] and extension.is_file(run.workload)) then
+    return
+  end
+  local function has_value(value) return value ~= nil and value ~= json.null end
+  local is_written, is_shown = false, false
+  for _, op in ipairs(run.history) do
+    if op.outcome == "ok" and op.f == "read" then
+      is_shown = is_shown or has_value(op.result)
+    elseif op.outcome == "ok" and type(op.value) == "table" then
+      is_written = is_written or has_value(op.value.value) or has_value(op.value.to)
+    end
+  end
+  if is_written and not is_shown then
+    report("empty register", { evidence = { summary = "every read returned null, also after "
+      .. "acknowledged writes, and the checker lets null match any value" } })
+  end
+end
+
 ---@param run sim.Run
 ---@param report sim.Report
 ---@param checked sim.Checked
 return function(run, report, checked)
   judge_result(run, report, checked.workload)
+  find_empty_register(run, report, checked.workload)
   local converged = checked.converged
   if converged and converged["valid?"] == false then
     report("diverged", { class = converged["different-count"] == 0 and "hang" or nil,
