@@ -71,6 +71,7 @@ struct world {
   enum ending ending;
   const char *culprit;  /* the name of the node at fault, or NULL */
   struct error reason;  /* it follows that name */
+  int is_clean_exit;    /* the culprit has exited with status 0 */
   struct error example; /* one of the messages of a storm */
 
   /* NULL, or names the kind of a message between nodes by its body. The name needs no escapes in

@@ -463,7 +463,8 @@ static const char *name_of_ending(enum ending code)
  *   interrupt, `code` is "interrupted". For a bug in the program, it is "exited", "endless loop",
  *   "long line", "broken fact", "storm" or "standstill". For a limit of the simulator or the
  *   machine, it is "not started", "blocked call", "busy thread", "engine" or "no memory". `reason`
- *   explains the end, as in "exited with status 3". `example` is one message of a storm */
+ *   explains the end, as in "exited with status 3". `example` is one message of a storm.
+ *   `is_clean` is true after an exit with status 0 */
 static int ending(lua_State *L)
 {
   const struct world *w = world_check(L)->world;
@@ -476,6 +477,10 @@ static int ending(lua_State *L)
   lua_setfield(L, -2, "reason");
   lua_pushstring(L, w->ending == ENDING_STORM ? w->example.text : NULL);
   lua_setfield(L, -2, "example");
+  if (w->is_clean_exit) {
+    lua_pushboolean(L, 1);
+    lua_setfield(L, -2, "is_clean");
+  }
   return 3;
 }
 

@@ -152,6 +152,7 @@ static void read_output(struct member *m)
     return;
   if (process_ended(&outside(m)->process, &how) != 0)
     error_set(&how, "closed its standard output");
+  m->world->is_clean_exit |= m->world->ending == ENDING_NONE && outside(m)->process.is_clean_exit;
   world_blame(m, ENDING_EXITED, "%s", how.text);
 }
 

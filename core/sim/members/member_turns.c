@@ -414,8 +414,10 @@ static int end(struct program *v, struct error *e)
   m->lost_writes += (uint64_t)answer.lost_writes;
   m->clock.wall_readings += (uint64_t)answer.wall_readings;
   m->clock.uses += (uint64_t)answer.clock_readings;
-  if (answer.status >= 0 && !world_excuse(m))
+  if (answer.status >= 0 && !world_excuse(m)) {
+    m->world->is_clean_exit |= m->world->ending == ENDING_NONE && answer.status == 0;
     world_blame(m, ENDING_EXITED, "exited with status %d", (int)answer.status);
+  }
   /* Round up to whole microseconds, so that the program never wakes early. */
   v->wake_us = answer.wake_ns / 1000 + (answer.wake_ns % 1000 != 0);
   schedule_wake(m);

@@ -227,6 +227,7 @@ int process_ended(struct process *p, struct error *how)
   if (waitpid(p->pid, &status, 0) != p->pid)
     return -1;
   p->pid = 0;
+  p->is_clean_exit = WIFEXITED(status) && WEXITSTATUS(status) == 0;
   if (WIFSIGNALED(status))
     error_set(how, "was killed by signal %d (%s)", WTERMSIG(status), strsignal(WTERMSIG(status)));
   else

@@ -14,6 +14,7 @@ enum { PROCESS_LINE_BYTES = 64 << 20 }; /* the longest line that a process may w
 enum process_stream { PROCESS_OUT, PROCESS_ERR, PROCESS_STREAMS };
 
 struct process {
+  int is_clean_exit;         /* process_ended has found the exit status 0 */
   pid_t pid;                 /* 0: not running */
   int in;                    /* write end of its standard input; -1: closed */
   int from[PROCESS_STREAMS]; /* read ends; -1: closed */

@@ -146,10 +146,23 @@ local function skipped_case(entry)
     seeds = "", verdict = verdicts.new("UNKNOWN", "not run", "interrupted") }
 end
 
+-- Returns the names of the challenges without a program, in their usual order. `not_found` are
+-- those whose guessed program was no node, and another program may have been graded for them.
+local function without_program(missing, not_found, graded)
+  return lists.map(challenges.all, function(task)
+    local is_graded = lists.find(graded, function(result) return result.task == task end)
+    local is_lacking = lists.contains(missing, task.name) or lists.contains(not_found, task)
+    return is_lacking and not is_graded and task.name or nil
+  end)
+end
+
 -- Prints and records the results. Returns the exit status.
 local function conclude(opts, shown, missing)
   local is_interrupted = not machine.wait(0)
-  local graded, not_run = shown.finish()
+  local graded, not_run, not_found = shown.finish()
+  failure.need(graded[1] or not_run[1], not_found[1] and ("found no program for %s; give the "
+    .. "program after the name of the challenge"):format(not_found[1].name), failure.BAD_OPTIONS)
+  missing = missing and without_program(missing, not_found, graded)
   last_run.remember_grade(grade.most_urgent(graded))
   for _, result in ipairs(graded) do
     note_passed(result)

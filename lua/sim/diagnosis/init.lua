@@ -159,11 +159,12 @@ end
 ---@param run sim.Driver
 ---@param message string? the error that ended the run early
 function diagnosis.conclude(run, message)
-  local code = select(3, run.world:ending()).code
+  local ending = select(3, run.world:ending())
+  local code = ending.code
   if message and not run.interrupted and code ~= "broken fact" then
     local node, text = replies.of_end(run, storms.amend(run, message))
     run.problems[1] = { node = node, time = run:time_us() * 1000, text = format.clean(text),
-      code = code }
+      code = code, is_clean = ending.is_clean }
     replies.add_headline(run, run.problems[1], message)
   end
   fidelity.collect(run)

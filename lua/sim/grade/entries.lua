@@ -264,6 +264,7 @@ local function of_repository(opts, tasks, folder)
     for _, candidate in ipairs(best) do
       local entry = entry_of(opts, task, origins.runnable(candidate))
       local topology = stated[candidate] and stated[candidate].topologies[task.name]
+      entry.is_guess = not sure[1]
       entry.advice = { topology and topology_advice(entry, topology) }
       if not sure[1] and candidate.challenge ~= task.name then
         lists.append(entry.advice, { candidates_advice(opts, task, best, all) })

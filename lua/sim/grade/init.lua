@@ -43,6 +43,7 @@ local HEAVY_RATE = 1000
 ---@field flags string[] the options to add to each run, such as --real-time
 ---@field advice sim.Advice[]? commands to suggest if a program from a repository fails or has
 ---   warnings
+---@field is_guess boolean? true if we only guessed that this file of a repository is the program
 ---@field has_fallen_back boolean? true if we switched to real time because of a simulator limit
 
 ---@class sim.GradeState the progress and the results of one program on one challenge
@@ -180,6 +181,15 @@ end
 ---@return sim.Attempt
 function grade.attempt_for(task, outcome)
   return task.limits and outcome.missing and outcome.missing[task.name] or outcome
+end
+
+--- Whether we guessed a file that turns out to be no node at all, such as a helper module. Its
+--- challenge then has no program, and gets no mark.
+---@param state sim.GradeState
+---@return boolean
+function grade.is_wrong_guess(state)
+  local first = state.attempts[1]
+  return state.entry.is_guess == true and first ~= nil and first.is_no_node == true
 end
 
 --- Describes the challenge's official run with Hearsay's own solution as the program.

@@ -12,8 +12,9 @@ local show = require "sim.grade.show"
 local terminal = require "cli.terminal"
 
 ---@class sim.Screen: sim.Listener
----@field finish fun(): sim.Grade[], sim.Entry[] prints the remaining challenges. Returns the
----   grades, and the entries that Ctrl-C has left without a grade
+---@field finish fun(): sim.Grade[], sim.Entry[], table[] prints the remaining challenges.
+---   Returns the grades, the entries that Ctrl-C has left without a grade, and the challenges whose
+---   guessed program was no node
 ---@field light_doubts fun(): sim.Grade[] returns a grade for each of those ungraded entries whose
 ---   trial run, at a tenth of the challenge's rate, passed with a warning
 
@@ -68,7 +69,8 @@ function screen.new(states, opts, has_program, shows_problems)
   local function print_next()
     printed = printed + 1
     local state = states[printed]
-    if opts.json or is_covered[state] or not state.problem and not state.attempts[1] then
+    if opts.json or is_covered[state] or not state.problem and not state.attempts[1]
+      or grade.is_wrong_guess(state) then
       return
     end
     local result, others = grade.of(state), with_same_problem(states, printed)
@@ -143,7 +145,10 @@ function screen.new(states, opts, has_program, shows_problems)
   function self.ran(state, attempt)
     failure.need(shows_problems or not state.problem, state.problem, state.status)
     local is_next = state == states[printed + 1] and state.is_final and not state.problem
-    if not (opts.json or is_next) then
+    if grade.is_wrong_guess(state) then
+      self.note(("%s is no node, since it ends at once without an error"):format(
+        format.clean(state.entry.bin)))
+    elseif not (opts.json or is_next) then
       local is_later = attempt and attempt.seed ~= opts.seed
       report(state, attempt or state.attempts[1],
         is_later and ("seed %d: "):format(attempt.seed) or state.is_reduced and LIGHT or "")
@@ -159,7 +164,7 @@ function screen.new(states, opts, has_program, shows_problems)
   end
 
   function self.finish()
-    local graded, not_run = {}, {}
+    local graded, not_run, not_found = {}, {}, {}
     for _, state in ipairs(states) do
       local is_short = #state.attempts < (state.seeds or 0) or state.awaits_faulty == true
       state.is_interrupted = is_short and interrupts.is_pending()
@@ -169,13 +174,15 @@ function screen.new(states, opts, has_program, shows_problems)
       print_next()
     end
     for _, state in ipairs(states) do
-      if state.problem or state.attempts[1] then
+      if grade.is_wrong_guess(state) then
+        table.insert(not_found, state.entry.task)
+      elseif state.problem or state.attempts[1] then
         table.insert(graded, grade.of(state))
       else
         table.insert(not_run, state.entry)
       end
     end
-    return graded, not_run
+    return graded, not_run, not_found
   end
 
   function self.light_doubts()

@@ -170,6 +170,11 @@ local function items_of_failure(result)
   if account.valid == true and account.kind ~= result.verdict.kind then
     table.insert(items, items_of.new("doubt", "Warning", reasons.doubt(account)))
   end
+  local has_cause = lists.find(items, function(item) return item.role == "cause" end)
+  if shown.has_printed and not has_cause then
+    table.insert(items,
+      { topic = "output", rows = {}, step = next_step.show_output(shown.command) })
+  end
   -- The next step is to shrink, which can take minutes for a program.
   if not result.opts.engine.is_script and reasons.next_kind(account) ~= "report" then
     table.insert(items, { topic = "condition", rows = {},

@@ -53,6 +53,8 @@ local OVERLOADED = "It failed in real time, but this machine was overloaded. Try
 ---@field has_diverged boolean? true if the nodes' data differ, and not merely their committed
 ---   offsets
 ---@field exit_place string? if a node has exited: "file:line" of its error, or "" without one
+---@field is_no_node boolean? true if the program ended with status 0 before it answered `init`
+---@field has_printed boolean whether a node wrote to its log
 ---@field has_defects boolean
 ---@field is_enough boolean true if more seeds would only repeat this result, for example because a
 ---   node exited before init, or retried forever
@@ -148,6 +150,14 @@ local function repeat_of(run, decision)
   return description.vary(run.opts, changes)
 end
 
+-- Returns whether any node has sent a message to a client. Each node first gets one `init`, so any
+-- further message from or to a client shows that.
+---@param run sim.Run
+---@return boolean
+local function has_answered(run)
+  return run.counts.clients.sent > #run.opts.nodes
+end
+
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return sim.Account
@@ -173,6 +183,10 @@ local function attempt_of(run, has_fallen_back)
       or account_of(run, decision) }
   local exit = finding.first(run.findings, "exited")
   attempt.exit_place = exit and (((exit.evidence.problem or {}).crash or ""):match("^.-:%d+") or "")
+  attempt.is_no_node = exit and (exit.evidence.problem or {}).is_clean and not has_answered(run)
+  attempt.has_printed = lists.find(run.opts.nodes, function(id)
+    return run.logs[id] ~= ""
+  end) ~= nil
   if run.contents and not finding.first(findings, "cannot judge") then
     if run.opts.node_count > 1 then
       attempt.agree = not finding.first(findings, "diverged", "different commits")

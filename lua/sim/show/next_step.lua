@@ -174,6 +174,19 @@ function next_step.after_pass(opts, challenge)
         { command = "explore --challenge " .. challenge, any_seed = true }) }
 end
 
+--- Returns the command that repeats a run, and shows what its nodes print.
+---@param command string the `test` command that repeats the run
+---@return sim.NextStep
+function next_step.show_output(command)
+  local step = next_step.recorded("To see what the nodes printed", command)
+  local at = 1
+  while step.words[at] ~= "test" and step.words[at + 1] do
+    at = at + 1
+  end
+  table.insert(step.words, at + 1, "--log-stderr")
+  return step
+end
+
 --- Returns the command that shows our variants of a solution, which cost less or are faster.
 ---@return sim.NextStep
 function next_step.variants()

@@ -23,6 +23,20 @@ describe("./sim challenge in a folder", function()
     assert.matches("there is no challenge", sim("two", "challenge 9z").err)
   end)
 
+  it("gives no mark to a guessed file that is no node", function()
+    sim("helper", "new 3a --solution")
+    sh:write("helper/broadcast_ok.py", "def acknowledged(open, reply):\n    open.pop(reply)\n")
+    for _, engine in ipairs({ "", " --real-time" }) do
+      local ran = sim("helper", "challenge 3b --seeds 1" .. engine)
+      assert.same({ 254, "" }, { ran.status, ran.out })
+      assert.matches("broadcast_ok.py is no node.*found no program for 3b", ran.err)
+    end
+    local ran = sim("helper", "challenge 3 . --seeds 1")
+    assert.equal(0, ran.status, ran.out)
+    assert.matches("Found no program for 3b, 3c, 3d, 3e%.", ran.out)
+    assert.equal(1, sim("helper", "challenge 3b broadcast_ok.py --seeds 1").status)
+  end)
+
   it("cannot judge a program whose dependency cannot be downloaded", function()
     if not os.execute("command -v go >/dev/null") then
       return pending("needs Go")

@@ -37,6 +37,7 @@ local lists = require "sim.base.lists"
 ---| "condition" # a condition of the run that the user must know, such as a check that was off
 ---| "favour" # the program relies on something that only the simulator provides
 ---| "remedy"
+---| "output" # the nodes have printed something
 ---| "history note"
 ---| "dead tasks"
 ---| "pending"
@@ -94,6 +95,7 @@ local TOPICS = {
   { topic = "condition", role = "warning", follows_story = true },
   { topic = "favour", role = "warning", after_pass = "hint" },
   { topic = "remedy", role = "remedy", follows_story = true },
+  { topic = "output", role = "note" },
   { topic = "history note", role = "note" },
   { topic = "dead tasks", role = "note" },
   { topic = "pending", role = "note", follows_story = true },
