@@ -1,7 +1,6 @@
-/*** Finds the message fields that carry the clients' values, as a world does while it measures
- * (sim/observers/carriers.h). A tracer gets the messages from a journal, so it also works for a
- * stored run. A node is given by its index, starting at 1. All times must be above 0.
- * @module hearsay.tracer */
+/* hearsay.tracer: finds the message fields that carry the clients' values, as a world does while it
+ * measures (sim/observers/carriers.h). A tracer gets the messages from a journal, so it also works
+ * for a stored run. A node is given by its index, starting at 1. All times must be above 0. */
 #include "sim/bind/modules.h"
 #include "sim/observers/carriers.h"
 
