@@ -41,9 +41,13 @@ local NAMED = 5 -- the most rows that a sentence names
 local NOTE_COLUMNS = 400 -- a longer note is cut
 
 -- The topic and the label that a note has in a terminal, by its sign.
----@type table<string, [sim.Topic, string]>
-local ITEMS = { INVALID = { "wrong result", "Failed" }, unknown = { "history warning", "Unknown" },
-  ["!"] = { "history warning", "Warning" }, ["note:"] = { "condition", "Note" } }
+---@type table<string, {topic: sim.Topic, label: string}>
+local ITEMS = {
+  INVALID = { topic = "wrong result", label = "Failed" },
+  unknown = { topic = "history warning", label = "Unknown" },
+  ["!"] = { topic = "history warning", label = "Warning" },
+  ["note:"] = { topic = "condition", label = "Note" },
+}
 
 ---@type table<sim.Validity, sim.Mark>
 local MARKS = { [true] = "VALID", [false] = "INVALID", unknown = "UNKNOWN" }
@@ -212,8 +216,8 @@ local function account_of(compared, outcome)
     mark, headline = without_limits(rows, outcome.valid, notes)
   end
   for i, note in ipairs(notes) do
-    local topic, label = table.unpack(ITEMS[note.sign])
-    items[i] = items_of.new(topic, label, note.text)
+    local form = ITEMS[note.sign]
+    items[i] = items_of.new(form.topic, form.label, note.text)
   end
   lists.append(items, { doubt and items_of.new("reason", "", doubt) })
   local failed = lists.find(notes, function(note) return note.sign == "INVALID" end)
