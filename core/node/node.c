@@ -270,6 +270,26 @@ static void note_dropped_reply(lua_State *L)
     }
 }
 
+/* The type of the request that the running handler got; empty if its message is no request. */
+static struct slice request_type(const struct node *n)
+{
+  const struct task *t = n->current;
+  if (t->figure == NULL || !t->message.msg_id.is_there || t->message.in_reply_to.is_there)
+    return SLICE("");
+  return (struct slice){t->figure->name, t->figure->length};
+}
+
+static void note_request(lua_State *L, const struct value_message *m)
+{
+  const struct node *n = node_of(L);
+  const struct slice type = request_type(n);
+  struct slice src;
+  if (type.length == 0)
+    return;
+  src.data = lua_tolstring(L, m->src, &src.length);
+  n->platform.vtable->request_taken(n->platform.ctx, type, src, m->msg_id.number);
+}
+
 /* Sends the reply or the error of a handler that has ended. */
 static int end_handler(lua_State *L, int status, lua_KContext ctx)
 {
@@ -291,6 +311,8 @@ static int end_handler(lua_State *L, int status, lua_KContext ctx)
       note_no_msg_id(L, m);
     if (!wants_reply && !is_nil)
       note_dropped_reply(L);
+    if (is_nil && n->platform.vtable->returned_nothing != NULL && request_type(n).length > 0)
+      n->platform.vtable->returned_nothing(n->platform.ctx, request_type(n));
     if (!wants_reply || is_nil ||
         message_send(n, L, src, RESULT, SLICE("in_reply_to"), msg_id, &e) == 0)
       return 0;
@@ -330,6 +352,8 @@ static int take_line(lua_State *L)
     node_refuse(n, ERROR_TEMPORARILY_UNAVAILABLE, e.text);
     return 0;
   }
+  if (n->platform.vtable->request_taken != NULL)
+    note_request(L, m);
   lua_pushcfunction(L, task_handle_error);
   lua_rawgeti(L, LUA_REGISTRYINDEX, n->dispatch);
   lua_pushvalue(L, m->src);

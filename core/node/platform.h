@@ -58,6 +58,16 @@ struct platform_vtable {
   /* Hears that an error of hearsay.errors, such as a time-out, has ended a task that owes no reply.
    * `place` is the script's file and line. May be NULL. */
   void (*task_died)(void *ctx, const char *place, const char *text);
+
+  /* Hears that the handler of a request, which is a message with a msg_id, is about to run. May be
+   * NULL. */
+  void (*request_taken)(void *ctx, struct slice type, struct slice src, int64_t msg_id);
+
+  /* Hears that the running handler has returned nothing for a request. May be NULL. */
+  void (*returned_nothing)(void *ctx, struct slice type);
+
+  /* Hears that a request of this node has timed out. May be NULL. */
+  void (*request_timed_out)(void *ctx, int64_t msg_id);
 };
 
 struct platform {

@@ -364,6 +364,8 @@ static void time_out(struct waiter *self)
   (void)map_remove(&t->node->rpcs, (uint64_t)t->rpc_id);
   t->node->timed_out_requests++;
   WAIT_OBSERVER_NOTE(t->node, rpc_expires, t);
+  if (t->node->platform.vtable->request_timed_out != NULL)
+    t->node->platform.vtable->request_timed_out(t->node->platform.ctx, t->rpc_id);
   lua_pushnil(t->co);
   lua_pushboolean(t->co, t->node->input_is_closed);
   observer_note(t->node, NODE_WAIT_EXPIRES, t);

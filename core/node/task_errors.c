@@ -120,9 +120,9 @@ void task_report_unheard(struct node *n, const char *text, int was_raised)
     n->platform.vtable->task_died(n->platform.ctx, n->raised_at, text);
 }
 
-/* Finds the first line of the running handler. `return f()` leaves no frame of it on the stack. A
- * look-up by name would allocate a string in the state. */
-static int find_handler(lua_State *L, lua_Debug *handler)
+/* `return f()` leaves no frame of the handler on the stack. A look-up by name would allocate a
+ * string in the state. */
+int task_find_handler(lua_State *L, lua_Debug *handler)
 {
   const struct task *t = node_of(L)->current;
   const int top = lua_gettop(L);
@@ -152,7 +152,7 @@ static void log_traceback(lua_State *L, const char *error, const char *traceback
     error_set(&origin, "\n\t> The task was spawned at %s:%d", n->current->spawned_in,
               n->current->spawned_at);
   const int has_call = excerpt_find_call(L, error, &call);
-  if (has_call || find_handler(L, &call)) {
+  if (has_call || task_find_handler(L, &call)) {
     if (!has_call)
       error_set(&origin, "\n\t> The error comes from a return of the handler at %s:%d",
                 call.short_src, call.currentline);

@@ -24,4 +24,8 @@ void task_note_failure(struct node *n);
 /* Call it when a task waits while it passes on a memory error. */
 void task_note_waiting_close(struct task *t);
 
+/* Finds the file and the first line of the running handler, as `short_src` and `currentline`.
+ * Returns whether the handler is the script's own. */
+int task_find_handler(lua_State *L, lua_Debug *handler);
+
 #endif

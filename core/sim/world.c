@@ -69,6 +69,7 @@ void world_free(struct world *w)
   wakes_free(&w->wakes);
   facts_free(&w->facts);
   measures_free(&w->measures);
+  unanswered_free(&w->unanswered);
   holds_free(&w->holds);
   lookout_free(&w->lookout);
   tap_stop(&w->tap, &w->network);

@@ -19,6 +19,7 @@
 #include "sim/observers/growth.h"
 #include "sim/observers/measures.h"
 #include "sim/observers/samples.h"
+#include "sim/observers/unanswered.h"
 #include "sim/observers/wakes.h"
 #include "sim/recorder/steps.h"
 #include "turn/ending.h"
@@ -55,6 +56,7 @@ struct world {
   struct steps_record steps; /* its `effort` is 0 unless the scripts are recorded */
   struct dead_tasks dead_tasks;
   struct wakes wakes;
+  struct unanswered unanswered;
   struct facts facts;
   struct measures measures;
   int is_strict;    /* a statement that breaks a rule ends the run */

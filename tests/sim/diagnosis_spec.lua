@@ -73,7 +73,7 @@ describe("a request without a reply", function()
 
   it("is blamed on the handler if the script stays silent", function()
     local text = said(bench.run("node.on('echo', function() end)\n", "--time-limit 1"))
-    assert.matches("No echo: n%d: no reply .*; it has sent nothing since. A handler must", text)
+    assert.matches('No reply: 5 "echo" requests .* handler at %S+:2 returned nothing each', text)
   end)
 
   for fault, verb in pairs({ kill = "killed", pause = "paused" }) do

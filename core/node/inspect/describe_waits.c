@@ -23,22 +23,11 @@ static void push_slot(lua_State *co, int level, int slot)
     lua_pushnil(co);
 }
 
-/* O(depth log depth), since lua_getstack walks the stack. */
-static int outermost_level(lua_State *co)
-{
-  lua_Debug frame;
-  int level = 0;
-  for (int step = 1 << 24; step > 0; step /= 2)
-    if (lua_getstack(co, level + step, &frame))
-      level += step;
-  return level;
-}
-
 static void say_message(struct description *d, const struct task *t)
 {
   if (t->kind != TASK_MESSAGE)
     return;
-  const int level = outermost_level(t->co);
+  const int level = stacks_outermost_level(t->co);
   say(d, "    from ");
   push_slot(t->co, level, t->message.src);
   say_top_and_pop(d, t->co);

@@ -39,3 +39,13 @@ int stacks_calls(lua_State *co, const char *indent, struct bytes *to)
   }
   return result;
 }
+
+int stacks_outermost_level(lua_State *co)
+{
+  lua_Debug frame;
+  int level = 0;
+  for (int step = 1 << 24; step > 0; step /= 2)
+    if (lua_getstack(co, level + step, &frame))
+      level += step;
+  return level;
+}

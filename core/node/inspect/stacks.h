@@ -6,6 +6,9 @@
 
 #include "node/node_data.h"
 
+/* The level of the first call on a stack. O(depth log depth), since lua_getstack walks it. */
+int stacks_outermost_level(lua_State *co);
+
 /* These append text. They return 0, or -1 on out of memory. */
 
 /* The value at the top of the stack, on one line. Large tables are cut. */

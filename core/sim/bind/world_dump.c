@@ -207,14 +207,31 @@ static int dead_tasks(lua_State *L)
   return 1;
 }
 
-const luaL_Reg world_dump_methods[] = {{"describe", description},
-                                       {"disk_trace", disk_trace},
-                                       {"dump", dump},
-                                       {"inspect", inspect},
-                                       {"modules", modules},
-                                       {"profile", profile},
-                                       {"stacks", stacks},
-                                       {"record_steps", record_steps},
-                                       {"steps", steps},
-                                       {"dead_tasks", dead_tasks},
-                                       {NULL, NULL}};
+/*** Returns the types of requests that scripts have handled, and never answered.
+ * @treturn {table,...} for each, its `type`, the handler's `place`, and the counts `requests`,
+ *   `from_clients`, `empty_returns` and `timed_out`; see core/sim/observers/unanswered.h */
+static int unanswered(lua_State *L)
+{
+  const struct unanswered *u = &world_check(L)->world->unanswered;
+  lua_newtable(L);
+  for (size_t i = 0; i < u->count; i++) {
+    const struct request_type *type = &u->types[i];
+    if (type->is_settled)
+      continue;
+    lua_newtable(L);
+    set_string(L, "type", type->name);
+    set_string(L, "place", type->place.text);
+    set_integer(L, "requests", (int64_t)type->requests);
+    set_integer(L, "from_clients", (int64_t)type->from_clients);
+    set_integer(L, "empty_returns", (int64_t)type->empty_returns);
+    set_integer(L, "timed_out", (int64_t)type->timed_out);
+    lua_rawseti(L, -2, (lua_Integer)lua_rawlen(L, -2) + 1);
+  }
+  return 1;
+}
+
+const luaL_Reg world_dump_methods[] = {
+  {"describe", description},  {"disk_trace", disk_trace},     {"dump", dump},
+  {"inspect", inspect},       {"modules", modules},           {"profile", profile},
+  {"stacks", stacks},         {"record_steps", record_steps}, {"steps", steps},
+  {"dead_tasks", dead_tasks}, {"unanswered", unanswered},     {NULL, NULL}};

@@ -1,6 +1,7 @@
 /*** The methods of hearsay.world that return what happened.
  * @module hearsay.world */
 #include "bind/bind.h"
+#include "node/inspect/stacks.h"
 #include "node/task.h"
 #include "node/timer.h"
 #include "script/frames.h"
@@ -317,6 +318,21 @@ static void append_timer_wait(void *ctx, struct timer_view timer)
   lua_pop(list->L, 1);
 }
 
+/* Adds the sender and the type of a handler's message to the table at the top of the stack. */
+static void set_message(lua_State *L, const struct task *t)
+{
+  lua_Debug frame;
+  if (t->figure == NULL || !lua_getstack(t->co, stacks_outermost_level(t->co), &frame) ||
+      lua_getlocal(t->co, &frame, t->message.src) == NULL)
+    return;
+  const char *src = lua_type(t->co, -1) == LUA_TSTRING ? lua_tostring(t->co, -1) : NULL;
+  lua_pop(t->co, 1); /* the task's own slot keeps the string */
+  lua_pushstring(L, src);
+  lua_setfield(L, -2, "src");
+  lua_pushstring(L, t->figure->name);
+  lua_setfield(L, -2, "type");
+}
+
 static void append_task_wait(void *ctx, const struct task *t)
 {
   const struct timer_list *list = ctx;
@@ -326,8 +342,10 @@ static void append_task_wait(void *ctx, const struct task *t)
   const struct heap_item *end = t->alarm.item.sequence != 0 ? &t->alarm.item : &t->waiter.item;
   append_wait(list, t->kind == TASK_MESSAGE ? "handler" : "task", frame.short_src,
               frame.currentline, end->deadline_us);
-  if (t->kind == TASK_MESSAGE)
+  if (t->kind == TASK_MESSAGE) {
     set_integer(list->L, "age_us", (uint64_t)(list->now_us - t->began_us));
+    set_message(list->L, t);
+  }
   lua_pop(list->L, 1);
 }
 
@@ -339,7 +357,8 @@ static void append_task_wait(void *ctx, const struct task *t)
  *   script has used since it started. Of similar durations, only the longest is listed; see
  *   core/node/long_waits.h
  * @treturn {table,...} for each timer and waiting task, its `kind` ("timer", "handler" or "task"),
- *   `file` and `line`, and where they apply `left_us`, `period_us` and a handler's `age_us` */
+ *   `file` and `line`, and where they apply `left_us`, `period_us` and a handler's `age_us`, with
+ *   the `src` and `type` of its message */
 static int timers(lua_State *L)
 {
   struct node *n = member_node(world_check_node(L));

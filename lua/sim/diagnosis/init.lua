@@ -21,6 +21,7 @@
 ---   reach      whether Maelstrom could produce the run
 ---   steps      what scripts did, line by line; `dead_tasks`: where their tasks have died
 ---   pending    their timers and waiting tasks
+---   unanswered which of their handlers never reply
 ---   storms     which messages a storm consists of
 ---   witness    which operations prove a case
 ---   words      what a workload says of its result, in `rows`
@@ -44,6 +45,7 @@ local replies = require "sim.diagnosis.replies"
 local script_errors = require "sim.diagnosis.script_errors"
 local shortfall = require "sim.diagnosis.shortfall"
 local storms = require "sim.diagnosis.storms"
+local unanswered = require "sim.diagnosis.unanswered"
 local warnings = require "sim.base.warnings"
 
 local diagnosis = {}
@@ -175,6 +177,7 @@ function diagnosis.conclude(run, message)
   facts.collect(run)
   run.reloads = reloads.read(run.world)
   run.dead_tasks = dead_tasks.read(run)
+  run.unanswered = unanswered.read(run)
   refusals.collect(run)
   misreads.collect(run)
   explain_floats(run)

@@ -3,7 +3,10 @@
 
 local facts = require "sim.diagnosis.facts"
 local format = require "sim.base.format"
+local frozen = require "sim.record.frozen"
+local lists = require "sim.base.lists"
 local schema = require "sim.base.schema"
+local sorted = require "hearsay.sorted"
 
 ---@class sim.Pending all timers, all handlers or all tasks that wait at one source line
 ---@field kind "timer"|"handler"|"task"
@@ -17,13 +20,16 @@ local schema = require "sim.base.schema"
 ---@field min_period_us integer? the shortest period of the repeating timers
 ---@field left_us integer? the time until the last of these waits ends; nil if none has a time-out
 ---@field age_us integer? the age of the youngest handler
+---@field requests table<string, integer>? how many of the handlers serve a client, by the type of
+---   its request. Only the nodes at which a client has timed out count
 
 local pending = {}
 
 local whole, text = schema.integer, schema.text
 pending.schema = schema.list(schema.object(
   { kind = text, place = text, count = whole, node = text, node_count = whole, time = whole },
-  { period_us = whole, min_period_us = whole, left_us = whole }, schema.any))
+  { period_us = whole, min_period_us = whole, left_us = whole, requests = schema.map(whole) },
+  schema.any))
 
 ---@param a sim.Pending
 ---@param b sim.Pending
@@ -37,10 +43,28 @@ local function comes_first(a, b)
   return #a.place < #b.place or #a.place == #b.place and a.place < b.place
 end
 
+-- Returns whether a handler serves a client, at a node that has left a client without a reply. A
+-- handler may also reply early and then go on working, which is no mistake.
+---@param run sim.Driver
+---@param id string
+---@param wait table
+---@param has_time_out table<string, boolean> remembers the answer for each node
+---@return boolean
+local function keeps_client_waiting(run, id, wait, has_time_out)
+  if not wait.src or lists.contains(run.opts.nodes, wait.src) then
+    return false
+  elseif has_time_out[id] == nil then
+    has_time_out[id] = lists.find(frozen.original(run.history), function(op)
+      return op.node == id and op.error and op.error.name == "timeout"
+    end) ~= nil
+  end
+  return has_time_out[id]
+end
+
 ---@param run sim.Driver
 ---@return sim.Pending[]? # the waits, with those in the user's files first; nil if nothing waits
 function pending.read(run)
-  local all, by_line, last_node = {}, {}, {}
+  local all, by_line, last_node, has_time_out = {}, {}, {}, {}
   for _, id in ipairs(run.opts.nodes) do
     for _, wait in ipairs((select(3, run.world:timers(id)))) do
       local key = wait.kind .. wait.line .. ":" .. wait.file
@@ -60,6 +84,10 @@ function pending.read(run)
       end
       of.left_us = wait.left_us and math.max(of.left_us or 0, wait.left_us) or of.left_us
       of.age_us = wait.age_us and math.min(of.age_us or wait.age_us, wait.age_us)
+      if keeps_client_waiting(run, id, wait, has_time_out) then
+        of.requests = of.requests or {}
+        of.requests[wait.type] = (of.requests[wait.type] or 0) + 1
+      end
     end
   end
   table.sort(all, comes_first)
@@ -94,6 +122,22 @@ function pending.describe(of)
   end
   return format.clean(("%s: %s %s, on %s"):format(of.place, what, how,
     of.node_count == 1 and of.node or format.count(of.node_count, "node")))
+end
+
+--- Describes the handlers of clients' requests among the waits, with a sentence for each line and
+--- type of request.
+---@param waits sim.Pending[]
+---@return string[]
+function pending.describe_requests(waits)
+  local sentences = {}
+  for _, of in ipairs(waits) do
+    for _, request_type in ipairs(sorted.keys(of.requests or {})) do
+      local count = of.requests[request_type]
+      table.insert(sentences, ("%s of %s still ran at the end, waiting at %s."):format(
+        format.count(count, "handler"), format.short(request_type), of.place))
+    end
+  end
+  return sentences
 end
 
 return pending

@@ -143,6 +143,7 @@
 ---@field provenance sim.Provenance? the checksums of those files; set when the run is stored
 ---@field fingerprint string? a hash of all messages and their times; nil for a run in real time
 ---@field dead_tasks sim.DeadTask[]?
+---@field unanswered sim.Unanswered[]? the handlers that never replied
 ---@field story sim.Event[]? the timeline that explains a failure
 ---@field store string? the folder in which the run is stored
 ---@field has_report boolean? whether its HTML report was written

@@ -45,6 +45,7 @@ local sources = require "sim.base.sources"
 local spread_schema = require "sim.spread.schema"
 local system = require "sim.base.system"
 local timing = require "sim.record.timing"
+local unanswered = require "sim.diagnosis.unanswered"
 local value = require "sim.base.value"
 local verdicts = require "sim.show.verdict"
 local workloads = require "sim.workloads"
@@ -110,6 +111,7 @@ local KEPT_IF_THERE = {
   provenance = provenance.schema, events = node_events.schema, incidents = incidents.schema,
   wait = timing.wait_schema, slow_reply = timing.slow_reply_schema, challenge = text,
   pending = pending.schema, services = declared.schema, overwrites = overwrites.schema,
+  unanswered = unanswered.schema,
   date = text, verdict = text, fingerprint = text, interrupted = schema.exactly(true),
   has_recovered = schema.exactly(true), has_no_read_back = schema.exactly(true),
   stale_reads = schema.list(object({ node = text, time_us = integer, key = text, seen = text,

@@ -273,7 +273,7 @@ function a_world:limit_work(max) end
 ---@param id string
 ---@return number[] # for each timer, its period in seconds; or the seconds until it fires, if it does not repeat
 ---@return number[] # the durations in seconds of the long timers, sleeps and time-outs that the script has used since it started. Of similar durations, only the longest is listed; see core/node/long_waits.h
----@return table[] # for each timer and waiting task, its `kind` ("timer", "handler" or "task"), `file` and `line`, and where they apply `left_us`, `period_us` and a handler's `age_us`
+---@return table[] # for each timer and waiting task, its `kind` ("timer", "handler" or "task"), `file` and `line`, and where they apply `left_us`, `period_us` and a handler's `age_us`, with the `src` and `type` of its message
 function a_world:timers(id) end
 
 ---Returns the memory that a script uses: its Lua state with its sets and logs, and its messages
@@ -646,5 +646,9 @@ function a_world:steps() end
 ---time-out.
 ---@return table[] # for each line, its `place`, the `count` of tasks that died there, and the `node`, `time_us` and error `text` of the first such task
 function a_world:dead_tasks() end
+
+---Returns the types of requests that scripts have handled, and never answered.
+---@return table[] # for each, its `type`, the handler's `place`, and the counts `requests`, `from_clients`, `empty_returns` and `timed_out`; see core/sim/observers/unanswered.h
+function a_world:unanswered() end
 
 return world

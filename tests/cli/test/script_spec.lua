@@ -72,7 +72,7 @@ local CASES = {
       .. "got its init. Maelstrom starts that node last, and may then stop reading the "
       .. "sender's " } },
   { "a handler that never answers", 'node.on("echo", function() end)', "--time-limit 2", 1,
-    { "No echo n%d: no reply from n%d within 5 s to {\"echo\":\"Please echo %d+\"," } },
+    { 'No reply 5 "echo" requests arrived, and none got a reply. The handler at ' } },
   { "a setup that it does not answer", "", "-w broadcast --time-limit 1", 1,
     { 'n%d did not answer "topology": not_supported %(10%)' } },
   { "a loop that sleeps for no time", ECHO:format("while true do node.sleep(0) end"),

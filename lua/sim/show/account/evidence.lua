@@ -20,6 +20,7 @@ local script_errors = require "sim.diagnosis.script_errors"
 local silence = require "sim.diagnosis.silence"
 local stale = require "sim.services.stale"
 local timing = require "sim.show.account.timing"
+local unanswered = require "sim.diagnosis.unanswered"
 local witness = require "sim.diagnosis.witness"
 local words = require "sim.diagnosis.words"
 local workloads = require "sim.workloads"
@@ -28,6 +29,7 @@ local workloads = require "sim.workloads"
 
 local QUOTED = 600 -- the maximum number of characters of a node's output in a row
 local SILENCES, PENDING = 4, 10 -- the maximum rows for silent nodes, and for waiting tasks
+local UNFINISHED = 3 -- the maximum rows for the handlers that keep clients waiting
 
 -- The kinds of warnings that do not indicate a bug, and so are shown as remarks.
 local REMARKS = { "idle faults", "lower rate", "checks off", "logged errors", "late values",
@@ -64,17 +66,39 @@ local function add_silences(run, severity, add)
   end
 end
 
+-- Adds a row for each handler that never replies. If that is why the run fails, the row takes the
+-- place of the first failed operation, whose time-out might be blamed on a fault.
+---@param run sim.Run
+---@param decision sim.Decision
+---@param add sim.AddRow
+---@return table<string, boolean> # true for each type whose missing replies no fault explains
+local function add_unanswered(run, decision, add)
+  local types = {}
+  for _, of in ipairs(run.unanswered or {}) do
+    local failed = lists.find(finding.all(run.findings, "no success"), function(found)
+      return decision.policy[found.code] ~= "VALID"
+        and workloads.message(run.workload, found.location) == of.type
+    end)
+    add("No reply", failed and "error" or "warning", unanswered.describe(of),
+      { kind = "no reply", code = failed and failed.code })
+    types[of.type] = unanswered.is_without_faults(run, of)
+  end
+  return types
+end
+
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@param add sim.AddRow
 local function add_failures(run, decision, add)
   local has_stalled = finding.first(run.findings, "endless retries", "hung")
+  local is_unanswered = add_unanswered(run, decision, add)
   for _, found in ipairs(finding.all(run.findings, "no success")) do
     local op, message = found.evidence.first, workloads.message(run.workload, found.location)
     if decision.policy[found.code] == "VALID" then
       add("No success", "warning", headline.phrase(found, run),
         { kind = found.code, code = found.code })
-    elseif op and op.error.name ~= workloads.MALFORMED then -- a malformed reply has its own warning
+    elseif op and not is_unanswered[message]
+      and op.error.name ~= workloads.MALFORMED then -- a malformed reply has its own warning
       local cause = not has_stalled and replies.why_timed_out(run, op)
       add("No " .. message, "error", ("%s: %s%s"):format(op.node, printable(op.error.text),
         cause and "; " .. printable(cause) or ""),
@@ -250,8 +274,21 @@ local function lacks_results(run, decision)
     or lists.find(decision.findings, function(found) return found.class == "hang" end)
 end
 
+-- Names the handlers of clients' requests that still ran when the run ended.
+---@param run sim.Run
+---@return sim.Row[]
+local function of_unfinished(run)
+  local rows, sentences = {}, pending.describe_requests(run.pending or {})
+  for i, sentence in ipairs(sentences) do
+    rows[i] = { label = i == 1 and "Unfinished" or "", text = sentence, severity = "remark",
+      about = "scripts", kind = "unfinished", depth = i > UNFINISHED and "full" or nil }
+  end
+  return rows
+end
+
 -- Lists the timers and tasks that were still waiting when the run ended. They are shown only if the
--- run lost values or left requests unanswered, since they may explain that.
+-- run lost values or left requests unanswered, since they may explain that. Any other run gets
+-- only the handlers of clients' requests.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return sim.Row[]
@@ -264,7 +301,7 @@ local function of_pending(run, decision)
       text = pending.describe(of) .. rest, severity = "remark", about = "scripts",
       kind = "pending" }
   end
-  return rows
+  return is_due and rows or of_unfinished(run)
 end
 
 ---@param run sim.Run

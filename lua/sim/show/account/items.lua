@@ -34,6 +34,8 @@ local KINDS = {
   { misreads.NAMES, "misread" },
   { misreads.FIELDS, "misread" },
   { "problem", "problem" },
+  { "no reply", "no reply" },
+  { "unfinished", "unfinished" },
   { "lost update", "lost update" },
   { "journal", "aside" },
   { "node warnings", "node warning" },

@@ -17,6 +17,7 @@ local lists = require "sim.base.lists"
 ---| "repeated error" # a failed operation or a problem that only quotes the script's error
 ---| "refused message" # a message without a handler, or without a field that its handler declares
 ---| "misread" # a script read a name or a field that does not exist
+---| "no reply" # a handler returned nothing for every request, and someone waited
 ---| "silence"
 ---| "no success"
 ---| "reason" # what a search has learned about the cause of its failure
@@ -40,6 +41,7 @@ local lists = require "sim.base.lists"
 ---| "output" # the nodes have printed something
 ---| "history note"
 ---| "dead tasks"
+---| "unfinished" # handlers of clients' requests that still ran at the end
 ---| "pending"
 ---| "waited"
 ---| "remark"
@@ -74,6 +76,7 @@ local TOPICS = {
   { topic = "other script error", role = "cause", after_pass = "warning" },
   { topic = "refused message", role = "cause", after_pass = "warning" },
   { topic = "misread", role = "cause", after_pass = "hint" },
+  { topic = "no reply", role = "cause", after_pass = "hint" },
   { topic = "silence", role = "cause" },
   { topic = "repeated error", role = "symptom" },
   { topic = "no success", role = "symptom" },
@@ -98,6 +101,7 @@ local TOPICS = {
   { topic = "output", role = "note" },
   { topic = "history note", role = "note" },
   { topic = "dead tasks", role = "note" },
+  { topic = "unfinished", role = "note", after_pass = "hint" },
   { topic = "pending", role = "note", follows_story = true },
   { topic = "waited", role = "note" },
   { topic = "remark", role = "note" },

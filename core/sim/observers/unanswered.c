@@ -1,0 +1,70 @@
+#include "sim/observers/unanswered.h"
+
+#include "base/hash.h"
+
+#include <string.h>
+
+void unanswered_free(struct unanswered *u)
+{
+  map_free(&u->requests);
+  envelope_free(&u->sent);
+}
+
+static uint64_t key_of(struct slice src, int64_t msg_id)
+{
+  return hash_bytes(src.data, src.length, 0) + (uint64_t)msg_id;
+}
+
+static void settle(struct unanswered *u, struct request_type *type)
+{
+  if (!type->is_settled)
+    u->open_count--;
+  type->is_settled = 1;
+}
+
+struct request_type *unanswered_type(struct unanswered *u, struct slice name)
+{
+  for (size_t i = 0; i < u->count; i++) {
+    struct request_type *type = &u->types[i];
+    if (slice_equal(name, (struct slice){type->name, type->name_length}))
+      return type->is_settled ? NULL : type;
+  }
+  if (u->count == UNANSWERED_TYPES || name.length == 0 || name.length >= UNANSWERED_NAME_BYTES)
+    return NULL;
+  struct request_type *type = &u->types[u->count++];
+  memcpy(type->name, name.data, name.length);
+  type->name_length = name.length;
+  u->open_count++;
+  return type;
+}
+
+void unanswered_take(struct unanswered *u, struct request_type *type, struct slice src,
+                     int64_t msg_id)
+{
+  const uint64_t key = key_of(src, msg_id);
+  struct request_type *other = map_get(&u->requests, key);
+  type->requests++;
+  if (other != NULL && other != type) /* a reply to the earlier request would now go unseen */
+    settle(u, other);
+  if (u->requests.count >= UNANSWERED_REQUESTS || map_set(&u->requests, key, type) != 0)
+    settle(u, type);
+}
+
+void unanswered_note_sent(struct unanswered *u, struct slice line)
+{
+  if (u->open_count == 0 || slice_find(line, SLICE("\"in_reply_to\"")) == line.length)
+    return;
+  struct error why;
+  if (envelope_read(&u->sent, line, &why) != 0 || !u->sent.is_reply)
+    return;
+  struct request_type *type = map_remove(&u->requests, key_of(u->sent.dest, u->sent.in_reply_to));
+  if (type != NULL)
+    settle(u, type);
+}
+
+void unanswered_note_time_out(struct unanswered *u, struct slice src, int64_t msg_id)
+{
+  struct request_type *type = map_get(&u->requests, key_of(src, msg_id));
+  if (type != NULL)
+    type->timed_out++;
+}
