@@ -57,7 +57,7 @@ local IS_SEVERITY = { error = true, warning = true, remark = true, figure = true
 ---@return sim.Row
 function rows.event(first, event)
   return { label = "", severity = first.severity, about = first.about, kind = first.kind,
-    code = first.code, event = event,
+    code = first.code, case = first.case, event = event,
     text = ("At %s, %s."):format(format.seconds(event.time_us * 1000), event.text) }
 end
 
@@ -67,13 +67,17 @@ end
 ---@param text string
 ---@param severity sim.Severity|string?
 ---@param case any
-function Page:row(label, text, severity, case)
+---@param events sim.RowEvent[]? a timeline that follows the row; only our own workloads pass it
+function Page:row(label, text, severity, case, events)
   local row = { label = label, text = text, severity = severity or self.usual, about = "history",
     case = case }
   if not IS_SEVERITY[row.severity] then
     row.color, row.severity = severity, severity == "yellow" and case and "warning" or "remark"
   end
   table.insert(self.rows, row)
+  for _, event in ipairs(type(events) == "table" and events or {}) do
+    table.insert(self.rows, rows.event(row, event))
+  end
 end
 
 --- Returns an empty page, whose rows are errors unless they say otherwise.

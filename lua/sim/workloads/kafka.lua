@@ -10,6 +10,7 @@
 local behind = require "sim.checkers.kafka.behind"
 local commits = require "sim.checkers.kafka.commits"
 local errors = require "hearsay.errors"
+local events = require "sim.workloads.kafka_events"
 local examples = require "sim.base.examples"
 local format = require "sim.base.format"
 local frozen = require "sim.record.frozen"
@@ -362,10 +363,23 @@ end
 local function explain_unseen(unseen, page, label)
   local keys = sorted.keys(unseen.messages)
   for i = 1, math.min(EXAMPLES, #keys) do
-    page:row(i == 1 and label or "", ("key %s: %s%s"):format(format.short(keys[i]),
-      format.list(unseen.messages[keys[i]], NAMED), i == EXAMPLES and #keys > i and "; .." or "."))
+    local messages = unseen.messages[keys[i]]
+    local text = ("key %s: %s%s"):format(format.short(keys[i]), format.list(messages, NAMED),
+      i == EXAMPLES and #keys > i and "; .." or ".")
+    page:row(i == 1 and label or "", text, nil, nil,
+      i == 1 and events.of_unseen(frozen.original(page.run.history), keys[i], messages[1]) or nil)
   end
 end
+
+local function explain_shared_offsets(found, page, label, sentence)
+  for i, err in ipairs({ table.unpack(found.errs, 1, EXAMPLES) }) do
+    page:row(i == 1 and label or "", say(sentence, err), nil, err, i == 1
+      and events.of_shared_offset(frozen.original(page.run.history), err.key, err.values) or nil)
+  end
+end
+
+-- The kinds of errors whose first example comes with a timeline.
+local WITH_EVENTS = { unseen = explain_unseen, ["inconsistent-offsets"] = explain_shared_offsets }
 
 -- The errors of a kind, without those that only follow from a duplicate; nil if none is left.
 local function errors_of(result, name)
@@ -430,7 +444,7 @@ kafka.words = {
     for _, kind in ipairs(kinds) do
       local found = errors_of(result, kind[1])
       if found then
-        (kind[5] and explain or explain_unseen)(found, page, kind[4], kind[5])
+        (WITH_EVENTS[kind[1]] or explain)(found, page, kind[4], kind[5])
       end
     end
     local excuse = EXCUSES[result.excuse]

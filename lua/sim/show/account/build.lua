@@ -48,8 +48,10 @@ end
 ---@param item sim.AccountItem
 local function mark_further_examples(item)
   local first, is_further = item.rows[1], false
-  for _, row in ipairs(item.rows) do
-    if row.about == "history" and row.case and first.case and row.case ~= first.case then
+  for i, row in ipairs(item.rows) do
+    local follows_timeline = i > 1 and item.rows[i - 1].event and not row.event
+    if follows_timeline
+      or row.about == "history" and row.case and first.case and row.case ~= first.case then
       is_further = true
     end
     row.depth = is_further and "all" or row.depth

@@ -38,7 +38,8 @@ function proofs.evidence(run)
     return lists.filter(verdict.rows, function(row) return row.kind == kind end)
   end
   local rows = lists.filter(verdict.rows, function(row)
-    return row.severity == "error" and (verdict.kind == "no success" or row.kind ~= "no success")
+    return row.severity == "error" and not row.event -- a story has a timeline of its own
+      and (verdict.kind == "no success" or row.kind ~= "no success")
   end)
   for _, row in ipairs(rows[1] and rows[1].label == "" and verdict.rows or {}) do
     if row.case and row.case == rows[1].case and row.label ~= "" then -- the heading of an anomaly

@@ -3,6 +3,8 @@
 local history = dofile("tests/lua/sim/checkers/history.lua")
 local kafka = require "sim.checkers.kafka"
 local kafka_history = dofile("tests/lua/sim/checkers/kafka_history.lua")
+local kafka_events = require "sim.workloads.kafka_events"
+local lists = require "sim.base.lists"
 local words = require("sim.diagnosis.words").kafka
 
 describe("the words on workload kafka", function()
@@ -100,5 +102,36 @@ describe("the words on workload kafka", function()
     says('\nCommitted: key "a": ' .. list .. '0.060 s lists offset 1, and ' .. list
       .. '0.070 s lists none.',
       SENT .. "n5 poll a 0:1 1:2 commit a=1\nn5 assign a list a=1\nn5 assign a")
+  end)
+end)
+
+describe("the timeline of an error of kafka", function()
+  local function texts(find, text, of)
+    return lists.map(find(kafka_history.parse(text), "a", of), function(event)
+      return event.text
+    end)
+  end
+
+  for said, polls in pairs({
+    ["from offset 0 returns nothing"] = "n2 poll",
+    ["from offset 0 returns message 9 at offset 1"] = "n2 poll a 1:9",
+    ["from offset 0 returns offsets 0 to 2, without 1"] = "n2 poll a 0:8 2:9\nn2 poll",
+    ["from offset 1 returns only offset 2"] = "n2 poll a 0:8\nn2 poll a 2:9",
+  }) do
+    it("has the send, and a poll that " .. said, function()
+      assert.same({ "n1 acknowledges message 7 with offset 1", "a poll at n2 " .. said },
+        texts(kafka_events.of_unseen, "n2 assign a\nn1 send a 7 @1\n" .. polls, 7))
+    end)
+  end
+
+  it("has no poll that came before the send, or that asked for other keys", function()
+    assert.same({ "n1 acknowledges message 7 with offset 1" }, texts(kafka_events.of_unseen,
+      "n2 assign a\nn2 poll\nn1 send a 7 @1\nn2 assign b\nn2 poll", 7))
+  end)
+
+  it("has both sends of an offset, also a send without a reply", function()
+    assert.same({ "n1 acknowledges message 1 with offset 0",
+      "a client sends message 2 to n2, and gets no offset" },
+      texts(kafka_events.of_shared_offset, "n1 send a 1 @0\nn2 send a 2 info", { 2, 1 }))
   end)
 end)
