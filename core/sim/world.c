@@ -436,7 +436,8 @@ void world_take_statement(struct member *m, const struct statement *s)
   const int result = s->kind == STATEMENT_MEASURE
                        ? measures_take(&w->measures, s, m->name, group, w->schedule.now_us)
                        : facts_take(&w->facts, s, m->name, w->schedule.now_us);
-  if (result < 0)
+  /* Whether a node serves only explains a result, and a node also reports it when memory is short. */
+  if (result < 0 && s->kind != STATEMENT_SERVING)
     world_fail(w, ENDING_NO_MEMORY, "out of memory");
   else if (result > 0 && w->is_strict)
     world_fail(w, ENDING_BROKEN_FACT, "a node broke an invariant");
