@@ -3,6 +3,12 @@
 
 ---Hub rounds: one node, the hub, collects all values and sends them to everybody once a window.
 ---
+---Every node must get every value, with few messages and little delay. So the other nodes, the
+---*leaves*, send their values only to the hub, in an *up* (`hub_up`). At each *tick* of its timer,
+---the hub sends each leaf the values that the leaf lacks, in a *down* (`hub_down`). The *window* is
+---the time between two ticks. A leaf times its up to arrive just before a tick, so that a value
+---waits for one timer instead of two.
+---
 ---          leaf                          hub
 ---    value  |                             |
 ---           |--- up: values, confirms --->|           arrives just before the tick
@@ -12,6 +18,15 @@
 ---
 ---Each message carries the new values and confirms what has arrived (hearsay.gossip.link), so the
 ---next round shows what was lost. A leaf without new values confirms every third round.
+---
+---Invariants:
+---
+---1. All nodes are ranked, and each node follows one hub: itself, or a node that ranks earlier.
+---2. Ups go to earlier nodes, and downs go to later nodes.
+---3. Nodes only add values to their sets. So they need not agree on the hub, and there is no
+---   election: during a partition, each side can have its own hub.
+---4. A link repeats a value until the peer confirms it. An up that misses its tick delays its
+---   values, but does not lose them.
 ---
 ---The round comes first. It uses four parts, from lua/hearsay/gossip/hub:
 ---
