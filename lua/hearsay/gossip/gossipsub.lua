@@ -54,10 +54,10 @@ local OPTIONS = {
 ---@field neighbours string[]?
 ---@field mesh string[]
 ---@field options hearsay.gossip.gossipsub.start.options
----@field ids table of all values that came
+---@field ids table the ids of all values that this node has seen
 ---@field cache table<string, any> recent values by id
----@field history string[][] their ids, by the heartbeat in which they came; the latest first
----@field count integer of its own values
+---@field history string[][] the ids of the cached values, one list a heartbeat, newest list first
+---@field count integer how many values this node has accepted from clients
 local Mesh = {}
 Mesh.__index = Mesh
 Mesh.__hearsay_data = false
@@ -104,7 +104,7 @@ local function recent_ids(self)
 end
 
 ---@param to string
----@param ids string[] in as many messages as they need
+---@param ids string[] the ids to announce; a long list is split over several messages
 local function send_ihave(to, ids)
   local part, bytes = {}, 0
   for i, id in ipairs(ids) do
@@ -116,7 +116,8 @@ local function send_ihave(to, ids)
   end
 end
 
--- A new member has missed the recent values, and members get no announcement at a heartbeat.
+-- Adds a neighbour to the mesh, and announces the recent values to it at once. The new member may
+-- have missed these values, and heartbeats announce them only to neighbours outside the mesh.
 ---@param self hearsay.gossip.gossipsub.Mesh
 ---@param id string
 local function admit(self, id)
@@ -157,7 +158,7 @@ end
 ---@param self hearsay.gossip.gossipsub.Mesh
 ---@param id string
 ---@param value any
----@param from string? nil for a client's
+---@param from string? the neighbour that sent the value; nil if it came from a client
 local function take(self, id, value, from)
   if not self.ids:add(id) then
     return

@@ -15,9 +15,9 @@ local spelling = require "hearsay.internal.spelling"
 
 local graph = {}
 
-local CHECKED = 300 -- nodes, up to which the first one checks a topology message
+local CHECKED = 300 -- the first node checks a topology message in clusters up to this size
 
---- Checks the option. Returns a built-in graph as its name in small letters, and others unchanged.
+--- Checks the option. Returns a built-in graph as its lower-case name, and others unchanged.
 ---@param wanted any
 ---@return hearsay.internal.graph.Wanted? wanted
 ---@return string? why it is wrong
@@ -54,7 +54,8 @@ local function take(spread, part)
   end
 end
 
--- A graph from the host stays as it is, so its faults are only warnings.
+-- Describes a defect of the graph in a topology message, or returns nil. The node uses that graph
+-- unchanged, so the caller only logs a warning.
 ---@param given table
 ---@return string?
 local function why_odd(given)
@@ -129,9 +130,9 @@ function graph.on_change(fn)
   end)
 end
 
---- Sets `spread.neighbours` once the graph is known. If the spread has a method `set_hops`, that
---- gets the hops across the graph, and then `set_centre` gets the centre of a star, or nil. Also
---- adds the method `take_topology`.
+--- Sets `spread.neighbours` once the graph is known. Then calls two methods, if the spread has
+--- them: `set_hops` with the number of hops across the graph, and `set_centre` with the centre of a
+--- star, or nil. Also adds the method `take_topology` to the spread.
 ---@param spread table
 ---@param wanted hearsay.internal.graph.Wanted? from graph.read
 function graph.follow(spread, wanted)

@@ -3,7 +3,7 @@
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
---- By the type of a message, the built-in policy that sends it.
+--- Maps each message type to the built-in policy that sends it.
 ---@type table<string, string?>
 local SENDERS = {
   flood = "flood", push = "push", batch = "batch", rumor = "rumor",
@@ -20,7 +20,8 @@ local mismatch = {}
 
 local has_warned = {} ---@type table<string, true?> by the other policy
 
---- Takes a message that this node's policy does not handle.
+--- Checks a message that this node's policy does not handle. If another built-in policy has sent
+--- the message, logs a warning, once for each such policy.
 ---@param src string
 ---@param message_type string
 ---@param ours string|table this node's policy

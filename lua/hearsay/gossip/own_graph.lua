@@ -1,4 +1,5 @@
---- Builds a graph that a script has chosen. A node that takes the given one does not load this.
+--- Builds a graph that a script has chosen. A node that uses the graph of the topology message does
+--- not load this file.
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
@@ -68,8 +69,9 @@ local function build(wanted, needs_hops)
     centre = needs_hops and graphs.centre(built.neighbours, node.ids) or nil }
 end
 
--- Lets the simulator compare the nodes: see sim.diagnosis.graphs. It keeps the first statement of
--- each subject, so a subject has a hash of its value.
+-- Declares the graph that this node has built, so that sim.diagnosis.graphs can compare the nodes.
+-- The simulator keeps only the first declaration of each subject, so the subject includes a hash of
+-- the value.
 ---@param wanted hearsay.internal.graph.Wanted
 ---@param title string
 ---@param part hearsay.gossip.graph.Part

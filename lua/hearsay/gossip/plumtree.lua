@@ -60,16 +60,17 @@ local OPTIONS = {
 ---@class hearsay.gossip.plumtree.Plumtree: hearsay.gossip.spread
 ---@field options hearsay.gossip.plumtree.start.options
 ---@field ids hearsay.seen.seen the ids of the values, which this node announces
----@field entries table<string, any[]> by id: {id, value, root}; the root took it from a client
+---@field entries table<string, any[]> by id: {id, value, root}. The root is the node that got the
+---   value from a client
 ---@field senders table<string, string?> by id: the neighbour that sent it first
 ---@field trees table<string, { parent: string?, is_pruned: table<string, true?> }> by root
----@field missing hearsay.gossip.plumtree.Missing[] the oldest first
----@field missed table<string, hearsay.gossip.plumtree.Missing?> the same, by id
+---@field missing hearsay.gossip.plumtree.Missing[] announced values that we wait for, oldest first
+---@field missed table<string, hearsay.gossip.plumtree.Missing?> the items of `missing`, by id
 ---@field links table
 ---@field repairs hearsay.internal.transfer.Transfers the answers to grafts
 ---@field repaired_at number when a part of such an answer last came
 ---@field has_more table<string, true?> the neighbours whose last graft could not name all values
----@field graft_bytes integer of ids in the next graft
+---@field graft_bytes integer how many bytes of ids the next graft may carry
 ---@field is_waiting boolean whether a timer will look at the missing values
 local Plumtree = {}
 Plumtree.__index = Plumtree
@@ -127,7 +128,8 @@ function Plumtree:is_neighbour(id)
   return false
 end
 
--- The tree for the values of a root. They come from `parent`; the root itself has none.
+-- Returns this node's part of the tree for a root's values, and creates it on first use. `parent`
+-- is the neighbour from which this node expects these values.
 ---@param root string
 ---@return { parent: string?, is_pruned: table<string, true?> }
 function Plumtree:tree(root)
@@ -155,8 +157,9 @@ function Plumtree:keep(entry, from)
   return true
 end
 
--- If two neighbours send the same value, the parent stays. Pruning the later one would prune all
--- links when several values are under way.
+-- Stores the entries from a neighbour, and prunes a link for each duplicate. If two neighbours send
+-- the same value, we keep the link to the parent. Always pruning the later sender could prune every
+-- link while several values are in flight.
 ---@param from string
 ---@param list any[]
 ---@param is_graft? boolean
@@ -186,7 +189,8 @@ function Plumtree:receive(from, list, is_graft)
   end
 end
 
--- Takes an announcement. The values may still come along their trees.
+-- Records the announced values that this node lacks. It does not ask for them yet, because they may
+-- still arrive along their trees.
 ---@param peer table the link to the neighbour
 ---@param list any[] ids
 function Plumtree:hear_of(peer, list)
@@ -216,7 +220,8 @@ function Plumtree:wait_for_missing()
   end
 end
 
--- The neighbours that announced a value take turns. One that was restarted since has lost it.
+-- Returns the next neighbour to ask for a missing value, in round-robin order. Drops any neighbour
+-- that has restarted since its announcement, because that neighbour has lost the value.
 ---@param missing hearsay.gossip.plumtree.Missing
 ---@return string? # nil if none is left
 function Plumtree:next_holder(missing)
@@ -264,7 +269,7 @@ end
 ---@param list any[] ids
 function Plumtree:give(to, list)
   if self.repairs:is_busy(to) then
-    return -- it asks again
+    return -- the neighbour will ask again
   end
   local entries = {}
   for _, id in ipairs(list) do

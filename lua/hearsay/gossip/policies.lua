@@ -2,14 +2,14 @@
 
 local policies = {}
 
---- The built-in ones. Each is a module hearsay.gossip.NAME.
+--- The names of the built-in policies. Each is a module hearsay.gossip.NAME.
 policies.names = {
   "flood", "push", "batch", "plumtree", "hub", "direct", "push_pull", "anti_entropy", "rumor",
   "gossipsub",
 }
 
---- The options of each, and after a slash those of earlier releases. They stand here so that a node
---- need not load all policies.
+--- The option names of each built-in policy. Names after a slash come from earlier releases. They
+--- are listed here so that a node can check options without loading every policy.
 ---@type table<string, string>
 policies.options = {
   flood = "",
@@ -24,7 +24,8 @@ policies.options = {
   gossipsub = "degree heartbeat high lazy low relay windows",
 }
 
---- The name of a built-in policy, as its module has it; nil for any other.
+--- Normalizes the name of a built-in policy, such as "Push-Pull" to "push_pull". Returns nil if
+--- `wanted` does not name a built-in policy.
 ---@param wanted any
 ---@return string?
 function policies.name_of(wanted)
@@ -40,7 +41,7 @@ local function has_word(list, word)
 end
 
 --- The given options that belong only to other built-in policies, sorted.
----@param name string? of a built-in policy; without one, there are none
+---@param name string? the chosen built-in policy; if nil, the result is empty
 ---@param given table
 ---@return string[]
 function policies.foreign_options(name, given)
@@ -59,8 +60,9 @@ function policies.foreign_options(name, given)
 end
 
 --- The given options that a built-in policy lacks, and that the script's default policy lists in
---- its `OPTIONS`. So an argument can replace a policy of the user's by a built-in one.
----@param name string? of a built-in policy; without one, there are none
+--- its `OPTIONS`. gossip.start drops these options, so that an argument can replace the user's
+--- policy with a built-in policy.
+---@param name string? the chosen built-in policy; if nil, the result is empty
 ---@param given table
 ---@param default any the default of the script's parameter `policy`
 ---@return string[]

@@ -1,5 +1,5 @@
---- The rounds of a comparison of two sets, for a link's repair. core/store/backlog.h has the
---- algorithm.
+--- Runs the rounds of requests in which a link's repair compares its set with the peer's set.
+--- core/store/backlog.h describes the algorithm.
 
 local flow = require "hearsay.flow"
 
@@ -26,10 +26,11 @@ function reconcile.ranges(count)
   return ranges
 end
 
---- Asks a peer for summaries until all ranges are settled, and then drops from the backlog what the
---- peer has. Waits.
----@param backlog hearsay.Backlog on which a comparison has begun
----@param open integer[] the ranges that are left
+--- Asks a peer for summaries until all ranges are settled, and then drops the values that the peer
+--- has from the backlog. Blocks the calling task. The number of ranges in a request doubles after
+--- an answer, and shrinks after a failure.
+---@param backlog hearsay.Backlog a backlog on which `begin` has been called
+---@param open integer[] the ranges that are not settled yet
 ---@param ask fun(ranges: integer[]): string? returns the peer's summaries, or nil without an answer
 ---@return boolean # false if the peer does not answer; the backlog is then as it was
 function reconcile.run(backlog, open, ask)

@@ -43,14 +43,15 @@ local OPTIONS = {
 ---@field values table
 ---@field neighbours string[]?
 ---@field options hearsay.gossip.rumor.start.options
----@field is_fresh table<string, true?> by the text of a value, during its grace
+---@field is_fresh table<string, true?> the JSON texts of the values that are in their grace period
 local Rumor = {}
 Rumor.__index = Rumor
 Rumor.__hearsay_data = false
 
 local rumor = {}
 
--- Pushes a value once, and takes a period. Returns whether that was of use.
+-- Pushes a value to one random neighbour, and sleeps for the rest of the period. Returns whether
+-- the neighbour answered that the push was useful.
 ---@param self hearsay.gossip.rumor.Rumor
 ---@param value any
 ---@return boolean
@@ -101,7 +102,7 @@ function rumor.start(options)
   return self
 end
 
---- Takes a value, and tells it to others if it is new.
+--- Adds a value, and starts pushing it to neighbours if it is new.
 ---@param value any JSON
 ---@return boolean # whether it is new
 function Rumor:add(value)

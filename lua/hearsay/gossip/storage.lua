@@ -1,4 +1,4 @@
---- The option `durable` of gossip.start.
+--- Implements the option `durable` of gossip.start, which keeps the values on disk.
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
@@ -25,7 +25,8 @@ function storage.wrap(spread, policy)
   return setmetatable({ add = add }, { __index = spread, __newindex = spread })
 end
 
---- For a policy that is left to store its own values: warns after init if it has no place for them.
+--- Checks a policy that is expected to store its values itself. Warns after init if the node has
+--- opened no log, unless the policy declares `stores_values` and hearsay.kv is loaded.
 ---@param policy table
 function storage.check(policy)
   local function check()

@@ -1,14 +1,17 @@
 --- Failover: decides which node is the hub.
 --
--- The first node in the list is the hub; the centre of another star swaps places with it. A leaf
--- that gets no confirmation turns to the next node, and returns as soon as it hears from an earlier
--- one. A node with no earlier node left to try becomes the hub of all later nodes.
+-- Nodes are ranked in the order of node.ids, and the first node starts as the hub. If the star has
+-- another centre, that centre swaps ranks with the first node. A leaf whose hub stops confirming
+-- its values follows the next node in rank. The leaf switches back when it hears from an earlier
+-- node that does not count as lost. A node with no earlier node left to try becomes the hub of all
+-- later nodes.
 
 local node = require "hearsay"
 
 local failover = {}
 
--- A node's place among the possible hubs. The centre of the star swaps places with the first node.
+-- Returns a node's rank among the possible hubs, from 1. The centre of the star swaps ranks with
+-- the first node.
 ---@param self hearsay.gossip.hub.Rounds
 ---@param peer table a link
 ---@return integer
@@ -19,7 +22,7 @@ local function rank(self, peer)
   return self.centre and peer.place == 1 and self.links[self.centre].place or peer.place
 end
 
---- Whether a node comes after this one, and so may be its leaf.
+--- Whether the peer ranks after this node, and so may be a leaf of this node.
 ---@param self hearsay.gossip.hub.Rounds
 ---@param peer table a link
 ---@return boolean
@@ -27,7 +30,8 @@ function failover.is_later(self, peer)
   return rank(self, peer) > rank(self, self.here)
 end
 
---- Whether a node has not confirmed anything for so long that it must be unreachable.
+--- Whether the peer has left our values unconfirmed for so long that we consider it unreachable.
+--- The limit is the timeout, but at least three windows, plus a generous estimate of a round trip.
 ---@param self hearsay.gossip.hub.Rounds
 ---@param peer table a link
 ---@return boolean
@@ -36,7 +40,8 @@ function failover.is_lost(self, peer)
     + 2 * self.delay + 8 * self.deviation
 end
 
---- Takes a node as the hub.
+--- Makes the peer this node's hub, and forgets the previous hub's schedule. The peer may be this
+--- node itself. Any other new hub gets an up in the next round, even if there are no new values.
 ---@param self hearsay.gossip.hub.Rounds
 ---@param peer table a link
 function failover.follow(self, peer)
@@ -47,7 +52,7 @@ function failover.follow(self, peer)
   peer:greet()
 end
 
---- Turns to the next node if the hub is lost.
+--- Follows the next node in rank if the current hub is lost. Called at the start of each round.
 ---@param self hearsay.gossip.hub.Rounds
 function failover.on_tick(self)
   if failover.is_lost(self, self.hub) then
@@ -56,7 +61,7 @@ function failover.on_tick(self)
   end
 end
 
---- Returns to a node that comes before the present hub.
+--- Follows the sender of a message if it ranks before the current hub and does not count as lost.
 ---@param self hearsay.gossip.hub.Rounds
 ---@param peer table a link
 function failover.on_message(self, peer)

@@ -1,9 +1,9 @@
 --- Hurrying: shorter windows while nodes are late.
 --
--- On a busy machine an up can miss its tick, and its values would wait a whole window more. So each
--- up names the tick that it is meant for. When one comes late, or the hub's own tick does, the hub
--- hurries: it ticks within the margin, and then more often until nothing has been late for ten
--- windows. Its downs tell the leaves the shorter window.
+-- On a busy machine an up can miss its tick, and its values would then wait for another window. To
+-- detect this, an up names the tick that it is meant for, in its field `aim`. When an up or the
+-- hub's own tick is late, the hub *hurries*: it divides its window by the option `hurry`, until
+-- nothing has been late for ten full windows. Its downs announce the shorter window to the leaves.
 
 local node = require "hearsay"
 local timing = require "hearsay.gossip.hub.timing"
@@ -18,7 +18,8 @@ local function note_lateness(self)
   self.hurry_until = node.now() + CALM * self.options.window
 end
 
---- The hub chooses its next window.
+--- Chooses the length of the next window. The hub calls this at each tick. A tick counts as late if
+--- it is delayed by more than the margin.
 ---@param self hearsay.gossip.hub.Rounds
 ---@param late number seconds by which this tick is late
 function hurry.on_tick(self, late)
@@ -28,8 +29,9 @@ function hurry.on_tick(self, late)
   self.window = self.options.window / (node.now() < self.hurry_until and self.options.hurry or 1)
 end
 
---- The hub checks whether an up has missed its tick. Values that have waited a full window already
---- go out within the margin; those of a leaf that hurries can wait for the next tick.
+--- Makes the hub hurry if an up has missed its tick. If the leaf still uses the full window, the
+--- hub also moves its next tick forward, to at most `margin` seconds from now. If the leaf already
+--- uses the shorter window, its values wait for the next regular tick.
 ---@param self hearsay.gossip.hub.Rounds
 ---@param body table
 function hurry.on_up(self, body)

@@ -10,7 +10,7 @@ local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
 local timing = require "hearsay.gossip.hub.timing"
 
-local QUIET = 1 -- seconds until a leaf without values looks for its hub
+local QUIET = 1 -- seconds until a leaf without values first greets its hub
 local FIELDS = { next = "number", time = "number", echo = "number?", window = "seconds?",
   aim = "number?", centre = "string?" }
 
@@ -25,12 +25,12 @@ local OPTIONS = {
 
 ---@class hearsay.gossip.hub.Rounds
 ---@field here table the link that stands for this node; nil until the rounds begin
----@field hub table the link to the present hub
----@field centre? string of the star, unless that is the first node
----@field window number the present one
----@field delay number seconds that a message takes to the hub
----@field deviation number of the delay
----@field aim? number the hub's time of the tick that the next up is for
+---@field hub table the link to the current hub; equal to `here` if this node is the hub
+---@field centre? string the id of the star's centre; nil if the centre is the first node
+---@field window number the current seconds between ticks; less than the option while hurrying
+---@field delay number the estimated one-way delay between this node and the hub, in seconds
+---@field deviation number the smoothed mean deviation of the delay samples, in seconds
+---@field aim? number the time, on the hub's clock, of the tick that the next up is meant for
 ---@field times table<string, number> the `time` of each node's last message
 ---@field [string] any
 
@@ -43,11 +43,12 @@ function setup.options(options)
   return take_options("gossip.start", OPTIONS, options)
 end
 
--- Makes the state, and registers the handlers.
+-- Creates the state of the rounds, and registers the handlers of ups and downs.
 ---@param class table the methods of the round
 ---@param options table
 ---@param values table a set of hearsay.seen
----@param on_star? fun(centre: string) hears of other nodes' rounds before this node's have begun
+---@param on_star? fun(centre: string) called with the star's centre when an up or a down arrives
+---   before this node has begun its rounds
 ---@return hearsay.gossip.hub.Rounds
 local function new(class, options, values, on_star)
   local self = setmetatable({ options = options, values = values, delay = 0, deviation = 0,
@@ -70,6 +71,7 @@ local function new(class, options, values, on_star)
   return self
 end
 
+-- Begins the rounds with the centre as the hub, and schedules the first tick.
 ---@param self hearsay.gossip.hub.Rounds
 ---@param centre string
 local function begin(self, centre)
@@ -81,9 +83,9 @@ local function begin(self, centre)
   timing.plan(self, self.hub == self.here and self.options.window or QUIET)
 end
 
---- Begins the rounds at init, around the first node.
----@param class table
----@param options table checked
+--- Begins the rounds at init, with the first node as the hub.
+---@param class table the methods of the round
+---@param options table the result of setup.options
 ---@return table spread
 function setup.on_star(class, options)
   local self = new(class, options, seen.new())
@@ -100,9 +102,9 @@ local function warn_of_hub_options(options)
   end
 end
 
---- Sends batches, and begins the rounds if the graph turns out to be a star.
----@param class table
----@param options table checked
+--- Starts the batch policy, and switches to hub rounds if the graph turns out to be a star.
+---@param class table the methods of the round
+---@param options table the result of setup.options
 ---@return table spread
 function setup.on_any_graph(class, options)
   local spread = require("hearsay.gossip.batch").start({ window = options.window,

@@ -15,8 +15,15 @@ local function rounded(seconds)
   return (seconds * 1e6 + 0.5) // 1 / 1e6
 end
 
---- The fields of a message, besides its values.
---- `echo` is the `time` of the peer's last message, plus the seconds since that message arrived.
+--- Returns the fields that an up or a down carries in addition to those of the link:
+---
+---     next     the seconds until the sender's next tick
+---     time     the sender's clock
+---     echo     the `time` of the peer's last message, plus the seconds since that message arrived.
+---              The peer subtracts `echo` from its own clock to get the round-trip time
+---     window   the sender's window, only while hurrying has shortened it
+---     aim      in an up to the hub: the time, on the hub's clock, of the tick that it is meant for
+---     centre   the centre of the star, unless that is the first node
 ---@param self hearsay.gossip.hub.Rounds
 ---@param peer table a link
 ---@return table
@@ -30,9 +37,10 @@ function timing.fields(self, peer)
   }
 end
 
---- Each tick plans the next. If an error ends it before that, its timer fires again.
+--- Schedules the next tick, and cancels the previous timer. Each tick calls this function. The
+--- timer repeats, so the rounds continue even if an error ends a tick before that call.
 ---@param self hearsay.gossip.hub.Rounds
----@param wait number seconds
+---@param wait number seconds until the tick
 function timing.plan(self, wait)
   local old = self.timer
   self.next_tick, self.timer = node.now() + wait,
@@ -42,7 +50,8 @@ function timing.plan(self, wait)
   end
 end
 
---- A leaf updates its estimate of the delay by a down.
+--- Updates a leaf's estimate of the one-way delay. The sample is half of the round-trip time that
+--- the `echo` of a down shows.
 ---@param self hearsay.gossip.hub.Rounds
 ---@param body table
 function timing.measure(self, body)
@@ -52,7 +61,9 @@ function timing.measure(self, body)
   self.delay, self.is_in_step = 0.875 * before + 0.125 * sample, true
 end
 
---- A leaf plans its next tick by a down. If the new plan would skip a round, it sends at once.
+--- Reschedules a leaf's tick after a down, so that its next up arrives just before a tick of the
+--- hub. The leaf subtracts two delays: the down has taken one, and the up will take another. If the
+--- new schedule would postpone a pending up by more than half a window, the leaf sends it at once.
 ---@param self hearsay.gossip.hub.Rounds
 ---@param body table
 function timing.align(self, body)

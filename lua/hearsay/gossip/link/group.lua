@@ -1,4 +1,5 @@
---- What the links of one `link.all` share, and the handlers of the messages that no policy sees.
+--- A group is the state that all links from one call of `link.all` share. This file also registers
+--- the handlers of the links' own messages: `link_ack`, `link_compare` and `link_done`.
 
 local handover = require "hearsay.gossip.link.handover"
 local node = require "hearsay"
@@ -9,19 +10,21 @@ local own = require "hearsay.internal.own"
 ---@field set hearsay.seen.seen the news to send
 ---@field into hearsay.seen.seen takes the news that arrives
 ---@field whole hearsay.seen.seen the set that repairs compare and fill
----@field links table<string, hearsay.gossip.Link?> by id; it makes a link on first use
----@field list hearsay.gossip.Link[] the links so far
+---@field links table<string, hearsay.gossip.Link?> by node id; indexing creates a missing link
+---@field list hearsay.gossip.Link[] the links that have been created so far
 ---@field recovered integer the last version of `whole` that came from the disk or from a repair
----@field old integer a version of `set` whose values are old
+---@field old integer the values of `set` up to this version count as old
 ---@field next_old integer the version that replaces `old` next
 ---@field aged_at number when `old` was last replaced
----@field first_versions integer[] of `set`, by place: when that link was made or noticed a restart
+---@field first_versions integer[] by the peer's place in node.ids: the version of `set` when the
+---   link was created, or when it last noticed that the peer had restarted
 
---- The arrivals of a peer's news, which skips what its repair sends.
+--- Tracks which versions of a peer's news have arrived. The news skips the values that the peer's
+--- repair sends, so `parts` tracks those values separately.
 ---@class hearsay.gossip.Inbox: hearsay.internal.arrivals.Arrivals
 ---@field complete_to integer the peer's highest version in a message without `link_owes`
----@field parts? { attempt: integer, arrivals: hearsay.internal.arrivals.Arrivals } of the
----   peer's repair
+---@field parts? { attempt: integer, arrivals: hearsay.internal.arrivals.Arrivals } tracks the
+---   parts that have arrived from the latest attempt of the peer's repair
 
 --- A link of link.lua. See link.all for the first five fields.
 ---@class hearsay.gossip.Link
@@ -33,14 +36,14 @@ local own = require "hearsay.internal.own"
 ---@field group hearsay.gossip.Group
 ---@field kind? string the policy's name for its last message; nil until it has sent one
 ---@field type string that message's type on the wire
----@field sender hearsay.gossip.Sender of the news. It and the inbox are made on first use
+---@field sender hearsay.gossip.Sender sends the news; created on first use, as is the inbox
 ---@field repair? hearsay.gossip.Repair
 ---@field ["hearsay.inbox"] hearsay.gossip.Inbox
 ---@field ["hearsay.delivery"] "paced"|"unpaced"
 ---@field told integer the last ack that a message of the policy has carried
 ---@field answered integer the highest ack that a message of the peer's policy has carried
 ---@field waits_since? number when `silence` began
----@field lags_since? number since when old values wait to be sent
+---@field lags_since? number when the link first noticed that old values were still unsent
 ---@field has_restarted? boolean whether the peer has had an earlier session
 ---@field is_compared? boolean whether the policy compares the sets before it sends
 ---@field new_body fun(self: hearsay.gossip.Link): table
@@ -48,8 +51,8 @@ local own = require "hearsay.internal.own"
 ---@field skip fun(self: hearsay.gossip.Link, before: integer)
 
 local groups = {
-  sending = {}, ---@type table<string, hearsay.gossip.Group?> by the type of their messages
-  receiving = {}, ---@type table<string, hearsay.gossip.Group?> the same
+  sending = {}, ---@type table<string, hearsay.gossip.Group?> by the message type that they send
+  receiving = {}, ---@type table<string, hearsay.gossip.Group?> by the type that they receive
 }
 
 local all = {} ---@type hearsay.gossip.Group[]
@@ -64,10 +67,10 @@ end
 
 --- Acks a message at once.
 ---@param link hearsay.gossip.Link
----@param body table of that message
----@param got integer
----@param attempt? integer if the message is a part of a repair
----@param must_stop? boolean
+---@param body table the body of the message to acknowledge
+---@param got integer the version to acknowledge
+---@param attempt? integer the number of the attempt, if the message is a part of a repair
+---@param must_stop? boolean tells the peer to stop its repair and wait for another turn
 function groups.send_ack(link, body, got, attempt, must_stop)
   local stamp = body.link_stamp
   node.send(link.id, { type = own.types.link_ack, kind = body.type, session = groups.session(),
@@ -95,7 +98,8 @@ local function listen()
   end)
 end
 
---- Takes the arguments of `link.all`, and chooses the mode. The caller sets `links`.
+--- Creates a group from the arguments of `link.all`, which determine its mode. The caller must set
+--- the field `links`.
 ---@param set hearsay.seen.seen
 ---@param into hearsay.seen.seen
 ---@param whole? hearsay.seen.seen
@@ -116,8 +120,8 @@ function groups.new(set, into, whole)
   return group
 end
 
---- Notes that the values after a version of a set came from the disk or from a repair. Other nodes
---- are likely to have them, so the links to these compare first.
+--- Records that the set's values after version `before` came from the disk or from a repair. Other
+--- nodes probably have these values already, so the links compare sets before sending them.
 ---@param set hearsay.seen.seen
 ---@param before integer
 ---@param source? string the node that sent them

@@ -7,14 +7,15 @@ local channel = require "hearsay.internal.channel"
 local node = require "hearsay"
 
 local WORTH_REPAIRING = 4096 -- bytes
-local WORTH_COMPARING_AGAIN = 32 << 10 -- the same, if the policy has just compared
-local OLD = 2 -- seconds after which a value is old, at least; at most twice as long
+local WORTH_COMPARING_AGAIN = 32 << 10 -- bytes; applies instead if the policy compares the sets
+local OLD = 2 -- seconds between updates of `group.old`; a value becomes old at its second update
 local SILENT = 4 -- seconds without an ack
 local SLOW = 10 -- seconds for which old values have waited on a congested link
 
 local handover = {}
 
--- Gives the repair the values of the whole set after one version, up to another.
+-- Asks the link's repair to send the versions (from, to] of the whole set. Creates the repair if
+-- the link has none.
 ---@param link hearsay.gossip.Link
 ---@param from integer
 ---@param to integer
@@ -24,8 +25,8 @@ local function want(link, from, to, needs_turn)
   link.repair:want(from, to, needs_turn)
 end
 
--- Gives the repair the unconfirmed news up to a version. The versions of two sets are unrelated,
--- so in that mode it gets the whole set.
+-- Moves the unconfirmed news up to `version` from the link's sender to its repair. In the mode
+-- two_sets, the versions of the two sets are unrelated, so the repair covers the whole set.
 ---@param link hearsay.gossip.Link
 ---@param version integer
 ---@param needs_turn boolean
@@ -39,13 +40,13 @@ local function hand_over(link, version, needs_turn)
   link:publish()
 end
 
--- Whether the backlog from one version to another exceeds some bytes.
+-- Whether the backlog's values with the versions (from, to] are larger than `bytes` in total.
 ---@param link hearsay.gossip.Link
 ---@param from integer
 ---@param to integer
 ---@param bytes integer
 ---@return boolean exceeds
----@return boolean are_several whether it does so with more than one value
+---@return boolean are_several whether they exceed the limit and there is more than one value
 local function exceeds(link, from, to, bytes)
   local backlog = link.sender.backlog
   if backlog:next(from) >= to then
@@ -56,7 +57,8 @@ local function exceeds(link, from, to, bytes)
   return are_several or taken > bytes, are_several
 end
 
---- Hands over the values up to a version, unless few of them are unsent.
+--- Hands the values up to `version` over to the repair, if enough bytes of them are still unsent to
+--- make a repair worthwhile.
 ---@param link hearsay.gossip.Link
 ---@param version integer
 ---@param needs_turn boolean
@@ -67,7 +69,8 @@ function handover.if_many(link, version, needs_turn)
   end
 end
 
---- With two sets, the news lacks the values that were recovered before the link was made.
+--- Called for each new link. In the mode two_sets, values that were recovered before the link
+--- existed are not in the set of news, so a repair must send them.
 ---@param link hearsay.gossip.Link
 function handover.after_creation(link)
   if link.group.mode == "two_sets" and link.group.recovered > 0 then
@@ -75,9 +78,12 @@ function handover.after_creation(link)
   end
 end
 
---- The peer has a new session. With two sets, the news alone cannot refill it. A late message of
---- an earlier session looks like a restart too. The present session then goes on acking versions
---- that include the values of an unfinished repair, so that repair must begin again.
+--- Called when the peer's session changes. Requests a repair of the whole set in two cases:
+---
+--- * In the mode two_sets, the news alone cannot refill a restarted peer.
+--- * A repair was unfinished. The change may be only a late message from an earlier session. The
+---   peer's current session then keeps acking versions that include the values of that repair, so
+---   those values would never be sent as news.
 ---@param link hearsay.gossip.Link
 ---@param was_repairing boolean
 function handover.after_restart(link, was_repairing)
@@ -87,7 +93,9 @@ function handover.after_restart(link, was_repairing)
   end
 end
 
---- The values after a version of the whole set came from the disk, or from another link's repair.
+--- Called when the whole set's values after version `before` came from the disk, or from another
+--- link's repair. The peer may have them already, so they go to this link's repair. With one set,
+--- a link that has not sent yet, or whose policy compares the sets itself, decides that later.
 ---@param link hearsay.gossip.Link
 ---@param before integer
 function handover.after_recovery(link, before)
@@ -101,8 +109,9 @@ function handover.after_recovery(link, before)
   end
 end
 
--- All values from before the link met this session of the peer are old. But a single large one
--- may be the first value of a new cluster, which no other node has.
+-- Decides on a repair before the link's first message to this session of the peer. All values from
+-- before the link met that session count as old. A single large value justifies a repair only after
+-- a restart or a recovery: otherwise it may be a new cluster's first value, which no peer has yet.
 ---@param link hearsay.gossip.Link
 local function before_first_message(link)
   local group = link.group
@@ -114,9 +123,9 @@ local function before_first_message(link)
   end
 end
 
--- Some old values were not sent yet. If the link was unused, or its peer is silent, other nodes
--- may have the same ones for it. A link that is only slow gets time to open its window, and its
--- repair does not wait for those of other nodes.
+-- Decides on a repair while old values are still unsent. If the link is idle or its peer is silent,
+-- other nodes may be about to send the peer the same values, so the repair needs a turn. A link
+-- that is only congested first gets SLOW seconds to grow its window, and its repair needs no turn.
 ---@param link hearsay.gossip.Link
 ---@param now number
 local function while_lagging(link, now)
@@ -129,7 +138,8 @@ local function while_lagging(link, now)
   end
 end
 
---- Call it whenever the policy sends.
+--- Updates which values count as old, and hands them over to the repair if that is worthwhile. The
+--- link calls this before each paced message of the policy.
 ---@param link hearsay.gossip.Link
 function handover.before_send(link)
   local group, now = link.group, node.now()

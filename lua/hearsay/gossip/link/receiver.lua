@@ -1,4 +1,4 @@
---- The receiving side of a link's repair: answers comparisons, and takes the parts.
+--- The receiving side of a link's repair: answers comparisons, and merges the parts that arrive.
 
 local arrivals = require "hearsay.internal.arrivals"
 local backlog = require "hearsay.backlog"
@@ -9,7 +9,9 @@ local MAX_WAIT = 10 -- seconds that a request may wait for a turn
 
 local receiver = {}
 
---- Answers `link_compare`. With `patience` it first waits that many seconds for a turn.
+--- Answers `link_compare` with the size of our set and summaries of the requested ranges. If the
+--- request has `patience`, the peer needs a turn first. We wait up to that many seconds for a free
+--- turn, and reply `is_busy` if there is none.
 ---@param src string
 ---@param body table
 ---@return table reply
@@ -29,7 +31,7 @@ function receiver.answer_comparison(src, body)
   return reply
 end
 
---- Takes `link_done`.
+--- Handles `link_done`, which ends the sender's turn.
 ---@param src string
 ---@param body table
 function receiver.end_turn(src, body)
@@ -56,9 +58,9 @@ local function merge(link, values, has_turn)
   return count
 end
 
---- Takes a part, and acks it unless a later attempt has begun.
+--- Merges the values of a part. Acks the part, unless a later attempt has begun.
 ---@param link hearsay.gossip.Link
----@param body table whose `link_repair` is {attempt, from, version, whether it has a turn}
+---@param body table the part; its field `link_repair` is {attempt, from, version, has_turn}
 ---@param is_for_us boolean false if it was meant for an earlier session of this node
 ---@return integer count of the new values
 function receiver.take_part(link, body, is_for_us)

@@ -11,14 +11,15 @@ local senders = require "hearsay.gossip.link.sender"
 local turns = require "hearsay.gossip.link.turns"
 
 local ALL = { 1 } -- the range of all hashes
-local DIFFERENCE_BYTES = 75 -- the summaries that finding one difference takes
-local SAMPLE_BYTES = 4096 -- of values, to estimate their size
+local DIFFERENCE_BYTES = 75 -- the estimated bytes of summaries needed to find one difference
+local SAMPLE_BYTES = 4096 -- how many bytes of values we sample to estimate their mean size
 local FIRST_WAIT, MAX_WAIT = 1, 4 -- seconds that one request waits for a turn
 local FILL_GAP = 2 -- seconds without a part, after which a repair of this node counts as over
 
+--- A range of versions of the whole set.
 ---@class hearsay.gossip.Span
----@field from integer the values after this version
----@field to integer and up to this one
+---@field from integer the span begins after this version
+---@field to integer the last version in the span
 ---@field needs_turn boolean whether other nodes may be about to send the peer the same values
 
 ---@class hearsay.gossip.Repair
@@ -26,16 +27,16 @@ local FILL_GAP = 2 -- seconds without a part, after which a repair of this node 
 ---@field set hearsay.seen.seen the whole set
 ---@field state "idle"|"wanted"|"offered"|"waiting"|"comparing"|"sending"|"closed"
 ---@field wanted? hearsay.gossip.Span the values for the next attempt
----@field taken? hearsay.gossip.Span the values of the attempt that compares or sends
----@field attempt? integer the number of the latest attempt that has sent
----@field flow? hearsay.flow.Flow of the latest attempt
----@field sender? hearsay.gossip.Sender while it sends
+---@field taken? hearsay.gossip.Span the values that the current attempt is comparing or sending
+---@field attempt? integer the number of the latest attempt that reached the state "sending"
+---@field flow? hearsay.flow.Flow the flow control of the latest attempt
+---@field sender? hearsay.gossip.Sender sends the parts; set when the state becomes "sending"
 local Repair = {}
 Repair.__index = Repair
 
 local repair = {}
 
-local attempts = 0 -- of all links, so that the numbers also rise when a link replaces its repair
+local attempts = 0 -- shared by all links, so attempt numbers keep rising if a repair is replaced
 
 ---@param link hearsay.gossip.Link
 ---@return hearsay.gossip.Repair
@@ -43,7 +44,7 @@ function repair.new(link)
   return setmetatable({ link = link, set = link.group.whole, state = "idle" }, Repair)
 end
 
---- Takes over the values after one version, up to another.
+--- Widens the span of the next attempt to include the versions (from, to].
 ---@param from integer
 ---@param to integer
 ---@param needs_turn boolean
@@ -56,20 +57,22 @@ function Repair:want(from, to, needs_turn)
   end
 end
 
----@return boolean # whether it needs a message of the policy, or the ack of one, to begin
+---@return boolean # whether the repair is waiting for a message of the policy, or for its ack
 function Repair:is_pending()
   return self.state == "wanted" or self.state == "offered"
 end
 
---- Call it for each message with news. While the repair is pending, that must ask for an ack.
+--- The link calls this for each message with news. While the repair is pending, that message must
+--- ask for an ack, because the ack starts the attempt.
 function Repair:offer()
   if self.state == "wanted" then
     self.state = "offered"
   end
 end
 
---- Call it for each ack of news.
----@param size integer of the peer's set
+--- Starts an attempt in a new task if the state is "offered". The link calls this for each
+--- `link_ack` of news.
+---@param size integer the number of values in the peer's set
 function Repair:begin(size)
   if self.state == "offered" then
     local known = self.link.group.mode == "one_set" and self.link.confirmed or 0
@@ -77,7 +80,7 @@ function Repair:begin(size)
   end
 end
 
---- Ends it for good, since the peer has restarted.
+--- Stops the repair permanently. The link calls this when the peer has restarted.
 function Repair:close()
   self.state = "closed"
   if self.sender then
@@ -85,7 +88,8 @@ function Repair:close()
   end
 end
 
--- Sends `link_compare`, and returns the reply of the same session, or nil.
+-- Sends `link_compare`, and waits for the reply. Returns nil if the request fails, the repair is
+-- closed, or the reply comes from another session of the peer.
 ---@param ranges integer[]
 ---@param wait? number seconds that the request may wait for a turn; nil if it asks for none
 ---@return table?
@@ -97,9 +101,10 @@ function Repair:ask(ranges, wait)
   return self.state ~= "closed" and reply and reply.session == link.theirs and reply or nil
 end
 
--- A peer with a larger set may be about to fill ours. Comparing before that would cost a summary
--- for each value that we lack.
----@param size integer of the peer's set
+-- Waits until our set is as large as the peer's, or no repair has added to it for FILL_GAP seconds.
+-- A peer with a larger set may be about to repair ours, and comparing before that would cost a
+-- summary for each value that we lack.
+---@param size integer the number of values in the peer's set
 function Repair:wait_until_filled(size)
   local ours, began_at = turns.of(self.set), node.now()
   while #self.set < size and node.now() - math.max(began_at, ours.filled_at) < FILL_GAP do
@@ -118,7 +123,8 @@ function Repair:wait_for_turn()
   return reply and math.type(reply.size) == "integer" and reply or nil
 end
 
--- Whether the values that the peer may have cost more than finding those that it must lack.
+-- Whether comparing the sets is likely to cost fewer bytes than sending the whole span. At best a
+-- comparison saves the values that the peer may have. It costs summaries for each of the others.
 ---@param backlog hearsay.Backlog
 ---@param span hearsay.gossip.Span
 ---@param unknown integer how many values the peer has beside those that it has confirmed
@@ -130,9 +136,10 @@ local function is_worth_comparing(backlog, span, unknown)
     > (span.to - span.from - maybe_there) * DIFFERENCE_BYTES
 end
 
--- Drops the values that the peer has. Returns false if it does not answer.
+-- Compares the sets, and drops the values that the peer has from the backlog. Returns false if the
+-- peer gives no valid answer.
 ---@param backlog hearsay.Backlog
----@param summary any of the peer's whole set
+---@param summary any the peer's summary of its whole set
 ---@return boolean
 function Repair:compare(backlog, summary)
   local open = {}
@@ -157,7 +164,8 @@ function Repair:retry_later()
   end
 end
 
--- The task of an attempt. Only it changes the state, since a limit may end it before it begins.
+-- Runs an attempt as a task. The state leaves "offered" here and not in `begin`, because a limit of
+-- the node may end the task before it starts.
 ---@param size integer
 ---@param known integer
 function Repair:run(size, known)
@@ -169,8 +177,9 @@ function Repair:run(size, known)
   end
 end
 
--- One attempt, up to its first parts.
----@param size integer of the peer's set
+-- Waits for a turn if the span needs one, compares the sets if that is worthwhile, and sends the
+-- first parts. Returns early if the peer does not answer.
+---@param size integer the number of values in the peer's set
 ---@param known integer how many of our values the peer has confirmed
 function Repair:try(size, known)
   if self.wanted.needs_turn then
@@ -205,7 +214,7 @@ function Repair:end_attempt(sender)
   self.link:publish()
 end
 
--- Sends more parts, or ends the attempt when the peer has all.
+-- Sends more parts, or ends the attempt when the peer has confirmed the whole span.
 ---@param sender hearsay.gossip.Sender
 function Repair:proceed(sender)
   channel.fill(sender)
@@ -236,8 +245,8 @@ function Repair:transmit(is_probe)
   node.send(link.id, body)
 end
 
---- Takes the `link_ack` of a part. With `must_stop`, another node sends the peer these values
---- faster, so the rest waits for another turn.
+--- Handles the `link_ack` of a part. `must_stop` means that another node is sending the peer the
+--- same values. The attempt then ends, and its unconfirmed values wait for another turn.
 ---@param ack table
 function Repair:take_ack(ack)
   local sender = self.sender

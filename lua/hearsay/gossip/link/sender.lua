@@ -1,11 +1,11 @@
---- Chooses the values of a link's next message. A link has one sender for its news, and another
---- one while its repair sends.
+--- A sender chooses the values of a link's next message. A link has one sender for its news, and a
+--- second sender while its repair is sending. Three versions divide the set:
 ---
 ---     0 ........ confirmed ........ sent ........ goal ........ the set's version
 ---        arrived        in flight      waits for room    waits for the policy
 ---
 --- A value leaves the backlog if the peer has it, a repair has taken it, or no message can carry
---- it. `confirmed` and `sent` are those of the flow, moved past such values.
+--- it. `confirmed` and `sent` follow the flow's fields of the same names, but skip such values.
 
 local backlog = require "hearsay.backlog"
 local flow = require "hearsay.flow"
@@ -38,7 +38,7 @@ local senders = { NO_VALUES = NO_VALUES }
 ---@param set hearsay.seen.seen
 ---@param owner hearsay.gossip.Link|hearsay.gossip.Repair
 ---@param transmit fun(owner: any, is_probe?: boolean)
----@param its_flow? hearsay.flow.Flow at position 0
+---@param its_flow? hearsay.flow.Flow a flow that is still at position 0; by default a new flow
 ---@return hearsay.gossip.Sender
 function senders.new(set, owner, transmit, its_flow)
   return setmetatable({ set = set, owner = owner, transmit = transmit,
@@ -46,7 +46,7 @@ function senders.new(set, owner, transmit, its_flow)
     confirmed = 0, sent = 0, goal = 0 }, Sender)
 end
 
---- Takes the values after one version, up to another, out of the backlog.
+--- Removes the versions (from, to] from the backlog, and updates `confirmed` and `sent`.
 ---@param from integer
 ---@param to integer
 function Sender:drop(from, to)
@@ -55,8 +55,8 @@ function Sender:drop(from, to)
   self.sent = sent <= self.confirmed and self.confirmed or self.backlog:next(sent)
 end
 
---- Takes an ack.
----@param got integer
+--- Handles an ack: passes it to the flow, and removes the confirmed values from the backlog.
+---@param got integer the version that the peer has acknowledged
 ---@param stamp? number as for Flow:confirm
 function Sender:confirm(got, stamp)
   local its_flow = self.flow
@@ -64,9 +64,9 @@ function Sender:confirm(got, stamp)
   self:drop(0, its_flow.confirmed)
 end
 
---- Returns the values for the next message, which are then in flight, and its stamp. The message
---- has the versions from `flow.sent` before the call to `flow.sent` after it.
----@return any[] values NO_VALUES if none waits, or there is no room
+--- Returns the values and the stamp for the next message, and records the values as in flight. The
+--- message covers the versions from `flow.sent` before the call to `flow.sent` after the call.
+---@return any[] values NO_VALUES if no value is waiting, or if the flow has no room
 ---@return number stamp
 function Sender:take()
   local its_flow, version = self.flow, #self.set

@@ -1,20 +1,22 @@
---- Lets the peers that repair a set take turns. If all repaired it at once, each would send
---- everything that it lacks.
+--- Makes the peers that repair one of this node's sets take turns. If all peers repaired the set at
+--- once, each of them would send every missing value.
 ---
 --- One peer at a time has a turn, with these exceptions:
 ---
---- * When turns bring nothing, the set lacks nothing, so more and more peers may check at once.
+--- * When turns bring few or no new values, the set is probably complete. While peers are waiting,
+---   each such turn raises the number of turns that may be held at once.
 --- * A peer that sends no values for a while loses its turn.
---- * A long turn may be on a slow link, so another peer is let in, after 2, 6, 18, .. seconds. A
----   peer whose values come too late loses its turn, unless it is much faster than the others.
+--- * A long turn may be due to a slow link, so another peer is admitted after 2, 6, 18, .. seconds.
+---   A peer that then sends mostly known values loses its turn, unless it has sent more than twice
+---   as many values as each other peer with a turn.
 
 local node = require "hearsay"
 
-local LEASE = 4 -- seconds without values
+local LEASE = 4 -- seconds without values or a comparison, after which a turn expires
 local MAX_TURNS = 16
-local FIRST_DELAY, BACKOFF = 2, 3 -- seconds until a further peer is let in, and their factor
-local GRACE = 1 -- seconds in which that peer can open its window
-local POLL = 0.5 -- seconds from one look for a free turn to the next
+local FIRST_DELAY, BACKOFF = 2, 3 -- seconds until another peer is admitted, and their growth factor
+local GRACE = 1 -- seconds in which a newly admitted peer can grow its window before we compare
+local POLL = 0.5 -- seconds between checks for a free turn
 
 ---@class hearsay.gossip.Turn
 ---@field active_at number when its lease was last renewed
@@ -22,13 +24,13 @@ local POLL = 0.5 -- seconds from one look for a free turn to the next
 
 ---@class hearsay.gossip.Turns
 ---@field held table<string, hearsay.gossip.Turn?> by peer
----@field received table<string, integer?> by peer: its values since a turn was last given
----@field allowed integer turns at a time
+---@field received table<string, integer?> values from each peer since a turn was last given
+---@field allowed integer how many turns may be held at once
 ---@field given_at number when a turn was last given
----@field delay number seconds from then until a further peer is let in
+---@field delay number seconds after `given_at` until a peer is admitted beyond `allowed`
 ---@field waiting integer peers that wait for a turn
 ---@field filled_at number when a repair last brought new values
----@field ended table a condition
+---@field ended table a condition variable that `leave` notifies
 local Turns = {}
 Turns.__index = Turns
 
@@ -36,7 +38,7 @@ local by_set = setmetatable({}, { __mode = "k" })
 
 local turns = {}
 
---- The turns at a set. All links that repair it share them.
+--- Returns the turns of a set, and creates them on first use. All links of the set share them.
 ---@param set hearsay.seen.seen
 ---@return hearsay.gossip.Turns
 function turns.of(set)
@@ -99,7 +101,8 @@ function Turns:renew(id)
   end
 end
 
--- Whether another peer with a turn has lately sent at least half as much.
+-- Whether another peer with a turn has sent at least half as many values as this peer, since a turn
+-- was last given. Always false during the first GRACE seconds of that period.
 ---@param id string
 ---@return boolean
 function Turns:has_rival(id)
@@ -114,11 +117,11 @@ function Turns:has_rival(id)
   return false
 end
 
---- Notes a part of a peer's repair that has values.
+--- Records that a part with values has arrived from a peer, and renews that peer's lease.
 ---@param id string
----@param count integer its values
----@param new integer those that the set lacked
----@return boolean # whether the peer should stop, since another one is faster
+---@param count integer the number of values in the part
+---@param new integer how many of these values the set lacked
+---@return boolean # whether the peer should stop, because another peer is sending the same values
 function Turns:note_part(id, count, new)
   local turn = self.held[id]
   self:renew(id)

@@ -34,7 +34,7 @@ function rumor.start(options) end
 ---@class hearsay.gossip.rumor.Rumor
 local a_rumor = {}
 
----Takes a value, and tells it to others if it is new.
+---Adds a value, and starts pushing it to neighbours if it is new.
 ---@param value any JSON
 ---@return boolean # whether it is new
 function a_rumor:add(value) end
