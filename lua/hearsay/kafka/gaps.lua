@@ -8,16 +8,18 @@ local node = require "hearsay"
 local FETCH_KEYS = 200 -- in one request
 local MIN_TIMEOUT, MAX_TIMEOUT, PING_TIMEOUT, PAUSE = 1, 120, 5, 0.1 -- seconds
 
---- A peer has `count` messages of a key below an offset. From there on, `last` is the offset of the
---- last message that it has from this node. The gap is *open* if some of these are missing here.
+--- A gap describes a peer's messages of one key. The peer has `count` messages below the offset
+--- `below`. At or above that offset, `last` is the offset of the peer's last message from this
+--- node. The gap is *open* if this node lacks some of these messages.
 ---@alias kafka.Gap { key: string, count: integer, below: integer, last: integer? }
 
 ---@class kafka.Gaps
 ---@field replica kafka.Replica
 ---@field take fun(gap: kafka.Gap, offset: integer, message: any) gets each fetched message
 ---@field own table<string, string[]> by peer: the open gaps with `last`, as JSON to save memory
----@field stable table<string, string[]> the same for those without `last`
----@field timeout number follows the link, or the retries alone would fill a slow one
+---@field stable table<string, string[]> by peer: the open gaps without `last`, also as JSON
+---@field timeout number seconds to wait for a reply. It adapts to the duration of the last request,
+---   because retries with a fixed timeout could saturate a slow link
 local Gaps = {}
 Gaps.__index = Gaps
 Gaps.__hearsay_data = false
@@ -43,7 +45,7 @@ local function read_for_peer(logs, offsets)
   return found
 end
 
---- Also answers the requests of peers.
+--- Creates an empty record of gaps, and registers the handlers of `fetch` and `fetch_part`.
 ---@param replica kafka.Replica
 ---@param take fun(gap: kafka.Gap, offset: integer, message: any)
 ---@return kafka.Gaps
@@ -133,7 +135,7 @@ end
 ---@param id string
 ---@param gap kafka.Gap
 ---@param list table[] {offset, message}, ..
----@return integer? # the offset at which to go on
+---@return integer? # the next offset to fetch, or nil if there is no more to fetch for this gap
 function Gaps:take_fetched(id, gap, list)
   for i, pair in ipairs(list) do
     local offset, message = pair[1], pair[2]
@@ -169,7 +171,8 @@ function Gaps:fetch(id, by_key, from)
   end
 end
 
---- Fills the gaps of one peer.
+--- Fetches the missing messages of the given gaps from one peer, and empties `texts`. Fetches from
+--- the offset `from` first, and then from 0 for the gaps that are still open.
 ---@param id string
 ---@param texts string[] from `own` or `stable`
 ---@param from integer an old copy of the log has all messages below this offset

@@ -1,5 +1,5 @@
---- The recovery of one variant, durable 5c. It is made only for that script, which shows its use:
--- `hearsay new kafka_5c_durable` writes a copy.
+--- Recovers a restarted node of the durable 5c variant. This module serves only that script, which
+-- shows how to use it: `hearsay new kafka_5c_durable` writes a copy.
 --
 -- A node that starts cannot tell whether its disk is an old copy. If it is, the node would give out
 -- offsets a second time. So it first gets a snapshot from its peers, with a summary of each key:
@@ -38,12 +38,14 @@ local IS_PRIVATE = { [STABLE] = true, [BEHIND] = true, [CONFLICT] = true }
 ---@class kafka.Replica
 ---@field logs hearsay.log.log
 ---@field box hearsay.outbox.Outbox
----@field clock integer of the newest message in the logs
+---@field clock integer the clock of the newest message in the logs
 ---@field clocks integer[] by place in node.ids: all messages of that node up to this clock are here
 
 ---@class hearsay.kafka.recovery.Recovery
----@field has_own_messages boolean only then may the node announce a new clock
----@field min_clock integer an earlier life may have announced this clock; new messages go above it
+---@field has_own_messages boolean false until the node has fetched any recent messages of its own
+---   that it has lost; it must not announce a new clock before that
+---@field min_clock integer new messages get a higher clock, since an earlier incarnation of this
+---   node may have announced this clock
 ---@field is_done boolean
 ---@field replica kafka.Replica
 ---@field announce fun()
@@ -53,9 +55,9 @@ local IS_PRIVATE = { [STABLE] = true, [BEHIND] = true, [CONFLICT] = true }
 ---@field stored table<string, integer> by peer: its disk has all messages below this offset
 ---@field stable integer
 ---@field stable_at_start integer
----@field old_clock integer of the newest message from before this start
----@field conflict? { key: string, offset: integer } the last one that it has noticed
----@field source? string the peer from which it fetches
+---@field old_clock integer the clock of the newest message from before this start
+---@field conflict? { key: string, offset: integer } the last conflict that this node has noticed
+---@field source? string the peer from which this node is fetching lost messages
 ---@field changed hearsay.condition
 local Recovery = {}
 Recovery.__index = Recovery
@@ -75,7 +77,7 @@ local function watermark(clocks)
   return (math.min(table.unpack(clocks)) + 1) * #node.ids
 end
 
---- Call it in the script's main part.
+--- Creates the recovery, and registers its message handlers. Call it in the script's main part.
 ---@param replica table the script's `logs`, its outbox `box`, the `clock` of its newest message,
 ---   and the `clocks` of all nodes, in the order of node.ids
 ---@param announce fun() syncs, and sends the clocks to the peers
@@ -96,7 +98,7 @@ end
 
 -- Conflicts -------------------------------------------------------------------------------------
 
----@param id string the node that has noticed it
+---@param id string the node that has noticed the conflict
 ---@param conflict { key: string, offset: integer }
 local function log_conflict(id, conflict)
   node.log("hearsay: warning %s has given out offset %d of %s twice, and %s has seen both "
@@ -110,7 +112,8 @@ local function report_conflict(offset)
     .. "given out twice"):format(offset, owner(offset)))
 end
 
---- Puts a message into the logs, and raises the clock to its own.
+--- Inserts a message into the logs, and raises the replica's clock to at least the message's clock.
+--- Reports a conflict if the offset already holds a different message.
 ---@param key string
 ---@param offset integer
 ---@param message any
@@ -236,7 +239,8 @@ function Recovery:begin()
   end
 end
 
---- Call it at init, once the logs are open.
+--- Restores the clock from the logs, and begins to catch up unless this is known to be the node's
+--- first start. Call it at init, once the logs are open.
 function Recovery:start()
   local replica, logs = self.replica, self.replica.logs
   local keys, conflict = logs:keys(), logs:committed(CONFLICT)
@@ -262,9 +266,10 @@ end
 
 -- Snapshots -------------------------------------------------------------------------------------
 
---- This node's own messages that are not stable, and a summary of each key: the count of its stable
---- messages, each node's last offset among the others, and its committed offset.
----@param unsynced table[] entries whose messages it leaves out
+--- Returns the entries of a snapshot for a peer: this node's own messages that are not stable yet,
+--- and a summary of each key. A summary has the number of the key's stable messages, each node's
+--- last offset among the messages that are not stable, and the key's committed offset.
+---@param unsynced table[] entries that are not on disk yet; the snapshot omits their messages
 ---@return table[] entries
 function Recovery:snapshot(unsynced)
   local logs, entries, is_unsynced = self.replica.logs, {}, {}
@@ -303,10 +308,10 @@ function Recovery:take_summary(id, summary)
   end
 end
 
--- A node announces only clocks that its disk has. So a peer knows a later one only if the disk is
--- behind.
+-- Handles the end of a peer's snapshot. A node announces a clock only after it is on disk. So if
+-- the peer knows a later clock of this node than this node does, this node's disk is behind.
 ---@param id string
----@param entry table the last one of that peer's snapshot
+---@param entry table the last entry of that peer's snapshot
 function Recovery:take_first_clock(id, entry)
   local me = dispatch.place_of(node.id)
   local announced = entry.clocks and entry.clocks[me] or 0
@@ -316,7 +321,8 @@ function Recovery:take_first_clock(id, entry)
   self.heard[id], self.min_clock = true, math.max(self.min_clock, announced, entry.clock)
 end
 
---- Call it with the entries of a peer, once the script has stored them.
+--- Checks a peer's entries for signs that this node's disk is behind, and updates which messages
+--- are stable. Call it once the script has stored the entries.
 ---@param id string
 ---@param entries table[]
 function Recovery:receive(id, entries)
@@ -343,7 +349,8 @@ end
 
 -- Requests --------------------------------------------------------------------------------------
 
---- The clock for a new message: above all that this node has, or may have announced before.
+--- Returns the clock for a new message. It exceeds the clock of every message in the logs, and any
+--- clock that the peers' snapshots show this node to have announced before its restart.
 ---@return integer
 function Recovery:next_clock()
   return math.max(self.replica.clock, self.min_clock) + 1
@@ -365,9 +372,10 @@ function Recovery:wait()
   end
 end
 
---- As kafka.read. A restarted node has forgotten the clock of an absent peer, so its watermark is
---- too low. It shows the stable messages then. It may have shown later ones before the restart, so
---- it raises error 11 rather than say that there are none.
+--- Reads messages as kafka.read does. A restarted node has forgotten the clock of an absent peer,
+--- so its watermark is too low. In that case the node still returns the stable messages. If only
+--- later messages from before the restart match, clients may have seen them already, so the node
+--- raises error 11 instead of returning an empty result.
 ---@param offsets table<string, integer>
 ---@param keys string[]
 ---@param max integer

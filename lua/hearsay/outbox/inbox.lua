@@ -1,9 +1,10 @@
 -- The receiving side of an outbox, for one peer: puts its messages in order, joins the parts of
 -- long entries, and hands the entries to the script.
 --
--- A limit of the node may end that work anywhere. An item counts only once it is in `news`.
--- Entries go back there if `receive` was ended, and may get them twice. The inbox then pauses, and
--- the peer keeps the rest.
+-- A limit of the node, such as its memory limit, can interrupt this work at any point. So `got`
+-- counts an item only after the item has been stored. If a limit interrupts the script's `receive`
+-- and `may_repeat` is set, the entries return to `news`, so `receive` may see them twice. After any
+-- such interruption the inbox pauses, and the peer keeps the items that are not acknowledged yet.
 
 local arrivals = require "hearsay.internal.arrivals"
 local dispatch = require "hearsay.dispatch"
@@ -15,7 +16,8 @@ local text_parts = require "hearsay.internal.text_parts"
 local FIRST_PAUSE, MAX_PAUSE = 1, 60 -- seconds
 local FEW = 100 -- entries; `receive` gets a bulk slice for more, or for a long one
 
---- One call of `take`, or of `deliver` with its entries.
+--- Guards one call of `take` or `deliver` as a `<close>` value, and calls `recover` if that call
+--- raises an error. Only an attempt of `deliver` has `entries`.
 ---@alias outbox.Attempt { inbox: outbox.Inbox, shortages: integer, entries: any[]? }
 local Attempt = {}
 
@@ -28,16 +30,16 @@ function Attempt.__close(self, err)
 end
 
 ---@class outbox.Inbox
----@field got integer the items that have arrived, without a gap
----@field has_more? boolean the peer had further items when it sent the last of them
+---@field got integer how many items have arrived without a gap
+---@field has_more? boolean whether the peer had more items when it sent the last item in `got`
 ---@field arrivals hearsay.internal.arrivals.Arrivals
 ---@field texts string[] the parts of the current entry
----@field before_parts integer `got` before the first of them
----@field news any[] the entries for `receive`
----@field count integer how many of those are counted in `got`
----@field has_joined boolean whether one of them came in parts
----@field name string for the status of the node
----@field pause number seconds after the next failure
+---@field before_parts integer the value of `got` before the current entry's first part
+---@field news any[] the entries that are waiting to be passed to `receive`
+---@field count integer how many entries of `news` are counted in `got`
+---@field has_joined boolean whether an entry of `news` arrived in parts
+---@field name string describes this inbox in the node's log and status
+---@field pause number how many seconds the inbox will pause after the next failure
 ---@field paused_until? number
 ---@field receive fun(entries: any[])
 ---@field may_repeat boolean
@@ -48,7 +50,7 @@ Inbox.__index = Inbox
 local inbox = {}
 
 ---@param receive fun(entries: any[])
----@param may_repeat boolean whether it does no harm if that gets an entry twice
+---@param may_repeat boolean whether `receive` can safely get an entry twice
 ---@param name string
 ---@return outbox.Inbox
 function inbox.new(receive, may_repeat, name)
@@ -56,27 +58,29 @@ function inbox.new(receive, may_repeat, name)
     has_joined = false, name = name, pause = FIRST_PAUSE }, Inbox)
 end
 
---- Counts from 0, for a new pair of sessions.
+--- Restarts the count of items at 0, for a new pair of sessions.
 ---@param on_items fun(count: integer, last: any) called for the new items of each message
 function Inbox:begin(on_items)
   self.got, self.arrivals, self.on_items, self.has_more = 0, arrivals.new(), on_items, nil
   self.texts, self.before_parts = {}, 0
 end
 
----@param entries any[]? that the attempt hands to the script
+---@param entries any[]? the entries that the attempt hands to the script
 ---@return outbox.Attempt
 function Inbox:new_attempt(entries)
   return setmetatable({ inbox = self, shortages = dispatch.shortages(), entries = entries },
     Attempt)
 end
 
----@param entries any[] they come before those in `news`
+---@param entries any[] the entries to return to the front of `news`
 function Inbox:put_back(entries)
   table.move(self.news, 1, self.count, #entries + 1, entries)
   self.news, self.count = entries, #entries
 end
 
---- Follows an error. If a limit has caused it, the attempt is taken back.
+--- Cleans up after an attempt has raised an error. If a limit of the node caused the error, pauses
+--- the inbox and undoes the attempt; a delivery is undone only if `may_repeat` is set. After any
+--- other error, the items count as received.
 ---@param attempt outbox.Attempt
 function Inbox:recover(attempt)
   if attempt.shortages >= dispatch.shortages() then
@@ -100,7 +104,8 @@ function Inbox:is_paused()
   return self.paused_until ~= nil and node.now() < self.paused_until
 end
 
---- A sender may abandon an entry for a snapshot, so a first part drops the parts before it.
+--- Stores a part of a long entry, and appends the entry to `news` after its last part. The sender
+--- may abandon an entry to send a snapshot instead, so a first part discards any earlier parts.
 ---@param part { offset: integer, total: integer, text: string }
 function Inbox:join(part)
   if part.offset == 0 then
@@ -115,8 +120,8 @@ function Inbox:join(part)
   end
 end
 
---- Takes a message that has items.
----@param message table its body
+--- Handles a message with items, and appends the entries that are next in order to `news`.
+---@param message table the body of the message
 function Inbox:take(message)
   local _ <close> = self:new_attempt()
   local count = message.part and 1 or #message.entries

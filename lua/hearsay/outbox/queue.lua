@@ -8,14 +8,15 @@ local text_parts = require "hearsay.internal.text_parts"
 ---@class outbox.Item
 ---@field text string JSON of an entry, or of a part: {offset, total, text}
 ---@field parts? outbox.Item[] for a part, all parts of its entry
----@field position? integer a peer that has this item has the entries up to that result of `add`
+---@field position? integer a position that the outbox's `add` returned. A peer that has this item
+---   has all entries up to that position
 
 ---@class outbox.Queue
 ---@field items table<integer, outbox.Item>
 ---@field first integer
 ---@field last integer
 ---@field taken integer the highest number that was ever in a message
----@field bytes integer of all items
+---@field bytes integer the total size of the items' texts
 local Queue = {}
 Queue.__index = Queue
 
@@ -48,13 +49,14 @@ end
 
 ---@param items outbox.Item[]
 function Queue:push(items)
-  table.move(items, 1, #items, self.last + 1, self.items) -- first, since it may lack memory
+  table.move(items, 1, #items, self.last + 1, self.items) -- first, as it may run out of memory
   for i = 1, #items do
     self.last, self.bytes = self.last + 1, self.bytes + #items[i].text
   end
 end
 
---- Returns a queue with the same entries, numbered from 1. An entry in parts begins again.
+--- Returns a queue with the same entries, numbered from 1. An entry in parts gets all its parts
+--- back, including the parts that were already dropped.
 ---@return outbox.Queue
 function Queue:renumbered()
   local new = queue.new()
@@ -68,8 +70,8 @@ function Queue:renumbered()
 end
 
 --- Puts the items after `body.from` into a message: a part, or at least one entry.
----@param body table with empty `entries`
----@param room number bytes
+---@param body table the body of the message; its list `entries` must be empty
+---@param room number how many bytes the items may take; the first item may exceed this limit
 ---@return integer last the number of the last item
 ---@return integer bytes
 function Queue:fill(body, room)
@@ -91,7 +93,7 @@ end
 
 --- Drops the items up to a number.
 ---@param number integer
----@return integer? position the highest that they have
+---@return integer? position the highest `position` among the dropped items
 function Queue:drop_to(number)
   local position
   while self.first <= number do

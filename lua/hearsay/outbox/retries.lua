@@ -1,4 +1,5 @@
--- Reports the work of an outbox that a limit has ended, until a retry succeeds.
+-- Reports when a limit of the node, such as its memory limit, interrupts the work of an outbox. The
+-- problem is logged once, and stays in the node's status until a retry succeeds.
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
@@ -10,7 +11,8 @@ local is_failing = {} ---@type table<string, boolean?>
 
 local retries = {}
 
---- Call it while the error ends the task.
+--- Reports that a limit has interrupted the work, and that the work will be retried. Call this
+--- while the error is still unwinding the task.
 ---@param work string such as "outbox log: receiving from n1"
 function retries.note_failure(work)
   if not is_failing[work] then
@@ -30,7 +32,8 @@ function retries.note_success(work)
   end
 end
 
---- Returns a value for a `<close>` variable, which notes how its block has ended.
+--- Returns a guard for a `<close>` variable. The guard reports a success if its block ends without
+--- an error, and a failure if a limit of the node has ended the block.
 ---@param work string
 ---@return table
 function retries.watch(work)

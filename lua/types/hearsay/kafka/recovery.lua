@@ -1,8 +1,8 @@
 ---@meta hearsay.kafka.recovery
 -- Written by `make docs`.
 
----The recovery of one variant, durable 5c. It is made only for that script, which shows its use:
----`hearsay new kafka_5c_durable` writes a copy.
+---Recovers a restarted node of the durable 5c variant. This module serves only that script, which
+---shows how to use it: `hearsay new kafka_5c_durable` writes a copy.
 ---
 ---A node that starts cannot tell whether its disk is an old copy. If it is, the node would give out
 ---offsets a second time. So it first gets a snapshot from its peers, with a summary of each key:
@@ -21,7 +21,7 @@
 ---@class hearsay.kafka.recovery
 local recovery = {}
 
----Call it in the script's main part.
+---Creates the recovery, and registers its message handlers. Call it in the script's main part.
 ---@param replica table the script's `logs`, its outbox `box`, the `clock` of its newest message, and the `clocks` of all nodes, in the order of node.ids
 ---@param announce fun() syncs, and sends the clocks to the peers
 ---@return hearsay.kafka.recovery.Recovery
@@ -30,28 +30,33 @@ function recovery.new(replica, announce) end
 ---@class hearsay.kafka.recovery.Recovery
 local a_recovery = {}
 
----Puts a message into the logs, and raises the clock to its own.
+---Inserts a message into the logs, and raises the replica's clock to at least the message's clock.
+---Reports a conflict if the offset already holds a different message.
 ---@param key string
 ---@param offset integer
 ---@param message any
 ---@return boolean? # is_new
 function a_recovery:insert(key, offset, message) end
 
----Call it at init, once the logs are open.
+---Restores the clock from the logs, and begins to catch up unless this is known to be the node's
+---first start. Call it at init, once the logs are open.
 function a_recovery:start() end
 
----This node's own messages that are not stable, and a summary of each key: the count of its stable
----messages, each node's last offset among the others, and its committed offset.
----@param unsynced table[] entries whose messages it leaves out
+---Returns the entries of a snapshot for a peer: this node's own messages that are not stable yet,
+---and a summary of each key. A summary has the number of the key's stable messages, each node's
+---last offset among the messages that are not stable, and the key's committed offset.
+---@param unsynced table[] entries that are not on disk yet; the snapshot omits their messages
 ---@return table[] # entries
 function a_recovery:snapshot(unsynced) end
 
----Call it with the entries of a peer, once the script has stored them.
+---Checks a peer's entries for signs that this node's disk is behind, and updates which messages
+---are stable. Call it once the script has stored the entries.
 ---@param id string
 ---@param entries table[]
 function a_recovery:receive(id, entries) end
 
----The clock for a new message: above all that this node has, or may have announced before.
+---Returns the clock for a new message. It exceeds the clock of every message in the logs, and any
+---clock that the peers' snapshots show this node to have announced before its restart.
 ---@return integer
 function a_recovery:next_clock() end
 
@@ -62,9 +67,10 @@ function a_recovery:may_announce() end
 ---Waits briefly for the end of the recovery. Raises error 11 if it takes longer.
 function a_recovery:wait() end
 
----As kafka.read. A restarted node has forgotten the clock of an absent peer, so its watermark is
----too low. It shows the stable messages then. It may have shown later ones before the restart, so
----it raises error 11 rather than say that there are none.
+---Reads messages as kafka.read does. A restarted node has forgotten the clock of an absent peer,
+---so its watermark is too low. In that case the node still returns the stable messages. If only
+---later messages from before the restart match, clients may have seen them already, so the node
+---raises error 11 instead of returning an empty result.
 ---@param offsets table<string, integer>
 ---@param keys string[]
 ---@param max integer
