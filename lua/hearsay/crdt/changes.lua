@@ -1,28 +1,30 @@
---- Calls a script's functions after changes, for `on_change`.
+--- Runs the callbacks that a script has registered with `on_change`.
 ---
---- In a node they run in one task of their own, in the order of the changes. So an error or a wait
---- in one cannot reach the code that made the change. In plain Lua they run at once, after it.
+--- In a node, the callbacks of an object run in a separate task, in the order of the changes. So a
+--- callback that raises or waits does not affect the code that made the change. In plain Lua, they
+--- run right after the change.
 
--- With more waiting changes, or bytes in them, those of one key are joined.
+-- Once the queue exceeds this many changes or bytes, a new change is merged into the last queued
+-- change of the same key.
 local MAX_EXACT, MAX_BYTES = 1000, 1 << 20
-local POLL = 0.05 -- seconds from one look at a set of hearsay.seen to the next
+local POLL = 0.05 -- seconds between checks of a hearsay.seen set for new values
 
 --- `old` and `new` are comparable with ==, and nil stands for no value.
 ---@alias hearsay.crdt.changes.Change
 ---| { key: string, old: any, new: any, place: integer, bytes_before: integer }
 
 ---@class hearsay.crdt.changes.Changes
----@field arguments fun(key: string, new: any, old: any): ... of a callback
+---@field arguments fun(key: string, new: any, old: any): ... builds a callback's arguments
 ---@field callbacks function[]
 ---@field queue table<integer, hearsay.crdt.changes.Change?> from `first` to `last`, with holes
 ---@field first integer
 ---@field last integer
----@field noted_bytes integer of the new values of all changes so far
----@field done_bytes integer the same, before the last change that was delivered
+---@field noted_bytes integer the total size of the new values of all changes queued so far
+---@field done_bytes integer the part of `noted_bytes` that no longer counts toward MAX_BYTES
 ---@field latest table<string, hearsay.crdt.changes.Change?> the last waiting change of each key
----@field backlog? fun(): string?, any the next key and value that are reported before the queue
+---@field backlog? fun(): string?, any iterates over keys and values to report before the queue
 ---@field is_running? boolean
----@field planned_at? number when a task was spawned that has not begun
+---@field planned_at? number when the delivery task was spawned; nil once that task has started
 local Changes = {}
 Changes.__index = Changes
 Changes.__hearsay_data = false
@@ -36,8 +38,8 @@ local function check_function(fn)
   end
 end
 
--- Calls a callback. A change that a callback has caused gets no slice of its own, so that the
--- watchdog ends a callback that triggers itself for ever.
+-- Calls a callback, in a fresh watchdog time slice if `is_own_slice`. Changes that a callback made
+-- get no fresh slice, so that the watchdog stops a callback that triggers itself forever.
 ---@param is_own_slice boolean
 ---@param fn function
 ---@param ... any
@@ -54,7 +56,7 @@ local function call(is_own_slice, fn, ...)
 end
 
 --- Adds a callback.
----@param self hearsay.crdt.changes.Changes? those of the object so far
+---@param self hearsay.crdt.changes.Changes? the object's earlier result of `listen`, if any
 ---@param fn function
 ---@param arguments fun(key: string, new: any, old: any): ...
 ---@return hearsay.crdt.changes.Changes
@@ -66,7 +68,7 @@ function changes.listen(self, fn, arguments)
   return self
 end
 
---- The arguments for an object with one plain value.
+--- The `arguments` function for an object with a single value: its callbacks get no key.
 ---@param _ string
 ---@param new any
 ---@param old any
@@ -75,7 +77,7 @@ function changes.new_and_old(_, new, old)
   return new, old
 end
 
---- Notes a change, unless the values are equal. Call `deliver` once the object is consistent.
+--- Queues a change, unless the values are equal. Call `deliver` once the object is consistent.
 ---@param key string
 ---@param new any
 ---@param old any
@@ -97,6 +99,7 @@ function Changes:note(key, new, old)
   self.queue[change.place], self.latest[key], self.last = change, change, change.place
 end
 
+-- Runs the callbacks for the backlog, and then for each queued change until the queue is empty.
 ---@param self hearsay.crdt.changes.Changes
 local function drain(self)
   self.is_running, self.planned_at = true, nil
@@ -123,12 +126,13 @@ local function drain(self)
     end
   end
   self.done_bytes = self.noted_bytes
-  self.queue, self.latest = {}, {} -- they do not shrink by themselves
+  self.queue, self.latest = {}, {} -- Lua tables do not shrink when they are emptied
 end
 
 local Running = { __close = function(self) self[1].is_running = false end }
 
--- Calls a function that sets `is_running`, unless it runs already.
+-- Calls `fn(state)`, unless it is already running. `fn` must set `state.is_running`; this function
+-- clears the flag afterwards, even if `fn` raises.
 ---@param state { is_running: boolean? }
 ---@param fn fun(state: any)
 local function run_alone(state, fn)
@@ -139,7 +143,7 @@ local function run_alone(state, fn)
   end
 end
 
---- Has the callbacks called for the noted changes.
+--- Runs the callbacks for the queued changes: in a new task in a node, or at once in plain Lua.
 function Changes:deliver()
   local node = package.loaded["hearsay.dispatch"] and require "hearsay"
   if self.is_running or self.first > self.last and not self.backlog then
@@ -152,7 +156,7 @@ function Changes:deliver()
   end
 end
 
---- Notes and delivers a change of an object with one value.
+--- Queues and delivers a change of an object with a single value.
 ---@param new any
 ---@param old any
 function Changes:report(new, old)
@@ -160,12 +164,12 @@ function Changes:report(new, old)
   self:deliver()
 end
 
---- Calls a function for each further value of a list that only grows, such as a set of
---- hearsay.seen. The list is its own queue. A node looks at it with a timer, since any code may add
---- to it.
+--- Calls `fn` for each value that is added to an append-only list, such as a hearsay.seen set. The
+--- list itself serves as the queue. A node polls the list, because any code may add to it.
 ---@param get_values fun(): any
 ---@param fn function
----@return function look calls it now for the new values. Plain Lua has no timer, and must use this
+---@return function look in plain Lua, which has no timers, call this to deliver the new values. In
+---  a node it does nothing
 function changes.follow(get_values, fn)
   check_function(fn)
   local done, state = #get_values(), {}

@@ -1,16 +1,18 @@
 --- The difference between two JSON texts of a state, for hearsay.crdt.gossip.
 ---
---- A delta is a list of strings, which are new text, and of pairs [first, last], which are bytes of
---- the old text. It needs no knowledge of the data type, and keeps no tombstones.
+--- A delta is a list of items that concatenate to the new text. An item is either a literal string,
+--- or a pair [first, last] that copies this range of bytes from the old text. This needs no
+--- knowledge of the data type, and no tombstones.
 
 local json = require "hearsay.json"
 
 local PIECE = "()([^,]*,?)" -- texts are compared from comma to comma
-local MIN_COPY = 24 -- bytes; a shorter copy is no smaller than its text
+local MIN_COPY = 24 -- bytes; for a shorter match, a range saves nothing over the literal text
 
 local delta = {}
 
--- Appends new text in strings of about `max_bytes` at most, which end between characters.
+-- Appends literal text to a delta, split into strings of about `max_bytes`. It never splits a UTF-8
+-- character.
 ---@param list any[]
 ---@param text string
 ---@param max_bytes integer
@@ -22,18 +24,18 @@ local function add_text(list, text, max_bytes)
   end
 end
 
---- O(length of both texts).
+--- Returns the delta that turns `old` into `new`. Takes time linear in the length of both texts.
 ---@param old string
 ---@param new string
----@param max_bytes integer of each string in the delta, from 1
+---@param max_bytes integer the approximate size limit of each literal string; at least 1
 ---@return any[]
 function delta.make(old, new, max_bytes)
   local places = {}
   for at, piece in old:gmatch(PIECE) do
     places[piece] = places[piece] or at
   end
-  local list, done = {}, 0 -- the list has the first `done` bytes of the new text
-  local source, length = nil, 0 -- the bytes of the old text that match those before `at`
+  local list, done = {}, 0 -- `list` covers the first `done` bytes of the new text
+  local source, length = nil, 0 -- the current match: its start in the old text, and its size
   local function end_copy(at)
     if source and length >= MIN_COPY then
       add_text(list, new:sub(done + 1, at - length - 1), max_bytes)
@@ -53,6 +55,7 @@ function delta.make(old, new, max_bytes)
   return list
 end
 
+--- Rebuilds the new text from the old text and a delta.
 ---@param old string
 ---@param list any[] a delta
 ---@return string? new nil if the delta is malformed

@@ -1,7 +1,8 @@
---- Names the replica that changes a CRDT, and knows which state of a stored one is on disk.
+--- Names the replica that changes a CRDT, and tracks which state of a stored CRDT is on disk.
 ---
---- A restarted node has forgotten the numbers that it gave out, while its peers remember them. So
---- each life of a node, from a start to its end, is a replica with a name of its own.
+--- A restarted node has forgotten the numbers that it issued, but its peers still remember them. So
+--- each incarnation of a node, from one start to the next, is a separate replica with its own name.
+--- The code calls an incarnation a `life`.
 
 local expect = require "hearsay.internal.expect"
 
@@ -24,7 +25,7 @@ local function node_id()
   return node and rawget(node, "id")
 end
 
---- The name of this life of the node. Call it only after init.
+--- Returns the replica name of this incarnation. Call it only after init.
 ---@return string
 function replica.life()
   if not life then
@@ -36,7 +37,8 @@ function replica.life()
   return life
 end
 
---- The name that a script has given, or else that of this life. Nil before init.
+--- Returns `name` if the script gave one. Otherwise returns this incarnation's name, or nil before
+--- init.
 ---@param name any
 ---@return any
 function replica.or_life(name)
@@ -46,17 +48,18 @@ function replica.or_life(name)
   return name
 end
 
---- Whether a name is the id of this node, which its earlier lives had too.
+--- Whether `name` is this node's id, which all its incarnations share.
 ---@param name any
 ---@return boolean
 function replica.is_node_id(name)
   return name ~= nil and name == node_id()
 end
 
---- Splits the arguments of a change whose second one is nil. After init, a node may leave out the
---- replica's name.
----@param object any on which it was called
----@param count integer of the arguments
+--- Works out the replica name and the value for a method call whose second argument is nil. After
+--- init, a node may omit the name, so a single argument is the value. Otherwise the first argument
+--- is the name, and the value is nil.
+---@param object any the method's `self`
+---@param count integer the number of arguments, without `self`
 ---@param first any
 ---@return any name
 ---@return any value
@@ -67,8 +70,9 @@ function replica.arguments(object, count, first)
   return first, nil
 end
 
---- Warns if a script counts under the node's id, and has no means to restore its count after a
---- restart. The name is a key of states that scripts read, so the library cannot replace it.
+--- Warns if a script uses the node's id as its replica name, but has loaded neither hearsay.log nor
+--- hearsay.kv, and so cannot restore its count after a restart. The library cannot substitute a
+--- safe name, because scripts see the name as a key in the state.
 ---@param where string the method
 ---@param name any
 ---@param expected string

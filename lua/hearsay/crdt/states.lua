@@ -1,11 +1,12 @@
---- Shares a replica by its states, for hearsay.crdt.gossip.
+--- Replicates a CRDT for hearsay.crdt.gossip, by sending its state.
 ---
---- A node remembers the last state that it got from another. If that equals its own, the other node
---- needs nothing. `settled` in a message says that the sender knows this of the receiver; otherwise
---- the receiver owes it an answer.
+--- A node remembers the last state that it received from each peer. If that state equals its own,
+--- the peer is up to date, and needs no message. A message has `settled = true` if the sender knows
+--- that the receiver is up to date. Otherwise the receiver must answer with its own state.
 ---
---- A small state is one message. A large one is a transfer: a header, and then the delta from the
---- last state that this peer has confirmed. A peer that lacks that base says so.
+--- A small state fits in one message. A large state goes through hearsay.internal.transfer, as a
+--- header followed by a delta. The delta's base is the last large state that was sent to this peer.
+--- A peer that lacks the base sends a "_no_base" message, and then gets the whole state.
 
 local delta = require "hearsay.crdt.delta"
 local errors = require "hearsay.errors"
@@ -16,20 +17,20 @@ local own = require "hearsay.internal.own"
 local synced_text = require("hearsay.crdt.replica").synced_text
 local transfer = require "hearsay.internal.transfer"
 
-local SMALL = 4096 -- bytes of a state that is repeated without confirmation
-local TEXT_BYTES = 2048 -- of new text in one item of a delta
+local SMALL = 4096 -- bytes; a state up to this size is sent whole, in one message
+local TEXT_BYTES = 2048 -- the size limit of a literal string in a delta
 local EMPTY = { name = 0, text = "" }
 
 ---@class hearsay.crdt.states.Peer
 ---@field id string
----@field is_link boolean whether it gets our changes without asking
----@field known? string its last state
----@field is_owed? boolean whether it waits for an answer
----@field sent? string our last state that it was sent
----@field sent_in? integer the window in which that was
----@field our_base? { name: integer, text: string } our last large state that it was sent
----@field its_base? { name: integer, text: string } its last large state
----@field items? any[] of its unfinished transfer
+---@field is_link boolean whether we send our changes to this peer without being asked
+---@field known? string the last state that we received from the peer
+---@field is_owed? boolean whether the peer is waiting for our answer
+---@field sent? string the last state that we sent to the peer
+---@field sent_in? integer the number of the window in which we sent that state
+---@field our_base? { name: integer, text: string } the last large state that we sent to the peer
+---@field its_base? { name: integer, text: string } the last large state received from the peer
+---@field items? any[] the items received so far in the peer's unfinished transfer
 
 ---@class hearsay.crdt.states.States
 ---@field replica table
@@ -42,6 +43,7 @@ States.__index = States
 
 local states = {}
 
+-- Merges a peer's state into the replica, and records that state and whether we owe an answer.
 ---@param self hearsay.crdt.states.States
 ---@param peer hearsay.crdt.states.Peer
 ---@param state any
@@ -55,9 +57,11 @@ local function merge(self, peer, state, is_settled)
   peer.known, peer.is_owed = json.encode(state, true), not is_settled
 end
 
+-- Rebuilds a peer's state from a transfer, and merges it. If the delta cannot be applied, asks the
+-- peer for its whole state.
 ---@param self hearsay.crdt.states.States
 ---@param peer hearsay.crdt.states.Peer
----@param items any[] of a whole transfer
+---@param items any[] all items of the transfer: the header, and then the delta
 local function take_delta(self, peer, items)
   local header = table.remove(items, 1)
   if type(header) ~= "table" or header.name == (peer.its_base or EMPTY).name then
@@ -109,15 +113,16 @@ function states.start(replica, name, peers)
   return self
 end
 
---- A stored replica sends only its synced state. After a restart it would otherwise give out
---- numbers again that its peers have seen.
+--- Captures the state to send in this window. A durable replica sends only the state that is synced
+--- to disk. Otherwise, after a restart, it could reuse numbers that its peers have already seen.
 function States:begin_window()
   local synced = synced_text[self.replica]
   self.text = synced and synced() or json.encode(self.replica:state(), true)
   self.windows = self.windows + 1
 end
 
---- Whether to send to a node. After it got this state, it has one window to answer.
+--- Whether this node should send its state to the peer now. The peer has one window to answer
+--- before the same state is sent again.
 ---@param peer hearsay.crdt.states.Peer
 ---@return boolean
 function States:is_due(peer)

@@ -1,15 +1,15 @@
 -- Bounds the bytes of requests in flight, so that the admitted requests finish in time.
 --
--- The duration of a request, and the bytes that were in flight at its start, show how fast the
--- queue moves. At that speed, the bound takes a share of the request timeout (Little's law).
--- Light traffic has no queue, so it can neither lower nor raise the bound. Therefore the bound is
--- dropped after some time without overload.
+-- A request's duration, and the bytes that were in flight when it started, show how fast the queue
+-- drains. The bound is the number of bytes that drain at that speed within a fraction of the
+-- request timeout (Little's law). Light traffic forms no queue, so it can neither lower nor raise
+-- the bound. Therefore the bound is removed after some time without overload.
 
 local node = require "hearsay"
 
 local OVERHEAD = 512 -- bytes that a request costs besides its text
-local LIGHT = 32 << 10 -- bytes that are let in however slow the group is
-local CALM = 30 -- seconds without a slow or refused request
+local LIGHT = 32 << 10 -- bytes; the bound never falls below this, however slow the group is
+local CALM = 30 -- the bound is removed after this many seconds without a slow or refused request
 
 ---@class raft.Admission
 ---@field server raft.Server
@@ -31,7 +31,7 @@ function admission.new(server, share)
     overloaded_at = -math.huge, in_flight = 0, count = 0 }, Admission)
 end
 
---- Whether a request may come in. There is always room for one.
+--- Whether a request of this size may be admitted. Always true if no request is in flight.
 ---@param bytes integer
 ---@return boolean
 function Admission:has_room(bytes)
@@ -49,13 +49,14 @@ end
 
 --- Admits a request. Call it after any step that may raise, or its bytes are never released.
 ---@param bytes integer
----@return integer in_flight with this request
+---@return integer in_flight the bytes in flight, including this request
 function Admission:enter(bytes)
   self.in_flight, self.count = self.in_flight + bytes + OVERHEAD, self.count + 1
   return self.in_flight
 end
 
----@param bytes integer as for `enter`
+--- Releases the bytes of a request that has ended.
+---@param bytes integer the size that was passed to `enter`
 function Admission:leave(bytes)
   self.in_flight, self.count = self.in_flight - bytes - OVERHEAD, self.count - 1
 end
@@ -73,7 +74,7 @@ function Admission:adapt(in_flight, seconds)
   end
 end
 
---- Whether so little is under way that it causes no queue.
+--- Whether the load is too light to form a queue.
 ---@return boolean
 function Admission:is_light()
   return self.in_flight <= LIGHT or self.count <= 1

@@ -1,13 +1,19 @@
--- In the simulator, states what each entry has done at this replica, so that a difference between
--- replicas is found at its entry (sim.diagnosis.replicas). It also tries `save` and `load` early:
--- it gives `load` the state that `save` has just returned, and states that (sim.diagnosis.reloads).
--- That cannot show a `load` which leaves something as it was. So a real snapshot follows, which a
--- restarted node or a lagging follower loads into another state.
+-- Checks in the simulator that all replicas of the script's state machine behave alike.
 --
--- Results are compared exactly, except that `{}` and `[]` are alike: a list that has been through
--- `load` has the mark of an array, also once it is empty. A saved state is compared without regard
--- to order, since `save` may list the keys of a table as `pairs` gives them. But the tables that
--- `save` only passes on are compared exactly. Soon states are compared only at some entries.
+-- Each replica reports hashes of its results and of its state to the simulator, which can then name
+-- the entry at which two replicas diverge (sim.diagnosis.replicas).
+--
+-- This module also tests `save` and `load` early in a run, with a "reload": it passes the result of
+-- `save` straight to `load`, and reports that it did so (sim.diagnosis.reloads). A reload cannot
+-- expose a `load` that leaves part of the state untouched, because that part is already correct.
+-- So a real snapshot follows, which a restarted node or a lagging follower loads over a different
+-- state.
+--
+-- Results are compared exactly, except that `{}` equals `[]`: a list that has been through `load`
+-- stays marked as an array even when it becomes empty. Saved states are compared without regard to
+-- order, because `save` may list a table's keys in the order of `pairs`. But tables of the state
+-- that `save` returns without copying them are compared exactly. As the run gets longer or the
+-- state gets larger, states are compared at fewer entries.
 
 local digest = require "hearsay.digest"
 local dispatch = require "hearsay.dispatch"
@@ -17,15 +23,15 @@ local node = require "hearsay"
 local shortage = require "hearsay.raft.shortage"
 local text_parts = require "hearsay.internal.text_parts"
 
-local BYTES_AN_ENTRY = 32 -- of the state, that are encoded for each entry on average
-local EARLY, MAX_PERIOD = 16, 32 -- changes that are all compared; entries between later comparisons
-local MAX_STATE = 4 << 20 -- bytes; a larger one is not compared
-local LAST_RELOAD = 256 -- changes
-local MAX_RESULT = 500 -- values of a result that is compared
-local MAX_MISSING = 5 -- fields that a reload names
-local SHOWN = 400 -- bytes of an operation, a result or a state
+local BYTES_AN_ENTRY = 32 -- state bytes that comparisons may encode per entry, on average
+local EARLY, MAX_PERIOD = 16, 32 -- comparisons thin out after EARLY, up to this period
+local MAX_STATE = 4 << 20 -- bytes; a larger state is not compared
+local LAST_RELOAD = 256 -- reloads follow the 1st, 2nd, 4th, .. entry with changes, up to this
+local MAX_RESULT = 500 -- a result with more values than this is not compared
+local MAX_MISSING = 5 -- the maximum number of missing fields that a reload reports
+local SHOWN = 400 -- a report shows this many bytes of an operation, a result or a state
 
--- The functions whose results differ from node to node.
+-- The functions whose results differ from node to node, as { table, key, description }.
 local SOURCES = {
   { node, "now", "the clock" }, { node, "wall_time", "the clock" },
   { node, "random", "a random number" }, { math, "random", "a random number" },
@@ -34,13 +40,16 @@ local SOURCES = {
 ---@class raft.Agreement
 ---@field state raft.State
 ---@field apply function
----@field entries integer with changes, that were applied in this run
----@field period number entries between two comparisons of the state, a power of two
----@field tried integer the entry of the last trial that needs a snapshot, or 0
----@field note table what a finding tells besides the difference
----@field caller "apply"|"save"|"load" the function of the script that was last called
----@field spies function[] stand in for SOURCES while entries are applied
----@field originals function[]
+---@field entries integer The number of calls of `compare_state` so far.
+---@field period number The state is compared at indexes that are multiples of this power of two.
+---  It is math.huge once the comparisons have been given up.
+---@field tried integer The index of the last reload that a real snapshot must follow, or 0.
+---@field note table The details that go with each hash, so that the simulator can explain a
+---  difference.
+---@field caller "apply"|"save"|"load" The script's function that was called last.
+---@field spies function[] Wrappers that replace the SOURCES while entries are applied, and record
+---  the script's calls.
+---@field originals function[] The functions that the spies replace.
 local Agreement = {}
 Agreement.__index = Agreement
 
@@ -71,7 +80,8 @@ local function blame(fn, text)
   xpcall(error, dispatch.report_error, message, 0)
 end
 
--- A difference fails the run, so this hash allows for any way in which `save` may group values.
+-- Hashes a saved state. A mismatch fails the run, so the hash must not depend on how `save` orders
+-- or groups the values.
 ---@param state raft.State
 ---@param lines string[]
 ---@return integer
@@ -83,8 +93,9 @@ local function hash_of(state, lines)
   return sum
 end
 
--- Notes an input of the script. One of `apply` is a likelier cause than one of `save`, and `load`
--- may read the clock for a variable that is no part of the state.
+-- Records that the script has read the clock or a random number, as a possible cause of divergence.
+-- A read in `apply` is a likelier cause than a read in `save`, so it takes precedence. Reads in
+-- `load` are ignored, since `load` may set a variable that is not part of the state.
 ---@param self raft.Agreement
 ---@param input string
 ---@param place string
@@ -116,6 +127,7 @@ function agreement.new(state, apply)
   return self
 end
 
+-- Replaces each of the SOURCES by its function in `to`, if it is currently the function in `from`.
 ---@param from function[]
 ---@param to function[]
 local function swap(from, to)
@@ -126,7 +138,8 @@ local function swap(from, to)
   end
 end
 
---- Notes where the script reads the clock or a random number, until the result is closed.
+--- Starts to record where the script reads the clock or a random number. Keep the result in a
+--- to-be-closed variable: closing it stops the recording.
 ---@return raft.Agreement
 function Agreement:watch()
   swap(self.originals, self.spies)
@@ -137,12 +150,12 @@ function Agreement:__close()
   swap(self.spies, self.originals)
 end
 
--- Calls a method of the state, and reports the script's error.
+-- Calls a method of raft.State in protected mode, and reports any error as the script's error.
 ---@param self raft.Agreement
----@param caller "save"|"load" what it stands for
+---@param caller "save"|"load" the script's function that the method calls
 ---@param method function
 ---@param ... any
----@return boolean? ok nil after a shortage
+---@return boolean? ok nil if the node ran out of memory, coroutines or timers during the call
 ---@return any
 ---@return any
 local function try(self, caller, method, ...)
@@ -155,7 +168,8 @@ local function try(self, caller, method, ...)
   return ok, result, more
 end
 
--- Returns a function for State:add, which lists the fields that `load` reads and does not find.
+-- Returns a `watch` function for State:add. It appends to `missing` the names of the fields that
+-- `load` tries to read from a saved part, but that the part does not have.
 ---@param missing string[]
 ---@return fun(part: any): table?
 local function watch_reads(missing)
@@ -166,7 +180,7 @@ local function watch_reads(missing)
   end }
   return function(part)
     if dispatch.may_watch and type(part) == "table" and not getmetatable(part) then
-      setmetatable(part, watcher) -- `getmetatable` shows only one that the script sets
+      setmetatable(part, watcher) -- the sandbox hides this metatable from `getmetatable`
       return setmetatable({}, { __close = function()
         pcall(setmetatable, part, getmetatable(part))
       end })
@@ -180,8 +194,9 @@ local function shown(lines)
   return (cut(lines[1] or "nothing"):gsub("\n", ""))
 end
 
--- Replaces the state by its saved form. If that loses something, this replica then differs from the
--- first one, which never does so.
+-- Loads the state that was just saved, and checks that saving it again gives the same hash. If the
+-- reload loses data, this replica will also diverge from the group's first node, which serves as
+-- the reference and does not reload. A node without peers does reload.
 ---@param self raft.Agreement
 ---@param index integer
 ---@param lines string[]
@@ -210,8 +225,9 @@ local function reload(self, index, lines)
   end
 end
 
---- States what the state is after an entry with changes, if that is due. No snapshot may be reading
---- it. Raises if the state is in doubt afterwards.
+--- Reports the hash of the state after an entry with changes, if a comparison is due, and reloads
+--- the state if a reload is due. Do not call it while a snapshot is reading the state. Raises if a
+--- reload runs out of resources, because the state may then be incomplete.
 ---@param index integer
 function Agreement:compare_state(index)
   self.entries = self.entries + 1
@@ -249,8 +265,8 @@ function Agreement:loaded()
   self.note.has_loaded = true
 end
 
--- The hash of a result, and its text. An error's own text is for people: it may name the node, or
--- have the address of a table.
+-- Returns the hash and the text of a result. For an error, only the code counts, because the
+-- message may contain the node's id or the address of a table.
 ---@param result any
 ---@param err table?
 ---@return integer
@@ -258,15 +274,16 @@ end
 local function digest_of(result, err)
   local hash, text = digest.value(err and ("error %s"):format(err.code) or result, MAX_RESULT)
   if hash and (type(result) == "table" or type(result) == "userdata") and not err then
-    hash = hashes.exact(text) -- it may have a json.raw here, and that value decoded elsewhere
+    hash = hashes.exact(text) -- a json.raw here may be a decoded value at another replica
   end
   return hash or 0, err and text:sub(2, -2) or text
 end
 
---- Calls `machine:run`, and states what the change has returned and scheduled.
+--- Applies one change with `machine:run`, and reports a hash of its result and of the operations
+--- that it scheduled. Reports a script error if `apply` waits.
 ---@param machine raft.Machine
----@param index integer of its entry
----@param n integer its place among the changes of that entry
+---@param index integer the index of the entry that contains the change
+---@param n integer the position of the change within that entry
 ---@param operation any
 ---@return any result
 ---@return table? err
@@ -289,7 +306,8 @@ function Agreement:run(machine, index, n, operation)
   return result, err
 end
 
---- States what the changes of an entry have done to the state.
+--- Reports the state after all changes of an entry have been applied. If the state is a
+--- hearsay.raft.map, it also reports the map's checksum.
 ---@param index integer
 ---@param has_reader boolean whether a snapshot or a comparison is reading the state
 function Agreement:end_entry(index, has_reader)

@@ -1,17 +1,18 @@
 -- The group's time, as one server knows it. A leader writes it into each entry.
 --
--- It is the time of the last entry in this server's log, plus what `node.now()` has measured since
--- that entry arrived. An entry arrives after it was made. So from any entry of a log to a later
--- one, the time does not go back, and does not advance by more than has really passed. That needs
--- no wall clock, and no agreement between clocks but on their rate.
+-- The group's time is the time of the last entry in this server's log, plus the time that
+-- `node.now()` has measured since that entry arrived. An entry always arrives after it was created.
+-- So between any entry and a later one, the time never goes back, and never advances by more than
+-- the real time that has passed. This needs no wall clock: the nodes' clocks only have to run at
+-- the same rate.
 --
--- A restart loses the time since the last entry. The server gets it back from one whose log has all
--- of its own: from its leader, or from a voter.
+-- A restart loses the time since the last entry. The server recovers it from its leader or from a
+-- voter, provided that their log contains this server's last entry.
 
 local node = require "hearsay"
 
 ---@class raft.Clock
----@field offset_us integer from this node's clock
+---@field offset_us integer The group's time minus this node's clock.
 local Clock = {}
 Clock.__index = Clock
 
@@ -22,17 +23,19 @@ local function local_us()
   return math.floor(node.now() * 1e6 + 0.5)
 end
 
---- A clock that shows 0.
+--- Returns a clock that starts at 0.
 ---@return raft.Clock
 function clock.new()
   return setmetatable({ offset_us = -local_us() }, Clock)
 end
 
----@param time_us integer that of an entry or a snapshot with which the log now ends
+--- Sets the clock, which may move it back.
+---@param time_us integer the time of the entry or snapshot that now ends the log
 function Clock:set(time_us)
   self.offset_us = time_us - local_us()
 end
 
+--- Advances the clock to another server's time, if that time is later.
 ---@param time_us integer from the clock of a server that has the last entry of this log
 function Clock:catch_up(time_us)
   self.offset_us = math.max(self.offset_us, time_us - local_us())

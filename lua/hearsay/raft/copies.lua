@@ -24,7 +24,8 @@ local function drop(file, key)
   file:retain(key, (file:last(key) or -1) + 1)
 end
 
--- Keeps the first copy of a kind, since the later ones may lack the same data, and the latest.
+-- Drops incomplete and surplus copies of the same kind as `new`. It keeps the latest copies, and
+-- also the first, because the later copies may all lack the same data.
 ---@param file hearsay.log.log
 ---@param new string the key of a copy that must stay
 local function drop_others(file, new)
@@ -43,8 +44,8 @@ local function drop_others(file, new)
   end
 end
 
---- Writes a copy unless it is there, and then waits for the disk. If that fails, it frees the
---- copy's space and raises.
+--- Writes a copy, unless a complete copy with this key exists, and syncs the file. On failure, it
+--- frees the copy's space and raises.
 ---@param key string
 ---@param next_piece fun(): string?
 function copies.write(key, next_piece)

@@ -1,13 +1,15 @@
--- A leader hands over to a follower (dissertation, section 3.10) if it is about to stop, or cannot
--- write its log. Such a log could never be compacted, so it would fill the leader's memory.
+-- Leadership transfer (dissertation, section 3.10). A leader hands over to a follower when it is
+-- about to stop, or when it cannot write its log. A log that cannot be written cannot be compacted
+-- either, so it would fill the leader's memory.
 --
--- It holds new requests back, and waits until a follower has its whole log. That follower then
--- begins an election at once, without pre-votes. The election is an ordinary one, so a lost or late
--- message can cost time, but no data. If no follower takes over, the leader goes on.
+-- The leader holds back new requests, and waits until a follower has its whole log. Then it sends
+-- raft_take_over, and the follower starts an election at once, without pre-votes. This is an
+-- ordinary election, so a lost or late message can cost time, but cannot lose data. If no follower
+-- takes over, the leader resumes its work.
 --
--- `hearsay live node` sends live_stop when it gets SIGTERM. The reply says that the group no longer
--- needs this node, and that the script has no task or timer that could still write: see
--- live.program.
+-- When `hearsay live node` gets SIGTERM, it sends live_stop to the node. The node replies once
+-- another server leads, and the script has no task or timer left that could still write. See
+-- live.program for the host's side.
 
 local background = require "hearsay.raft.background"
 local dispatch = require "hearsay.dispatch"
@@ -22,7 +24,8 @@ local SENDERS = { "hearsay.gossip", "hearsay.gossip.link", "hearsay.crdt.gossip"
 
 local handover = {}
 
--- Waits until a function returns something, or this leadership ends, or some seconds have passed.
+-- Polls `find` until it returns a peer. Returns nil if this server stops leading, or `seconds` pass
+-- first.
 ---@param replication raft.Replication
 ---@param seconds number
 ---@param find fun(): raft.Peer?
@@ -38,7 +41,8 @@ local function await(replication, seconds, find)
   end
 end
 
--- A follower that has acked an index and a round, and has not had its turn.
+-- Returns a follower that could take over: it supports handovers, has not been tried yet, is not
+-- silent, and has acknowledged at least this log index and this round.
 ---@param replication raft.Replication
 ---@param index integer
 ---@param round integer
@@ -52,8 +56,12 @@ local function successor(replication, index, round)
   end
 end
 
+-- Makes one attempt to hand over, and holds back new requests meanwhile. Each step may take half an
+-- election timeout: a follower catches up, it answers raft_take_over, and its election deposes this
+-- leader.
 ---@param replication raft.Replication
----@param likely raft.Peer it loses its turn if no follower catches up
+---@param likely raft.Peer the expected successor. If no follower catches up in time, this peer is
+---  marked as tried, so that the caller does not retry it forever
 local function try(replication, likely)
   local server, round = replication.server, replication.round + 1
   local seconds = server.timing.election_timeout / 2
@@ -74,7 +82,8 @@ local function try(replication, likely)
   end
 end
 
--- Returns once another server leads, and the script has no work left.
+-- Prepares for a shutdown, and tries to hand over if this server leads. Returns once another server
+-- leads, and the script has no work left.
 ---@param server raft.Server
 local function leave(server)
   while server.replication or not server.leader or not background.is_idle() do
@@ -101,7 +110,8 @@ local function can_be_replaced(replication)
   return count >= replication.server.quorum
 end
 
--- Asks each follower once, and then serves for a while before it may begin again.
+-- Tries to hand over for as long as the disk fails and the followers could elect a leader. After
+-- trying each eligible follower once, it waits RETRY election timeouts before it tries them again.
 ---@param replication raft.Replication
 local function give_up_lead(replication)
   dispatch.will_retry()
@@ -127,7 +137,8 @@ local function give_up_lead(replication)
   end
 end
 
---- Call this after each round whose sync has failed.
+--- Starts a handover in the background, unless one was started already or the followers could not
+--- elect a leader. Call this after each round in which the leader failed to sync its log.
 ---@param replication raft.Replication
 function handover.after_disk_failure(replication)
   if not replication.is_giving_up and can_be_replaced(replication) then
@@ -135,6 +146,7 @@ function handover.after_disk_failure(replication)
   end
 end
 
+-- Whether the script has loaded one of the modules in SENDERS.
 ---@return boolean
 local function has_other_senders()
   for _, name in ipairs(SENDERS) do
@@ -145,7 +157,8 @@ local function has_other_senders()
   return false
 end
 
---- Answers the host, and a leader that hands over.
+--- Registers the handlers for raft_take_over from the leader and for live_stop from the host. The
+--- second is left out if the server has no peers, or live_stop already has a handler.
 ---@param server raft.Server
 function handover.start(server)
   local is_stopping = false

@@ -1,20 +1,47 @@
--- A server with an empty disk. It may be new, or it may have forgotten its votes and acked entries.
+-- Recovery of a server that starts with an empty disk.
 --
--- It follows a leader and serves clients at once. But it neither votes nor counts toward a majority
--- until it has asked all other servers for their terms and the ends of their logs:
+-- The problem. The Raft paper assumes that a server never loses its term, its vote or its log. We
+-- depart from the paper so that an operator can replace a disk and restart the node under the same
+-- id. A server with an empty disk cannot tell whether it is new, or has forgotten its votes and the
+-- entries that it acknowledged. If it voted at once, it could break two rules that must always
+-- hold:
 --
--- - A candidate that got its vote still has that term. So it takes the highest term, and gives no
---   vote in it. A majority's answers would not do, since that candidate may be missing from them.
--- - If an entry that it acked was or can still be committed, another server has that entry. So it
---   stores the latest end of any log as its vote barrier, and votes as if its log reached there.
+-- 1. A server votes for at most one candidate in each term.
+-- 2. A new leader has every committed entry.
 --
--- It asks twice. An entry may be committed, and lost by its leader, between the first answers.
+-- So the server is "joining" at first. It follows a leader and serves clients, but it neither votes
+-- nor stands for election. Its acks carry `is_joining`, and the leader does not count them toward a
+-- majority.
 --
--- If no server has had a term, the group is new. If a majority has forgotten, committed entries may
--- be gone, and the group waits for its operator.
+-- The messages. In a survey, the joining server sends raft_survey to every other server, and
+-- retries until all have answered. Each reply, raft_surveyed, has the sender's term, the position
+-- of its last entry, and `is_whole`, which is false if the sender is still recovering too.
 --
--- Maelstrom never replaces a disk, and may cut the network before any node may send. So there an
--- empty disk is that of a new server, which asks nobody.
+-- - For rule 1: a candidate that got the forgotten vote still has that term, or a later one. So the
+--   server adopts the highest term in the replies, and records a vote for itself, which keeps it
+--   from granting a vote in that term. Replies from a majority would not be enough, because the
+--   candidate might not be among them.
+-- - For rule 2: if an entry that the server acknowledged is committed, or can still be committed,
+--   then another server has that entry. So the server stores the latest position in the replies as
+--   its "vote barrier". It votes only for candidates whose logs reach the barrier, as if its own
+--   log reached that far.
+--
+-- The server runs the survey twice and uses the second result. The replies are written at different
+-- times, so the first survey can miss an entry that is committed, and then lost by its leader,
+-- between two replies.
+--
+-- Once the barrier is stored, the server has joined: it votes, and its acks count. Ordinary
+-- replication brings it the entries or a snapshot. When its own log reaches the barrier, it has
+-- recovered, and may stand for election.
+--
+-- Special cases:
+--
+-- - If every reply has term 0, the group is new, and the server joins after one survey.
+-- - If a majority of the servers have not recovered, committed entries may be lost. The server then
+--   logs a warning for the operator, and repeats the survey instead of joining.
+-- - A disk that was restored from a backup may also lack acknowledged entries: see Rejoin:check.
+-- - Maelstrom never replaces a disk, and may partition the network before any node can send. So
+--   under Maelstrom an empty disk means a new server, which skips the survey (see log.open).
 
 local background = require "hearsay.raft.background"
 local dispatch = require "hearsay.dispatch"
@@ -23,7 +50,7 @@ local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
 
-local QUIET = 2 -- seconds of waiting until the log names the missing servers
+local QUIET = 2 -- seconds before the node logs why it cannot join yet
 
 ---@class raft.Position
 ---@field term integer The term of the last entry of a log.
@@ -33,7 +60,8 @@ local QUIET = 2 -- seconds of waiting until the log names the missing servers
 ---@field server raft.Server
 ---@field is_asking boolean A survey is under way.
 ---@field has_warned boolean The node's log has said that a majority has lost its data.
----@field is_unannounced? boolean It has joined. The node's log says so once it also has the data.
+---@field is_unannounced? boolean The server has joined, but has not logged that yet. It does so
+---  once it also has the group's data.
 ---@field waits_for? string Why this server cannot join yet, for the node's status.
 ---@field joined hearsay.condition It is notified when this server has joined.
 local Rejoin = {}
@@ -41,6 +69,7 @@ Rejoin.__index = Rejoin
 
 local rejoin = {}
 
+-- Whether a log that ends at `a` is less up to date than a log that ends at `b` (section 5.4.1).
 ---@param a raft.Position
 ---@param b raft.Position
 ---@return boolean
@@ -48,8 +77,8 @@ local function is_before(a, b)
   return a.term < b.term or a.term == b.term and a.index < b.index
 end
 
---- Answers the surveys of other servers. This server begins its own survey at the first message
---- from another server, or at its first election timeout.
+--- Registers the handler that answers other servers' surveys. A joining server begins its own
+--- survey when it gets a survey, a vote request or an append, or at its first election timeout.
 ---@param server raft.Server
 ---@return raft.Rejoin
 function rejoin.start(server)
@@ -69,7 +98,8 @@ function rejoin.start(server)
   return self
 end
 
---- Whether a log with this last entry reaches the vote barrier. False while this server joins.
+--- Whether a log whose last entry has this term and index reaches the vote barrier. Always false
+--- while this server is joining.
 ---@param term integer
 ---@param index integer
 ---@return boolean
@@ -85,7 +115,8 @@ function Rejoin:has_recovered()
   return self:may_elect(log:term_at(log:last()), log:last())
 end
 
--- Asks until each peer has answered.
+-- Sends raft_survey to every peer, and retries until all have answered. Meanwhile it reports the
+-- missing peers to the host, and after QUIET seconds also in the node's log.
 ---@param server raft.Server
 ---@return table<string, table> replies by id
 local function ask_all(server)
@@ -127,11 +158,14 @@ local function ask_all(server)
 end
 
 ---@class raft.Survey
----@field term integer The highest term of any server.
----@field last raft.Position The latest end of any log.
----@field incomplete string[] The logs of these servers may lack entries that they have acked.
----@field best? string Of the other servers, this one has the latest log.
+---@field term integer The highest term in the replies.
+---@field last raft.Position The last entry of the most up-to-date log in the replies.
+---@field incomplete string[] The servers whose logs may lack entries that they have acknowledged.
+---  This server is always among them.
+---@field best? string The peer with the most up-to-date log, among those that are not incomplete.
 
+-- Runs one survey and summarizes the replies. It also records the lowest script version, which a
+-- new group starts with (see hearsay.raft.versions).
 ---@param server raft.Server
 ---@return raft.Survey
 local function survey(server)
@@ -153,6 +187,8 @@ local function survey(server)
   return found
 end
 
+-- Surveys the peers until it is safe to join, and then stores the term and the vote barrier. Does
+-- nothing if another task is surveying, or the server has already joined.
 ---@param self raft.Rejoin
 local function join(self)
   if self.is_asking or self.server.log.vote_barrier then
@@ -197,7 +233,8 @@ function Rejoin:begin()
   end
 end
 
---- Waits briefly for the end of the survey, which takes only one round trip in a new group.
+--- If this server is joining, begins the survey and waits briefly for it to finish. In a new group
+--- the survey takes only one round trip.
 function Rejoin:wait()
   if not self.server.log.vote_barrier then
     self:begin()
@@ -205,10 +242,11 @@ function Rejoin:wait()
   end
 end
 
---- Compares the log with the last index that the leader says this server has acked. If the log
---- ends earlier, the disk was restored from a backup, and counts as an empty one.
+--- Detects a disk that was restored from a backup; the follower calls this for the leader's
+--- appends. If the log ends before an entry that this server has acknowledged, the server drops its
+--- vote barrier and joins again, as with an empty disk. A joining server begins its survey here.
 ---@param leader string
----@param stored integer
+---@param stored integer the last index that this server has acknowledged, according to the leader
 function Rejoin:check(leader, stored)
   local log = self.server.log
   if stored > log:last() and self:has_recovered() then

@@ -1,13 +1,14 @@
--- Bounds the bytes of changes that a server has passed on, while it does not know how fast the
--- group is. A sent change cannot be withdrawn, so a burst on a slow link would stall the group
--- long after its clients have given up. The other changes wait here, in order.
+-- Limits the bytes of changes that a server has sent on, since it does not know in advance how fast
+-- the group is. A change cannot be withdrawn once it is sent, so a burst on a slow link would stall
+-- the group long after the clients have given up. Changes that do not fit wait here, in order.
 --
--- As in TCP's slow start, the window grows with each change that is done in time while others wait.
+-- As in TCP's slow start, the window grows whenever a change completes in time while other changes
+-- are waiting. It halves, down to its initial size, when a sent change misses its deadline.
 
 local node = require "hearsay"
 
 local FIRST_BYTES = 64 << 10
-local GROWTH = 3 -- bytes, for each byte of such a change
+local GROWTH = 3 -- the window grows by this many bytes for each byte of a completed change
 
 ---@class raft.Sendable
 ---@field bytes integer The size of the change.
@@ -33,7 +34,8 @@ function send_window.new()
     Window)
 end
 
--- Lets changes pass, and drops those whose deadline comes before some time.
+-- Releases waiting changes in order while the window has room. On the way, it drops the changes
+-- whose deadline is at or before `too_soon`.
 ---@param self raft.SendWindow
 ---@param too_soon number
 local function let_pass(self, too_soon)
@@ -68,7 +70,7 @@ function Window:enter(change)
   return change.sent_at ~= false
 end
 
---- Notes the end of a change that has entered.
+--- Finishes a change that was passed to `enter`, adjusts the window, and releases waiting changes.
 ---@param change raft.Sendable
 ---@param is_done boolean whether it was applied
 function Window:leave(change, is_done)
@@ -78,7 +80,7 @@ function Window:leave(change, is_done)
   end
   local now = node.now()
   self.in_flight = self.in_flight - change.bytes
-  if now >= change.deadline then -- the others would take as long
+  if now >= change.deadline then -- the waiting changes would be just as slow
     self.bytes = math.max(FIRST_BYTES, self.bytes / 2)
     let_pass(self, now + (now - change.sent_at) / 2)
   elseif self.first <= self.last then

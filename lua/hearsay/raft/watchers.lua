@@ -4,7 +4,7 @@ local node = require "hearsay"
 
 ---@class raft.Watcher
 ---@field fn fun(leader: string?)
----@field leader? string The leader that its last call got.
+---@field leader? string The leader that `fn` last saw, or the leader when it was registered.
 
 local watchers = {}
 
@@ -16,7 +16,8 @@ function watchers.add(fn, leader)
   table.insert(list, { fn = fn, leader = leader })
 end
 
---- Calls those that know another leader. If no task can be started, the next call tries again.
+--- Calls, each in a new task, the watchers that have not seen this leader yet. If a task cannot be
+--- started, the next call of `notify` retries that watcher.
 ---@param leader? string
 function watchers.notify(leader)
   for _, watcher in ipairs(list) do
