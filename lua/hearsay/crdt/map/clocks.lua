@@ -1,20 +1,21 @@
---- The wall clocks of a map's nodes. Their median shows a node how wrong its own is.
+--- Tracks the wall clocks of a map's nodes. A node estimates the error of its own wall clock by
+--- comparing it with their median.
 ---
---- Of two clocks in the middle, either may be the wrong one. So a write is dated by the later, and
---- the present by the earlier: in doubt an entry lives longer.
+--- An even number of clocks has two medians, and either may be wrong. So we date a write by the
+--- later median, and take the current time from the earlier one, which favours keeping entries.
 
 local node = require "hearsay"
 
-local PATIENCE = 1.5 -- seconds from the first peer's offer until the node does without the rest
--- An offer that has waited, as during a pause, looks like a clock that has gone back. So a vote
--- falls by more than MAX_FALL only if an offer after PATIENCE confirms that.
+local PATIENCE = 1.5 -- seconds to wait for the other peers after the first peer's offer
+-- A delayed offer, such as one that waited during a pause, looks like a clock that has gone back.
+-- So a peer's offset drops by more than MAX_FALL only if an offer confirms the drop PATIENCE later.
 local MAX_FALL = 2 -- seconds
 
 --- An offset is a node's wall clock minus our node.now().
 ---@class hearsay.crdt.map.clocks.Clocks
 ---@field first_heard_at number
----@field votes table<string, number|false?> offsets by peer; false if it sends none
----@field fell_at table<string, number?> by peer, while a fall is not confirmed
+---@field votes table<string, number|false?> each peer's offset; false if its offers carry no time
+---@field fell_at table<string, number?> when each peer's unconfirmed drop was first seen
 ---@field early? number the lower median of the offsets, once enough peers were heard
 ---@field late? number the upper median
 local Clocks = {}
@@ -28,8 +29,9 @@ function map_clocks.new()
   return setmetatable({ first_heard_at = math.huge, votes = {}, fell_at = {} }, Clocks)
 end
 
+--- Records the wall clock in a peer's offer.
 ---@param id string
----@param wall_ms integer? from its offer
+---@param wall_ms integer? the peer's wall clock, if the offer has it
 function Clocks:note(id, wall_ms)
   self.first_heard_at = math.min(self.first_heard_at, node.now())
   local vote, old = wall_ms ~= nil and wall_ms / 1000 - node.now(), self.votes[id]
@@ -42,7 +44,8 @@ function Clocks:note(id, wall_ms)
   self.votes[id], self.fell_at[id] = vote, nil
 end
 
---- Takes the medians anew. It waits for no silent peer if a majority agrees with this node.
+--- Recomputes the medians. While some peers have not been heard and PATIENCE has not run out, it
+--- does so only if a majority of the clocks agree with this node's clock.
 function Clocks:update()
   local votes = { node.wall_time() - node.now() }
   local agreeing, is_waiting = 1, false
@@ -63,7 +66,8 @@ function Clocks:update()
   self.early, self.late = votes[(#votes + 1) // 2], votes[#votes // 2 + 1]
 end
 
---- The whole seconds by which this node's wall clock is behind at most, if that is known.
+--- Returns how far this node's wall clock is behind the upper median, in whole seconds, or nil if
+--- the median is not known yet.
 ---@return integer?
 function Clocks:lag()
   return self.late and math.floor(node.now() + self.late - node.wall_time() + 0.5)

@@ -1,9 +1,9 @@
---- The cells of a map that expire, as a binary heap. A deleted cell stays in the heap until it is
---- the first, until half of the heap is deleted, or until memory is short.
+--- A binary heap of a map's expiring cells, ordered by deadline. Deletion is lazy: a deleted cell
+--- stays until it reaches the top, over half of the heap is deleted, or memory runs short.
 
 ---@class hearsay.crdt.map.deadlines.Deadlines
 ---@field heap hearsay.crdt.map.store.Cell[]
----@field live integer how many of them the store still has
+---@field live integer the number of cells in the heap that are still in the store
 local Deadlines = {}
 Deadlines.__index = Deadlines
 
@@ -22,7 +22,7 @@ end
 
 ---@param heap hearsay.crdt.map.store.Cell[]
 ---@param cell hearsay.crdt.map.store.Cell
----@param at integer the place after the heap's last
+---@param at integer the first free index of the heap
 local function push(heap, cell, at)
   while at > 1 and heap[at // 2].expires_at > cell.expires_at do
     heap[at] = heap[at // 2]
@@ -56,7 +56,7 @@ function Deadlines:add(cell)
   self.live = self.live + 1
 end
 
---- Frees the deleted cells. It needs no memory.
+--- Removes the deleted cells from the heap. It works in place, and allocates no memory.
 function Deadlines:purge()
   local heap, count = self.heap, 0
   for at = 1, #heap do
@@ -70,7 +70,7 @@ function Deadlines:purge()
   end
 end
 
---- Call it after the store has deleted one of the cells.
+--- Call this after the store has deleted a cell that is in the heap.
 function Deadlines:note_deletion()
   self.live = self.live - 1
   if #self.heap > 2 * self.live then
@@ -79,7 +79,7 @@ function Deadlines:note_deletion()
   end
 end
 
---- The longest grace of the cells, in whole seconds.
+--- Returns the longest `grace` of any cell in the heap, rounded up to whole seconds.
 ---@return integer
 function Deadlines:max_grace()
   local grace = 0
@@ -89,7 +89,7 @@ function Deadlines:max_grace()
   return grace
 end
 
---- The cell that expires first, if its time is over.
+--- Returns the live cell with the earliest deadline, if that deadline has passed.
 ---@param now number
 ---@return hearsay.crdt.map.store.Cell?
 function Deadlines:first_due(now)

@@ -12,9 +12,9 @@ local node = require "hearsay"
 local tasks = require "hearsay.tasks"
 local replica = require "hearsay.crdt.replica"
 
-local PERIOD = 0.25 -- seconds from one write in the background to the next
-local MIN_WASTE = 16 << 10 -- bytes of later records, or of removed cells, that cause no compaction
-local CELL_BYTES = 64 -- beside its key and text
+local PERIOD = 0.25 -- seconds between background writes
+local MIN_WASTE = 16 << 10 -- less waste than this, in bytes, does not trigger a compaction
+local CELL_BYTES = 64 -- the estimated size of a cell, without its key and text
 local MAX_OVERRUN = 16 << 20 -- bytes beyond twice the first record at which changes wait for one
 local MAX_MISDATING = 10 -- seconds by which a record's date may be wrong
 local UNKNOWN_LAG = 1 << 40 -- seconds; the entries of such a record lose no time at the next start
@@ -22,7 +22,7 @@ local UNKNOWN_LAG = 1 << 40 -- seconds; the entries of such a record lose no tim
 ---@class hearsay.crdt.map.disk.Disk
 ---@field map hearsay.crdt.map.Map
 ---@field log hearsay.crdt.map.log.Log
----@field saved table<string, integer> the events in the log
+---@field saved table<string, integer> the version vector of the events that are in the log
 ---@field had_data? boolean whether the log had changes at the start
 ---@field recovery? hearsay.crdt.map.recovery.Recovery until the cluster's clocks are known
 ---@field tied? hearsay.crdt.map.recovery.Recovery after that, while the two medians differ
@@ -31,11 +31,11 @@ local UNKNOWN_LAG = 1 << 40 -- seconds; the entries of such a record lose no tim
 ---@field max_offset number
 ---@field must_compact boolean whether the log has wrong deadlines, or a compaction has failed
 ---@field compacting hearsay.tasks.Lock
----@field expired any[] dots for the next record
----@field forgotten string[] lives for the next record
----@field first_bytes integer of the first record
----@field later_bytes integer of the others
----@field peak integer the greatest weight after any record. A start needs memory for that
+---@field expired any[] the expired dots that the next record will list
+---@field forgotten string[] the forgotten lives that the next record will list
+---@field first_bytes integer the size of the first record
+---@field later_bytes integer the total size of the later records
+---@field peak integer the largest `weight` after any record. Loading the log needs that much memory
 ---@field is_unsynced? boolean
 ---@field syncing hearsay.tasks.Lock held while the timer waits for the disk
 local Disk = {}
@@ -56,10 +56,11 @@ local function weight(store)
   return store.bytes + CELL_BYTES * store.size
 end
 
--- Appends a record of all that the map has beyond a vector.
+-- Appends a record with all the changes that `vector` does not cover.
 ---@param self hearsay.crdt.map.disk.Disk
----@param vector table<string, integer> it is raised to the record's
----@param between? function makes it a first record; it is called after each chunk, and may wait
+---@param vector table<string, integer> is advanced in place to cover the new record
+---@param between? function given for a compaction, whose record holds the whole map. It is called
+---   after each chunk, and may wait
 ---@return integer offset
 ---@return integer bytes
 local function append_record(self, vector, between)
@@ -96,7 +97,8 @@ local function append_record(self, vector, between)
   return offset, bytes + length
 end
 
--- Whether the log lacks the cluster's time, by which the next life sees that its clock is behind.
+-- Whether the cluster's time in the log is missing or wrong. After a restart, the node needs that
+-- time to notice that its own clock is behind.
 ---@param self hearsay.crdt.map.disk.Disk
 ---@return boolean
 local function lacks_time(self)
@@ -106,7 +108,7 @@ end
 
 -- Appends what has changed since the last record.
 ---@param self hearsay.crdt.map.disk.Disk
----@param is_due? boolean appends a record even if nothing has
+---@param is_due? boolean append a record even if nothing has changed
 local function append_news(self, is_due)
   self.map:refresh()
   local store = self.map.store
@@ -117,7 +119,7 @@ local function append_news(self, is_due)
   end
 end
 
--- Replaces all records by one.
+-- Replaces all records by a single record that holds the whole map.
 ---@param self hearsay.crdt.map.disk.Disk
 local function compact(self)
   local vector, first_chunk = {}, self.log:next_chunk()
@@ -132,7 +134,8 @@ local function compact(self)
   self.log:retain(offset, first_chunk)
 end
 
--- Corrects what a wrong wall clock has done to the loaded deadlines, and to the records since.
+-- Corrects the loaded deadlines by the cluster's clocks. Requests a compaction if that changed a
+-- deadline, or if records with deadlines may have been dated by a wrong clock.
 ---@param self hearsay.crdt.map.disk.Disk
 ---@param clocks hearsay.crdt.map.clocks.Clocks
 local function check_clock(self, clocks)
@@ -159,6 +162,7 @@ local function is_compaction_due(self)
     or self.peak - weight(self.map.store) > math.max(self.peak // 4, MIN_WASTE)
 end
 
+-- Runs every PERIOD: checks the clock, appends new changes, compacts if that is due, and syncs.
 ---@param self hearsay.crdt.map.disk.Disk
 local function tend(self)
   self.map:refresh()
@@ -241,7 +245,7 @@ function Stored:sync()
   return self._disk:sync()
 end
 
---- The same, but raises the disk's error.
+--- Like `sync`, but raises an error if the disk fails.
 function Stored:save()
   replica.check_open("replica:save", self._disk.log and self._disk.log.logs)
   assert(self._disk:sync())

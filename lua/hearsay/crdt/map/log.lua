@@ -3,10 +3,12 @@
 ---     { format = 2, wall = w, lag = l, earliest = e, delta = [..], chunks = [offset, ..],
 ---       expired = [name, number, ..], forgotten = [name, ..], grace = g }
 ---
---- Its deadlines are times of the wall clock. `w` is that clock when it was written, and `l` the
---- seconds by which it was behind the cluster's at most, if known. `e` is the cluster's time when
---- the node last knew it, plus the time for which it has run since. A record that replaces others
---- has old cells, whose markers must stay for `g` seconds. Format 1 has no `l`, `e`, `g` or chunks.
+--- Deadlines in a record are wall-clock times. Format 1 has no `l`, `e`, `g` or chunks.
+---
+---   - `w` is the wall clock when the record was written.
+---   - `l` is the maximum number of seconds by which that clock was behind the cluster's, if known.
+---   - `e` is the cluster's time when the node last knew it, plus the node's running time since.
+---   - `g` appears in a compacted record, whose cells are old: their markers must stay `g` seconds.
 ---
 --- The entries of the key "data" are [bytes before, total bytes, part of a record's text]; a record
 --- that a crash has cut is ignored. The chunks of its delta are earlier entries of the key "cells".
@@ -46,7 +48,7 @@ function map_log.open(file)
   return setmetatable({ file = file, logs = assert(log.open(file)) }, Log)
 end
 
---- Raises, for a log that has lost a part, as by a salvage.
+--- Raises an error that tells the operator how to recover from a log with missing parts.
 ---@param problem string
 function Log:refuse(problem)
   error(("%s %s. Move the file away and start again: the node gets the map from its peers, "
@@ -74,7 +76,7 @@ function Log:append(record)
   return assert(first), #text
 end
 
----@return integer offset that the next chunk will have at least
+---@return integer offset a lower bound for the offset of the next chunk
 function Log:next_chunk()
   return (self.logs:last(CHUNKS) or -1) + 1
 end

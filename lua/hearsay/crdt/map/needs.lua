@@ -1,23 +1,25 @@
---- Names the changes of running nodes that a delta builds on, in place of repeating them. Their
---- writers send them to everybody anyway.
+--- The `needs` of a pushed delta name the changes of other running nodes that the delta depends on.
+--- The delta can then omit those changes, which their writers send to every node anyway.
 ---
----     [hash, count, count, ..]      for each of node.ids: the count of its present life, or 0
+---     [hash, count, count, ..]
 ---
---- The hash is of those dots, so it shows whether both sides mean the same lives.
+--- There is one count for each of node.ids: the number of events required from that node's current
+--- life, or 0. The hash covers those dots, so the receiver can check that it means the same lives.
 
 local json = require "hearsay.json"
 local map_store = require "hearsay.crdt.map.store"
 local node = require "hearsay"
 
-local MAX_REPEATED = 2 -- lives whose changes are cheap to repeat, which spares the peer a wait
+local MAX_REPEATED = 2 -- a delta includes the changes of up to this many lives, to avoid a wait
 
 local map_needs = {}
 
+--- Lists the peers' changes that this store has and the receiver may lack.
 ---@param store hearsay.crdt.map.store.Store
----@param running table<string, string> by peer: the name of its life
+---@param running table<string, string> the name of each peer's current life
 ---@param has table<string, integer> the receiver's vector
----@return integer[]? needs nil if they are few
----@return table<string, integer>? counts the same, by life
+---@return integer[]? needs nil if at most MAX_REPEATED lives have such changes
+---@return table<string, integer>? counts the same counts, keyed by the life's name
 function map_needs.make(store, running, has)
   local needs, counts, hash, lives = json.array({ 0 }), {}, 0, 0
   for place, id in ipairs(node.ids) do
@@ -35,7 +37,7 @@ function map_needs.make(store, running, has)
   return needs, counts
 end
 
---- Whether a store has what a delta needs.
+--- Whether the store has all the changes that `needs` names.
 ---@param store hearsay.crdt.map.store.Store
 ---@param running table<string, string>
 ---@param own_life string

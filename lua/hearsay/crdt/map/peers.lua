@@ -1,20 +1,20 @@
 --- The state that a map's sender and receiver share: the peers, their tokens, and the audits.
 ---
---- A node gives each peer a random *token*, and takes only deltas that name it. It draws a new one
---- whenever the peer's bound may be wrong: at a start, after a delta that it did not apply, and
---- when it forgets a life.
+--- A node gives each peer a random *token*, and accepts only deltas that carry this token. It picks
+--- a new token whenever the peer may overestimate its version vector: at startup, after it has
+--- discarded a delta, and when it forgets a life.
 ---
---- An old copy of a disk lacks the removals of lives that the others have forgotten, and no vector
---- shows that. So a node *audits* its cells against a full delta: at its start, and then ever less
---- often.
+--- An old copy of a disk may lack removals by lives that the other nodes have forgotten, and no
+--- version vector reveals this. So a node *audits* its cells by comparing them with a full delta:
+--- first at startup, and then at growing intervals.
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
-local NEAR = 2 -- places in the ring of nodes; farther peers are offered others' changes less often
-local LOSSY = 30 -- seconds
+local NEAR = 2 -- distance in the ring of nodes; more distant peers get fewer offers
+local LOSSY = 30 -- seconds for which a node sends no needs after a sign of message loss
 local FIRST_AUDIT_GAP, MAX_AUDIT_GAP = 5, 3600 -- seconds
-local AUDIT_PATIENCE = 20 -- seconds until a peer that has served an audit serves the next too
+local AUDIT_PATIENCE = 20 -- extra seconds before an audit reuses a peer from an earlier audit
 
 ---@class hearsay.crdt.map.peers.Held: hearsay.crdt.map.transfers.Message
 ---@field arrived_at number
@@ -22,16 +22,17 @@ local AUDIT_PATIENCE = 20 -- seconds until a peer that has served an audit serve
 ---@class hearsay.crdt.map.peers.Peer
 ---@field id string
 ---@field is_near boolean
----@field is_current? boolean whether it runs a later release than 0.10.0
----@field held hearsay.crdt.map.peers.Held[] its deltas that were not applied yet
----@field got_needs? boolean whether it was sent needs since our last offer
----@field is_audited? boolean whether an audit has used it
+---@field is_current? boolean whether the peer runs a release after 0.10.0
+---@field held hearsay.crdt.map.peers.Held[] the peer's deltas that we have not applied yet
+---@field got_needs? boolean whether we have sent the peer needs since our last offer
+---@field is_audited? boolean whether an audit has used this peer
 ---@field our_token integer
 ---@field its_token? integer
----@field has? table<string, integer> what it has once our transfer has arrived, under `its_token`
----@field is_pulling? boolean whether it waits for a delta
----@field needs_full? boolean whether that delta must be full
----@field is_owed_reply? boolean whether to tell it that we are equal
+---@field has? table<string, integer> a lower bound of the peer's vector once our transfer has
+---   arrived. It is reset when `its_token` changes
+---@field is_pulling? boolean whether the peer is waiting for the answer to its pull
+---@field needs_full? boolean whether that answer must be a full delta
+---@field is_owed_reply? boolean whether we must tell the peer that our digests are equal
 ---@field offered_at number when we last sent it an offer
 ---@field must_pull? boolean whether our own changes were too large to push
 ---@field behind_since? number since when it may lack changes of other nodes
@@ -50,13 +51,13 @@ local AUDIT_PATIENCE = 20 -- seconds until a peer that has served an audit serve
 ---@field source? hearsay.crdt.map.peers.Peer from which we are pulling
 ---@field source_heard_at number
 ---@field retirement hearsay.crdt.map.retirement.Retirement
----@field is_sending? boolean whether a turn waits for the disk
----@field shortages integer dispatch.shortages at the last turn
----@field has_failed? boolean whether an error has ended a turn, so a delta may never have left
----@field lossy_until number until when this node sends no needs
+---@field is_sending? boolean whether the sender is running; it may be waiting for the disk
+---@field shortages integer the result of dispatch.shortages at the last `catch_up`
+---@field has_failed? boolean whether the sender has raised, so that a delta may not have been sent
+---@field lossy_until number this node sends no needs until this time
 ---@field audit_at number
 ---@field audit_gap number
----@field has_warned? boolean of an old copy
+---@field has_warned? boolean whether the node has warned that its disk is an old copy
 
 local map_peers = {}
 
@@ -65,6 +66,8 @@ local function new_token()
   return node.random(1 << 32)
 end
 
+--- Gives a peer a new token, so that its deltas in flight are rejected. Also drops its held deltas,
+--- cancels our pull from it, and makes an offer due.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param peer hearsay.crdt.map.peers.Peer
 function map_peers.renew_token(self, peer)
@@ -72,14 +75,16 @@ function map_peers.renew_token(self, peer)
   self.pulls:cancel(peer.id)
 end
 
---- Makes pushes repeat other nodes' changes for a while, since needs would often wait.
+--- Records a sign of message loss. For a while, pushes include other nodes' changes instead of
+--- naming them in needs, because the receivers would often have to wait for those changes.
 ---@param self hearsay.crdt.map.peers.Sync
 function map_peers.note_loss(self)
   self.lossy_until = node.now() + LOSSY
 end
 
--- Begins each turn and each message. A lack of memory, tasks or timers may have stopped a transfer
--- or lost a delta, so all exchanges start anew after one.
+-- Call this before sending, and before handling a message. A shortage of memory, tasks or timers,
+-- or an error in the sender, may have stopped a transfer or lost a delta. In that case this
+-- restarts the exchange with every peer. It also refreshes the map.
 ---@param self hearsay.crdt.map.peers.Sync
 function map_peers.catch_up(self)
   local shortages = dispatch.shortages()
@@ -94,7 +99,8 @@ function map_peers.catch_up(self)
   self.map:refresh()
 end
 
--- A peer that has served an audit leaves the next one to the others, if they can be reached.
+-- Whether to audit against this peer now. A peer that has served an earlier audit becomes due
+-- later than the others, so that audits use different peers when they are reachable.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param peer hearsay.crdt.map.peers.Peer
 ---@return boolean?
@@ -102,6 +108,7 @@ function map_peers.is_audit_due(self, peer)
   return peer.is_current and node.now() >= self.audit_at + (peer.is_audited and AUDIT_PATIENCE or 0)
 end
 
+-- Records that our cells were compared with the peer's. If an audit was due, schedules the next.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param peer hearsay.crdt.map.peers.Peer
 function map_peers.note_audit(self, peer)

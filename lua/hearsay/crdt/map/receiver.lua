@@ -1,4 +1,5 @@
---- Takes the offers, pulls and deltas of a map's peers. hearsay.crdt.map.sync has the protocol.
+--- Handles the offers, pulls and deltas that a map's peers send. hearsay.crdt.map.sync describes
+--- the protocol.
 
 local errors = require "hearsay.errors"
 local map_delta = require "hearsay.crdt.map.delta"
@@ -10,7 +11,7 @@ local version_vector = require "hearsay.clock.version_vector"
 
 local MAX_HELD = 64 -- deltas of a peer that may wait for their needs
 local LATE = 0.25 -- seconds by which a delta may be slower than earlier messages
-local LATE_SHARE = 0.1 -- the same, as a part of the time that its entries have left
+local LATE_SHARE = 0.1 -- a late delta is refused if its delay is this fraction of a time to live
 
 local map_receiver = {}
 
@@ -19,6 +20,7 @@ local function plan_pull(peer)
   peer.has_news_since = peer.has_news_since or node.now()
 end
 
+-- Records a peer's life and token. A new token invalidates our bound of the peer's vector.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param peer hearsay.crdt.map.peers.Peer
 ---@param token integer
@@ -35,7 +37,7 @@ end
 
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param peer hearsay.crdt.map.peers.Peer
----@param vector table<string, integer> that it has reported
+---@param vector table<string, integer> the version vector that the peer has reported
 ---@param owners any
 local function take_vector(self, peer, vector, owners)
   local has = peer.has or {}
@@ -102,9 +104,9 @@ function map_receiver.take_pull(self, peer, list)
     or checksum ~= self.store.checksum >> 11 and has_same_events(self.store, vector)
 end
 
--- A delta that was held up, or has waited during a pause, may have entries that expired meanwhile.
--- A jump in the offset of the clocks shows that. If it has another cause, it only costs a pull,
--- since the next delta is taken in any case.
+-- Whether to refuse a delta because its entries may have expired while it was delayed in the
+-- network or by a pause. The delay shows as a jump in the offset between the two clocks. A false
+-- alarm costs only a pull, because two deltas in a row are never refused for this reason.
 ---@param peer hearsay.crdt.map.peers.Peer
 ---@param message hearsay.crdt.map.transfers.Message
 ---@return boolean
@@ -116,9 +118,10 @@ local function is_outdated(peer, message)
   return peer.was_late
 end
 
--- Whether a delta has changes of an earlier life of this node that its disk lacks. They were on
--- that disk before they were sent. An unknown life may only have been forgotten, if it has no
--- cells; or if it comes after the first audit, from a peer's old copy.
+-- Whether a delta proves that this node's disk is an old copy. A node syncs its changes before it
+-- sends them, so a peer should never have changes from our earlier lives that our disk lacks. An
+-- unknown life is no proof if it has no cells, since we may have forgotten it. Nor is it proof
+-- after the first audit, since it may then come from a peer's old copy.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param delta any[]
 ---@return boolean

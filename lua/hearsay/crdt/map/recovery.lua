@@ -1,12 +1,12 @@
---- Loads a map from its log. The wall clock gives an estimate of the time for which the node was
---- down, and the cluster's clocks correct it later. Markers keep all the time that they had on the
---- disk: if a wrong clock dropped one, the other nodes would take the gap for a removal.
+--- Loads a map from its log. The node estimates its downtime from its wall clock, and corrects the
+--- estimate later from the cluster's clocks. Downtime is not subtracted from markers: if a wrong
+--- clock dropped a marker, the other nodes would mistake the gap for a removal.
 
 local map_delta = require "hearsay.crdt.map.delta"
 local node = require "hearsay"
 
--- The errors of the wall clock that are corrected, in seconds. A slow message looks like a small
--- error, and must not shorten a time to live.
+-- A wall clock that is ahead or behind by at most this many seconds is not corrected. A slow
+-- message looks like a small clock error, and must not shorten a time to live.
 local MIN_AHEAD, MIN_BEHIND = 2, 60
 
 --- When a loaded record was written: by the wall clock, and as estimated on this life's clock.
@@ -16,10 +16,11 @@ local MIN_AHEAD, MIN_BEHIND = 2, 60
 ---@field store hearsay.crdt.map.store.Store
 ---@field loaded_at number
 ---@field loaded_wall number
----@field offset? number of the last correction
+---@field offset? number the offset that was last passed to `correct`
 ---@field estimates table<hearsay.crdt.map.store.Cell, hearsay.crdt.map.recovery.Moment?> the loaded
 ---   cells that expire. The keys are weak, so a replaced cell takes no memory
----@field hidden table<hearsay.crdt.map.store.Cell, true?> those that seem expired, and may return
+---@field hidden table<hearsay.crdt.map.store.Cell, true?> the cells that have expired by the
+---   estimate, and that a correction may bring back
 local Recovery = {}
 Recovery.__index = Recovery
 Recovery.__hearsay_data = false
@@ -29,7 +30,7 @@ local map_recovery = {}
 ---@param self hearsay.crdt.map.recovery.Recovery
 ---@param log hearsay.crdt.map.log.Log
 ---@param record hearsay.crdt.map.log.Record
----@return integer bytes of its chunks
+---@return integer bytes the total size of the record's chunks
 local function load_record(self, log, record)
   local store, estimates, bytes = self.store, self.estimates, 0
   -- If the wall clock has gone back, no entry gets more time than it had left.
@@ -69,10 +70,11 @@ local function load_record(self, log, record)
   return bytes
 end
 
---- Fills an empty store. Raises if the log is not whole.
+--- Loads the log into an empty store. Raises if part of the log is missing.
 ---@param store hearsay.crdt.map.store.Store
 ---@param log hearsay.crdt.map.log.Log
 ---@param on_record fun(record: hearsay.crdt.map.log.Record, bytes: integer) is called after each
+---   record has been loaded
 ---@return hearsay.crdt.map.recovery.Recovery? # nil if there are no deadlines to correct
 function map_recovery.load(store, log, on_record)
   local self = setmetatable({ store = store, estimates = setmetatable({}, { __mode = "k" }),
@@ -93,8 +95,8 @@ function map_recovery.load(store, log, on_record)
   end
 end
 
--- The seconds by which the cluster's clocks move the deadlines of a record. The others may be the
--- wrong ones, so they shorten a deadline only if this clock has gone far back.
+-- Returns the seconds to add to a record's deadlines, according to the cluster's clocks. Those
+-- clocks may be wrong themselves, so they shorten a deadline only if our clock has gone far back.
 ---@param self hearsay.crdt.map.recovery.Recovery
 ---@param moment hearsay.crdt.map.recovery.Moment
 ---@param offset number
@@ -108,10 +110,10 @@ local function shift_of(self, moment, offset)
   return 0
 end
 
---- Gives the loaded cells their deadlines by the cluster's clocks, where this node's was wrong.
---- A second call replaces the first one's correction, but brings no cell back.
+--- Corrects the deadlines of the loaded cells by the cluster's clocks, if this node's clock was
+--- wrong. A second call replaces the first correction, but does not bring expired cells back.
 ---@param offset number the cluster's wall clock minus node.now()
----@return boolean # whether it has changed one
+---@return boolean # whether any deadline has changed
 function Recovery:correct(offset)
   local store, moved = self.store, {}
   for cell, moment in pairs(self.estimates) do

@@ -1,11 +1,14 @@
 --- Forgets the lives of a map that no node needs any more, so that restarts leave nothing behind.
 ---
---- A life that has ended and has no cells is a candidate. Once every peer has reported all events
---- that this node had at that time (the *goal*), no node lacks its removals: it is causally stable.
---- A peer with a slow clock may still have its cells, so a report counts only if the same lives
---- have cells on both sides. Then it is retired: this node no longer sends it, but still reports
---- it, so that slower peers do not send it either. After a grace period it is forgotten. Learning
---- of it again does no harm.
+--- A life is a candidate if it has ended and has no cells or markers. When this node picks the
+--- candidates, it saves its version vector as the *goal*. Once every peer has reported a vector
+--- that reaches the goal, every node has the candidates' removals: they are causally stable. A peer
+--- with a slow clock may still hold a candidate's cells, so a report counts only if the same lives
+--- have cells on both sides.
+---
+--- The candidates are then *retired*. This node no longer sends a retired life, but keeps it in its
+--- vector, so that slower peers do not send it either. After a grace period, the node forgets the
+--- life. Learning of a forgotten life again does no harm.
 
 local node = require "hearsay"
 local sorted = require "hearsay.sorted"
@@ -14,10 +17,10 @@ local GRACE = 30 -- seconds
 
 ---@class hearsay.crdt.map.retirement.Retirement
 ---@field store hearsay.crdt.map.store.Store
----@field running table<string, string> by peer: the name of its life
+---@field running table<string, string> the name of each peer's current life
 ---@field goal? table<string, integer>
 ---@field candidates string[]
----@field has_goal table<string, boolean?> by peer
+---@field has_goal table<string, boolean?> the peers that have reported reaching the goal
 local Retirement = {}
 Retirement.__index = Retirement
 Retirement.__hearsay_data = false
@@ -30,7 +33,8 @@ function retirement.new(store)
   return setmetatable({ store = store, running = {}, candidates = {}, has_goal = {} }, Retirement)
 end
 
---- Notes the life of a peer. After a restart it may have less than it has reported.
+--- Records a peer's current life. A restarted peer may have lost events that it had reported, so a
+--- new life cancels the goal and all retirements.
 ---@param id string
 ---@param name string
 function Retirement:note_life(id, name)
@@ -42,7 +46,7 @@ function Retirement:note_life(id, name)
   end
 end
 
---- Notes what a peer has.
+--- Checks whether the version vector that a peer has reported reaches the goal.
 ---@param id string
 ---@param vector table<string, integer>
 ---@param owners integer? see Store:owners; release 0.10.0 sends none
@@ -88,7 +92,8 @@ local function have_all_goal(self)
   return true
 end
 
---- Takes the next step. Call it about once a second.
+--- Sets a goal if there is none, or retires the candidates if all peers have reached the goal. Then
+--- forgets the lives whose grace period is over. Call it about once a second.
 ---@param own_life string
 ---@return boolean # whether it has forgotten a life
 function Retirement:step(own_life)

@@ -1,4 +1,5 @@
---- Sends a map's offers, pulls and deltas, in turns. hearsay.crdt.map.sync has the protocol.
+--- Sends a map's offers, pulls and deltas, once in each gossip window (a "turn").
+--- hearsay.crdt.map.sync describes the protocol.
 
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
@@ -12,22 +13,23 @@ local replica = require "hearsay.crdt.replica"
 local text_parts = require "hearsay.internal.text_parts"
 
 local PUSH_EVENTS, PUSH_BYTES = 256, 8192 -- the largest delta that is sent without a pull
-local RETRY = 1 -- seconds from one offer to the next, while a peer may lack something
-local HEARTBEAT = 5 -- the same, while it lacks nothing
-local BUSY_HEARTBEAT = 20 -- the same, while a far peer gets deltas with needs
+local RETRY = 1 -- seconds between offers to a peer that may lack changes
+local HEARTBEAT = 5 -- seconds between offers otherwise
+local BUSY_HEARTBEAT = 20 -- replaces HEARTBEAT for a distant peer that gets deltas with needs
 local HOLD = 0.3 -- seconds until a held delta causes a pull
-local PULL_TIMEOUT = 2 -- seconds without a part of the answer, until the next peer is asked too
+local PULL_TIMEOUT = 2 -- seconds without progress before we pull from another peer
 
 local map_sender = {}
 
---- A turn makes its messages, waits until the state in them is on disk, and then calls these.
+--- Functions that each send one message. A turn first builds its messages, then waits until the
+--- state in them is on disk, and only then calls these functions.
 ---@alias hearsay.crdt.map.sender.Sends function[]
 
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param peer hearsay.crdt.map.peers.Peer
 ---@param sends hearsay.crdt.map.sender.Sends
 ---@param delta any[]
----@param items string[] of its transfer
+---@param items string[] the delta's message, encoded as the items of a transfer
 local function add_delta(self, peer, sends, delta, items)
   local has = assert(peer.has)
   map_delta.advance(has, delta)
@@ -39,7 +41,8 @@ local function add_delta(self, peer, sends, delta, items)
   end)
 end
 
--- Other tasks run between the chunks of a large answer.
+-- Builds the delta that answers a peer's pull. It yields between the chunks of a large delta, so
+-- that other tasks can run.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param peer hearsay.crdt.map.peers.Peer
 ---@param sends hearsay.crdt.map.sender.Sends
@@ -106,18 +109,18 @@ local function add_offer(self, peer, sends, is_reply)
   end)
 end
 
--- Pushes this node's own changes, if it can.
+-- Pushes this node's own changes to a peer, if there are any and the delta is small enough.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param peer hearsay.crdt.map.peers.Peer
 ---@param has table<string, integer>
 ---@param sends hearsay.crdt.map.sender.Sends
----@return number # the seconds after the last offer at which the next is due
+---@return number # the interval in seconds between the last offer and the next offer
 local function push(self, peer, has, sends)
   local life = self.store.lives[replica.life()]
   local heartbeat = peer.got_needs and not peer.is_near and BUSY_HEARTBEAT or HEARTBEAT
   if map_delta.measure(self.store, has) == 0 then
     return heartbeat
-  elseif not life or life.count <= (has[life.name] or 0) then -- their writer sends them too
+  elseif not life or life.count <= (has[life.name] or 0) then -- other writers push their own
     peer.behind_since = peer.behind_since or node.now()
     return peer.is_near and node.now() - peer.behind_since >= RETRY and RETRY or heartbeat
   elseif peer.must_pull then
@@ -129,6 +132,8 @@ local function push(self, peer, has, sends)
   return 0
 end
 
+-- Prepares this turn's messages to a peer: the answer to its pull, or else a push and an offer if
+-- they are due. No delta is sent while the deadlines loaded from disk may still need correcting.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param peer hearsay.crdt.map.peers.Peer
 ---@param sends hearsay.crdt.map.sender.Sends
@@ -148,6 +153,7 @@ local function serve(self, peer, sends)
   end
 end
 
+-- Returns when the peer's oldest held delta arrived, if that delta has waited HOLD or longer.
 ---@param peer hearsay.crdt.map.peers.Peer
 ---@return number?
 local function stuck_since(peer)
@@ -157,7 +163,8 @@ local function stuck_since(peer)
   end
 end
 
--- Only the source answers with a delta of any size. Any other peer just repeats its pushes.
+-- Prepares a pull. Only the source is asked for a delta. Any other peer gets `only_pushes`, which
+-- makes it push its changes again, together with their dependencies.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param peer hearsay.crdt.map.peers.Peer
 ---@param sends hearsay.crdt.map.sender.Sends
@@ -183,7 +190,8 @@ local function pull_from(self, peer, sends)
   end)
 end
 
--- Makes the peer that has waited longest the source, unless a pull is making progress.
+-- Chooses the source, which is the peer to pull from: the peer whose changes have waited longest.
+-- While a pull is making progress, it keeps the source, and only asks stuck peers to push again.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param sends hearsay.crdt.map.sender.Sends
 local function add_pull(self, sends)

@@ -1,11 +1,11 @@
--- What the callbacks of a map follow. A *slot* is the key of a value or a counter, or a key and one
--- element of its set.
+-- The units in which a map reports changes to its callbacks. A *slot* is either the key of a value
+-- or a counter, or the key of a set together with one of its elements.
 
 local map_store = require "hearsay.crdt.map.store"
 local sorted = require "hearsay.sorted"
 
 local SET = map_store.SET
-local BETWEEN = "\xff" -- a key and an element; no UTF-8 has this byte
+local BETWEEN = "\xff" -- separates a key from an element; this byte never occurs in UTF-8
 
 ---@param slot string
 ---@return string key
@@ -18,6 +18,7 @@ local function split(slot)
   return slot
 end
 
+-- Returns the JSON text that a slot currently shows, or nil if the slot is empty.
 ---@param store hearsay.crdt.map.store.Store
 ---@param slot string
 ---@return string?
@@ -47,7 +48,7 @@ local function watch(self)
   end
 end
 
--- One cell for each slot that shows something, in the order of the writes of each life.
+-- Returns a key and text for each non-empty slot, ordered by life and then by event number.
 ---@param store hearsay.crdt.map.store.Store
 ---@return { key: string, text: string }[]
 local function shown_cells(store)

@@ -9,13 +9,13 @@
 ---   - A cell that expires leaves a *marker* under its dot, for as long again as it has lived here.
 ---     Other nodes may still have the cell, and must not take its absence for a removal.
 ---
---- `insert` and `delete` allocate, and call functions, only before or after their work. So a lack
---- of memory leaves no half of a cell.
+--- `insert` and `delete` allocate memory and call functions only before or after they update the
+--- tables. So running out of memory never leaves a cell half inserted or half deleted.
 
 local deadlines = require "hearsay.crdt.map.deadlines"
 local sorted = require "hearsay.sorted"
 
-local MIN_REMOVALS = 256 -- that are kept, beside one for every two cells
+local MIN_REMOVALS = 256 -- the store keeps up to this many removals, plus one per two cells
 local MIN_SHRINK = 32 -- items; smaller tables are not worth a copy
 local STACK_SLOTS = 128 -- for the deepest call of a change, and a hook
 local SWEEP_RATE = 20000 -- dots a second that are searched for old markers
@@ -47,22 +47,22 @@ local SWEEP_RATE = 20000 -- dots a second that are searched for old markers
 ---@field lives table<string, hearsay.crdt.map.store.Life?> by name
 ---@field kinds table<string, any>[] by kind and key: the first cell. A set has one by element
 ---@field size integer how many cells it has
----@field bytes integer of their keys and texts
----@field peak integer the most cells since `kinds` was made
----@field set_sizes table<string, integer?> by key: the cells of a set that has had several
----@field set_peaks table<string, integer?> the same as `peak`, for a large set
----@field markers integer how many it has
----@field downtime number seconds that new markers stay longer, while a log is loaded
----@field sweep_at number when to look for old ones
+---@field bytes integer the total size of the cells' keys and texts
+---@field peak integer the largest number of cells since `kinds` was created
+---@field set_sizes table<string, integer?> the number of cells in each set that has had several
+---@field set_peaks table<string, integer?> like `peak`, for each large set
+---@field markers integer the number of markers
+---@field downtime number seconds that are added to new markers while a log is being loaded
+---@field sweep_at number the time of the next search for expired markers
 ---@field is_repaired? boolean whether a full delta has deleted a cell, perhaps without any event
----@field removal_count integer of all lives
----@field checksum integer of the dots of all cells that do not expire
+---@field removal_count integer the number of removals that all lives keep
+---@field checksum integer the sum of the hashes of the dots of all cells that do not expire
 ---@field deadlines hearsay.crdt.map.deadlines.Deadlines
----@field before_change? fun(cell: hearsay.crdt.map.store.Cell) it comes or goes
----@field on_deadline? fun(cell: hearsay.crdt.map.store.Cell) it comes, and will expire
+---@field before_change? fun(cell: hearsay.crdt.map.store.Cell) called before an insert or a delete
+---@field on_deadline? fun(cell: hearsay.crdt.map.store.Cell) called on inserting an expiring cell
 ---@field on_expiry? fun(cell: hearsay.crdt.map.store.Cell)
 ---@field on_forget? fun(name: string)
----@field on_conflict? fun(key: string) a key has got a second kind
+---@field on_conflict? fun(key: string) called when a key gets cells of a second kind
 local Store = {}
 Store.__index = Store
 
@@ -70,8 +70,8 @@ local VALUE, COUNTER, SET = 1, 2, 3
 
 local map_store = { VALUE = VALUE, COUNTER = COUNTER, SET = SET }
 
---- Call it before changing a store. The watchdog's hook needs room on the stack, so without that a
---- lack of memory can raise at any instruction. A function with many locals makes the room.
+--- Grows the Lua stack, by calling a function with many locals. Call it before changing a store.
+--- The watchdog's hook needs stack space, so otherwise any instruction could run out of memory.
 map_store.grow_stack = assert(load("do return end local _" .. (", _"):rep(STACK_SLOTS),
   "=lua/hearsay/crdt/map/store.lua"))
 
@@ -92,7 +92,7 @@ end
 
 map_store.hash_dot = hash_dot
 
---- Returns a life, which it makes if it is new.
+--- Returns the life with this name, and creates it if necessary.
 ---@param name string
 ---@return hearsay.crdt.map.store.Life
 function Store:life(name)
@@ -122,7 +122,7 @@ function Store:forget(life)
   end
 end
 
---- The count of each life.
+--- Returns the version vector: the number of applied events of each life.
 ---@return table<string, integer>
 function Store:vector()
   local vector = {}
@@ -231,7 +231,7 @@ local function shrink_set(self, key, size)
   self.set_peaks[key] = set.peak >= MIN_SHRINK and set.peak or nil
 end
 
---- Takes a cell out, without an event.
+--- Deletes a cell from this store, without recording a removal event.
 ---@param cell hearsay.crdt.map.store.Cell
 ---@param marker? number leaves a marker until this time
 function Store:delete(cell, marker)
@@ -276,7 +276,7 @@ function Store:delete(cell, marker)
   end
 end
 
---- Adds a marker, for a cell that has expired before it came.
+--- Adds a marker for a cell that had already expired when it arrived.
 ---@param life hearsay.crdt.map.store.Life
 ---@param number integer
 ---@param marker number
@@ -313,8 +313,8 @@ local function sweep(self, now)
   self.sweep_at = now + 1 + (self.size + self.markers) / SWEEP_RATE
 end
 
---- Deletes the cells and markers whose time is over. Each node does that by itself, so it is no
---- event.
+--- Deletes expired cells and markers. Each node does this independently, so an expiry is not an
+--- event and is not replicated.
 ---@param now number
 function Store:expire(now)
   map_store.grow_stack()
@@ -331,7 +331,7 @@ function Store:expire(now)
   end
 end
 
---- Raises the floor of a life.
+--- Drops a life's recorded removals up to the event `floor`, which becomes the life's new floor.
 ---@param life hearsay.crdt.map.store.Life
 ---@param floor integer
 function Store:drop_removals(life, floor)
@@ -343,8 +343,8 @@ function Store:drop_removals(life, floor)
   self.removal_count = self.removal_count - first // 3
 end
 
---- Notes that an event of a life has removed a dot, unless it has that note. If there are too many
---- notes, each life drops its older half.
+--- Records that an event of `life` removed the dot (`name`, `number`), unless this is already
+--- recorded. If the store has too many removals, each life drops the older half of its removals.
 ---@param life hearsay.crdt.map.store.Life
 ---@param event integer
 ---@param name string
@@ -366,7 +366,8 @@ function Store:note_removal(life, event, name, number)
   end
 end
 
---- The kind that a key shows. Of concurrent kinds a set hides a counter, and both hide a value.
+--- Returns the visible kind of a key. After concurrent writes of different kinds, a set hides a
+--- counter, and both hide a value.
 ---@param key string
 ---@return integer?
 function Store:kind_of(key)
@@ -403,7 +404,8 @@ function Store:collect(list, key, kind, element)
   return list
 end
 
---- Of the concurrent values of a key, the one with the latest time.
+--- Returns the cell with the latest time among a key's concurrent values. The name of the life
+--- breaks ties.
 ---@param key string
 ---@return hearsay.crdt.map.store.Cell
 function Store:winner(key)

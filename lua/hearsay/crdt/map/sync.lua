@@ -1,22 +1,28 @@
---- Shares a map by its deltas, for hearsay.crdt.gossip.
+--- Replicates a map for hearsay.crdt.gossip, by sending deltas. hearsay.crdt.map lists the
+--- invariants and the papers, and hearsay.crdt.map.store defines lives, cells and dots.
 ---
----     NAME_offer   { token, life, digest, at, is_reply,       "pull from me, unless we are equal"
----                    owners, wall_ms }
----     NAME_pull    [token, life, checksum, vector, owners, wants_full,      a transfer
----                    only_pushes]
----     NAME         [your token, my token, delta, needs]                     a transfer
+--- There are three messages, where NAME is the gossip option `name`. A pull and a delta may be
+--- large, so they are sent as transfers (hearsay.crdt.map.transfers).
+---
+---     NAME_offer   { token, life, digest, at, is_reply, owners, wall_ms }
+---                  "Pull from me, unless your digest equals mine."
+---     NAME_pull    [token, life, checksum, vector, owners, wants_full, only_pushes]
+---                  "Send me the changes that my version vector lacks."
+---     NAME         [receiver's token, sender's token, delta, needs]
+---                  A delta, which is either pushed or the answer to a pull.
 ---
 --- Release 0.10.0 sends no `owners`. Such a peer gets neither `needs` nor chunks.
 ---
---- A node knows a lower bound of each peer's version vector. It pushes its own changes at once if
---- that delta is small. Anything else it offers, and the peer pulls from one node at a time, so a
---- large repair arrives once. Each peer has at most one transfer of each type, and there is no
---- queue: the next delta is made from the store.
+--- A node keeps a lower bound of each peer's version vector. It pushes its own changes to the peer
+--- right away if the delta is small. For all other changes it only sends an offer. The peer pulls
+--- from one node at a time, so a large repair is not sent several times. At most one transfer of
+--- each type is in flight to a peer. There is no queue: the next delta is computed from the store.
 ---
---- A pushed delta may name the changes of other nodes that it needs (hearsay.crdt.map.needs). The
---- receiver holds it until they have come, and pulls if that takes long. That is a sign of loss, so
---- it then repeats such changes in its own pushes for a while. During another pull it sends
---- `only_pushes`, which asks the peer to do the same.
+--- A pushed delta may depend on other nodes' changes, and name them in `needs` instead of including
+--- them (hearsay.crdt.map.needs). The receiver holds the delta until those changes arrive, and
+--- pulls if they take too long. Such a delay suggests message loss, so for a while the receiver
+--- includes the dependencies in its own pushes. If it is already pulling from another node, it sets
+--- `only_pushes`, which asks the peer to do the same instead of answering the pull.
 
 local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
@@ -34,6 +40,8 @@ local RETIREMENT_PERIOD = 1 -- seconds
 
 local map_sync = {}
 
+-- Advances the retirement of old lives. If a life was forgotten, renews every peer's token, and
+-- removes the life from our bounds of the peers' vectors.
 ---@param self hearsay.crdt.map.peers.Sync
 local function retire(self)
   map_peers.catch_up(self)
@@ -52,7 +60,7 @@ end
 --- Registers the handlers and the timers. Call it in the script's main part.
 ---@param map hearsay.crdt.map.Map
 ---@param name string the type of the messages
----@param window number seconds from one turn to the next
+---@param window number seconds between two runs of hearsay.crdt.map.sender
 function map_sync.start(map, name, window)
   local self = { map = map, store = map.store, name = name, peers = {}, source_heard_at = 0,
     retirement = retirement.new(map.store), shortages = dispatch.shortages(), has_failed = false,

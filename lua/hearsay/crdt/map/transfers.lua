@@ -1,5 +1,6 @@
---- The items of a map's transfers. Each transfer carries one JSON array: as its only item, or as
---- parts of its text. Chunks of a delta may come first, each in parts and followed by `true`.
+--- Encodes a map's messages as items of hearsay.internal.transfer. Each transfer carries one JSON
+--- array, either as a single item or split into strings. The chunks of a large delta may precede
+--- the array. Each chunk is split into strings, and ends with the item `true`.
 
 local errors = require "hearsay.errors"
 local flow = require "hearsay.flow"
@@ -47,8 +48,8 @@ function map_transfers.add_list(items, text)
 end
 
 ---@param name string the type of the messages
----@param take fun(src: string, message: hearsay.crdt.map.transfers.Message?) is called without a
----   message while one is arriving
+---@param take fun(src: string, message: hearsay.crdt.map.transfers.Message?) is called with each
+---   complete message, and with nil when a part other than the last has arrived
 ---@return hearsay.internal.transfer.Transfers
 function map_transfers.start(name, take)
   local unfinished = {} -- by peer

@@ -1,20 +1,21 @@
--- Brings changes and expiries into the store of a map, and reports them to its callbacks. A change
--- that an error interrupts is completed before the map is used again.
+-- Applies changes and expiries to a map's store, and reports them to the map's callbacks. If an
+-- error interrupts a change, the change is completed before the map is used again, or dropped if it
+-- was a local write that had no effect yet.
 
 local map_delta = require "hearsay.crdt.map.delta"
 local map_store = require "hearsay.crdt.map.store"
 local slots = require "hearsay.crdt.map.slots"
 
 local VALUE = map_store.VALUE
-local EXPIRY_PERIOD = 0.05 -- seconds from one look for expired entries to the next
+local EXPIRY_PERIOD = 0.05 -- seconds between checks for expired entries
 
 --- A change that an error may have interrupted.
 ---@class hearsay.crdt.map.Pending
 ---@field delta any[]
 ---@field origin number
 ---@field chunks? hearsay.crdt.map.delta.Chunks
----@field life? hearsay.crdt.map.store.Life of a local change, unless it is that life's first
----@field size? integer of that life before it, if it only adds a cell
+---@field life? hearsay.crdt.map.store.Life the writer of a local change; nil for its first change
+---@field size? integer the size of that life before the change, if the change removes no cell
 
 ---@param self hearsay.crdt.map.Map
 ---@return number
@@ -24,7 +25,8 @@ end
 
 local refresh
 
--- Ends a change: reports it, and sees to it that entries expire without a read.
+-- Reports a finished change to the callbacks, and starts the expiry timer if it is needed, so that
+-- entries expire even if nobody reads the map.
 ---@param self hearsay.crdt.map.Map
 local function finish(self)
   if self.node and not self.timer and self.store.deadlines.live > 0 then
@@ -61,8 +63,8 @@ local function complete(self)
   return is_changed
 end
 
--- Ends an interrupted change. One of this node must not wait for a large table to double, since it
--- would block the removals that free the memory.
+-- Completes or drops an interrupted change. A local change must not depend on memory for doubling a
+-- large table, because it would then block the removals that could free that memory.
 ---@param self hearsay.crdt.map.Map
 ---@param pending hearsay.crdt.map.Pending
 local function resume(self, pending)
@@ -75,6 +77,7 @@ local function resume(self, pending)
   complete(self)
 end
 
+-- Brings the map up to date: resolves an interrupted change, and deletes expired entries.
 ---@param self hearsay.crdt.map.Map
 function refresh(self)
   if self.pending then
@@ -93,10 +96,10 @@ end
 ---@alias hearsay.crdt.map.Write
 ---| { kind: integer, texts: string[], ms: number|false, time?: integer }
 
--- Makes one change, as a delta: it removes some cells and those that the key's kind hides, and
--- perhaps writes new ones.
+-- Makes a local change by building a delta and applying it. The delta removes the cells in `old`
+-- and any cells that the key's current kind hides, and adds the cells of `write`, if given.
 ---@param self hearsay.crdt.map.Map
----@param name string of the writer
+---@param name string the name of the writing replica
 ---@param key string
 ---@param old hearsay.crdt.map.store.Cell[]
 ---@param write? hearsay.crdt.map.Write
