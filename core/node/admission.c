@@ -99,7 +99,7 @@ static void report(const struct admission *a, struct slice value)
 /* Tells the live host of a new queue, of the refusals since the last call, and of the end. */
 static void report_queue(struct admission *a)
 {
-  if (a->reported == ADMISSION_CALM && admission_has_queue(a)) {
+  if (a->reported == ADMISSION_NORMAL && admission_has_queue(a)) {
     report(a, SLICE("takes live_drain"));
     a->reported = ADMISSION_QUEUEING;
   }
@@ -109,9 +109,9 @@ static void report_queue(struct admission *a)
     report(a, slice_of(value));
     a->reported = ADMISSION_REFUSING;
     a->refused = 0;
-  } else if (a->reported != ADMISSION_CALM && !admission_has_queue(a)) {
+  } else if (a->reported != ADMISSION_NORMAL && !admission_has_queue(a)) {
     report(a, SLICE("true"));
-    a->reported = ADMISSION_CALM;
+    a->reported = ADMISSION_NORMAL;
   }
 }
 
@@ -313,7 +313,7 @@ int64_t admission_deadline_us(const struct admission *a, int has_lines)
   if ((has_lines && admission_next_way(a) != ADMISSION_LEAVE) ||
       (admission_has_queue(a) && has_room(a)))
     return now_us(a);
-  const int has_news = a->is_live && (a->refused > 0 || a->reported != ADMISSION_CALM);
+  const int has_news = a->is_live && (a->refused > 0 || a->reported != ADMISSION_NORMAL);
   const int is_recovering = a->step < USUAL_STEP;
   if (has_lines || admission_has_queue(a) || has_news || is_recovering)
     return a->tick_end_us;

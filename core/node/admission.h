@@ -48,7 +48,7 @@ struct admission {
   struct envelope envelope;
 
   uint64_t refused; /* requests that got error 11, and that the live host has not heard of */
-  enum { ADMISSION_CALM, ADMISSION_QUEUEING, ADMISSION_REFUSING } reported; /* to the live host */
+  enum { ADMISSION_NORMAL, ADMISSION_QUEUEING, ADMISSION_REFUSING } reported; /* to the live host */
   int64_t next_warning_us;
 };
 

@@ -148,11 +148,11 @@ local function footer(page, results, run, for_maelstrom)
       longest.src, longest.dest))
   end
   fault_windows(page, run.faults, run.duration_us)
-  local struck = lists.filter(accounts.of(run).faults, function(of)
-    return (of.effects or 0) > 0
+  local with_effects = lists.filter(accounts.of(run).faults, function(fault)
+    return (fault.effects or 0) > 0
   end)
-  if struck[1] then
-    page:row("Effects", table.concat(lists.map(struck, effects.describe), page.signs.dot))
+  if with_effects[1] then
+    page:row("Effects", table.concat(lists.map(with_effects, effects.describe), page.signs.dot))
   end
   if run.opts.program and run.opts.program.caveat then
     page:row("Note", run.opts.program.caveat)

@@ -36,7 +36,7 @@ local lists = require "sim.base.lists"
 ---| "difference" # the nodes' data differ in the end
 ---| "stack"
 ---| "condition" # a condition of the run that the user must know, such as a check that was off
----| "favour" # the program relies on something that only the simulator provides
+---| "leniency" # the program relies on something that only the simulator provides
 ---| "remedy"
 ---| "output" # the nodes have printed something
 ---| "history note"
@@ -96,7 +96,7 @@ local TOPICS = {
   { topic = "difference", role = "warning" },
   { topic = "stack", role = "warning" },
   { topic = "condition", role = "warning", follows_story = true },
-  { topic = "favour", role = "warning", after_pass = "hint" },
+  { topic = "leniency", role = "warning", after_pass = "hint" },
   { topic = "remedy", role = "remedy", follows_story = true },
   { topic = "output", role = "note" },
   { topic = "history note", role = "note" },
