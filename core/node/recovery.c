@@ -455,9 +455,11 @@ int recovery_open(struct node *n, struct wal *w, struct recovered *found, struct
 {
   const struct platform_vtable *v = n->platform.vtable;
   struct recovery r = {.node = n, .name = w->name, .wal = w, .found = found};
-  int result = v->open != NULL && v->list != NULL && v->remove != NULL
-                 ? open_files(&r, e)
-                 : error_set(e, "the platform has no disk: it needs open, list and remove");
+  int result = -1;
+  if (v->open != NULL && v->list != NULL && v->remove != NULL)
+    result = open_files(&r, e);
+  else
+    error_set(e, "the platform has no disk: it needs open, list and remove");
   if (result == 0)
     clean_up(&r);
   else
