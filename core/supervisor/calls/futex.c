@@ -116,12 +116,9 @@ static long wake_and_change(const struct thread *t, const struct futex_request *
                               [FUTEX_OP_OR] = old | operand,
                               [FUTEX_OP_ANDN] = old & ~operand,
                               [FUTEX_OP_XOR] = old ^ operand};
-  const int passes[] = {
-    [FUTEX_OP_CMP_EQ] = left == right,
-    [FUTEX_OP_CMP_NE] = left != right,
-    [FUTEX_OP_CMP_LT] =
-      left<right, [FUTEX_OP_CMP_LE] = left <= right, [FUTEX_OP_CMP_GT] = left> right,
-    [FUTEX_OP_CMP_GE] = left >= right};
+  const int passes[] = {[FUTEX_OP_CMP_EQ] = (left == right), [FUTEX_OP_CMP_NE] = (left != right),
+                        [FUTEX_OP_CMP_LT] = (left < right),  [FUTEX_OP_CMP_LE] = (left <= right),
+                        [FUTEX_OP_CMP_GT] = (left > right),  [FUTEX_OP_CMP_GE] = (left >= right)};
   if (tracee_poke(t, r->second_address, &changed[change], sizeof old) != 0)
     return -EFAULT;
   const long count = wake(t, r, r->address, r->value, ANY);
