@@ -1,262 +1,17 @@
 /* A member of the cluster whose program runs in virtual time, one turn at a time. In a turn, the
- * program handles its input and runs until it waits again. An engine runs the program: Node.js for
- * WebAssembly (lua/sim/engines/wasm), or the supervisor for a native program (core/supervisor).
- *
- * Each simulator thread has one engine for each group of nodes that run the same program. The
- * engine has a worker for each node, which sleeps until the node's next turn. turn/turn.h describes
- * the protocol.
+ * program handles its input and runs until it waits again. A worker of an engine runs the program
+ * (engine.h), and turn/turn.h describes the protocol.
  *
  * A message or a timer begins a turn. We collect the turn's output at the same virtual instant,
  * after all other due events. So programs may run in parallel, and runs are still deterministic. */
 #include "base/hash.h"
-#include "base/system.h"
 #include "sim/interrupt.h"
-#include "sim/members/process.h"
+#include "sim/members/engine.h"
 #include "sim/world.h"
 #include "turn/turn.h"
 
-#include <errno.h>
-#include <fcntl.h>
-#include <pthread.h>
-#include <sched.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
-/* --- the engine ----------------------------------------------------------------- */
-
-enum {
-  QUICK_POLLS = 1000, /* polls before sleeping: most answers come faster than a wake-up */
-  POLL_US = 100 * 1000,
-  PINNED_TURNS = 2048
-};
-
-struct worker {
-  struct process pipes; /* only the streams are used; there is no process */
-  struct worker *next;  /* the next idle worker */
-  struct engine *engine;
-  pid_t engine_pid; /* differs from the engine's pid if the engine has since ended */
-};
-
-struct engine {
-  struct process process;
-  struct bytes program; /* its command line, and the ctime of the program's file */
-  struct worker *idle;
-  int is_native;
-  enum ending ending; /* why the engine last ended */
-  uint64_t turns;
-};
-
-static _Thread_local struct engine engines[MEMBER_GROUPS];
-
-static void discard(struct worker *w)
-{
-  process_kill(&w->pipes);
-  free(w);
-}
-
-static void stop_engine(struct engine *engine)
-{
-  if (engine->process.pid != 0 && engine->is_native)
-    process_finish(&engine->process); /* lets the engine reap its supervisors */
-  else if (engine->process.pid != 0)
-    process_kill(&engine->process);
-  bytes_free(&engine->program);
-  while (engine->idle != NULL) {
-    struct worker *w = engine->idle;
-    engine->idle = w->next;
-    discard(w);
-  }
-}
-
-void member_stop_engine(void)
-{
-  for (int group = 0; group < MEMBER_GROUPS; group++)
-    stop_engine(&engines[group]);
-}
-
-static void stop_engine_at_exit(void)
-{
-  (void)atexit(member_stop_engine);
-}
-
-/* Starts the engine, unless it already runs the same command line and version of the file. */
-static int start_engine(struct engine *engine, char *const *words, struct error *e)
-{
-  static pthread_once_t once = PTHREAD_ONCE_INIT;
-  struct bytes program = {0};
-  struct stat file = {0};
-  (void)pthread_once(&once, stop_engine_at_exit);
-  (void)stat(words[2], &file);
-  int result = bytes_append(&program, &file.st_ctim, sizeof file.st_ctim);
-  for (int i = 0; words[i] != NULL; i++)
-    result |= bytes_append(&program, words[i], strlen(words[i]) + 1);
-  if (result == 0 && !slice_equal(bytes_slice(&program), bytes_slice(&engine->program))) {
-    stop_engine(engine);
-    result = process_start(&engine->process, words, e);
-  }
-  bytes_free(&engine->program);
-  engine->program = program;
-  return result;
-}
-
-/* Creates and opens a named pipe, whose other end the engine opens. Fails with EMFILE when few
- * descriptors are left, because the simulator needs some to write the results of the run. */
-static int open_pipe(const char *name)
-{
-  enum { SPARE_DESCRIPTORS = 16 };
-  const long limit = sysconf(_SC_OPEN_MAX);
-  const int fd = mkfifo(name, 0600) == 0 ? open(name, O_RDWR | O_NONBLOCK | O_CLOEXEC) : -1;
-  if (fd < 0 || limit < 0 || fd < limit - SPARE_DESCRIPTORS)
-    return fd;
-  (void)close(fd);
-  errno = EMFILE;
-  return -1;
-}
-
-/* Removes the ending code from the start of an engine's error message, and returns that code.
- * Returns ENDING_ENGINE if the message has no code. */
-static enum ending take_code(struct slice *why)
-{
-  if (why->length < 2 || why->data[0] != TURN_CODE_FOLLOWS)
-    return ENDING_ENGINE;
-  const enum ending code = (enum ending)why->data[1];
-  *why = (struct slice){why->data + 2, why->length - 2};
-  return code;
-}
-
-/* Waits for the next `count` bytes from a worker. They are valid until the next call. Returns 0, or
- * -1 with `e` filled if the engine has ended or an interrupt came. */
-static int read_answer(struct worker *w, size_t count, struct slice *bytes, struct error *e)
-{
-  struct engine *engine = w->engine;
-  const int quick_polls =
-    engine->is_native ? 0 : QUICK_POLLS; /* spinning would take the processor from a supervisor */
-  for (int polls = 0; !lines_take(&w->pipes.lines[PROCESS_OUT], count, bytes); polls++) {
-    struct pollfd fds[PROCESS_FDS + 1];
-    struct pollfd *engine_stderr = &fds[PROCESS_FDS];
-    process_list(&w->pipes, fds);
-    *engine_stderr = (struct pollfd){.fd = engine->process.from[PROCESS_ERR], .events = POLLIN};
-    if (w->engine_pid != engine->process.pid)
-      return error_set(e, "its engine has ended");
-    if (system_poll(fds, PROCESS_FDS + 1, polls < quick_polls ? 0 : POLL_US) == 0)
-      (void)sched_yield();
-    (void)process_flush(&w->pipes);
-    if (fds[PROCESS_OUT].revents != 0) {
-      (void)process_read(&w->pipes, PROCESS_OUT);
-    } else if (interrupt_came() ||
-               (engine_stderr->revents != 0 && process_read(&engine->process, PROCESS_ERR) == -1)) {
-      /* If the engine has written an error message, lines_next replaces this default with it. */
-      struct slice why = slice_of(interrupt_came()    ? "interrupted"
-                                  : engine->is_native ? "its supervisor was killed"
-                                                      : "Node.js was killed");
-      (void)lines_next(&engine->process.lines[PROCESS_ERR], &why);
-      engine->ending = take_code(&why);
-      error_set(e, "%.*s", (int)why.length, why.data);
-      stop_engine(engine);
-      return -1;
-    }
-  }
-  return 0;
-}
-
-/* For a turn of a native program, pins this thread to its current processor and returns that
- * processor's number, so that the supervisor can move there too. The thread and the supervisor
- * never run at once, so a second processor would only add slow wake-ups. Now and then we unpin the
- * thread, so that the kernel can move it to a better processor. Returns -1 if the thread is not
- * pinned. */
-static int choose_processor(struct engine *engine, enum turn_todo todo)
-{
-  if (engine->is_native && (todo == TURN_START || todo == TURN_RUN || todo == TURN_KERNEL) &&
-      ++engine->turns % PINNED_TURNS != 0)
-    return system_stay();
-  system_roam();
-  return -1;
-}
-
-void member_end_turns(void)
-{
-  system_roam();
-}
-
-/* Asks the engine to start a worker that uses the named pipes `to` and `from`. Returns 0, or -1 on
- * out of memory. */
-static int request_worker(struct engine *engine, const char *to, const char *from)
-{
-  struct bytes line = {0};
-  int result = bytes_format(&line, "%s %s ", to, from);
-  if (result == 0 && !engine->is_native)
-    result = turn_describe(&line);
-  if (result == 0)
-    result = process_feed(&engine->process, bytes_slice(&line));
-  bytes_free(&line);
-  return result;
-}
-
-/* Opens the pipes of a new worker, and waits until it is ready. Returns 0, or -1 with `e` filled. */
-static int connect_worker(struct worker *w, const char *to, const char *from, struct error *e)
-{
-  struct slice ready;
-  w->pipes = (struct process){.in = open_pipe(to), .from = {-1, -1}};
-  lines_init(&w->pipes.lines[PROCESS_OUT], PROCESS_LINE_BYTES);
-  if (w->pipes.in < 0 || (w->pipes.from[PROCESS_OUT] = open_pipe(from)) < 0) {
-    w->engine->ending = ENDING_NOT_STARTED;
-    return error_set(e, "the simulator cannot make a pipe in " P_tmpdir ": %s%s", strerror(errno),
-                     errno == EMFILE ? "; raise the limit with ulimit -n" : "");
-  }
-  if (request_worker(w->engine, to, from) != 0)
-    return error_set(e, "out of memory");
-  (void)process_flush(&w->engine->process);
-  return read_answer(w, 1, &ready, e);
-}
-
-/* Returns an idle worker for a member, or starts a new worker. `m->words` holds two words that
- * start the engine, then the program and its arguments. Returns NULL with `e` filled on failure. */
-static struct worker *take_worker(const struct member *m, struct error *e)
-{
-  struct engine *engine = &engines[m->group];
-  engine->ending = ENDING_ENGINE;
-  if (start_engine(engine, m->words, e) != 0)
-    return NULL;
-  engine->is_native = m->is_native;
-  struct worker *w = engine->idle;
-  if (w != NULL) {
-    engine->idle = w->next;
-    return w;
-  }
-  char to[64], from[64];
-  w = calloc(1, sizeof *w);
-  (void)snprintf(to, sizeof to, P_tmpdir "/hearsay-%d-%p-to", (int)getpid(), (void *)w);
-  (void)snprintf(from, sizeof from, P_tmpdir "/hearsay-%d-%p-from", (int)getpid(), (void *)w);
-  if (w == NULL) {
-    error_set(e, "out of memory");
-    return NULL;
-  }
-  w->engine = engine;
-  w->engine_pid = engine->process.pid;
-  const int result = connect_worker(w, to, from, e);
-  (void)unlink(to);
-  (void)unlink(from);
-  if (result == 0)
-    return w;
-  discard(w);
-  return NULL;
-}
-
-/* Releases a worker for reuse. Its program or its engine must have ended. */
-static void release_worker(struct worker *w)
-{
-  struct engine *engine = w->engine;
-  w->next = engine->idle;
-  if (w->engine_pid == engine->process.pid)
-    engine->idle = w;
-  else
-    discard(w);
-}
-
-/* --- the nodes ------------------------------------------------------------------------ */
 
 struct program {
   struct member member;      /* must be first */
@@ -401,10 +156,10 @@ static int end(struct program *v, struct error *e)
   schedule_cancel(&m->world->schedule, &v->answer);
   if (v->worker == NULL)
     return 0;
-  if (read_answer(v->worker, sizeof answer, &bytes, e) != 0)
+  if (engine_read(v->worker, sizeof answer, &bytes, e) != 0)
     return -1;
   memcpy(&answer, bytes.data, sizeof answer);
-  if (read_answer(v->worker, (size_t)answer.out_bytes + (size_t)answer.err_bytes, &bytes, e) != 0)
+  if (engine_read(v->worker, (size_t)answer.out_bytes + (size_t)answer.err_bytes, &bytes, e) != 0)
     return -1;
   const struct slice out = {bytes.data, (size_t)answer.out_bytes};
   world_take_unfinished(m, take_lines(m, out, world_take_line));
@@ -429,7 +184,7 @@ static void take_answer(struct event *self)
   struct program *v = (struct program *)((char *)self - offsetof(struct program, answer));
   struct error e;
   if (end(v, &e) != 0 && !interrupt_came())
-    world_blame(&v->member, v->worker->engine->ending, "ended: %s", e.text);
+    world_blame(&v->member, engine_ending(v->member.group), "ended: %s", e.text);
 }
 
 static void end_open_turn(struct program *v)
@@ -469,7 +224,7 @@ static void begin(struct program *v, enum turn_todo todo, struct slice line)
                            .now_ns = own_us(&v->member) * 1000,
                            .wall_ns = wall_us * 1000 + restart_offset_ns(v),
                            .seed = todo == TURN_RUN ? v->member.stalls : v->seed,
-                           .processor = choose_processor(v->worker->engine, todo),
+                           .processor = engine_choose_processor(v->worker, todo),
                            .sync_ns = v->member.sync_us * 1000,
                            .is_inspected = v->member.world->is_inspected,
                            .rule_bytes = (int64_t)rules.length};
@@ -479,10 +234,9 @@ static void begin(struct program *v, enum turn_todo todo, struct slice line)
   v->turn.length = 0;
   if (bytes_append(&v->turn, &head, sizeof head) != 0 || bytes_append_slice(&v->turn, rules) != 0 ||
       (line.length > 0 && world_number_line(v->member.world, &v->turn, line) != 0) ||
-      process_feed(&v->worker->pipes, bytes_slice(&v->turn)) != 0)
+      engine_send(v->worker, bytes_slice(&v->turn)) != 0)
     world_fail(v->member.world, ENDING_NO_MEMORY, "out of memory");
   schedule_at(s, &v->answer, s->now_us);
-  (void)process_flush(&v->worker->pipes);
 }
 
 static enum turn_todo usual_todo(const struct member *m)
@@ -506,8 +260,8 @@ static int start(struct member *m, struct error *e)
 {
   struct program *v = (struct program *)m;
   const uint64_t seed = m->world->network.options.seed ^ v->starts++ << 32;
-  if (v->worker == NULL && (v->worker = take_worker(m, e)) == NULL) {
-    if (engines[m->group].ending != ENDING_NOT_STARTED)
+  if (v->worker == NULL && (v->worker = engine_take_worker(m, e)) == NULL) {
+    if (engine_ending(m->group) != ENDING_NOT_STARTED)
       return -1;
     world_blame(m, ENDING_NOT_STARTED, "could not be started: %s", e->text);
   }
@@ -582,16 +336,25 @@ int member_dump(struct member *m, const char *folder, struct error *e)
   v->turn.length = 0;
   if (bytes_append(&v->turn, &head, sizeof head) != 0 ||
       bytes_append(&v->turn, folder, (size_t)head.rule_bytes) != 0 ||
-      process_feed(&v->worker->pipes, bytes_slice(&v->turn)) != 0)
+      engine_send(v->worker, bytes_slice(&v->turn)) != 0)
     return error_set(e, "out of memory");
-  (void)process_flush(&v->worker->pipes);
-  if (read_answer(v->worker, sizeof answer, &bytes, e) != 0)
+  if (engine_read(v->worker, sizeof answer, &bytes, e) != 0)
     return -1;
   memcpy(&answer, bytes.data, sizeof answer);
-  if (read_answer(v->worker, (size_t)answer.out_bytes + (size_t)answer.err_bytes, &bytes, e) != 0)
+  if (engine_read(v->worker, (size_t)answer.out_bytes + (size_t)answer.err_bytes, &bytes, e) != 0)
     return -1;
   take_notes(v, (struct slice){bytes.data + answer.out_bytes, (size_t)answer.err_bytes});
   return 0;
+}
+
+void member_end_turns(void)
+{
+  engine_unpin();
+}
+
+void member_stop_engine(void)
+{
+  engine_stop_all();
 }
 
 static void free_program(struct member *m)
@@ -601,7 +364,7 @@ static void free_program(struct member *m)
     kill_program(m);
   schedule_cancel(&m->world->schedule, &v->wake);
   if (v->worker != NULL)
-    release_worker(v->worker);
+    engine_release_worker(v->worker);
   bytes_free(&v->turn);
   while (m->notes != NULL) {
     struct member_note *note = m->notes;

@@ -1,6 +1,6 @@
 // engine.js - runs the nodes of a simulated cluster that are a program in WebAssembly.
 //
-// core/sim/members/member_turns.c starts it: node engine.js PROGRAM.wasm ARGUMENTS. It compiles the
+// core/sim/members/engine.c starts it: node engine.js PROGRAM.wasm ARGUMENTS. It compiles the
 // program once. Each line on its stdin names the two pipes of one more worker, see worker.js. The
 // first line that it writes to stderr says why it had to end.
 "use strict";
