@@ -141,7 +141,7 @@ describe("scripts/verdict-names", function()
     { "verdict/policy.lua", '"DOUBT"', '"DOUTB"' },
     { "verdict/detect/limits.lua", "location =", "locaton =" },
     { "show/screen.lua", "run.findings", "run.problems" },
-    { "explore/screen.lua", "page:paragraph%(", "format.wrap(" },
+    { "explore/search_screen.lua", "page:paragraph%(", "format.wrap(" },
     { "grade/show.lua", "item.role", "item.rows[1].severity" },
   }) do
     it(("refuses %s in %s"):format(case[3], case[1]), function()
