@@ -1,11 +1,12 @@
 --- Finds out why a value was lost, by its own way: who sent it to the node that lacks it, what
 -- became of those messages, and whether anyone tried again.
 --
--- sim.diagnosis.carriers finds the messages that carried the value. This says nothing of messages
--- if it cannot follow values that did arrive, and that no message carried a value only if it can.
+-- sim.diagnosis.value_messages finds the messages that carried the value. This says nothing of
+-- messages if it cannot follow values that did arrive, and that no message carried a value only if
+-- it can.
 -- @module sim.diagnosis.losses
 
-local carriers_in = require "sim.diagnosis.carriers"
+local value_messages = require "sim.diagnosis.value_messages"
 local dropping_fault = require "sim.diagnosis.dropping_fault"
 local ending = require "sim.diagnosis.ending"
 local faults = require "sim.nemesis.faults"
@@ -29,7 +30,7 @@ end
 local journals = setmetatable({}, { __mode = "k" }) -- by run
 
 local function journal_of(run)
-  journals[run] = journals[run] or carriers_in.read(run)
+  journals[run] = journals[run] or value_messages.read(run)
   return journals[run]
 end
 

@@ -1,6 +1,6 @@
 --- Adds the requests of real servers and their clients to a story, each with its answer.
 
-local carriers = require "sim.show.story.carriers"
+local value_requests = require "sim.show.story.value_requests"
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -185,7 +185,7 @@ local function choose(all, story)
   lists.map(affected(lists.filter(all, function(exchange)
     return exchange.sent.sent_us >= 0 or cut_us(exchange)
   end), story.run), take)
-  local carrying = without_rounds(carriers.find(all, story.witness, story.run.history))
+  local carrying = without_rounds(value_requests.find(all, story.witness, story.run.history))
   for i, exchange in ipairs(carrying) do
     if i <= MAX_CARRIERS // 2 or i > #carrying - MAX_CARRIERS // 2 then
       take(exchange)

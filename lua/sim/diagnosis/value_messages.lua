@@ -39,7 +39,7 @@ local workloads = require "sim.workloads"
 local Carriers = {}
 Carriers.__index = Carriers
 
-local carriers = {}
+local value_messages = {}
 
 local HEAD = '^{"time":%d+,"event":"(%l+)","id":(%d+),[^{]*(){"src":"([^"]*)","dest":"([^"]*)"()'
 local MAX_CARRIERS = 20000 -- the search gives up if about this many messages contain the value
@@ -81,7 +81,7 @@ end
 
 ---@param run sim.Run a run that has a journal
 ---@return sim.Carriers
-function carriers.read(run)
+function value_messages.read(run)
   local journal, lines, senders, places = assert(run.journal), {}, {}, {}
   for place, id in ipairs(run.opts.nodes) do
     places[id] = place
@@ -200,4 +200,4 @@ function Carriers:dropped_follow_up(value, arrival)
   return nil
 end
 
-return carriers
+return value_messages

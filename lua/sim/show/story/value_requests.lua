@@ -11,7 +11,7 @@ local segments = require "sim.server.segments"
 local sorted = require "hearsay.sorted"
 local wording = require "sim.server.wording"
 
-local carriers = {}
+local value_requests = {}
 
 local CONTEXT = 10 -- the bytes before a number that form its context
 local MIN_TEXT = 4 -- a shorter string would match by chance
@@ -92,7 +92,7 @@ end
 ---@param witness sim.Operation[]
 ---@param history sim.Operation[]
 ---@return sim.Exchange[]
-function carriers.find(list, witness, history)
+function value_requests.find(list, witness, history)
   local wanted, known, is_noise = values_of(witness), values_of(history), {}
   if not next(wanted) then
     return {}
@@ -120,4 +120,4 @@ function carriers.find(list, witness, history)
   end)
 end
 
-return carriers
+return value_requests
