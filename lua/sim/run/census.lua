@@ -9,7 +9,7 @@ local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local requests = require "sim.run.requests"
 local sorted = require "hearsay.sorted"
-local strikes = require "sim.nemesis.strikes"
+local strikes = require "sim.nemesis.spans"
 local warnings = require "sim.base.warnings"
 
 --- The field `census` of a workload.

@@ -9,7 +9,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local roles = require "sim.server.roles"
 local schema = require "sim.base.schema"
-local strikes = require "sim.nemesis.strikes"
+local strikes = require "sim.nemesis.spans"
 local timeline = require "sim.record.timeline"
 
 --- The result of trying one fault on one role. "unknown" means that the runs prove nothing about
