@@ -36,7 +36,7 @@ int64_t clocks_read(const struct thread *t, int clock)
   return clocks_is_of_thread(clock) ? of->used : of->process->used;
 }
 
-static long tell_wall_time(const struct thread *t, long time_at, long zone_at)
+static long report_wall_time(const struct thread *t, long time_at, long zone_at)
 {
   static const int zone[2];
   const int64_t now = node_time(CLOCK_REALTIME), seconds = now / SECOND;
@@ -52,7 +52,7 @@ long call_clock(struct thread *t)
 {
   schedule_spin(t, FREE_READS);
   if (t->number == SYS_gettimeofday)
-    return tell_wall_time(t, t->args[0], t->args[1]);
+    return report_wall_time(t, t->args[0], t->args[1]);
   const int64_t ns = clocks_read(t, (int)t->args[0]);
   return ns < 0 ? ns : wait_write_time(t, t->args[1], t->number == SYS_clock_getres ? 1 : ns, 1);
 }

@@ -18,7 +18,7 @@ static int clear(const struct thread *t, long address)
   return address != 0 ? tracee_poke(t, address, &zero, sizeof zero) : 0;
 }
 
-static long tell_memory(const struct thread *t, long at)
+static long report_memory(const struct thread *t, long at)
 {
   static struct sysinfo machine = {
     .totalram = NODE_MEMORY_BYTES, .freeram = NODE_MEMORY_BYTES / 4 * 3, .mem_unit = 1};
@@ -41,7 +41,7 @@ long call_machine(struct thread *t)
   case SYS_getcpu:
     return clear(t, a[0]) != 0 ? -EFAULT : clear(t, a[1]);
   default:
-    return tell_memory(t, a[0]);
+    return report_memory(t, a[0]);
   }
 }
 

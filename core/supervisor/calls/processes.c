@@ -91,7 +91,7 @@ static long reap(struct thread *t, const struct wait *w, struct process *child)
 }
 
 /* Tells that a child has stopped, or goes on. */
-static long tell_change(const struct thread *t, const struct wait *w, struct process *child)
+static long report_change(const struct thread *t, const struct wait *w, struct process *child)
 {
   const int status = child->untold_status;
   siginfo_t info;
@@ -134,7 +134,7 @@ long call_wait(struct thread *t)
   if (!has_child)
     return -ECHILD;
   if (oldest != NULL)
-    return oldest->has_ended ? reap(t, &w, oldest) : tell_change(t, &w, oldest);
+    return oldest->has_ended ? reap(t, &w, oldest) : report_change(t, &w, oldest);
   if (!(w.options & WNOHANG))
     return wait_or(t, 0, CALL_RESTART);
   schedule_spin(t, FREE_POLLS);

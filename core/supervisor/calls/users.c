@@ -11,7 +11,7 @@ int users_keeps(long asked, unsigned id)
   return (int)asked == -1 || (unsigned)asked == id;
 }
 
-static long tell_all(const struct thread *t, unsigned id)
+static long report_all(const struct thread *t, unsigned id)
 {
   for (int i = 0; i < 3; i++)
     if (tracee_poke(t, t->args[i], &id, sizeof id) != 0)
@@ -37,9 +37,9 @@ long call_user(struct thread *t)
   case SYS_getegid:
     return node_group();
   case SYS_getresuid:
-    return tell_all(t, node_user());
+    return report_all(t, node_user());
   case SYS_getresgid:
-    return tell_all(t, node_group());
+    return report_all(t, node_group());
   case SYS_setuid:
     return keep_all(t, 1, node_user());
   case SYS_setgid:

@@ -59,7 +59,7 @@ long call_fcntl(struct thread *t)
     return CALL_KERNEL;
   case F_GETLK:
   case F_OFD_GETLK:
-    return locks_tell_holder(t, fd, command, argument);
+    return locks_report_holder(t, fd, command, argument);
   case F_SETLKW:
   case F_OFD_SETLKW:
     return locks_wait(t, fd, command, argument);
@@ -81,7 +81,7 @@ long call_fcntl(struct thread *t)
 }
 
 /* Stores a result, unless it is -errno. */
-static long tell(const struct thread *t, long at, int result)
+static long report_int(const struct thread *t, long at, int result)
 {
   return result < 0 ? result : tracee_poke(t, at, &result, sizeof result);
 }
@@ -92,7 +92,7 @@ static long count_bytes(struct thread *t, int fd, unsigned request, long at)
   const struct sock *s = socket_calls_find(t, &d);
   if (s == NULL)
     return CALL_KERNEL;
-  return tell(t, at, request == SIOCATMARK ? 0 : socket_calls_count(s, d.copy, request));
+  return report_int(t, at, request == SIOCATMARK ? 0 : socket_calls_count(s, d.copy, request));
 }
 
 /* Any socket would pass a request about interfaces on to the real ones. */
@@ -116,7 +116,7 @@ long call_ioctl(struct thread *t)
     return tracee_peek(t, at, &id, sizeof id) != 0 ? -EFAULT : set_owner(t, fd, id);
   case FIOGETOWN:
   case SIOCGPGRP:
-    return tell(t, at, get_owner(t, fd));
+    return report_int(t, at, get_owner(t, fd));
   case SIOCGSTAMP:
   case SIOCGSTAMPNS:
     return notes_refuse(ENOTTY, "called ioctl for SIOCGSTAMP");

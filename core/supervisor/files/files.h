@@ -75,7 +75,7 @@ long copies_run(struct thread *t, struct copying *c);
 long call_flock(struct thread *t);
 
 /* The commands of fcntl that ask for the holder of a lock, and that wait for one. */
-long locks_tell_holder(struct thread *t, int fd, int command, long lock_at);
+long locks_report_holder(struct thread *t, int fd, int command, long lock_at);
 long locks_wait(struct thread *t, int fd, int command, long lock_at);
 
 /* --- lookups.c: calls that open files or look at them ------------------- */

@@ -50,7 +50,7 @@ long call_flock(struct thread *t)
   return -EWOULDBLOCK;
 }
 
-long locks_tell_holder(struct thread *t, int fd, int command, long lock_at)
+long locks_report_holder(struct thread *t, int fd, int command, long lock_at)
 {
   const long at = lock_at + (long)offsetof(struct flock, l_pid);
   const long result = inject_call(t, SYS_fcntl, (long[6]){fd, command, lock_at});

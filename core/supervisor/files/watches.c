@@ -182,7 +182,7 @@ int watches_remove(struct watcher *w, int id)
 
 /* --- events ------------------------------------------------------------- */
 
-static void tell(struct watch *v, uint32_t event, mode_t mode, uint32_t cookie, const char *name)
+static void notify(struct watch *v, uint32_t event, mode_t mode, uint32_t cookie, const char *name)
 {
   if (v->watcher == NULL || !(v->mask & event))
     return;
@@ -191,20 +191,20 @@ static void tell(struct watch *v, uint32_t event, mode_t mode, uint32_t cookie, 
     end(v);
 }
 
-static void tell_folder(const char *path, mode_t mode, uint32_t event, uint32_t cookie)
+static void notify_folder(const char *path, mode_t mode, uint32_t event, uint32_t cookie)
 {
   for (struct watch *v = watches; v != NULL; v = v->next) {
     const char *name = tree_below(path, v->path);
     if (name != NULL && strchr(name, '/') == NULL)
-      tell(v, event, mode, cookie, name);
+      notify(v, event, mode, cookie, name);
   }
 }
 
-static void tell_file(const char *path, mode_t mode, uint32_t event)
+static void notify_file(const char *path, mode_t mode, uint32_t event)
 {
   for (struct watch *v = watches; v != NULL; v = v->next)
     if (strcmp(v->path, path) == 0) {
-      tell(v, event, mode, 0, "");
+      notify(v, event, mode, 0, "");
       if (event == IN_DELETE_SELF)
         end(v);
     }
@@ -212,8 +212,8 @@ static void tell_file(const char *path, mode_t mode, uint32_t event)
 
 void watches_note(const char *path, mode_t mode, uint32_t event)
 {
-  tell_folder(path, mode, event, 0);
-  tell_file(path, mode, event);
+  notify_folder(path, mode, event, 0);
+  notify_file(path, mode, event);
 }
 
 void watches_note_content(const struct content *c, uint32_t event)
@@ -239,25 +239,25 @@ void watches_collect_closes(void)
   }
 }
 
-static void tell_end(const char *path, mode_t mode)
+static void notify_end(const char *path, mode_t mode)
 {
   if (!S_ISDIR(mode))
-    tell_file(path, mode, IN_ATTRIB); /* it has one link less */
-  tell_file(path, 0, IN_DELETE_SELF);
+    notify_file(path, mode, IN_ATTRIB); /* it has one link less */
+  notify_file(path, 0, IN_DELETE_SELF);
 }
 
 void watches_note_removal(const char *path, mode_t mode)
 {
-  tell_end(path, mode);
-  tell_folder(path, mode, IN_DELETE, 0);
+  notify_end(path, mode);
+  notify_folder(path, mode, IN_DELETE, 0);
 }
 
-static void tell_move(const char *from, const char *to, mode_t mode)
+static void notify_move(const char *from, const char *to, mode_t mode)
 {
   last_cookie++;
-  tell_folder(from, mode, IN_MOVED_FROM, last_cookie);
-  tell_folder(to, mode, IN_MOVED_TO, last_cookie);
-  tell_file(from, 0, IN_MOVE_SELF);
+  notify_folder(from, mode, IN_MOVED_FROM, last_cookie);
+  notify_folder(to, mode, IN_MOVED_TO, last_cookie);
+  notify_file(from, 0, IN_MOVE_SELF);
 }
 
 static void follow_move(struct watch *v, const char *from, const char *to)
@@ -271,11 +271,11 @@ static void follow_move(struct watch *v, const char *from, const char *to)
 
 void watches_note_move(const char *from, const char *to, mode_t mode, mode_t exchanged_mode)
 {
-  tell_move(from, to, mode);
+  notify_move(from, to, mode);
   if (exchanged_mode != 0)
-    tell_move(to, from, exchanged_mode);
+    notify_move(to, from, exchanged_mode);
   else
-    tell_end(to, mode);
+    notify_end(to, mode);
   for (struct watch *v = watches; v != NULL; v = v->next)
     if (tree_is_within(v->path, from))
       follow_move(v, from, to);

@@ -144,7 +144,7 @@ static void take_order(struct slice line)
   else if (strcmp(type, "begin resets") == 0)
     resets_begin();
   else if (strcmp(type, "reset idle") == 0)
-    resets_strike_idle();
+    resets_apply_to_idle();
   else if (strcmp(type, "end resets") == 0)
     resets_end();
   else if (node.root == NULL && order_is_init(&order) && order_read(&init, line) == 0)

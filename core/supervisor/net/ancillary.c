@@ -95,9 +95,9 @@ static void add_time(struct control *c, const struct sock *s, int64_t ns)
 {
   const struct timespec exact = {ns / SECOND, ns % SECOND};
   const struct timeval rough = {exact.tv_sec, exact.tv_nsec / US};
-  if (options_value(s, OPTION_TELLS_TIME_NS))
+  if (options_value(s, OPTION_REPORTS_TIME_NS))
     message_add_control(c, SOL_SOCKET, SCM_TIMESTAMPNS, &exact, sizeof exact);
-  else if (options_value(s, OPTION_TELLS_TIME_US))
+  else if (options_value(s, OPTION_REPORTS_TIME_US))
     message_add_control(c, SOL_SOCKET, SCM_TIMESTAMP, &rough, sizeof rough);
 }
 
@@ -114,8 +114,8 @@ static void add_refusal(struct control *c, const struct segment *g)
   message_add_control(c, SOL_IP, IP_RECVERR, &refusal, sizeof refusal);
 }
 
-int ancillary_tell_datagram(const struct thread *t, const struct transfer *x, const struct sock *s,
-                            const struct queued_segment *q, int flags)
+int ancillary_report_datagram(const struct thread *t, const struct transfer *x,
+                              const struct sock *s, const struct queued_segment *q, int flags)
 {
   const struct segment *g = &q->segment;
   const struct sockaddr_in to = addresses_encode((struct address){g->dest_ip, (int)g->port});
@@ -124,29 +124,29 @@ int ancillary_tell_datagram(const struct thread *t, const struct transfer *x, co
   const unsigned char tos = (unsigned char)g->tos;
   struct control c = {0};
   add_time(&c, s, q->arrived_at);
-  if (options_value(s, OPTION_TELLS_DROPS) && s->drops > 0)
+  if (options_value(s, OPTION_REPORTS_DROPS) && s->drops > 0)
     message_add_control(&c, SOL_SOCKET, SO_RXQ_OVFL, &s->drops, sizeof s->drops);
-  if (options_value(s, OPTION_TELLS_INTERFACE))
+  if (options_value(s, OPTION_REPORTS_INTERFACE))
     message_add_control(&c, SOL_IP, IP_PKTINFO, &info, sizeof info);
-  if (options_value(s, OPTION_TELLS_TTL))
+  if (options_value(s, OPTION_REPORTS_TTL))
     message_add_control(&c, SOL_IP, IP_TTL, &ttl, sizeof ttl);
-  if (options_value(s, OPTION_TELLS_TOS))
+  if (options_value(s, OPTION_REPORTS_TOS))
     message_add_control(&c, SOL_IP, IP_TOS, &tos, sizeof tos);
-  if (options_value(s, OPTION_TELLS_DESTINATION))
+  if (options_value(s, OPTION_REPORTS_DESTINATION))
     message_add_control(&c, SOL_IP, IP_ORIGDSTADDR, &to, sizeof to);
   if (g->kind == SEGMENT_REFUSED)
     add_refusal(&c, g);
   return message_write_control(t, x, &c, flags);
 }
 
-int ancillary_tell_stream(const struct thread *t, const struct transfer *x, const struct sock *s,
-                          int unread)
+int ancillary_report_stream(const struct thread *t, const struct transfer *x, const struct sock *s,
+                            int unread)
 {
   struct control c = {0};
   if (unread == 0 && s->in.has_fin) /* so that the program reads on, and finds the end */
     unread = 1;
   add_time(&c, s, s->heard_at + node.clock->wall_offset);
-  if (options_value(s, OPTION_TELLS_UNREAD))
+  if (options_value(s, OPTION_REPORTS_UNREAD))
     message_add_control(&c, SOL_TCP, TCP_CM_INQ, &unread, sizeof unread);
   return message_write_control(t, x, &c, 0);
 }

@@ -11,9 +11,9 @@ int ancillary_apply(const struct thread *t, const struct transfer *x, struct seg
                     size_t *split_bytes);
 
 /* These give a receiver the messages that its options ask for. They return 0, or -EFAULT. */
-int ancillary_tell_datagram(const struct thread *t, const struct transfer *x, const struct sock *s,
-                            const struct queued_segment *q, int flags);
-int ancillary_tell_stream(const struct thread *t, const struct transfer *x, const struct sock *s,
-                          int unread);
+int ancillary_report_datagram(const struct thread *t, const struct transfer *x,
+                              const struct sock *s, const struct queued_segment *q, int flags);
+int ancillary_report_stream(const struct thread *t, const struct transfer *x, const struct sock *s,
+                            int unread);
 
 #endif

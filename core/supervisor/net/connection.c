@@ -27,7 +27,7 @@ void connection_send(struct sock *s, enum segment_kind kind, int64_t seq, struct
                                  .data = data});
 }
 
-void connection_tell(struct sock *s, enum segment_kind kind)
+void connection_send_empty(struct sock *s, enum segment_kind kind)
 {
   connection_send(s, kind, 0, SLICE(""));
 }
@@ -63,6 +63,6 @@ void connection_end(struct sock *s, int error)
 void connection_abort(struct sock *s)
 {
   s->is_closed = 1;
-  connection_tell(s, SEGMENT_RESET);
+  connection_send_empty(s, SEGMENT_RESET);
   connection_end(s, 0);
 }

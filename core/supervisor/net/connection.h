@@ -11,7 +11,7 @@ int64_t connection_limit(const struct sock *s);
 void connection_send(struct sock *s, enum segment_kind kind, int64_t seq, struct slice data);
 
 /* The same for one without data. */
-void connection_tell(struct sock *s, enum segment_kind kind);
+void connection_send_empty(struct sock *s, enum segment_kind kind);
 
 /* Answers a segment that no socket wants with a reset. */
 void connection_refuse(const struct segment *g);

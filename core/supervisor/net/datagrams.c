@@ -31,7 +31,7 @@ static void take_refusal(const struct segment *g)
   struct sock *s = sock_with_id(g->dest_id);
   if (s == NULL || s->state == SOCK_DEAD)
     return;
-  if (options_value(s, OPTION_TELLS_ERRORS))
+  if (options_value(s, OPTION_REPORTS_ERRORS))
     (void)enqueue(s, &s->errors, g);
   else if (s->peer_ip != g->src_ip || s->peer_port != g->port)
     return;
@@ -103,7 +103,7 @@ static int make_header(const struct thread *t, const struct transfer *x, struct 
                        struct segment *g)
 {
   const int ttl = options_value(s, OPTION_TTL),
-            tells_errors = options_value(s, OPTION_TELLS_ERRORS);
+            reports_errors = options_value(s, OPTION_REPORTS_ERRORS);
   struct address to = {0};
   int error = read_destination(t, x, s, &to);
   if (error != 0 || (error = ports_assign(s)) != 0)
@@ -113,10 +113,10 @@ static int make_header(const struct thread *t, const struct transfer *x, struct 
                         .dest_ip = to.ip,
                         .port = to.port,
                         .from = s->port,
-                        .src_id = s->peer_ip != 0 || tells_errors ? s->id : 0,
+                        .src_id = s->peer_ip != 0 || reports_errors ? s->id : 0,
                         .tos = options_value(s, OPTION_TOS),
                         .ttl = ttl != OPTIONS_USUAL_TTL ? ttl : 0,
-                        .wants_quote = tells_errors};
+                        .wants_quote = reports_errors};
   return 0;
 }
 
@@ -202,7 +202,7 @@ static long hand_over(const struct thread *t, const struct transfer *x, const st
   const int flags = (count < length ? MSG_TRUNC : 0) | (x->flags & MSG_ERRQUEUE);
   int error = buffers_scatter(t, &x->buffers, (struct slice){g->data.data, count});
   if (error == 0)
-    error = ancillary_tell_datagram(t, x, s, q, flags);
+    error = ancillary_report_datagram(t, x, s, q, flags);
   if (error == 0)
     error = addresses_write(t, s, x->address, peer);
   return error != 0 ? error : (long)(x->flags & MSG_TRUNC ? length : count);

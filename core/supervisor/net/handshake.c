@@ -11,7 +11,7 @@
 
 static void send_step(struct sock *s)
 {
-  connection_tell(s, s->state == SOCK_CONNECTING ? SEGMENT_SYN : SEGMENT_ACCEPT);
+  connection_send_empty(s, s->state == SOCK_CONNECTING ? SEGMENT_SYN : SEGMENT_ACCEPT);
 }
 
 static void begin(struct sock *s, enum sock_state state)

@@ -175,22 +175,23 @@ int option_calls_set(const struct thread *t, const struct option_request *r, str
 
 /* --- getting ------------------------------------------------------------ */
 
-static int tell_number(const struct thread *t, struct region to, int number)
+static int report_number(const struct thread *t, struct region to, int number)
 {
   return region_write(t, to, &number, sizeof number);
 }
 
-static int tell_stored(const struct thread *t, const struct option_request *r, const struct sock *s)
+static int report_stored(const struct thread *t, const struct option_request *r,
+                         const struct sock *s)
 {
   const struct option_row *row = options_find(r->level, r->name);
   if (row == NULL)
     return decline(r);
   if (row->rule == RULE_REFUSED)
     return notes_refuse(ENOPROTOOPT, "called getsockopt for %s", row->text);
-  return row->rule == RULE_FAILS ? -row->preset : tell_number(t, r->value, options_read(s, row));
+  return row->rule == RULE_FAILS ? -row->preset : report_number(t, r->value, options_read(s, row));
 }
 
-static int tell_memory(const struct thread *t, struct region to, const struct sock *s, int copy)
+static int report_memory(const struct thread *t, struct region to, const struct sock *s, int copy)
 {
   const int figures[SK_MEMINFO_VARS] = {
     [SK_MEMINFO_RMEM_ALLOC] = s->type == SOCK_IS_TCP ? inflow_unread(s, copy) : (int)s->queue.bytes,
@@ -201,12 +202,12 @@ static int tell_memory(const struct thread *t, struct region to, const struct so
   return region_write(t, to, figures, sizeof figures);
 }
 
-static int tell_slice(const struct thread *t, struct region to, struct slice value)
+static int report_slice(const struct thread *t, struct region to, struct slice value)
 {
   return region_write(t, to, value.data, value.length);
 }
 
-static int tell_name(const struct thread *t, struct region to, const char *name)
+static int report_name(const struct thread *t, struct region to, const char *name)
 {
   return region_write(t, to, name, name[0] != '\0' ? strlen(name) + 1 : 0);
 }
@@ -224,15 +225,15 @@ int option_calls_get(const struct thread *t, const struct option_request *r, str
     return -EOPNOTSUPP;
   switch (KEY(r->level, r->name)) {
   case KEY(SOL_SOCKET, SO_ERROR):
-    return tell_number(t, to, pair_take_error(s, copy));
+    return report_number(t, to, pair_take_error(s, copy));
   case KEY(SOL_SOCKET, SO_TYPE):
-    return tell_number(t, to, types[s->type]);
+    return report_number(t, to, types[s->type]);
   case KEY(SOL_SOCKET, SO_DOMAIN):
-    return tell_number(t, to, s->type == SOCK_IS_NETLINK ? AF_NETLINK : AF_INET);
+    return report_number(t, to, s->type == SOCK_IS_NETLINK ? AF_NETLINK : AF_INET);
   case KEY(SOL_SOCKET, SO_PROTOCOL):
-    return tell_number(t, to, protocols[s->type]);
+    return report_number(t, to, protocols[s->type]);
   case KEY(SOL_SOCKET, SO_ACCEPTCONN):
-    return tell_number(t, to, s->state == SOCK_LISTENING);
+    return report_number(t, to, s->state == SOCK_LISTENING);
   case KEY(SOL_SOCKET, SO_RCVTIMEO):
   case KEY(SOL_SOCKET, SO_RCVTIMEO_NEW):
     return region_write(t, to, &s->options.receive_timeout, sizeof(struct timeval));
@@ -242,7 +243,7 @@ int option_calls_get(const struct thread *t, const struct option_request *r, str
   case KEY(SOL_SOCKET, SO_LINGER):
     return region_write(t, to, &s->options.linger, sizeof s->options.linger);
   case KEY(SOL_SOCKET, SO_BINDTODEVICE):
-    return tell_name(t, to, interfaces_name(options_value(s, OPTION_INTERFACE)));
+    return report_name(t, to, interfaces_name(options_value(s, OPTION_INTERFACE)));
   case KEY(SOL_SOCKET, SO_PEERCRED):
     return region_write(t, to, &nobody, sizeof nobody);
   case KEY(SOL_SOCKET, SO_PEERNAME):
@@ -250,21 +251,21 @@ int option_calls_get(const struct thread *t, const struct option_request *r, str
   case KEY(SOL_SOCKET, SO_COOKIE):
     return region_write(t, to, &s->id, sizeof s->id);
   case KEY(SOL_SOCKET, SO_MEMINFO):
-    return tell_memory(t, to, s, copy);
+    return report_memory(t, to, s, copy);
   case KEY(SOL_IP, IP_MTU):
-    return peer.ip != 0 ? tell_number(t, to, interfaces_mtu_to(peer.ip)) : -ENOTCONN;
+    return peer.ip != 0 ? report_number(t, to, interfaces_mtu_to(peer.ip)) : -ENOTCONN;
   case KEY(SOL_TCP, TCP_MAXSEG):
-    return tell_number(t, to, status_segment_bytes(s));
+    return report_number(t, to, status_segment_bytes(s));
   case KEY(SOL_TCP, TCP_INFO):
-    return tell_slice(t, to, status_tcp_info(s));
+    return report_slice(t, to, status_tcp_info(s));
   case KEY(SOL_TCP, TCP_CONGESTION):
     return region_write(t, to, congestions[s->options.is_reno], NAME_BYTES);
   case KEY(SOL_SOCKET, SO_GET_FILTER):
   case KEY(SOL_IP, IP_OPTIONS):
   case KEY(SOL_TCP, TCP_CC_INFO):
   case KEY(SOL_TCP, TCP_ULP):
-    return tell_slice(t, to, SLICE(""));
+    return report_slice(t, to, SLICE(""));
   default:
-    return tell_stored(t, r, s);
+    return report_stored(t, r, s);
   }
 }

@@ -143,7 +143,7 @@ void outflow_retry(struct sock *s)
   o->sent = o->acked;
   o->is_fin_sent = 0;
   if (o->bytes.length > 0 && o->acked >= o->limit)
-    connection_tell(s, SEGMENT_PROBE); /* news of more room may have been lost */
+    connection_send_empty(s, SEGMENT_PROBE); /* news of more room may have been lost */
   else
     send_unsent(s, last_allowed(o));
 }

@@ -17,7 +17,7 @@ static int is_exposed(const struct sock *s)
 
 static void strike(struct sock *s)
 {
-  connection_tell(s, SEGMENT_RESET);
+  connection_send_empty(s, SEGMENT_RESET);
   connection_end(s, ECONNRESET);
   notes_add(TURN_NOTE_RESET, "");
   node.must_poll = 1;
@@ -33,7 +33,7 @@ void resets_begin(void)
   }
 }
 
-void resets_strike_idle(void)
+void resets_apply_to_idle(void)
 {
   for (int i = 0; i < sock_active.count; i++)
     if (sock_active.items[i]->is_doomed && is_exposed(sock_active.items[i]))

@@ -13,7 +13,7 @@
 void resets_begin(void);
 
 /* Resets the connections that were open at resets_begin, and have had no reply since. */
-void resets_strike_idle(void);
+void resets_apply_to_idle(void);
 
 void resets_end(void);
 

@@ -27,10 +27,10 @@ static void probe(struct sock *s)
   if (s->retry_at != NEVER) /* the retries find out */
     return;
   if (s->retries++ >= options_value(s, OPTION_KEEP_COUNT)) {
-    connection_tell(s, SEGMENT_RESET);
+    connection_send_empty(s, SEGMENT_RESET);
     connection_end(s, ETIMEDOUT);
   } else {
-    connection_tell(s, SEGMENT_PROBE);
+    connection_send_empty(s, SEGMENT_PROBE);
   }
 }
 
@@ -126,7 +126,7 @@ static void pump_open(struct sock *s)
     return;
   outflow_transmit(s);
   if (s->ack_at <= now)
-    connection_tell(s, SEGMENT_ACK);
+    connection_send_empty(s, SEGMENT_ACK);
   if (s->is_closed && s->out.is_fin_acked && s->expires_at == NEVER)
     s->expires_at = now + options_value(s, OPTION_ORPHAN_S) * SECOND;
   if (s->expires_at != NEVER && (s->expires_at <= now || s->in.has_fin))

@@ -182,7 +182,7 @@ static long read_with_options(struct thread *t, const struct transfer *x,
     return result;
   s->has_reader = 0;
   inflow_apply_low_water(s, d->copy);
-  if (result >= 0 && ancillary_tell_stream(t, x, s, inflow_unread(s, d->copy)) != 0)
+  if (result >= 0 && ancillary_report_stream(t, x, s, inflow_unread(s, d->copy)) != 0)
     return -EFAULT;
   return result;
 }
