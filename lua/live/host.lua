@@ -91,7 +91,7 @@ function host.new(parts)
     cuts = {}, -- node to how many cuts drop its messages
     traffic = 0, active_at = -math.huge }, Host)
   self.relay = relays.new(self)
-  self.peers = peers.new(claim, parts.ids, log, function(...) self.relay:tell(...) end)
+  self.peers = peers.new(claim, parts.ids, log, function(...) self.relay:send_own(...) end)
   return self
 end
 

@@ -88,7 +88,7 @@ end
 --- Sends a message of the host's own.
 ---@param dest string
 ---@param body table
-function Relay:tell(dest, body)
+function Relay:send_own(dest, body)
   self:send(dest, json.encode({ src = self.host.id, dest = dest, body = body }), json.encode(body))
 end
 
@@ -129,7 +129,7 @@ function Relay:admit(line, client, body)
   local msg_id = body and (json.decode(body, false, true) or {}).msg_id
   answer.in_reply_to = math.type(msg_id) == "integer" and msg_id or nil
   if answer.in_reply_to or not body then
-    self:tell(client, answer)
+    self:send_own(client, answer)
   end
 end
 
@@ -168,7 +168,7 @@ function Relay:take_request(text, client)
     answer = errors.body(errors.new("malformed_request", line))
   end
   if answer then
-    self:tell(client, answer)
+    self:send_own(client, answer)
   end
 end
 
@@ -269,7 +269,7 @@ function Relay:take_long_line(head, tail, length)
   if dest and self.host.lease.is_valid and (request or clusters.is_client(dest)) then
     local answer = errors.body(errors.new("crash", "the reply is too long: " .. why))
     answer.in_reply_to = math.tointeger(tonumber(request or "1"))
-    self:tell(dest, answer)
+    self:send_own(dest, answer)
   end
 end
 
@@ -286,7 +286,7 @@ function Relay:take_early_line(line)
   end
   local ok, why = host.program:take_answer(body)
   if ok and host.reset_reply then
-    self:tell(host.reset_reply, { type = "live_reset_ok" })
+    self:send_own(host.reset_reply, { type = "live_reset_ok" })
     host.reset_reply = nil
   end
   return why

@@ -32,7 +32,7 @@ local status = {
   status = "0 healthy, 1 not healthy, 254 bad options, 255 NATS is unreachable",
 }
 
----@class live.Survey
+---@class live.ClusterStatus
 ---@field cluster string its name
 ---@field is_healthy boolean
 ---@field problems string[]
@@ -131,8 +131,8 @@ end
 
 ---@param cluster table
 ---@param seconds number
----@return live.Survey
-local function survey(cluster, seconds)
+---@return live.ClusterStatus
+local function collect(cluster, seconds)
   local answers, count = ask_all(cluster, seconds)
   local nodes, problems = json.array(), json.array()
   for i = 1, count do
@@ -199,7 +199,7 @@ function status.main(opts)
     end
     return nil, why
   end
-  local found = survey(cluster, opts.timeout)
+  local found = collect(cluster, opts.timeout)
   io.stdout:write(opts.json and json.encode(found, true) .. "\n"
     or opts.prometheus and views.prometheus(found) or views.screen(found))
   return found.is_healthy and 0 or 1

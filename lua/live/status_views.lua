@@ -96,37 +96,37 @@ local function scripts_of(nodes)
   return lines
 end
 
----@param survey live.Survey
+---@param status live.ClusterStatus
 ---@return string
-function views.screen(survey)
-  local lines = survey.nodes[1] and table_of(survey.nodes, "  ") or {}
+function views.screen(status)
+  local lines = status.nodes[1] and table_of(status.nodes, "  ") or {}
   if lines[1] and layout.columns(lines[1]) > WIDTH then
-    lines = table_of(survey.nodes, " ")
+    lines = table_of(status.nodes, " ")
   end
-  local scripts = scripts_of(survey.nodes)
+  local scripts = scripts_of(status.nodes)
   if scripts[1] then
     lines[#lines + 1] = "\n" .. table.concat(scripts, "\n")
   end
   local gap = "\n"
-  for _, node in ipairs(survey.nodes) do
+  for _, node in ipairs(status.nodes) do
     for _, line in ipairs(measures_of(node)) do
       lines[#lines + 1], gap = gap .. line, ""
     end
   end
   gap = "\n"
-  for _, node in ipairs(survey.nodes) do
+  for _, node in ipairs(status.nodes) do
     if node.note then
       lines[#lines + 1], gap = ("%s%s notes: %s"):format(gap, node.node_id, node.note), ""
     end
   end
-  if survey.deployment then
-    lines[#lines + 1] = "\na deployment is under way: " .. survey.deployment
+  if status.deployment then
+    lines[#lines + 1] = "\na deployment is under way: " .. status.deployment
   end
-  if survey.upgrade then
-    lines[#lines + 1] = "\nan upgrade is under way: " .. survey.upgrade
+  if status.upgrade then
+    lines[#lines + 1] = "\nan upgrade is under way: " .. status.upgrade
   end
-  lines[#lines + 1] = (lines[1] and "\n" or "") .. (survey.is_healthy and "healthy"
-    or "not healthy:\n  " .. table.concat(survey.problems, "\n  "))
+  lines[#lines + 1] = (lines[1] and "\n" or "") .. (status.is_healthy and "healthy"
+    or "not healthy:\n  " .. table.concat(status.problems, "\n  "))
   return table.concat(lines, "\n") .. "\n"
 end
 
@@ -178,28 +178,28 @@ local function name_labels(list)
   return labels
 end
 
----@param survey live.Survey
+---@param status live.ClusterStatus
 ---@return string
-function views.prometheus(survey)
+function views.prometheus(status)
   local lines = {}
   local function family(name, help)
     lines[#lines + 1] = ("# HELP hearsay_%s %s\n# TYPE hearsay_%s %s"):format(name, help, name,
       name:find("_total$") and "counter" or "gauge")
     return function(labels, value)
       if value then
-        lines[#lines + 1] = ('hearsay_%s{cluster="%s"%s} %s'):format(name, survey.cluster, labels,
+        lines[#lines + 1] = ('hearsay_%s{cluster="%s"%s} %s'):format(name, status.cluster, labels,
           value)
       end
     end
   end
   local function of_nodes(name, help, sample)
     local add = family(name, help)
-    for _, node in ipairs(survey.nodes) do
+    for _, node in ipairs(status.nodes) do
       sample(node, function(labels, value) add(label("node", node.node_id) .. labels, value) end)
     end
   end
   family("healthy", "Whether all nodes are ready, report no problem, and can run together.")("",
-    survey.is_healthy and 1 or 0)
+    status.is_healthy and 1 or 0)
   of_nodes("node_ready", "Whether the node serves clients.", function(node, add)
     add("", node.is_ready and 1 or 0)
   end)

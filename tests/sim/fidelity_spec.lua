@@ -167,7 +167,7 @@ describe("an old parameter #slow", function()
     local run = bench.run(copy .. " policy=push", SHORT)
     assert.equal("VALID", run.decision.mark)
     assert.equal(1, select(2, run.world:log("n0"):gsub("Today's way is [^\n]*3d.lua", "")))
-    assert.matches("compat/broadcast_3c.lua", run.favours[1])
+    assert.matches("compat/broadcast_3c.lua", run.leniencies[1])
   end)
 
   it("lets no edited script pass", function()
@@ -193,7 +193,7 @@ end)
 
 describe("a note names #slow", function()
   local function notes(script, options)
-    return table.concat(bench.run(script, SHORT .. " " .. (options or "")).favours, "\n")
+    return table.concat(bench.run(script, SHORT .. " " .. (options or "")).leniencies, "\n")
   end
 
   it("the regions, if the graph depends on them", function()
@@ -217,7 +217,7 @@ describe("a note names #slow", function()
     local options = "--node-count 30 --time-limit 2"
     local run = bench.run(slow("1"), options)
     assert.equal("VALID", run.decision.mark)
-    assert.matches("too slow at this size to check", run.favours[1])
+    assert.matches("too slow at this size to check", run.leniencies[1])
     assert.same({ "DOUBT", "different graphs" }, outcome(slow("math.random(#ids)"), options))
   end)
 

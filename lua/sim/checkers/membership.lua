@@ -105,7 +105,7 @@ end
 ---@field first_fault_us integer? when the first fault began
 ---@field healed_us integer? when the last fault ended
 
----@param faults sim.Strike[]
+---@param faults sim.FaultSpan[]
 ---@param end_us integer
 ---@return sim.MembershipEvents
 local function events_of(faults, end_us)
@@ -223,7 +223,7 @@ end
 --- Judges a run.
 ---@param history sim.Operation[]
 ---@param opts {nodes: string[]}
----@param faults sim.Strike[]?
+---@param faults sim.FaultSpan[]?
 ---@param views sim.Views? the views that were recorded during the run; by default they are built
 ---   from the final operations
 ---@return table # the results. `counts` has the number of wrong views of each kind. `cases` has up

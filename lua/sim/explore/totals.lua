@@ -345,7 +345,7 @@ function totals.coverage(self)
 end
 
 ---@type table<sim.SurveyGap, string>
-local SURVEY_GAPS = {
+local CALIBRATION_GAPS = {
   failed = "the first run without faults failed; search with fewer options to see it",
   unfinished = "time ran out before the calibration runs had shown which faults apply",
 }
@@ -355,7 +355,7 @@ local SURVEY_GAPS = {
 ---@param seeds string? such as "10 seeds"; if given, the result is a sentence for a terminal
 ---@return string
 local function describe_gaps(covered, seeds)
-  local reasons = lists.append({ SURVEY_GAPS[covered.survey] },
+  local reasons = lists.append({ CALIBRATION_GAPS[covered.survey] },
     { checklist.open(covered.cells, seeds) })
   if covered.idle[1] then
     table.insert(reasons, format.clean(format.join(covered.idle, " and ")) .. " had no effect")

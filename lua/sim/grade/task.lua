@@ -163,7 +163,7 @@ end
 ---@return sim.Account
 local function account_of(run, decision)
   return accounts.plain(accounts.with(accounts.of(run, decision),
-    lists.map(run.favours, function(note) return items_of.new("leniency", "Note", note) end)))
+    lists.map(run.leniencies, function(note) return items_of.new("leniency", "Note", note) end)))
 end
 
 ---@param run sim.Run

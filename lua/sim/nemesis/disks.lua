@@ -186,15 +186,15 @@ end
 ---@return string[] paths
 function Window:count(id)
   local counts, paths = count_by_path(self.cluster.world, id, self.rule)
-  local sum, struck = 0, {}
+  local sum, affected = 0, {}
   for _, path in ipairs(paths) do
     local count = counts[path] - (self.before[id][path] or 0)
     if count > 0 then
       sum = sum + count
-      table.insert(struck, path)
+      table.insert(affected, path)
     end
   end
-  return sum, struck
+  return sum, affected
 end
 
 --- Kills a node unless it is down, and keeps it down.

@@ -5,7 +5,7 @@ local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 local partition = require "sim.nemesis.partition"
 
----@class sim.Strike
+---@class sim.FaultSpan
 ---@field fault string
 ---@field text string
 ---@field nodes string[]
@@ -16,28 +16,28 @@ local partition = require "sim.nemesis.partition"
 ---@field erases_memory boolean? whether the nodes that are down lose their memory
 ---@field cut sim.Grudge?
 
----@class sim.Strikes
----@field [integer] sim.Strike the faults of a run, in the order in which they began
-local Strikes = {}
-Strikes.__index = Strikes
+---@class sim.FaultSpans
+---@field [integer] sim.FaultSpan the faults of a run, in the order in which they began
+local Spans = {}
+Spans.__index = Spans
 
 --- Returns the nodes that faults keep from replying at a given time.
 ---@param time_us integer
 ---@return table<string, integer> # for each such node, the start of the earliest fault that still
 ---   holds it down
-function Strikes:down_at(time_us)
+function Spans:down_at(time_us)
   local since = {}
-  for _, strike in ipairs(self) do
-    if strike.is_down and strike.from_us <= time_us and time_us < strike.to_us then
-      for _, id in ipairs(strike.nodes) do
-        since[id] = since[id] or strike.from_us
+  for _, span in ipairs(self) do
+    if span.is_down and span.from_us <= time_us and time_us < span.to_us then
+      for _, id in ipairs(span.nodes) do
+        since[id] = since[id] or span.from_us
       end
     end
   end
   return since
 end
 
-local strikes = {}
+local spans = {}
 
 ---@param window sim.Window
 ---@param ids string[]
@@ -63,12 +63,12 @@ end
 --- `churn`, each absence gets its own entry.
 ---@param windows sim.Window[]
 ---@param ids string[]
----@return sim.Strikes
-function strikes.of(windows, ids)
+---@return sim.FaultSpans
+function spans.of(windows, ids)
   local list, places = {}, {}
-  local function add(strike)
-    strike.erases_memory = faults.traits(strike.fault).erases_memory
-    list[#list + 1], places[strike] = strike, #list
+  local function add(span)
+    span.erases_memory = faults.traits(span.fault).erases_memory
+    list[#list + 1], places[span] = span, #list
   end
   for _, window in ipairs(windows) do
     for _, absence in ipairs(window.absences or {}) do
@@ -85,7 +85,7 @@ function strikes.of(windows, ids)
   table.sort(list, function(a, b)
     return a.from_us < b.from_us or a.from_us == b.from_us and places[a] < places[b]
   end)
-  return setmetatable(list, Strikes)
+  return setmetatable(list, Spans)
 end
 
-return strikes
+return spans

@@ -9,7 +9,7 @@ local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local requests = require "sim.run.requests"
 local sorted = require "hearsay.sorted"
-local strikes = require "sim.nemesis.spans"
+local spans = require "sim.nemesis.spans"
 local warnings = require "sim.base.warnings"
 
 --- The field `census` of a workload.
@@ -31,7 +31,7 @@ local warnings = require "sim.base.warnings"
 ---@field nodes string[] the ids of all nodes
 ---@field answered string[] the nodes that replied, in the order of `nodes`
 ---@field down table<string, integer> for each node that is down, the time at which it went down
----@field faults sim.Strikes the faults that have taken effect so far
+---@field faults sim.FaultSpans the faults that have taken effect so far
 ---@field memory table the workload's own state, which is kept between rounds and is new in each run
 
 local census = {}
@@ -143,7 +143,7 @@ function census.start(run)
     if is_over then
       return
     end
-    local began_us, faults = world:now_us(), strikes.of(run.faults, run.opts.nodes)
+    local began_us, faults = world:now_us(), spans.of(run.faults, run.opts.nodes)
     local moment = { time_us = began_us - run.start_us, nodes = ids, answered = {},
       faults = faults, down = faults:down_at(began_us - run.start_us), memory = memory }
     ask_all(run, clients, function(replies)

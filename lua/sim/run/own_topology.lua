@@ -176,7 +176,7 @@ function own_topology.notes(run)
       table.insert(notes, ("note: the policy %s does not use %s"):format(policy.name, option))
     end
   end
-  for _, note in ipairs(run.favours) do
+  for _, note in ipairs(run.leniencies) do
     table.insert(notes, "note: " .. note)
   end
   return notes

@@ -25,7 +25,7 @@ local records = require "sim.record"
 local segments = require "sim.server.segments"
 local sorted = require "hearsay.sorted"
 local stats = require "sim.base.stats"
-local strikes = require "sim.nemesis.spans"
+local spans = require "sim.nemesis.spans"
 local value = require "sim.base.value"
 local warnings = require "sim.base.warnings"
 local workloads = require "sim.workloads"
@@ -147,7 +147,7 @@ local function check(run)
   local workload = workloads.get(run.workload)
   local function check_workload(history, opts)
     return storable(run, mistakes.check_result(
-      workload.check(history, opts, strikes.of(run.faults, run.opts.nodes), run.views)))
+      workload.check(history, opts, spans.of(run.faults, run.opts.nodes), run.views)))
   end
   local options = run.workload_opts or description.for_workload(run.opts)
   options.policy, options.services = run.policy, run.services or options.services

@@ -122,7 +122,7 @@ local function drive(run)
   diagnosis.conclude(run, message)
   run.cluster:take_notes(run.opts.nodes)
   exit_warnings.collect(run)
-  run.favours = leniencies(run)
+  run.leniencies = leniencies(run)
   run.journal, run.drops = world:journal(), world:drops()
   run.fingerprint = run.opts.engine.is_virtual and world:fingerprint() or nil
   run.programs = provenance.programs(run)

@@ -63,7 +63,7 @@ local function own_items(run, more)
     table.insert(items, items_of.new("condition", "Note", advice.note,
       advice.command and next_step.recorded("Run it under Maelstrom", advice.command)))
   end
-  for _, note in ipairs(lists.append({ run.opts.program.caveat }, run.favours or {})) do
+  for _, note in ipairs(lists.append({ run.opts.program.caveat }, run.leniencies or {})) do
     table.insert(items, items_of.new("condition", "Note", note))
   end
   if run.decision.mark == "VALID" and run.results.converged then

@@ -157,7 +157,7 @@ local function footer(page, results, run, for_maelstrom)
   if run.opts.program and run.opts.program.caveat then
     page:row("Note", run.opts.program.caveat)
   end
-  for _, note in ipairs(run.favours or {}) do
+  for _, note in ipairs(run.leniencies or {}) do
     page:row("Note", note)
   end
   if results.fingerprint then

@@ -9,7 +9,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local roles = require "sim.server.roles"
 local schema = require "sim.base.schema"
-local strikes = require "sim.nemesis.spans"
+local spans = require "sim.nemesis.spans"
 local timeline = require "sim.record.timeline"
 
 --- The result of trying one fault on one role. "unknown" means that the runs prove nothing about
@@ -39,7 +39,7 @@ local timeline = require "sim.record.timeline"
 --- A summary of the faults of a run and of the operations after them. cells.mark_of uses it to
 --- decide whether the run has really tested its fault.
 ---@class sim.Aftermath
----@field struck string[] the faults that took effect
+---@field effective_faults string[] the faults that took effect
 ---@field is_cut_short boolean? true if the first fault ended before it had reached all its nodes
 ---@field needs_no_fault boolean? true if the run also fails without its faults, or if no fault took
 ---   effect
@@ -113,7 +113,8 @@ function cells.aftermath(run)
   local successes = lists.filter(lists.append(later, run.judged_probes or {}), function(op)
     return op.outcome == "ok"
   end)
-  return { struck = lists.map(timeline.effective(run), function(window) return window.fault end),
+  return {
+    effective_faults = lists.map(timeline.effective(run), function(window) return window.fault end),
     needs_no_fault = needs_no_fault(run),
     is_degraded_anyway = (incidents.first(run, "degraded") or {}).needs_no_fault,
     is_cut_short = first and first.is_cut_short, load = #load, successes = #successes }
@@ -127,8 +128,8 @@ local function targets_of(run, window)
   local named = run.fault_origins[window.number].nodes
   local ids = lists.append({}, named or {})
   if not named then
-    for _, strike in ipairs(strikes.of({ window }, run.opts.nodes)) do
-      lists.append(ids, strike.nodes)
+    for _, span in ipairs(spans.of({ window }, run.opts.nodes)) do
+      lists.append(ids, span.nodes)
     end
   end
   return ids
@@ -140,15 +141,16 @@ end
 ---   faults are blamed only if just one kind took effect
 ---@return sim.Suspect[]
 function cells.suspects(run, causes)
-  local struck, suspects, is_listed = timeline.effective(run), json.array(), {}
+  local effective, suspects, is_listed = timeline.effective(run), json.array(), {}
   if needs_no_fault(run) then
     return suspects
   elseif causes then
-    struck = lists.filter(struck, function(window) return lists.contains(causes, window.fault) end)
-  elseif lists.find(struck, function(window) return window.fault ~= struck[1].fault end) then
+    effective = lists.filter(effective,
+      function(window) return lists.contains(causes, window.fault) end)
+  elseif lists.find(effective, function(window) return window.fault ~= effective[1].fault end) then
     return suspects
   end
-  for _, window in ipairs(struck) do
+  for _, window in ipairs(effective) do
     for _, id in ipairs(targets_of(run, window)) do
       local role = roles.find(run.opts.roles, id)
       local suspect = { fault = window.fault, role = role and role.name or cells.ONLY_ROLE,
@@ -181,7 +183,7 @@ function cells.mark_of(verdict, aftermath, fault)
     or aftermath.load < ENOUGH or aftermath.successes < ENOUGH then
     return "unknown"
   end
-  return lists.contains(aftermath.struck, fault) and "passed" or "idle"
+  return lists.contains(aftermath.effective_faults, fault) and "passed" or "idle"
 end
 
 ---@param cell sim.Cell

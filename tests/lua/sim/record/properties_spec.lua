@@ -200,7 +200,8 @@ end)
 describe("a search of runs that all pass", function()
   local ECHO = options.describe({ "challenges/echo_1.lua" })
   local PASSED = { verdict = verdicts.new("VALID", "valid", ""), operations = 9, messages = 9,
-    aftermath = { struck = { "kill", "partition", "pause", "skew" }, load = 9, successes = 9 } }
+    aftermath = { effective_faults = { "kill", "partition", "pause", "skew" }, load = 9,
+      successes = 9 } }
 
   local function plan_of(changes, has_disk)
     local opts = description.vary(ECHO, changes)
