@@ -18,21 +18,22 @@
 --     leader         It appends changes, and sends new entries or a heartbeat to each follower in
 --                    numbered rounds. It steps down if no majority acks for an election timeout.
 --
--- A durable follower with an empty disk is also "joining", except under Maelstrom. It may have lost
--- votes and entries, so before it votes, it asks all others how far their terms and logs reach.
+-- A durable server that starts with an empty disk is also "joining", except under Maelstrom. It may
+-- have lost votes and entries, so before it votes, it asks all other servers for their terms and
+-- the ends of their logs. hearsay.raft.rejoin explains this.
 --
 -- The messages. hearsay.raft.messages has their fields.
 --
---     raft_vote     asks for a vote or a pre-vote (RequestVote). The reply is raft_voted.
---     raft_append   carries entries (AppendEntries) or a part of a snapshot (InstallSnapshot), the
---                   commit index, and which reads may be answered. Its ack is raft_appended.
---     raft_forward  carries clients' requests from a follower to the leader.
---     raft_refused  names the requests that an overloaded leader will never append.
---     raft_take_over asks a follower to stand for election now. The reply is raft_taking_over.
---     raft_survey   is the question of a joining server. The reply is raft_surveyed.
---     raft_compare  begins a comparison of the servers' states, or carries the hash of one.
+--     raft_vote       asks for a vote or a pre-vote (RequestVote). The reply is raft_voted.
+--     raft_append     carries entries (AppendEntries) or a part of a snapshot (InstallSnapshot),
+--                     the commit index, and the confirmed reads. The ack is raft_appended.
+--     raft_forward    carries clients' requests from a follower to the leader.
+--     raft_refused    names the requests that an overloaded leader will never append.
+--     raft_take_over  asks a follower to start an election at once. The reply is raft_taking_over.
+--     raft_survey     asks for a server's term and last entry. The reply is raft_surveyed.
+--     raft_compare    begins a comparison of the servers' states, or carries a server's state hash.
 --
--- The invariants. For each, a spec in tests/lua/hearsay/raft has its number in the title.
+-- The invariants. Each is tested by a spec in tests/lua/hearsay/raft with its number in the title.
 --
 --  1. A server votes for at most one candidate in a term, so a term has at most one leader.
 --  2. A durable server syncs its term, its vote and its entries before it votes or acks.
@@ -61,27 +62,51 @@
 -- 17. The group's version rises only when every server's script has the new one, and no script
 --     serves data of a higher version than its own.
 --
+-- Where we depart from the paper:
+--
+-- - The members of the group are fixed, so there is no joint consensus (section 6).
+-- - A follower forwards requests to the leader instead of redirecting the client, so that clients
+--   can use any node. For the same reason, sessions belong to servers and not to clients.
+-- - The paper assumes that a disk never loses data. We let an operator replace a disk (rejoin), or
+--   restore a backup. A restored group may use a term twice, so two entries count as the same only
+--   if their timestamps match too.
+-- - Each entry carries a timestamp, so that `apply` can read the time and schedule operations with
+--   the same result on every server.
+-- - The timeouts grow with the measured round-trip time, so a slow network or disk does not cause
+--   endless elections.
+-- - From the dissertation we take pre-votes (section 9.6), reads without a log entry (6.4), and
+--   leadership transfer (3.10).
+--
 -- The modules.
 --
---     election     votes and the election timer; handover replaces a leader that cannot go on
---     replication  the leader's rounds and commits; intake takes requests, peer tracks a follower
---     follower     takes appends and snapshots
---     requests     the requests of this server's clients, bounded by admission and send_window
---     rejoin       a joining server
---     log          term, vote and entries, in memory and on disk; snapshots stores their pieces
---     history      which entries were applied, and with errors; membership has the group's ids
---     versions     the version of the data, and when it rises
---     rescue       notices a script that changes the data that it loads; copies keeps old states
---     machine      applies the log to the state; sessions detects retries, and shortage low memory
---     clock        the group's time; schedule has the operations that wait for it
---     state        the script's state as text; snapshot_text writes and reads it in steps
+--     election     runs the election timer, and asks for and grants votes
+--     handover     transfers the leadership when the leader stops or its disk fails
+--     replication  runs the leader's rounds, and commits entries
+--     intake       decides which requests the leader accepts
+--     peer         tracks one follower for the leader, and sends it entries
+--     follower     handles the leader's appends and snapshots
+--     requests     tracks the requests of this server's clients
+--     admission    refuses requests under overload; send_window paces the admitted changes
+--     rejoin       recovers a server that starts with an empty disk
+--     log          stores the term, the vote and the entries; snapshots stores the snapshots
+--     history      records which entries were applied, and which of them raised errors
+--     membership   records the group's ids, to detect a server that was started without them
+--     versions     upgrades the data once every server runs a newer script
+--     rescue       detects a changed script that alters the snapshot that it loads
+--     copies       keeps backups of the state for rescue and versions
+--     machine      applies the log to the state; sessions detects retried requests
+--     shortage     detects that a call ran out of memory, coroutines or timers
+--     clock        keeps the group's time; schedule holds the operations that are due later
+--     state        encodes the script's state; snapshot_text writes and reads it in steps
 --     comparison   reports servers whose states differ
---     facts        states invariants for the simulator; agreement does so for results and states
+--     facts        lets the simulator check invariants; agreement lets it compare the replicas
 --     timing       derives the timeouts from round-trip times (RTT)
---     status       the node's log and measures; watchers tells the script who leads
+--     status       writes log lines, measures and health reports
 --     progress     reports a server that is stuck, or lacks the group's data
---     background   tells whether the script has tasks or timers; setup waits for its on_init
---     messages     checks what arrives; codec has the layout of entries, commands and requests
+--     watchers     calls the script when the leader changes
+--     background   checks whether the script has tasks or timers
+--     setup        retries entries that failed because the script's on_init had not finished
+--     messages     validates incoming messages; codec defines the layout of entries and requests
 --
 -- Comments name sections of D. Ongaro and J. Ousterhout, In Search of an Understandable Consensus
 -- Algorithm (extended version), 2014. "Dissertation" is D. Ongaro, Consensus: Bridging Theory and
@@ -107,38 +132,39 @@ local POLL_INTERVAL = 1 -- seconds
 
 --- The options of raft.start, with the defaults filled in.
 ---@class raft.Options: hearsay.raft.start.options
----@field election number The election timeout is at least so many seconds.
----@field deadline number The request timeout is at least so many seconds.
----@field limit integer A message carries at most so many bytes of entries.
+---@field election number The minimum election timeout, in seconds.
+---@field deadline number The minimum request timeout, in seconds.
+---@field limit integer The maximum bytes of entries in one message.
 
---- The script gets this object as its group, and may keep its own data in it. So add no field or
---- private method: put them into a part.
---- The fields from `id` on exist once `open` has run.
+--- raft.start returns this object to the script, which may store its own fields in it. A new field
+--- or private method here could collide with those fields, so add it to one of the components
+--- instead. The fields from `id` on exist only after `open` has run.
 ---@class raft.Server
----@field options raft.Options The script has given these to raft.start.
+---@field options raft.Options The options that the script passed to raft.start.
 ---@field leader? string The leader of the current term, if this server knows it.
 ---@field commit integer The entries up to this index are committed, and this server has them.
 ---@field replication? raft.Replication The leader's state. It exists only while this server leads.
 ---@field id string The id of this server.
 ---@field ids string[] The ids of all servers of the group, including this one.
----@field quorum integer This many servers are a majority.
+---@field quorum integer The number of servers that form a majority.
 ---@field term integer The current term, which is the newest that this server has seen.
 ---@field vote string|false The candidate that got this server's vote in the current term.
----@field log raft.Log The log holds all that must survive a restart.
----@field timing raft.Timing It has the current timeouts.
----@field machine raft.Machine The state machine applies the committed entries.
----@field requests raft.Requests It has the open requests of this server's clients.
----@field rejoin raft.Rejoin It decides whether this server may vote after the loss of a disk.
----@field election raft.Election It runs the election timer, and answers candidates.
----@field follower raft.Follower It answers the leader's appends.
----@field status raft.Status It writes the node's log and measures.
+---@field log raft.Log The state that must survive a restart: term, vote, entries and snapshot.
+---@field timing raft.Timing Computes the current timeouts.
+---@field machine raft.Machine Applies the committed entries to the script's state.
+---@field requests raft.Requests Tracks the open requests of this server's clients.
+---@field rejoin raft.Rejoin Decides whether this server may vote after the loss of a disk.
+---@field election raft.Election Runs the election timer, and answers candidates.
+---@field follower raft.Follower Handles the leader's appends.
+---@field status raft.Status Writes log lines, measures and health reports.
 local Server = {}
 Server.__index = Server
 Server.__hearsay_data = false
 
 local has_group = false
 
--- Starts the parts that act by themselves, and so may write to the disk.
+-- Starts the components that react to timers and to other servers. They may write to the disk, so a
+-- replay that could still refuse the script should run first.
 ---@param self raft.Server
 local function take_part(self)
   if self.log.membership then
@@ -158,8 +184,10 @@ local function take_part(self)
   end
 end
 
---- Reads the log, and starts all parts. Call it at init.
----@return function? finish replays the log and starts the rest, if there is anything to replay
+--- Reads the log, and starts the server. Call it when the node handles init.
+---@return function? finish is returned if the script has changed and must first replay the entries
+---  that an earlier script applied. It runs the replay and then finishes the start, or raises if
+---  the replay would lose a change
 function Server:open()
   if has_group then
     error("raft.start was called twice, but a node can have only one group. Keep both states in "
@@ -186,7 +214,7 @@ function Server:open()
     self.machine:load()
   end
   return has_replay and function()
-    if dispatch.is_set_up() then -- else `apply` must wait for a leader, to give the setup time
+    if dispatch.is_set_up() then -- otherwise the entries are applied later, once there is a leader
       self.machine:replay()
     end
     if self.log.history.refusal then
@@ -196,7 +224,7 @@ function Server:open()
   end or nil
 end
 
---- Waits until the log is on disk.
+--- Waits until the log is on disk, and records the duration of the sync for the timeouts.
 function Server:sync()
   local began, last = node.now(), self.log:last()
   local counts = self.log.journal and self.log.vote_barrier
@@ -210,13 +238,14 @@ function Server:sync()
   end
 end
 
---- Returns the bytes of entries, of requests or of a snapshot that a message may carry.
+--- Returns how many bytes of entries, requests or snapshot text one message may carry.
 ---@return integer
 function Server:limit()
   return math.min(self.options.limit, flow.limit())
 end
 
---- Begins a term. Callers must sync the log before they tell others.
+--- Records the current term and this server's vote in it. The caller must sync the log before it
+--- sends a vote, a vote request or an ack that depends on them.
 ---@param term integer
 ---@param vote string|false
 function Server:set_term(term, vote)
@@ -228,7 +257,7 @@ end
 ---@param term integer
 function Server:see_term(term)
   if term > self.term then
-    self:follow(nil) -- first, so that no error can leave a leader in another's term
+    self:follow(nil) -- step down first: an error must not leave us leading in the new term
     self:set_term(term, false)
   end
 end
@@ -249,12 +278,14 @@ end
 --- Becomes the leader of the current term.
 function Server:lead()
   facts.elected(self)
-  self.election:reset_timer() -- the next candidacy may be due before the first round
+  self.election:reset_timer() -- otherwise the election timer could fire before the first round
   self.replication = replication.new(self)
   self.replication:start()
   self:set_leader(self.id)
 end
 
+--- Records who leads the current term, and notifies the script's watchers of a change. If there is
+--- a new leader, it wakes the open requests so that they are sent to that leader.
 ---@param leader? string
 function Server:set_leader(leader)
   local is_new = leader ~= self.leader
@@ -282,7 +313,8 @@ function Server:commit_to(index)
   end
 end
 
---- Replaces the entries by a snapshot that this server has written.
+--- Discards the entries that this server's new snapshot covers. A leader keeps the entries and the
+--- older snapshots that its followers still need.
 ---@param snapshot raft.Snapshot
 function Server:compact(snapshot)
   local keep, oldest = snapshot.index, nil
@@ -302,7 +334,7 @@ function Server:restore(snapshot)
   node.log("raft: installs a snapshot of %d bytes, up to entry %d", snapshot.size, snapshot.index)
   local _ <close> = setmetatable({}, { __close = function()
     if self.log.snapshot.offset == snapshot.offset
-      and self.log.snapshot.index == snapshot.index then -- also if a later step has failed
+      and self.log.snapshot.index == snapshot.index then -- even if `compact` raised later on
       self.commit = snapshot.index
       self.machine:begin_load()
     end
