@@ -1,11 +1,11 @@
--- Older spellings of hearsay.raft: calls with a callback, and the option `resend`.
+-- Supports the older API of hearsay.raft: calls that take a callback, and the option `resend`.
 
 local errors = require "hearsay.errors"
 local node = require "hearsay"
 
 local compat = {}
 
---- The options with `retry` in place of `resend`.
+--- Returns a copy of the options in which `resend` is renamed to `retry`.
 ---@param given table
 ---@return table
 function compat.options(given)
@@ -28,7 +28,8 @@ local function in_background(group, fn)
   end
 end
 
---- `group:change(operation, done)`. A result of the type "error" is an error here.
+--- Implements `group:change(operation, done)`. If the result is a table whose `type` is "error",
+--- `done` gets it as an error.
 ---@param group table
 ---@param operation any
 ---@param done fun(result: any, err: table?)
@@ -43,7 +44,7 @@ function compat.change(group, operation, done)
   end)
 end
 
---- `group:read(done)`.
+--- Implements `group:read(done)`.
 ---@param group table
 ---@param done fun(ok: boolean?, err: table?)
 function compat.read(group, done)

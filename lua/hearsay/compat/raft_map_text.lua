@@ -1,22 +1,24 @@
--- Version 2 of Raft's state has a whole snapshot in one line: {"origins":{..},"state":{..}}. To
--- decode a large map at once would take twice its memory, so this cuts the line into several.
+-- Reads a hearsay.raft.map from a snapshot in version 2 of Raft's disk format, which stores the
+-- whole snapshot in one line: {"origins":{..},"state":{..}}. Decoding a large map at once would
+-- take twice the map's memory, so this module splits the line into several JSON objects.
 
 local json = require "hearsay.json"
 local raft_origins = require "hearsay.compat.raft_origins"
 
 local START, BORDER = '{"origins":', ',"state":{'
 local PART_BYTES = 64 << 10
-local TRIES = 8 -- places at which to cut a part, before it may get twice as long
+local TRIES = 8 -- how many commas to try as a split point before doubling the part's size
 
 ---@class compat.RaftMapText
 ---@field snapshots raft.Snapshots
 ---@field snapshot raft.Snapshot
----@field position integer bytes that were read
----@field text string those of them that no line has had
+---@field position integer The number of bytes read from the snapshot.
+---@field text string The bytes that have been read but not yet returned in a line.
 local Text = {}
 Text.__index = Text
 
---- Reads until the text has some bytes. Returns whether the snapshot has more.
+--- Reads until `text` has at least this many bytes, or the snapshot ends. Returns whether the
+--- snapshot has unread bytes.
 ---@param bytes integer
 ---@return boolean
 function Text:fill(bytes)
@@ -30,7 +32,9 @@ function Text:fill(bytes)
   return self.position < self.snapshot.size
 end
 
---- Takes the members up to a comma between two of them. Only there do they make an object.
+--- Removes the first members from `text`, and returns them as a JSON object, or nil if it finds no
+--- split point. It tries the commas from position `from` on. The text before a comma decodes as an
+--- object only if that comma separates two top-level members.
 ---@param from integer
 ---@return string?
 function Text:cut(from)
@@ -63,7 +67,8 @@ function Text:next_part()
   return rest
 end
 
---- Returns an iterator over today's lines for such a snapshot; nil for any other.
+--- Returns an iterator over the lines of a version 2 snapshot, converted to the current format.
+--- Returns nil if it does not recognize the snapshot.
 ---@param snapshots raft.Snapshots
 ---@param snapshot raft.Snapshot
 ---@return (fun(): string?)?

@@ -1,7 +1,8 @@
--- Version 2 of Raft's state has no sessions. Its commands lack the fifth element, and its snapshots
--- have `origins`: by server, {floor, applied = {["number"] = true}}. Both count as session 0.
+-- Version 2 of Raft's disk format has no sessions. Its commands lack the fifth element, and its
+-- snapshots have `origins` instead, which maps each server to {floor, applied = {["number"] =
+-- true}}. We treat all of its requests as belonging to session 0.
 
---- Returns the origins as the rows of hearsay.raft.sessions.
+--- Converts `origins` to the rows that sessions.new in hearsay.raft.sessions takes.
 ---@param origins table<string, {floor: integer, applied: table<string, true>}>
 ---@return any[][]
 return function(origins)

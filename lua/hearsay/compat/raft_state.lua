@@ -1,4 +1,4 @@
--- Reads version 1 of Raft's state. It differs from version 2 (hearsay.raft.log) in four ways:
+-- Reads version 1 of Raft's disk format. It differs from version 2 (hearsay.raft.log) in four ways:
 --
 --     ["start", session]        is written at each start of the server
 --     ["term", term, null]      null, not false, stands for no vote
@@ -13,11 +13,11 @@ local json = require "hearsay.json"
 ---@class compat.RaftSession
 ---@field session integer
 ---@field floor integer
----@field done table<integer, true> by number
+---@field done table<integer, true> The numbers of the requests that were applied.
 
 ---@alias compat.RaftSessions table<string, compat.RaftSession> by origin
 
---- Splits the text of an old snapshot into today's text and its sessions.
+--- Converts the text of a version 1 snapshot to version 2. Also returns the sessions that it held.
 ---@param text string
 ---@return string
 ---@return compat.RaftSessions
@@ -32,7 +32,8 @@ local function convert_snapshot(text)
   return json.encode({ state = saved.state, origins = {} }, true), sessions
 end
 
---- Whether version 1 applies a command, or passes over it as a duplicate. Updates the sessions.
+--- Whether version 1 would apply a command, as opposed to skipping it as a duplicate. Updates the
+--- sessions.
 ---@param sessions compat.RaftSessions
 ---@param command any[]
 ---@return boolean
@@ -49,10 +50,11 @@ local function is_applied(sessions, command)
   return true
 end
 
---- The state that old records leave.
+--- Replays the version 1 records, and returns the resulting state.
 ---@param records any[][]
----@param count integer how many of them are old
----@return table state term, vote, snapshot (its record), first, last, and entries by index
+---@param count integer how many records at the front are of version 1
+---@return table state has `term`, `vote`, the last `snapshot` record, the `entries` by index, and
+---  their `first` and `last` index
 local function replay(records, count)
   local state = { term = 0, vote = false, first = 1, last = 0, entries = {} }
   for i = 1, count do
@@ -72,10 +74,11 @@ end
 
 --- Returns the records in the form of version 2.
 ---
---- Duplicates become empty entries here, so the sessions are not needed afterwards. Each server
---- decides the same for an entry, because that depends only on the entries before it. The other
---- commands get their index as their number, which is below the numbers of all later requests.
----@param records any[][] of version 1, and perhaps of version 2 after them
+--- Duplicate commands become empty entries, so the old sessions are not needed afterwards. All
+--- servers agree on which entries are duplicates, because that depends only on the earlier entries.
+--- Every other command gets its log index as its request number, which is lower than the numbers of
+--- all later requests.
+---@param records any[][] records of version 1, possibly followed by records of version 2
 ---@return any[][]
 return function(records)
   local count = 0

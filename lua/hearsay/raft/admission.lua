@@ -14,8 +14,8 @@ local CALM = 30 -- the bound is removed after this many seconds without a slow o
 ---@class raft.Admission
 ---@field server raft.Server
 ---@field share number A request should take at most this fraction of the request timeout.
----@field bound number No request is admitted while so many bytes are in flight.
----@field overloaded_at number A request was last slow or refused at this time.
+---@field bound number No request is admitted while `in_flight` is at or above this bound.
+---@field overloaded_at number The time when a request was last slow or refused.
 ---@field in_flight integer The bytes of the requests that were admitted and have not ended.
 ---@field count integer The number of those requests.
 local Admission = {}
@@ -62,8 +62,8 @@ function Admission:leave(bytes)
 end
 
 --- Adapts the bound to the time that a request took.
----@param in_flight integer from `enter`
----@param seconds number
+---@param in_flight integer the bytes in flight when the request was admitted, from `enter`
+---@param seconds number how long the request took
 function Admission:adapt(in_flight, seconds)
   local target = self.share * self.server.timing.request_timeout + self.server.options.window
   if seconds > target and in_flight > LIGHT then

@@ -24,9 +24,9 @@ local shortage = require "hearsay.raft.shortage"
 local text_parts = require "hearsay.internal.text_parts"
 
 local BYTES_AN_ENTRY = 32 -- state bytes that comparisons may encode per entry, on average
-local EARLY, MAX_PERIOD = 16, 32 -- comparisons thin out after EARLY, up to this period
+local EARLY, MAX_PERIOD = 16, 32 -- see the end of compare_state for how these set the period
 local MAX_STATE = 4 << 20 -- bytes; a larger state is not compared
-local LAST_RELOAD = 256 -- reloads follow the 1st, 2nd, 4th, .. entry with changes, up to this
+local LAST_RELOAD = 256 -- reload after the 1st, 2nd, 4th, .. entry with changes, up to this one
 local MAX_RESULT = 500 -- a result with more values than this is not compared
 local MAX_MISSING = 5 -- the maximum number of missing fields that a reload reports
 local SHOWN = 400 -- a report shows this many bytes of an operation, a result or a state

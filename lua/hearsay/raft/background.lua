@@ -1,17 +1,20 @@
--- Tells whether the script may have work under way, from the node's count of tasks and timers.
+-- Checks whether the script may still have background work. The node counts only the total of its
+-- tasks and timers, so this module subtracts the ones that belong to Raft.
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
--- A server always has these: the election's task, and the polls of server.lua and status.lua.
+-- The tasks and timers that every server has: the election task, and the periodic timers of
+-- server.lua and status.lua.
 local PERMANENT = 3
 
 local background = {}
 
-local rpcs = 0 -- tasks that wait in background.rpc
+local rpcs = 0 -- the number of tasks that are waiting in background.rpc
 local rpc_guard = setmetatable({}, { __close = function() rpcs = rpcs - 1 end })
 
---- As node.rpc, for a task of the server. If the receiver is down, that task lasts for seconds.
+--- Calls node.rpc, and keeps the waiting task from counting as the script's work. An RPC to a
+--- server that is down waits for many seconds.
 ---@param id string
 ---@param body table
 ---@param timeout number
@@ -22,8 +25,8 @@ function background.rpc(id, body, timeout)
   return (node.rpc(id, body, timeout))
 end
 
---- Whether there is no task or timer besides the caller, the server's permanent ones and its RPCs.
---- The rest of a follower's work counts as the script's, but soon ends.
+--- Whether the node has no task or timer besides the caller, the server's permanent ones and its
+--- RPCs. A follower's other tasks are mistaken for the script's work, but they end soon.
 ---@return boolean
 function background.is_idle()
   return dispatch.pending() <= 1 + PERMANENT + rpcs

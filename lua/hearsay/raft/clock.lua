@@ -36,7 +36,7 @@ function Clock:set(time_us)
 end
 
 --- Advances the clock to another server's time, if that time is later.
----@param time_us integer from the clock of a server that has the last entry of this log
+---@param time_us integer the time at a server whose log contains this server's last entry
 function Clock:catch_up(time_us)
   self.offset_us = math.max(self.offset_us, time_us - local_us())
 end

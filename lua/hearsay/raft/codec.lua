@@ -5,29 +5,33 @@
 --     request   [number, expires_ms, operation]
 --     read      [session, number]
 --
--- The command is false in an entry with which a leader begins its term or lets time pass. Only such
--- an entry has `ties`: "name" or "call" sets that rule of hearsay.raft.schedule, and "keep" leaves
--- it. A leader of 0.10.0 writes nothing or true there, which counts as "call".
--- It has a `version` if it sets that of the group: see hearsay.raft.versions.
--- Entries of 0.9.0 and before have no time. Commands of version 2 of the log have no session, which
--- counts as session 0.
+-- A leader also writes entries whose command is false: to begin its term, to advance the group's
+-- time, or to change a setting. Only these entries have the last two elements:
+--
+-- - `ties` selects how hearsay.raft.schedule orders operations that are due at the same time: by
+--   "name" or by "call". "keep" leaves the rule unchanged. A leader of release 0.10.0 writes
+--   nothing or true here, which means "call".
+-- - `version`, if present, is the new version of the group's data: see hearsay.raft.versions.
+--
+-- Entries written by 0.9.0 and earlier have no time. Commands in version 2 of the log format have
+-- no session, and are treated as session 0.
 
 local json = require "hearsay.json"
 
----@alias raft.Entry any[] An encoded entry, as the log and the messages have it.
+---@alias raft.Entry any[] An entry in the form in which it is stored and sent.
 
 ---@class raft.Command
 ---@field origin string The server whose client asked for the change.
----@field session integer The run of that server: see hearsay.raft.sessions.
+---@field session integer Identifies the incarnation of that server: see hearsay.raft.sessions.
 ---@field number integer The request's number within the session.
----@field floor integer The session waits for no request with a lower number.
+---@field floor integer All requests of the session with a lower number have ended.
 ---@field operation any The value that `apply` gets.
 
 ---@class raft.Forwarded
 ---@field number integer The request's number within its session.
----@field deadline number The origin gives the request up at this time, by the leader's clock.
+---@field deadline number The time, on the leader's clock, when the origin gives up on the request.
 ---@field operation any The value that `apply` gets, or nil for a read.
----@field bytes? integer The size of that value, if this server has encoded it.
+---@field bytes? integer The size of the operation as JSON, if this server has already encoded it.
 
 local codec = {}
 
@@ -82,7 +86,8 @@ function codec.command(entry)
 end
 
 ---@param entry raft.Entry
----@return string|false origin of its command
+---@return string|false origin the server that submitted the entry's command; false if the entry has
+---  no command
 function codec.origin(entry)
   return entry[2] and entry[2][1]
 end
@@ -93,8 +98,8 @@ function codec.time_us(entry)
   return entry[3]
 end
 
----@param entry raft.Entry one without a command
----@return raft.Ties? ties nil if the rule stays
+---@param entry raft.Entry an entry without a command
+---@return raft.Ties? ties the schedule's new tie-breaking rule; nil if the entry keeps the old rule
 function codec.ties(entry)
   if entry[4] ~= "keep" then
     return entry[4] == "name" and "name" or "call"
@@ -116,9 +121,9 @@ function codec.is_entry(value)
     and (value[5] == nil or is_natural(value[5]))
 end
 
---- Encodes a request on its way to the leader.
+--- Encodes a request that a follower forwards to the leader.
 ---@param number integer
----@param expires_ms integer by the leader's clock
+---@param expires_ms integer the request's deadline, on the leader's clock
 ---@param operation any nil for a read
 ---@return any[]
 function codec.encode_request(number, expires_ms, operation)
@@ -137,7 +142,7 @@ function codec.is_request(value)
   return json.is_array(value) and is_natural(value[1]) and type(value[2]) == "number"
 end
 
---- Encodes the name under which the leader confirms a read.
+--- Encodes the id of a read. The leader sends this id back when the read may be answered.
 ---@param session integer
 ---@param number integer
 ---@return integer[]

@@ -1,9 +1,10 @@
--- Compares the servers' whole states now and then, and reports which agree. It never acts: a
--- difference may be harmless, and a majority may have got a damaged state from its leader.
+-- Periodically compares the servers' states by hash, and reports which servers agree. It never
+-- tries to repair a difference: the difference may be harmless, and even a majority may be wrong,
+-- because its members may have installed the same damaged snapshot from their leader.
 --
--- The leader names the last index of its log. Each server hashes its state when it has applied
--- exactly that entry, and sends the hash to the others. Nothing is retried: a server that misses
--- a comparison takes part in the next one.
+-- The leader begins a comparison by sending the last index of its log in raft_compare. Each server
+-- hashes its state when it has applied exactly that entry, and sends the hash to the others.
+-- Nothing is retried: a server that misses a comparison takes part in the next one.
 
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
@@ -12,30 +13,33 @@ local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
 
-local MIN_INTERVAL = 20 -- seconds
-local BYTES_A_SECOND = 100000 -- of the state, on average. That takes about 1% of a core at most
-local IDLE_FACTOR = 10 -- times the interval, while the servers agree and the log does not grow
-local STEP_BYTES = 512 << 10 -- as in a snapshot
+local MIN_INTERVAL = 20 -- the minimum seconds between two comparisons
+local BYTES_A_SECOND = 100000 -- the average rate of hashing, which takes at most about 1% of a core
+local IDLE_FACTOR = 10 -- the interval is this much longer while the log is idle and all agree
+local STEP_BYTES = 512 << 10 -- bytes to hash between two pauses, the same as for a snapshot
 local LARGE_PART = 2 << 20 -- bytes; a smaller part of a map is not the cause of a long pause
 local PAUSE = 0.001 -- seconds between two steps
 
 ---@class raft.ComparisonName
----@field term integer The term of the leader that has begun it.
----@field number integer It grows within that term.
----@field index integer The states are compared after this entry.
+---@field term integer The term of the leader that began the comparison.
+---@field number integer A sequence number that orders the comparisons of one term.
+---@field index integer The states are compared right after the entry at this index.
 ---@field ids string[] The servers that take part.
 
 ---@class raft.Comparison
 ---@field server raft.Server
 ---@field name raft.ComparisonName The newest comparison that this server has heard of.
----@field began number It heard of that one at this time.
----@field hashes table<string, integer?> Its hashes so far, by server.
----@field index integer|false The machine waits after this entry, until `run` has begun.
----@field bytes integer The size of the state at the last comparison.
----@field disputed table<string, true> These servers must all agree to end a difference.
----@field difference? string It says which servers agree with which.
----@field slow_at? integer The index of the snapshot when a hash last paused this server too long.
----@field has_failed boolean The node's log has said that the last hash failed.
+---@field began number The time when this server first heard of that comparison.
+---@field hashes table<string, integer?> The hashes received for that comparison, by server.
+---@field index integer|false The machine pauses after applying this entry, until `run` starts. It
+---  is false if no hash is pending.
+---@field bytes integer The size in bytes of the state at the last comparison.
+---@field disputed table<string, true> The servers that took part while a difference was reported.
+---  The report ends only when all of them agree in one comparison.
+---@field difference? string While the states differ, a message that lists which servers agree.
+---@field slow_at? integer The index of the snapshot that was current when hashing last blocked this
+---  server for too long. The server skips comparisons until it has another snapshot.
+---@field has_failed boolean The last attempt to hash the state raised an error, which was logged.
 local Comparison = {}
 Comparison.__index = Comparison
 
@@ -51,7 +55,8 @@ function comparison.start(server)
   return self
 end
 
---- Takes the start of a comparison, or a server's hash. Either may come first.
+--- Handles raft_compare, which announces a comparison or carries a server's hash. A hash may arrive
+--- before the announcement, so either message can begin a comparison here.
 ---@param id string
 ---@param name raft.ComparisonName
 ---@param hash? integer
@@ -79,8 +84,9 @@ local function tell_all(self, name, hash)
   self:take(node.id, name, hash)
 end
 
--- All servers encode at the same time, so a long pause would depose the leader. Most of a
--- snapshot's pause goes into sorting keys, which the hash does not need.
+-- Encodes a part of the state without sorting its keys. Sorting takes most of the time of encoding
+-- a snapshot, and the hash does not need it. Speed matters because all servers encode at the same
+-- moment, so a long pause would cause an election.
 ---@param part any
 ---@return string
 local function encode_unsorted(part)
@@ -88,10 +94,11 @@ local function encode_unsorted(part)
   return ok and text or long_json(part)
 end
 
--- Keeps pauses that may depose the leader as rare as those of snapshots.
+-- If encoding blocked the server long enough to risk an election, suspends comparisons until the
+-- next snapshot. Such pauses are then no more frequent than the pauses that snapshots cause anyway.
 ---@param self raft.Comparison
----@param bytes integer of a part
----@param seconds number that it took to encode
+---@param bytes integer the size of the part that was encoded
+---@param seconds number how long the step took
 local function note_pause(self, bytes, seconds)
   local may_be_slow = bytes > LARGE_PART or not self.server.machine.state.is_map
   if may_be_slow and seconds > self.server.timing.election_timeout / 2 then
@@ -102,7 +109,8 @@ local function note_pause(self, bytes, seconds)
   end
 end
 
--- Hashes the state and the schedule as they are now. Returns nil if they were replaced meanwhile.
+-- Hashes the current state and schedule, and pauses between steps. Returns nil if the machine fails
+-- or loads a snapshot meanwhile.
 ---@param self raft.Comparison
 ---@return integer?
 local function hash_state(self)
@@ -132,7 +140,8 @@ local function hash_state(self)
   return sum
 end
 
---- Lets the waiting machine go on, and hashes its state. Call it in a task of its own.
+--- Resumes the machine, which has paused at the comparison's index, then hashes the state and sends
+--- the hash to the other servers. Call it in a new task, because it sleeps.
 function Comparison:run()
   dispatch.will_retry()
   local machine, name = self.server.machine, self.name
@@ -156,7 +165,7 @@ function Comparison:run()
   self.has_failed = not ok
 end
 
--- Returns the servers that have each hash, as in { "n0 n2", "n1" }.
+-- Groups the servers by hash. For example, { "n0 n2", "n1" } means that only n1 differs.
 ---@param hashes table<string, integer?>
 ---@return string[]
 local function groups_of(hashes)
@@ -227,7 +236,8 @@ local function begin(self, peers)
   end
 end
 
---- Call this periodically. It judges the hashes so far, and a leader begins the next comparison.
+--- Reports whether the hashes received so far agree. On the leader, it also begins the next
+--- comparison when that is due. Call it periodically.
 function Comparison:poll()
   local groups, replication = groups_of(self.hashes), self.server.replication
   if groups[2] then

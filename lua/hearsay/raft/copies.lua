@@ -1,13 +1,15 @@
--- Copies of the state for an operator, in the file raft.rescue.
+-- Keeps backups of the state in the file raft.rescue, so that an operator can recover data that a
+-- changed script or an upgrade has lost.
 --
--- The file is a hearsay.log. A key names a copy by its kind and an index of the Raft log, as in
--- "upgrade 1006". Its entries are the pieces of a text as in hearsay.raft.snapshot_text, and it has
--- a committed offset once it is complete. Release 0.12.0 used other keys, which are never dropped.
+-- The file is a hearsay.log. Each backup has its own key, made of its kind and an index of the Raft
+-- log, such as "upgrade 1006". The key's entries are the pieces of the backup's text, in the format
+-- of hearsay.raft.snapshot_text. Committing the last offset marks the backup as complete. Release
+-- 0.12.0 used keys of another form, which this module never drops.
 
 local dispatch = require "hearsay.dispatch"
 local journals = require "hearsay.log"
 
-local KEPT = 3 -- copies of each kind
+local KEPT = 3 -- the maximum number of backups of each kind
 
 local copies = { FILE = "raft.rescue" }
 
@@ -52,7 +54,7 @@ function copies.write(key, next_piece)
   local file <close> = assert(journals.open(copies.FILE))
   local _ <close> = setmetatable({}, { __close = function() dispatch.abandon_log(file) end })
   if not is_complete(file, key) then
-    drop(file, key) -- a crash may have left a part
+    drop(file, key) -- a crash may have left an incomplete backup
     for piece in next_piece do
       dispatch.next_slice()
       assert(file:append(key, piece))
@@ -63,7 +65,8 @@ function copies.write(key, next_piece)
   assert(file:sync())
 end
 
---- Whether the operator has removed the file that had a copy.
+--- Whether a backup is gone, which means that the operator has removed the file. Returns false if
+--- the file cannot be opened.
 ---@param key string
 ---@return boolean
 function copies.was_removed(key)

@@ -1,17 +1,20 @@
--- The invariants of Raft that span several servers (figure 3), as facts for the simulator. Election
--- Safety and Log Matching are stated in hearsay.raft.server and hearsay.raft.log, and State
--- Machine Safety here and in hearsay.raft.agreement.
+-- Reports facts to the simulator, so that it can check the Raft invariants that span several
+-- servers (figure 3 of the paper). A run fails if two servers call node.claim with the same subject
+-- and different values.
+--
+-- Election Safety is claimed in hearsay.raft.server, and Log Matching in hearsay.raft.log. This
+-- module covers Leader Completeness and, with hearsay.raft.agreement, State Machine Safety.
 
 local dispatch = require "hearsay.dispatch"
 local log = require "hearsay.raft.log"
 local node = require "hearsay"
 
-local SKIPPED_TERMS = 16 -- of which a new leader says that they commit nothing
+local SKIPPED_TERMS = 16 -- a new leader makes claims about at most this many skipped terms
 
 local facts = {}
 
 local is_replaceable = false -- the simulator was told that this server's disk may be replaced
-local stated_term, stated_index -- it was last told that the stored log ends there
+local stated_term, stated_index -- the last stored entry that was reported to the simulator
 
 ---@param term integer
 ---@return string
@@ -19,14 +22,16 @@ local function entries_of(term)
   return "the entries of term " .. term
 end
 
---- States the rare faults that a durable server survives: see sim.nemesis.tolerances.
+--- Declares that a durable server survives a lost file and running out of memory, so that the
+--- simulator may inject these faults: see sim.nemesis.tolerances.
 function facts.survives()
   dispatch.declare("replaceable files", "true")
   dispatch.declare("recovery from low memory", "true")
 end
 
---- States the last entry on this server's disk, and that the leader may count that disk.
---- Once it has also caught up, another server may lose its disk.
+--- Reports the last entry that this server has synced. Call it only for a server whose acks count.
+--- Once the server has recovered (see hearsay.raft.rejoin), this also declares its log file
+--- replaceable. The fault `new-disk` picks no node until every server has declared that.
 ---@param server raft.Server
 ---@param term integer
 ---@param index integer
@@ -41,7 +46,8 @@ function facts.stored(server, term, index)
   stated_term, stated_index = term, index
 end
 
---- States that the leader counts a server's disk for the entries up to an index.
+--- Reports that the leader counts server `id` as having stored the entries up to an index. The
+--- simulator checks this against what that server reported with `stored`.
 ---@param server raft.Server
 ---@param id string
 ---@param index integer
@@ -51,7 +57,7 @@ function facts.counted(server, id, index)
   end
 end
 
---- States that the leader commits the entries up to an index.
+--- Checks that a majority has the entries up to `last`, and claims that this leader commits them.
 ---@param replication raft.Replication
 ---@param last integer
 function facts.commits(replication, last)
@@ -69,7 +75,8 @@ function facts.commits(replication, last)
   end
 end
 
---- Leader Completeness: no earlier leader commits an entry that a new leader lacks, not even later.
+--- Checks Leader Completeness. A new leader claims that no earlier leader commits an entry that is
+--- missing from its log, either before this election or after it.
 ---@param server raft.Server
 function facts.elected(server)
   local last = server.log:last()
@@ -80,10 +87,12 @@ function facts.elected(server)
   end
 end
 
---- State Machine Safety: all servers apply the same entry at an index, and each request once.
+--- Checks State Machine Safety: all servers must apply the same entry at each index, and each
+--- request at only one index.
 ---@param index integer
 ---@param term integer
----@param command raft.Command|false false if the entry changes nothing
+---@param command raft.Command|false false if the entry has no command, or repeats an applied
+---  request
 function facts.applied(index, term, command)
   node.claim("the term of committed entry", index, term)
   node.claim("the request applied at entry", index, command and command.number)

@@ -17,7 +17,7 @@ local messages = require "hearsay.raft.messages"
 local node = require "hearsay"
 local own = require "hearsay.internal.own"
 
-local POLL = 0.002 -- seconds
+local POLL = 0.002 -- seconds between two checks while waiting
 local RETRY = 4 -- election timeouts until a leader with a failing disk asks its followers again
 -- These modules may hold writes that no other node has yet.
 local SENDERS = { "hearsay.gossip", "hearsay.gossip.link", "hearsay.crdt.gossip", "hearsay.outbox" }

@@ -1,17 +1,19 @@
--- Hashes by which the simulator compares each entry. Each is the same for a value and for what a
--- snapshot gives back of it, and ignores the orders that `pairs` may have chosen.
+-- Cheap hashes with which the simulator compares the replicas after every entry. A value keeps its
+-- hash when it is saved in a snapshot and loaded again. The hashes also ignore any order that may
+-- come from `pairs`, since that order can differ between correct replicas.
 
 local digest = require "hearsay.digest"
 local json = require "hearsay.json"
 
-local MAX_TEXT = 64 << 10 -- bytes of a string that is decoded as JSON
+local MAX_TEXT = 64 << 10 -- bytes; a longer string is never decoded as JSON
 local TABLE, STRING = 1, 2
 local ODD = 0x9e3779b97f4a7c15
 local RAW = getmetatable(json.raw("0"))
 
 local hashes = {}
 
---- A hash of two hashes. Sums of its results differ if the second ones change places.
+--- Combines two hashes, such as those of a key and its value. The mixing is not linear, so a sum of
+--- the results changes if two keys swap their values.
 ---@param a integer
 ---@param b integer
 ---@return integer
@@ -22,7 +24,8 @@ local function pair(a, b)
 end
 hashes.pair = pair
 
--- The order of a string's words does not count.
+-- Hashes a value that is not a table. The order of the words in a string is ignored, because the
+-- script may have built the string in a `pairs` loop.
 ---@param value string|number|boolean|userdata
 ---@return integer
 local function of_scalar(value)
@@ -34,19 +37,21 @@ local function of_scalar(value)
   return digest.bytes(value == json.null and "=null" or value and "=true" or "=false")
 end
 
---- A hash of a JSON text in which only the order of keys, and the spelling, do not count.
+--- Hashes a JSON text. The order of object keys and the formatting are ignored, but the order of
+--- array elements counts.
 ---@param text string
----@return integer? nil if it is not JSON
+---@return integer? # nil if the text is not valid JSON
 function hashes.exact(text)
   local value = json.decode(text)
   return value ~= nil and digest.value(value) or nil
 end
 
---- A hash of a value in a hearsay.raft.map. Tables count as alike, since their size has no bound.
+--- Hashes a value of a hearsay.raft.map. All tables get the same hash, because hashing a table of
+--- any size on every `set` would be too slow.
 ---@param value any
 ---@return integer
 function hashes.stored(value)
-  if type(value) == "userdata" or getmetatable(value) == RAW then -- a snapshot returns it decoded
+  if type(value) == "userdata" or getmetatable(value) == RAW then -- hash it as `load` would see it
     local ok, text = pcall(json.encode, value)
     value = not ok and {} or json.decode(text)
   end

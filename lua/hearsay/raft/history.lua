@@ -1,14 +1,21 @@
--- Remembers how far this server has applied its log, with which scripts, and which entries raised a
--- Lua error. If an error is new with another script, as after a rollback, it would undo a change.
+-- Records how far this server has applied its log, with which scripts, and which entries raised a
+-- Lua error.
 --
--- The server's journal has these, under keys that earlier releases ignore:
+-- After a restart, the server applies the entries since its snapshot again. If the script was
+-- changed or rolled back, an entry that succeeded before may raise an error this time, which would
+-- silently undo an acknowledged change. The history lets the server detect this and refuse the
+-- script.
 --
---     applied   the committed offset   the last entry that was applied, plus `shift`
---     applied   [index, count]         so many changes of that entry have raised. The latest counts
---     scripts   a raft.Scripts         only the last record counts. A log of 0.12.0 has none
+-- The history is stored in the server's journal, under keys that earlier releases ignore:
 --
--- They are written at once, and synced with the next entries. The offset comes last, so no prefix
--- that a crash leaves makes an old error look new.
+--     key       item                   meaning
+--     applied   the committed offset   the index of the last applied entry, plus `shift`
+--     applied   [index, count]         how many changes of that entry raised; the last record wins
+--     scripts   a raft.Scripts         the last record wins; a log from 0.12.0 has no such record
+--
+-- These items are written right after entries are applied, but are synced only with the next
+-- entries. The offset is written last. So if a crash loses the end of the file, an entry that
+-- raised can never appear to have been applied without an error.
 
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
@@ -18,27 +25,31 @@ local script_hash = require "hearsay.internal.script_hash"
 local KEY, SCRIPTS = "applied", "scripts"
 
 ---@class raft.Scripts
----@field current? string The script with this hash has applied all applied entries.
----@field earlier table<string, integer> The others have applied them up to these indexes.
----@field shift integer A committed offset cannot go back, so a rewind raises this instead.
+---@field current? string The hash of the last script that got through all the applied entries.
+---@field earlier table<string, integer> For the hash of each earlier script, the last index that
+---  the script applied.
+---@field shift integer Added to the applied index to give the committed offset. That offset cannot
+---  decrease, so `rewind` increases the shift instead.
 
 ---@class raft.History
 ---@field journal hearsay.log.log
----@field applied integer The journal has the outcomes up to this entry.
----@field errors table<integer, integer> The counts by index, unless they are 0.
----@field unsaved integer[] The journal lacks the counts of these entries.
----@field inherited integer An earlier run may have applied the entries up to here.
+---@field applied integer The last entry that the journal records as applied.
+---@field errors table<integer, integer> By index, how many changes of the entry raised. Entries
+---  without errors are left out.
+---@field unsaved integer[] The indexes whose error counts are not in the journal yet.
+---@field inherited integer The last index of the log at startup. An earlier incarnation may have
+---  applied the entries up to this index.
 ---@field script string The hash of the running script.
 ---@field scripts raft.Scripts
----@field has_fixed? boolean It has applied an entry on which the earlier scripts had failed.
----@field refusal? string Why this script must not go on.
----@field doubt? string Describes a new error, if it may have lost a change.
+---@field has_fixed? boolean The running script has got past an error that earlier scripts raised.
+---@field refusal? string The reason why the server must not continue with this script.
+---@field doubt? string A warning about a new error that may have lost a change.
 local History = {}
 History.__index = History
 
 local history = {}
 
--- Returns an iterator over the offsets and the records.
+-- Returns an iterator over the journal's [index, count] records. It yields each offset and record.
 ---@param journal hearsay.log.log
 ---@return fun(): integer?, integer[]
 local function records(journal)
@@ -52,7 +63,7 @@ local function records(journal)
 end
 
 ---@param journal hearsay.log.log
----@param last integer the last entry of the log
+---@param last integer the index of the log's last entry
 ---@return raft.History
 function history.read(journal, last)
   local errors = {}
@@ -75,7 +86,8 @@ local function store(self, scripts)
   self.journal:retain(SCRIPTS, offset)
 end
 
---- Whether the journal shows that only other scripts have applied an entry.
+--- Whether, according to the journal, another script has applied this entry, and the running script
+--- has not.
 ---@param index integer
 ---@return boolean
 function History:is_new_to_script(index)
@@ -84,11 +96,13 @@ function History:is_new_to_script(index)
     and index > (scripts.earlier[self.script] or 0)
 end
 
---- Notes the outcome of an entry that raises, or has raised before.
+--- Records how many changes of an entry raised. The machine calls this for an entry that raises, or
+--- that raised when it was applied before. If an applied entry raises more errors than before, this
+--- sets `refusal` or `doubt`, or logs a warning.
 ---@param index integer
----@param count integer? of its changes that have raised; nil if none has
----@param why string? the last of these errors
----@param has_waited? boolean whether the machine has stopped for the script's setup
+---@param count integer? how many of the entry's changes raised; nil if none did
+---@param why string? the message of the last error
+---@param has_waited? boolean whether the machine has stopped before to wait for the script's setup
 function History:note(index, count, why, has_waited)
   if count == self.errors[index] then
     return
@@ -127,7 +141,8 @@ function History:lacks(applied)
     and (applied > self.applied or self.unsaved[1] ~= nil or self.scripts.current ~= self.script)
 end
 
---- Writes the outcomes up to an entry. If this raises, the next call makes up for it.
+--- Writes the error counts to the journal, and records the entries up to `applied` as applied. If
+--- it raises, the next call writes whatever is missing.
 ---@param applied integer
 function History:save(applied)
   if self.unsaved[1] then
@@ -147,7 +162,8 @@ function History:save(applied)
   self.applied = self.journal:commit(KEY, applied + scripts.shift) - scripts.shift
 end
 
---- Forgets that the entries after an index were applied. Call it before they are replaced.
+--- Forgets that the entries after an index were applied. Call it before the leader's entries or
+--- snapshot replace them.
 ---@param index integer
 function History:rewind(index)
   if index < self.applied then
@@ -159,7 +175,7 @@ function History:rewind(index)
   end
 end
 
---- Forgets the entries that a snapshot has replaced.
+--- Drops the records of the entries up to an index, once a snapshot covers them.
 ---@param index integer
 function History:drop_to(index)
   for script, applied in pairs(self.scripts.earlier) do

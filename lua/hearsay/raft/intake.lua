@@ -1,7 +1,8 @@
--- Decides which requests a leader takes in its term, and which it refuses.
+-- Decides which requests the leader accepts, and which it refuses because they are late or the
+-- group is overloaded. Each term of leadership has its own Intake.
 --
--- It decides once for each change, and gives a retry the same answer. So the log has a change at
--- most once in a term, and a refused one never.
+-- The leader decides only once about each change, and gives a retry the same answer. So it appends
+-- a change at most once in its term, and never appends a change that it has refused.
 
 local admission = require "hearsay.raft.admission"
 local codec = require "hearsay.raft.codec"
@@ -9,32 +10,34 @@ local json = require "hearsay.json"
 local node = require "hearsay"
 local sessions = require "hearsay.raft.sessions"
 
-local SHARE = 0.5 -- of the deadline, for the commit
-local ENTRY_BYTES = 64 -- of an entry besides its origin and its operation, roughly
+local SHARE = 0.5 -- a commit should take at most this fraction of the request timeout
+local ENTRY_BYTES = 64 -- the approximate size of an entry without its origin and operation
 
 ---@class raft.Sender
----@field session integer The run of the server that forwards requests.
----@field floor integer That session waits for no request with a lower number.
+---@field session integer Identifies the incarnation of the server that forwards the requests.
+---@field floor integer All requests of that session with a lower number have ended.
 
 ---@class raft.Read
----@field origin string The server whose client asks.
+---@field origin string The server whose client sent the read.
 ---@field name integer[] The read's session and number, from codec.encode_read.
----@field expires number The origin gives the read up at this time.
+---@field expires number The time when the origin gives up on the read.
 ---@field round integer The read is confirmed once a majority has acked this round.
 
 ---@class raft.Appended
----@field bytes integer The size of the entry.
----@field in_flight integer The uncommitted bytes with this entry. It is 0 after a failed append.
----@field at? number The entry was appended at this time, if it is of this term.
+---@field bytes integer The approximate size of the entry.
+---@field in_flight integer The total of uncommitted bytes just after this entry was appended. It
+---  stays 0 if the append failed.
+---@field at? number The time when the entry was appended; nil for an entry of an earlier term.
 
 ---@class raft.Intake
 ---@field server raft.Server
----@field decided raft.Sessions It marks each change as appended (true) or refused (false).
----@field changes raft.Admission It bounds the bytes of uncommitted entries.
+---@field decided raft.Sessions Records whether each forwarded change was appended (true) or refused
+---  (false).
+---@field changes raft.Admission Limits the bytes of uncommitted entries.
 ---@field appended table<integer, raft.Appended> The uncommitted entries, by index.
 ---@field reads table<integer, raft.Read> The queue of the reads that wait for a round.
 ---@field first_read integer The position of the oldest read in that queue.
----@field last_read integer The position of the newest.
+---@field last_read integer The position of the newest read in that queue.
 local Intake = {}
 Intake.__index = Intake
 
@@ -47,7 +50,7 @@ function intake.new(server)
     changes = admission.new(server, SHARE), appended = {}, reads = {}, first_read = 1,
     last_read = 0,
   }, Intake)
-  for index = server.log:last(), server.commit + 1, -1 do -- of earlier terms
+  for index = server.log:last(), server.commit + 1, -1 do -- uncommitted entries of earlier terms
     local bytes = server.log:size_at(index)
     if not self.changes:has_room(bytes) then
       break
@@ -57,7 +60,8 @@ function intake.new(server)
   return self
 end
 
---- Appends a change, unless it was appended before.
+--- Appends a change to the log, or refuses it. A retry gets the same answer as the first attempt,
+--- and appends nothing.
 ---@param origin string
 ---@param sender raft.Sender
 ---@param request raft.Forwarded
@@ -65,10 +69,10 @@ end
 function Intake:take_change(origin, sender, request)
   local number, operation, now = request.number, request.operation, node.now()
   local log, session = self.server.log, nil
-  if origin ~= self.server.id then -- the leader never retries its own
+  if origin ~= self.server.id then -- the leader never retries its own requests
     session = self.decided:get(origin, sender.session, sender.floor)
     if number < session.floor then
-      return true -- nobody waits for an answer
+      return true -- the request has ended, so the answer does not matter
     elseif session.marks[number] ~= nil then
       return session.marks[number]
     end
@@ -76,7 +80,7 @@ function Intake:take_change(origin, sender, request)
   local bytes = (request.bytes or #json.encode(operation)) + #origin + ENTRY_BYTES
   local is_taken = now <= request.deadline and self.changes:has_room(bytes)
   if session then
-    session:mark(number, is_taken) -- first: an error below must not let a retry be refused
+    session:mark(number, is_taken) -- mark first: if the append raises, a retry is not refused
   end
   if is_taken then
     local appended = { bytes = bytes, in_flight = 0, at = now }
@@ -88,7 +92,7 @@ function Intake:take_change(origin, sender, request)
   return is_taken
 end
 
---- Notes that the entry at an index is committed.
+--- Releases the bytes of an entry that was committed, and adapts the limit to the time it took.
 ---@param index integer
 function Intake:committed(index)
   local entry = self.appended[index]
@@ -101,7 +105,8 @@ function Intake:committed(index)
   end
 end
 
---- Queues a read.
+--- Queues a read until a round confirms it. Refuses the read if it has expired, or the queue is
+--- full.
 ---@param read raft.Read
 ---@return boolean is_taken false if it is refused
 function Intake:take_read(read)
@@ -114,8 +119,9 @@ function Intake:take_read(read)
   return true
 end
 
---- Takes the oldest read off the queue, if a round has confirmed it. Drops those that have expired.
----@param round integer the last one that a majority has acked
+--- Removes and returns the oldest read, if its round has been acked. Unconfirmed reads at the front
+--- of the queue are dropped once they have expired.
+---@param round integer the last round that a majority has acked
 ---@return raft.Read?
 function Intake:next_read(round)
   local read = self.reads[self.first_read]

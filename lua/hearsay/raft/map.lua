@@ -10,7 +10,7 @@
 ---       state = values,
 ---     }
 ---
---- Never change a table that is a value in the map: set a new one.
+--- Never modify a table that is stored in the map. Call `set` with a new table instead.
 -- @module hearsay.raft.map
 
 local digest = require "hearsay.digest"
@@ -20,20 +20,22 @@ local json = require "hearsay.json"
 local PART_BYTES = 128 << 10
 local ABSENT = {}
 local WEAK, WEAK_KEYS = { __mode = "v" }, { __mode = "k" }
--- Lua resizes a table, and marks it for the collector, in one step. So a large map has many tables.
-local SHARDS, SPLIT_AT = 1024, 4096 -- and the keys from which it has them
+-- Lua cannot pause while it resizes a table, or while the collector marks it. To keep these pauses
+-- short, a large map is split into many tables, called shards.
+local SHARDS, SPLIT_AT = 1024, 4096 -- the map is split after SPLIT_AT keys were added
 
 local hash = digest.bytes
 
--- Private fields of a map. Plain names are the script's.
-local TABLES <const> = "hearsay.shards" -- one, or SHARDS
-local UNDOS <const> = "hearsay.undos" -- by shard, while an iterator needs it
-local MASK <const> = "hearsay.mask" -- of the bits of a hash that choose the shard
-local ROOM <const> = "hearsay.room" -- new keys until the only shard is split
-local CHECKSUM <const> = "hearsay.checksum" -- for the simulator. A real node removes it
+-- The map's private fields. They have a prefix because the script may add fields of its own.
+local TABLES <const> = "hearsay.shards" -- the list of shards; its length is 1 or SHARDS
+local UNDOS <const> = "hearsay.undos" -- each shard's Undo, kept only while an iterator needs it
+local MASK <const> = "hearsay.mask" -- selects the bits of a key's hash that choose its shard
+local ROOM <const> = "hearsay.room" -- how many more keys can be added before the split
+local CHECKSUM <const> = "hearsay.checksum" -- for the simulator; Raft removes it on a real node
 
---- The values that were replaced in a shard: since the last call of `parts`, and before that for
---- each iterator that has yet to read the shard.
+--- The old values of a shard's changed keys, from which an iterator of `parts` rebuilds the shard
+--- as it was. `latest` covers the changes since the last call of `parts`. `earlier` has, for each
+--- iterator that has not read the shard yet, the changes between its start and that call.
 ---@alias hearsay.raft.map.Undo { latest: table<string, any>, earlier: table<table, any> }
 
 ---@class hearsay.raft.map.Map
@@ -50,7 +52,7 @@ function map.new()
     [ROOM] = SPLIT_AT, [CHECKSUM] = 0 }, Map)
 end
 
---- The value of a key.
+--- Returns the value of a key.
 ---@param key string
 ---@return any value nil if there is none
 function Map:get(key)
@@ -70,7 +72,7 @@ local function split(self)
   self[TABLES], self[UNDOS], self[MASK] = shards, setmetatable({}, WEAK), SHARDS - 1
 end
 
--- What a key adds to the checksum.
+-- Returns what a key and its value contribute to the checksum.
 ---@param key_hash integer
 ---@param value any
 ---@return integer
@@ -102,8 +104,9 @@ function Map:set(key, value)
   shard[key] = value
 end
 
----@param old table<string, any> replaced values
----@param later table<string, any> those that were replaced after them
+-- Copies into `old` the keys that it lacks, so that each key keeps its oldest known value.
+---@param old table<string, any> values that were replaced
+---@param later table<string, any> values from a later time
 local function add_later(old, later)
   for key, value in pairs(later) do
     if old[key] == nil then
@@ -112,10 +115,10 @@ local function add_later(old, later)
   end
 end
 
--- Begins to keep the values that are replaced in a shard, for a new iterator.
+-- Starts recording the old values of a shard's keys for a new iterator.
 ---@param self hearsay.raft.map.Map
 ---@param place integer
----@param reader table stands for the iterator
+---@param reader table a unique table that identifies the iterator
 ---@return hearsay.raft.map.Undo
 local function begin_undo(self, place, reader)
   local undo = self[UNDOS][place] or { latest = {}, earlier = setmetatable({}, WEAK_KEYS) }
@@ -130,7 +133,8 @@ local function begin_undo(self, place, reader)
   return undo
 end
 
--- A copy of a shard as it was when an iterator began. A key that came later has the value ABSENT.
+-- Returns a copy of a shard as it was when an iterator began, and stops recording for that
+-- iterator. A key that was added since then has the value ABSENT.
 ---@param shard table<string, any>
 ---@param undo hearsay.raft.map.Undo
 ---@param reader table
@@ -143,8 +147,9 @@ local function end_undo(shard, undo, reader)
   return copy
 end
 
---- Returns an iterator over parts of the map as it is now, whatever is set later. Each part is a
---- table of keys and values. Each unfinished iterator keeps the old values of the keys that change.
+--- Returns an iterator over the map's current contents, in parts. Each part is a table of keys and
+--- values. Later calls of `set` do not affect the result, so an unfinished iterator keeps the old
+--- values of changed keys in memory.
 ---@return fun(): table<string, any>?
 function Map:parts()
   local shards, undos, place, copy, key = self[TABLES], {}, 1, nil, nil
@@ -176,7 +181,7 @@ function Map:clear()
   self[CHECKSUM] = self[CHECKSUM] and 0
 end
 
---- Sets all keys of a part.
+--- Sets every key and value of a part that `parts` returned.
 ---@param part table<string, any>
 function Map:add(part)
   for key, value in pairs(part) do

@@ -1,12 +1,17 @@
--- Remembers the ids of a durable server's group. A server whose init lacks a majority of them runs
--- "apart": it commits entries that the group does not know, in terms that the group may also use.
+-- Remembers the ids of a durable server's group, to detect a restart with too few of them.
 --
--- So these entries must never meet the group's. If none has a client's change, the server drops
--- them when it returns. Otherwise it refuses to return. An operator who prefers its log gives that
--- file to the other servers, which accept it since it names another owner.
+-- If the ids in init do not include a majority of the stored ids, the server runs "apart" from its
+-- group. It then commits entries that the group knows nothing about, in terms that the group may
+-- use too. These entries must never reach the group.
 --
--- The last record under the journal's key "group" is a raft.GroupRecord. An empty disk has none,
--- nor has one of 0.11.0. The server then relies on `hearsay live node`, which knows the last size.
+-- When the server is started with its group again, it drops these entries if none of them holds a
+-- client's change. Otherwise it refuses to start. An operator who wants to keep the changes can
+-- copy the server's log to the other servers. They accept the file, because its `owner` is not
+-- their id.
+--
+-- The ids are stored as a raft.GroupRecord, in the journal's last record under the key "group". An
+-- empty disk has no such record, and neither has a log from release 0.11.0. The server then uses
+-- the group's previous size, if `hearsay live node` reports it.
 
 local codec = require "hearsay.raft.codec"
 local dispatch = require "hearsay.dispatch"
@@ -18,15 +23,17 @@ local KEY = "group"
 ---@class raft.GroupRecord
 ---@field ids string[]
 ---@field left_in? integer The server's term when it began to run apart.
----@field owner? string The id of that server.
----@field was_joining? boolean It had no vote barrier then.
+---@field owner? string The id of the server that ran apart.
+---@field was_joining? boolean That server was joining when it began to run apart.
 
 ---@class raft.Membership
 ---@field log raft.Log
----@field stored? raft.GroupRecord It is nil if neither the disk nor the host knows the group.
----@field left_in integer|false As in the record; false unless this server runs apart.
----@field warning? string Says that it does.
----@field has_diverged boolean It is known to have entries that it cannot drop.
+---@field stored? raft.GroupRecord The group as known at startup; nil if neither the disk nor the
+---  host knows it.
+---@field left_in integer|false The term in which this server began to run apart, or false if it is
+---  with its group.
+---@field warning? string The warning for the operator, if this server runs apart.
+---@field has_diverged boolean While apart, this server has written entries that it cannot drop.
 local Membership = {}
 Membership.__index = Membership
 
@@ -42,7 +49,8 @@ local function has_majority_of(ids)
   return 2 * count > #ids
 end
 
--- The last entry up to a term; nil if a later one has a change, or is in the snapshot.
+-- Returns the index of the last entry whose term is at most `term`. Returns nil if the entries
+-- after it cannot be dropped, because one holds a client's change or is covered by the snapshot.
 ---@param log raft.Log
 ---@param term integer
 ---@return integer?
@@ -69,8 +77,8 @@ local function group_from_host()
   end
 end
 
---- Compares the ids of init with the stored ones, and writes nothing. Raises if this server must
---- not return to its group.
+--- Compares the ids of init with the stored ids, without writing anything. Raises if this server
+--- accepted changes while it ran apart, and is now started with its group.
 ---@param log raft.Log
 ---@return raft.Membership
 function membership.read(log)
@@ -93,7 +101,8 @@ function membership.read(log)
   return self
 end
 
---- Stores the group. Call it before the server votes or takes entries.
+--- Stores the group's ids. If the server returns from running apart, it also drops the entries from
+--- that time. Call it before the server votes or accepts entries.
 function Membership:save()
   local log, stored = self.log, self.stored or {}
   local record = { ids = table.move(node.ids, 1, #node.ids, 1, {}) }
@@ -114,7 +123,8 @@ function Membership:save()
   end
 end
 
---- Whether this server runs apart and may still return. It must then store no commit as final.
+--- Whether this server runs apart and could still return to its group. If so, its committed entries
+--- may yet be dropped, so it must neither take a snapshot nor record them as applied.
 ---@return boolean
 function Membership:may_return()
   if not self.left_in then

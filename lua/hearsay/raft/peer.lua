@@ -1,15 +1,21 @@
 -- The leader's view of one follower (`nextIndex` and `matchIndex` in the paper). It sends entries
 -- to that follower, as many as hearsay.flow allows.
 --
--- The flow counts entries. If the follower needs entries that a snapshot has replaced, the flow
--- counts the bytes of that snapshot instead, until the follower has all of them (section 7).
+-- The flow's position is normally a log index. If the follower needs entries that a snapshot has
+-- replaced, the position is a byte offset in that snapshot until the follower has all of it
+-- (section 7).
 --
---     field of the ack  meaning                                 what the leader does
---     match             Both logs are equal up to this index.   It goes on, with entries.
---     conflict          The logs differ before the append.      It goes back to this index.
---     received          The follower has these snapshot bytes.  It goes on with the snapshot.
---     needs_snapshot    The log contradicts its state.          It sends a snapshot.
---     is_stopped        It is of 0.10.0, and takes no entries.  It treats the follower as silent.
+-- A field of the follower's ack tells the leader what to do next:
+--
+--     field           meaning                                      the leader
+--     match           The logs are equal up to this index.         continues with entries
+--     conflict        The logs differ before the sent entries.     resends from this index
+--     received        The follower has this many snapshot bytes.   continues with the snapshot
+--     needs_snapshot  The leader's log contradicts its state.      sends a snapshot
+--     is_stopped      It runs 0.10.0, and accepts no entries.      treats it as silent
+--
+-- Each append has a "stamp": the leader's time, made strictly increasing. The leader compares
+-- stamps to recognize acks of outdated appends.
 
 local background = require "hearsay.raft.background"
 local dispatch = require "hearsay.dispatch"
@@ -22,25 +28,30 @@ local text_parts = require "hearsay.internal.text_parts"
 
 ---@class raft.Peer
 ---@field id string The follower's id.
----@field replication raft.Replication The leadership that this view belongs to.
+---@field replication raft.Replication The leader's state for the current term.
 ---@field server raft.Server The leader.
----@field flow hearsay.flow.Flow It limits the bytes in flight, and stamps each append.
+---@field flow hearsay.flow.Flow Limits the bytes in flight, and provides the stamps.
 ---@field snapshot? raft.Snapshot The snapshot being sent. A newer snapshot does not replace it.
----@field rewound_at number The flow was last rewound at this stamp. Older acks do not move it.
----@field sent_at number The last append was sent at this time.
----@field active_at number The follower last sent an ack or a request at this time.
----@field voter_active_at number It last did so at this time while it counted toward a majority.
----@field echo? number This is the stamp of the newest append that it has acked.
----@field stored integer Its disk has the log up to this index.
----@field match integer It has acked the log up to this index while it counted toward a majority.
----@field acked_round integer This is the highest round that it has acked while it counted.
----@field is_joining boolean It has a new disk, and does not count: see hearsay.raft.rejoin.
----@field joining_at number It last said so at this stamp. Older acks may be from its old disk.
----@field script_version integer Its newest ack has named this version of its script.
----@field knows_handover? boolean It runs 0.13.0 or later.
----@field has_had_turn? boolean A handover to it was tried.
----@field is_old? boolean It runs 0.10.0 or earlier. This is nil until its first ack.
----@field is_stopped? true It runs 0.10.0, and its state has differed from an earlier leader's.
+---@field rewound_at number The stamp of the flow's last rewind. Acks of older appends do not move
+---  the flow.
+---@field sent_at number The time when the last append was sent.
+---@field active_at number The time when the last ack or request arrived from the follower.
+---@field voter_active_at number Like `active_at`, but not updated while the follower is joining.
+---@field echo? number The stamp of the newest append that the follower has acked.
+---@field stored integer The last index that the follower has acked, even while joining.
+---@field match integer The last acked index that counts toward a majority. It is 0 while the
+---  follower is joining.
+---@field acked_round integer The highest round that the follower has acked while not joining.
+---@field is_joining boolean The follower has a new disk, so its acks do not count toward a
+---  majority: see hearsay.raft.rejoin.
+---@field joining_at number The stamp at which the last ack with `is_joining` arrived. Acks of older
+---  appends may describe the follower's old disk.
+---@field script_version integer The version of the follower's script, from its newest ack.
+---@field knows_handover? boolean The follower supports raft_take_over (release 0.13.0 and later).
+---@field has_had_turn? boolean The leader has already tried to hand over to this follower.
+---@field is_old? boolean The follower runs release 0.10.0 or earlier; nil until its first ack.
+---@field is_stopped? true The follower runs 0.10.0, and has stopped because its state differed from
+---  an earlier leader's.
 local Peer = {}
 Peer.__index = Peer
 
@@ -60,7 +71,8 @@ function peer.new(replication, id)
   return self
 end
 
---- Whether the follower has been inactive for an election timeout. Then it gets only heartbeats.
+--- Whether the follower has been inactive for longer than both the election timeout and the flow's
+--- timeout. A silent follower gets only heartbeats.
 ---@return boolean
 function Peer:is_silent()
   return node.now() - self.active_at
@@ -75,7 +87,8 @@ function Peer:mark_active()
   end
 end
 
--- Continues at a position of a snapshot, or else of the log.
+-- Resumes sending after `position`: a byte offset if a snapshot is given, and otherwise a log
+-- index.
 ---@param self raft.Peer
 ---@param snapshot? raft.Snapshot
 ---@param position integer
@@ -84,8 +97,9 @@ local function rewind(self, snapshot, position)
   self.flow:rewind(position)
 end
 
+-- Updates the follower's position from an ack: see the table at the top of this file.
 ---@param self raft.Peer
----@param stamp number of the append
+---@param stamp number the stamp of the append that was acked
 ---@param reply table
 local function note_progress(self, stamp, reply)
   local log = self.server.log
@@ -108,7 +122,7 @@ local function note_progress(self, stamp, reply)
     end
   elseif reply.conflict and (not self.snapshot or reply.conflict > self.snapshot.index) then
     local position = math.max(0, math.min(reply.conflict - 1, log:last()))
-    self.stored = math.min(self.stored, position) -- less only if its disk was replaced
+    self.stored = math.min(self.stored, position) -- decreases only if the follower lost data
     self.match = math.min(self.match, position)
     rewind(self, nil, position)
   end
@@ -165,7 +179,8 @@ local function exchange(self, body, round)
   self:fill()
 end
 
--- Sends the next entries, or bytes of the snapshot, that fit `room`; for 0, a heartbeat.
+-- Sends one append with as many entries or snapshot bytes as fit into `room` bytes. If `room` is 0,
+-- the append is a heartbeat.
 ---@param self raft.Peer
 ---@param room integer
 local function send(self, room)
@@ -193,14 +208,14 @@ local function send(self, room)
     body.time_us = log.clock:now_us()
   end
   if self.is_stopped then
-    body.verdict = "split" -- or it would wait for a verdict for good
+    body.verdict = "split" -- a stopped 0.10.0 follower would otherwise wait forever
   end
   body.stamp = room > 0 and self.flow:record(last, bytes) or self.flow:stamp()
   self.sent_at = node.now()
   node.spawn(exchange, self, body, self.replication.round)
 end
 
---- Sends entries or parts of the snapshot while the flow has room.
+--- Sends entries or parts of the snapshot for as long as flow control allows.
 ---@return boolean has_sent
 function Peer:fill()
   local log, has_sent = self.server.log, false
@@ -216,15 +231,17 @@ function Peer:fill()
 end
 
 --- Sends the follower the new entries of a round, or else a heartbeat.
----@param heartbeat number seconds between the messages to a silent peer
+---@param heartbeat number the heartbeat interval in seconds; a silent follower gets at most two
+---  heartbeats per interval
 function Peer:run_round(heartbeat)
   if not self:fill() and (not self:is_silent() or node.now() - self.sent_at > heartbeat / 2) then
     send(self, 0)
   end
 end
 
---- Prepares for a new snapshot of the leader. A silent peer will get that one.
----@return integer? index after which it needs the entries; nil if it is silent
+--- Returns how much of the log the leader should keep for this follower when it compacts. Nothing
+--- is kept for a silent follower: any transfer to it is abandoned, and it gets the new snapshot.
+---@return integer? index the follower needs the entries after this index; nil if it is silent
 function Peer:needs()
   if not self:is_silent() then
     return self.snapshot and self.snapshot.index or self.flow.confirmed

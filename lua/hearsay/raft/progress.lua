@@ -1,22 +1,25 @@
--- Tells the host that this server is not healthy while it lacks the group's data: from its start
--- until it has caught up, and whenever it is stuck. A server that lags and advances is healthy.
+-- Reports this server to the host as unhealthy while it lacks the group's data: from startup until
+-- it has caught up, and whenever it is stuck. A server that lags but makes progress is healthy.
 --
--- The group goes on while a server fetches that data. So the host also hears when the server has
--- applied all that is committed. Until then, it leaves clients to the other servers if it can.
+-- The group keeps committing entries while a server catches up. So this module separately reports
+-- when the server first reaches the group's current commit index. Until then, the host sends
+-- clients to other servers if it can.
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
-local STUCK = 6 -- election timeouts in which a server is behind, and does not advance
+local STUCK = 6 -- a server is stuck if it lags without progress for this many election timeouts
 
 ---@class raft.Progress
 ---@field server raft.Server
----@field has_data boolean It has applied an entry of a leader's own term, and reached the target.
----@field is_current? boolean With that data, it has also reached the group's commit index once.
----@field target? integer The first commit index that it has heard of.
----@field position integer This grows with each applied entry and each piece of a snapshot.
----@field moved_at number It last advanced, or was not behind, at this time.
----@field problem? string The host was last told of this.
+---@field has_data boolean The server has applied an entry of a current leader's term, and has
+---  reached `target`.
+---@field is_current? boolean Since it got the data, the server has reached the group's commit index
+---  at least once.
+---@field target? integer The first commit index that the server heard from a leader.
+---@field position integer A progress counter: the applied index plus the snapshot pieces stored.
+---@field moved_at number The last time when the server made progress, or was not behind.
+---@field problem? string The problem that was last reported to the host.
 local Progress = {}
 Progress.__index = Progress
 
@@ -41,7 +44,8 @@ local function has_caught_up(self)
     and (server.replication ~= nil or machine.applied >= self.target)
 end
 
---- Call this periodically, and after each step until `is_current` is true.
+--- Updates the reports to the host. Call it periodically, and also after each step of the machine
+--- until `is_current` is true.
 function Progress:check()
   local server, machine, rejoin = self.server, self.server.machine, self.server.rejoin
   local commit = math.max(server.commit, server.follower.leader_commit)
@@ -65,7 +69,7 @@ function Progress:check()
     problem = ("this node is stuck at entry %d, behind the group"):format(machine.applied)
   end
   if machine.failure then
-    problem = nil -- the node is unavailable, and says why
+    problem = nil -- Status:check_service reports this failure
   end
   if problem ~= self.problem then
     dispatch.report_serving("raft data", problem and "true raft: " .. problem or "true")

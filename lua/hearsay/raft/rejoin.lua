@@ -59,11 +59,11 @@ local QUIET = 2 -- seconds before the node logs why it cannot join yet
 ---@class raft.Rejoin
 ---@field server raft.Server
 ---@field is_asking boolean A survey is under way.
----@field has_warned boolean The node's log has said that a majority has lost its data.
+---@field has_warned boolean The warning that a majority has lost its data has been logged.
 ---@field is_unannounced? boolean The server has joined, but has not logged that yet. It does so
 ---  once it also has the group's data.
 ---@field waits_for? string Why this server cannot join yet, for the node's status.
----@field joined hearsay.condition It is notified when this server has joined.
+---@field joined hearsay.condition Notified when this server has joined.
 local Rejoin = {}
 Rejoin.__index = Rejoin
 

@@ -1,9 +1,14 @@
--- Checks that a changed script keeps the snapshot that it loads. If `save` then returns other data,
--- the server copies the snapshot (hearsay.raft.copies), reports that, and goes on.
+-- Protects the data from a changed script whose `load` drops or alters part of a snapshot. (For the
+-- recovery of a lost disk, see hearsay.raft.rejoin.)
 --
--- The report ends when a script keeps that same snapshot, or when a start finds that the operator
--- has removed the copy. In the server's journal, the last record under the key "checked" is a
--- raft.Checked. Earlier releases ignore it.
+-- When a script loads a snapshot that another script wrote, the server calls `save` and compares
+-- the result with the snapshot. If they differ, the next snapshot would make the loss permanent. So
+-- the server backs the snapshot up (hearsay.raft.copies), warns the operator, and keeps serving.
+--
+-- The warning is cleared when a script loads that same snapshot without altering it, or when the
+-- server restarts and finds no backup: the operator has removed it, or it could not be written. The
+-- outcome of the last check is stored in the journal as a raft.Checked, in the last record under
+-- the key "checked". Earlier releases ignore that key.
 
 local brief = require "hearsay.brief"
 local copies = require "hearsay.raft.copies"
@@ -13,31 +18,33 @@ local snapshot_text = require "hearsay.raft.snapshot_text"
 local sorted = require "hearsay.sorted"
 
 local KEY = "checked"
-local MAX_DECODED = 1 << 20 -- bytes of a snapshot in which to look for the field that differs
+local MAX_DECODED = 1 << 20 -- bytes; for a larger snapshot, the warning names no field
 
 ---@class raft.Change
----@field index integer A script has changed the data of this snapshot.
----@field is_problem boolean That script declares a version, so only `upgrade` should change data.
+---@field index integer The log index of the snapshot whose data a script has altered.
+---@field is_problem boolean The change makes the node unhealthy, because the script declares a
+---  `version`, and so should alter data only in `upgrade`.
 ---@field field? string The first field of the state that differs, quoted.
----@field failure? string Why there is no copy.
+---@field failure? string The error that prevented the backup, if there was one.
 
 ---@class raft.Checked
----@field index? integer The snapshot of the last check.
----@field script? string The hash of the script of that check.
----@field change? raft.Change The status reports this one.
+---@field index? integer The log index of the snapshot that was checked last.
+---@field script? string The hash of the script that was running at that check.
+---@field change? raft.Change The change that the node's status warns about.
 
 ---@class raft.Rescue
 ---@field log raft.Log
 ---@field checked raft.Checked
----@field stored string The journal's record, as JSON.
----@field found? raft.Change It has yet to get its copy.
+---@field stored string `checked` as it was last written to the journal, in JSON.
+---@field found? raft.Change A detected change whose snapshot has not been backed up yet.
 ---@field report? fun() Updates the node's status. Nothing is written until `start` sets it.
 local Rescue = {}
 Rescue.__index = Rescue
 
 local rescue = {}
 
----@param log raft.Log of a durable server
+--- Reads the outcome of the last check from the journal.
+---@param log raft.Log the log of a durable server
 ---@return raft.Rescue
 function rescue.read(log)
   local journal = assert(log.journal)
@@ -54,7 +61,7 @@ local function describe(change)
     change.failure and "It has no copy: " .. change.failure or copies.FILE .. " has a copy")
 end
 
---- Describes the change that the operator has not accepted.
+--- Returns the warning about an altered snapshot, or nil if there is nothing to warn about.
 ---@return string?
 ---@return boolean? is_problem
 function Rescue:warning()
@@ -62,7 +69,8 @@ function Rescue:warning()
   return change and describe(change), change and change.is_problem
 end
 
--- Makes the copy if one is due, and stores the check. It waits only after it has read the snapshot.
+-- Backs up the snapshot if a change was found, and stores the outcome of the check. It yields only
+-- after it has read the whole snapshot, so no newer snapshot can replace it halfway.
 ---@param self raft.Rescue
 local function save(self)
   local log, checked, found = self.log, self.checked, self.found
@@ -87,8 +95,9 @@ local function save(self)
   end
 end
 
---- Begins to write. Call it when the server is sure to start, before it can make a snapshot. It
---- waits if it makes a copy.
+--- Allows this module to write to the disk, and saves the outcome of any earlier check. Call it
+--- once the server is certain to start, and before it can take a snapshot. Waits for the disk if it
+--- writes a backup.
 ---@param report fun() is called when `warning` may have changed
 function Rescue:start(report)
   local change = self.checked.change
@@ -99,31 +108,34 @@ function Rescue:start(report)
   save(self)
 end
 
+-- Whether the state, saved again, differs from the snapshot that it has just loaded.
 ---@param log raft.Log
 ---@param state raft.State
 ---@param goes_on? fun(): boolean
 ---@return boolean
 local function differs(log, state, goes_on)
   local next_line, difference, lost_bytes = log.snapshots:lines(log.snapshot), 0, 0
-  next_line() -- the head
+  next_line() -- skip the snapshot's header
   for line in snapshot_text.in_steps(next_line, goes_on) do
     difference, lost_bytes = difference + state:hash(line), lost_bytes + #line
   end
-  collectgarbage() -- of the load, which is as large as that of `save`
+  collectgarbage() -- free the garbage of `load` before `save` makes as much again
   for line in snapshot_text.in_steps(state:lines(), goes_on) do
     difference, lost_bytes = difference - state:hash(line), lost_bytes - #line
   end
-  -- The hash overlooks empty tables. The size of several parts depends on how they are split.
+  -- The hash ignores empty tables, so also check whether the text has shrunk. That works only for a
+  -- state of one part: the total size of several parts depends on how they are split.
   return difference ~= 0 or state.has_one_part and lost_bytes > 0
 end
 
--- The first top-level field in which a state of one part differs from the snapshot.
+-- Returns the quoted name of the first top-level field in which the state differs from the
+-- snapshot. The state must consist of one part.
 ---@param log raft.Log
 ---@param state raft.State
 ---@return string?
 local function changed_field(log, state)
   local next_line = log.snapshots:lines(log.snapshot)
-  next_line() -- the head
+  next_line() -- skip the snapshot's header
   local old, new = json.decode(next_line() or "{}"), json.decode(state:lines()() or "{}")
   local function hash(fields, key)
     return state:hash(json.encode({ [key] = fields[key] }))
@@ -137,10 +149,11 @@ local function changed_field(log, state)
   end
 end
 
---- Compares the log's snapshot with the state that has just loaded it. It waits if it makes a copy.
+--- Checks whether the script has altered the snapshot's data. The machine calls this right after it
+--- has loaded the snapshot. Waits for the disk if it writes a backup.
 ---@param machine raft.Machine
----@param writer? string the hash of the script that has written the snapshot
----@param goes_on? fun(): boolean as for snapshot_text.read
+---@param writer? string the hash of the script that wrote the snapshot
+---@param goes_on? fun(): boolean returns false if the load was abandoned; see snapshot_text.read
 function Rescue:check(machine, writer, goes_on)
   local log, checked, state = self.log, self.checked, machine.state
   local index, script = log.snapshot.index, assert(log.history).script
@@ -149,7 +162,7 @@ function Rescue:check(machine, writer, goes_on)
   end
   ---@type boolean, any
   local ok, has_changed = true, false
-  if writer ~= script and not state.is_map then -- a map keeps all that it loads
+  if writer ~= script and not state.is_map then -- a raft.map never alters what it loads
     ok, has_changed = pcall(differs, log, state, goes_on)
   end
   if goes_on and not goes_on() then

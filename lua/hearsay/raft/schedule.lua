@@ -1,9 +1,14 @@
--- The operations that `apply` has scheduled for later. They are a part of the replicated state, so
--- all servers apply each at the same entry: the first one whose time has reached its own.
+-- The operations that `apply` has scheduled for later. The schedule is part of the replicated
+-- state, so every server applies an operation at the same entry: the first entry whose timestamp
+-- has reached the operation's due time.
 --
--- Those of one time come in the order of the calls of `apply` that have scheduled them, and then of
--- their names. Servers of 0.10.0 use the order of the calls of `set` instead. All must do the same,
--- also when they replay a log, so the entries say which rule holds (hearsay.raft.codec).
+-- There are two rules for ordering operations that are due at the same time:
+--
+-- - "name" orders them by the call of `apply` that scheduled them, and then by name.
+-- - "call" orders them by the calls of `set`. Release 0.10.0 knows only this rule.
+--
+-- All servers must use the same rule, even when they replay an old log. So the leader switches the
+-- rule with a log entry (see hearsay.raft.codec).
 
 local digest = require "hearsay.digest"
 local hashes = require "hearsay.raft.hashes"
@@ -11,26 +16,27 @@ local json = require "hearsay.json"
 
 local NAME, DUE, SERIAL, TEXT = 1, 2, 3, 4
 
---- Its name, its time in microseconds, a serial number that breaks ties, and its operation as JSON.
---- A row never changes.
+--- A row of the schedule: the name, the due time in microseconds, a serial number that breaks ties,
+--- and the operation as JSON. Rows are never modified.
 ---@alias raft.Scheduled [string, integer, integer, string]
 
 ---@alias raft.Ties "name"|"call"
 
 ---@class raft.Schedule
----@field heap raft.Scheduled[] a binary heap; the first is due first
----@field places table<string, integer> in the heap, by name
----@field serial integer the highest so far
----@field ties raft.Ties the rule for new rows
----@field checksum? integer of what `set` and `cancel` have done since the simulator set it to 0
----@field last_name string that of the last such call
+---@field heap raft.Scheduled[] A binary heap, with the earliest operation at the top.
+---@field places table<string, integer> The position of each row in the heap, by name.
+---@field serial integer The highest serial number so far.
+---@field ties raft.Ties The tie-breaking rule for new rows.
+---@field checksum? integer A hash of the effects of `set` and `cancel` since hearsay.raft.agreement
+---  reset it to 0. It is nil outside the simulator.
+---@field last_name string The name of the operation that was last set or cancelled.
 local Schedule = {}
 Schedule.__index = Schedule
 Schedule.__hearsay_data = false
 
 local schedule = {}
 
----@param saved? raft.Scheduled[] from `save`
+---@param saved? raft.Scheduled[] the result of `save`
 ---@param ties? raft.Ties
 ---@return raft.Schedule
 function schedule.new(saved, ties)
@@ -43,12 +49,13 @@ function schedule.new(saved, ties)
   return self
 end
 
----@return raft.Scheduled[]? rows nil if there are none
+---@return raft.Scheduled[]? rows a copy of the heap for a snapshot; nil if the schedule is empty
 function Schedule:save()
   return self.heap[1] and table.move(self.heap, 1, #self.heap, 1, {})
 end
 
---- Returns an iterator over the operations as they are now, as JSON that all servers share.
+--- Returns an iterator over the currently scheduled operations, one JSON text each, for comparing
+--- servers. It leaves out the serial numbers, which may differ between servers.
 ---@return fun(): string?
 function Schedule:lines()
   local rows = self:save() or {}
@@ -58,7 +65,7 @@ function Schedule:lines()
   end
 end
 
---- Notes that `apply` is called next.
+--- Takes a new serial number. The machine calls this before each call of `apply`.
 function Schedule:begin_change()
   self.serial = self.serial + 1
 end
@@ -110,14 +117,14 @@ local function remove(self, place)
   end
 end
 
--- What an item adds to the checksum.
+-- Returns what a row contributes to the checksum.
 ---@param item raft.Scheduled?
 ---@return integer
 local function share(item)
   return item and hashes.pair(digest.bytes(item[1]), digest.json(item[4]) + item[2]) or 0
 end
 
---- Schedules an operation, in place of any other with that name.
+--- Schedules an operation, and replaces any operation with the same name.
 ---@param name string
 ---@param due_us integer
 ---@param text string the operation as JSON
@@ -142,13 +149,13 @@ function Schedule:cancel(name)
   return place ~= nil
 end
 
---- The time of the next operation.
+--- Returns the due time of the earliest operation, or nil if the schedule is empty.
 ---@return integer? microseconds
 function Schedule:next_us()
   return self.heap[1] and self.heap[1][DUE]
 end
 
---- Removes the next operation, if it is due at a time.
+--- Removes and returns the earliest operation, if it is due at or before `time_us`.
 ---@param time_us integer
 ---@return any operation nil if none is due
 function Schedule:take(time_us)

@@ -1,6 +1,6 @@
--- Limits the bytes of changes that a server has sent on, since it does not know in advance how fast
--- the group is. A change cannot be withdrawn once it is sent, so a burst on a slow link would stall
--- the group long after the clients have given up. Changes that do not fit wait here, in order.
+-- Limits the bytes of changes that a server has sent to the leader and that are not finished yet. A
+-- change cannot be withdrawn once it is sent, so a burst on a slow link would stall the group long
+-- after the clients have given up. Changes that do not fit wait here, in order.
 --
 -- As in TCP's slow start, the window grows whenever a change completes in time while other changes
 -- are waiting. It halves, down to its initial size, when a sent change misses its deadline.
@@ -12,17 +12,17 @@ local GROWTH = 3 -- the window grows by this many bytes for each byte of a compl
 
 ---@class raft.Sendable
 ---@field bytes integer The size of the change.
----@field deadline number The change is given up at this time.
----@field changed hearsay.condition It is notified when the change may be sent, or is dropped.
----@field sent_at number|false The window let the change pass at this time.
----@field is_dropped boolean The window will never let it pass.
+---@field deadline number The time when the server gives up on the change.
+---@field changed hearsay.condition Notified when the change may be sent, or is dropped.
+---@field sent_at number|false The time when the window released the change; false until then.
+---@field is_dropped boolean The change was dropped or has ended, so it must not be released.
 
 ---@class raft.SendWindow
----@field bytes number The size of the window. The last change that passes may exceed it.
----@field in_flight integer The bytes of the changes that have passed, and are not done.
----@field waiting table<integer, raft.Sendable> The queue of the changes that have not passed.
+---@field bytes number The size of the window. The last released change may exceed it.
+---@field in_flight integer The bytes of the changes that were released and have not ended.
+---@field waiting table<integer, raft.Sendable> The queue of changes that wait to be released.
 ---@field first integer The position of the oldest change in that queue.
----@field last integer The position of the newest.
+---@field last integer The position of the newest change in that queue.
 local Window = {}
 Window.__index = Window
 
@@ -55,7 +55,7 @@ end
 
 --- Waits until a change may be sent.
 ---@param change raft.Sendable
----@return boolean may false if it can no longer be done in time
+---@return boolean may_send false if the change can no longer finish before its deadline
 function Window:enter(change)
   if self.first > self.last and self.in_flight < self.bytes then
     change.sent_at, self.in_flight = node.now(), self.in_flight + change.bytes
@@ -72,7 +72,7 @@ end
 
 --- Finishes a change that was passed to `enter`, adjusts the window, and releases waiting changes.
 ---@param change raft.Sendable
----@param is_done boolean whether it was applied
+---@param is_done boolean whether the change was applied
 function Window:leave(change, is_done)
   change.is_dropped = true
   if not change.sent_at then

@@ -1,30 +1,36 @@
--- Remembers which requests were seen, so that a retry counts once (dissertation, section 6.3).
+-- Remembers which requests have been seen, so that a retried request takes effect only once
+-- (dissertation, section 6.3).
 --
--- A session is one run of a server, from its start to its end. Its name is a random number, and it
--- numbers its requests from 1. So neither a restart nor a new disk makes two requests look alike.
--- Each request also carries a floor: its session waits for no request with a lower number.
+-- A session is one incarnation of a server, from its start until it stops. Its name is a random
+-- number, and it numbers its requests from 1. So two requests never have the same identity, even
+-- after a restart or the loss of a disk.
+--
+-- Each request also carries a "floor": all requests of its session with lower numbers have ended.
+-- The receiver can forget those requests, and ignores them if they arrive late.
 
 local json = require "hearsay.json"
 local sorted = require "hearsay.sorted"
 
-local MIN_SWEEP = 16 -- marks
+local MIN_SWEEP = 16 -- the minimum number of new marks between two sweeps of the stale marks
 
 ---@class raft.Session
 ---@field term integer The term of the session's last entry.
----@field floor integer The session waits for no request with a lower number.
----@field marks table<integer, boolean> The outcomes by number. Those below the floor are stale.
----@field until_sweep integer After so many more marks, the stale ones are dropped.
+---@field floor integer All requests with a lower number have ended.
+---@field marks table<integer, boolean> Whether each request was accepted, by number. Marks below
+---  the floor are stale.
+---@field until_sweep integer How many more marks are added before the stale marks are dropped.
 local Session = {}
 Session.__index = Session
 
 ---@class raft.Sessions
----@field origins table<string, table<integer, raft.Session>> by server and name
+---@field origins table<string, table<integer, raft.Session>> The sessions, by server id and then by
+---  session name.
 local Sessions = {}
 Sessions.__index = Sessions
 
 local sessions = {}
 
----@param saved? any[][] from `save`
+---@param saved? any[][] the result of `save`
 ---@return raft.Sessions
 function sessions.new(saved)
   local self = setmetatable({ origins = {} }, Sessions)
@@ -39,7 +45,7 @@ function sessions.new(saved)
   return self
 end
 
---- Finds or makes a session, and raises its floor.
+--- Returns a session, which it creates if necessary, and raises the session's floor to `floor`.
 ---@param origin string
 ---@param name integer
 ---@param floor integer
@@ -57,6 +63,7 @@ function Sessions:get(origin, name, floor)
   return session
 end
 
+--- Records whether a request was accepted, and occasionally drops the marks below the floor.
 ---@param number integer
 ---@param mark boolean
 function Session:mark(number, mark)
@@ -72,11 +79,13 @@ function Session:mark(number, mark)
   end
 end
 
--- Drops the sessions of a server that can have no more entries, once the log has reached a term.
+-- Drops those sessions of one server that cannot get any more entries, now that the log has reached
+-- `term`.
 --
--- A leader takes only requests that were sent to it in its own term. Say that a session's last
--- entry has term a, and another session of that server has one of term b > a. Then the first had
--- ended before the other began, and it never heard of a leader after b.
+-- A leader accepts only requests that were sent to it in its own term. Suppose that the last entry
+-- of session A has term a, and session B of the same server has an entry of term b > a. Then A
+-- ended before B began, so A never heard of a leader after term b. Once the log is past term b, no
+-- entry of A can follow.
 ---@param by_name table<integer, raft.Session>
 ---@param term integer
 local function drop_ended(by_name, term)
@@ -93,10 +102,10 @@ local function drop_ended(by_name, term)
   end
 end
 
---- Notes the command of a committed entry.
----@param term integer of the entry
+--- Records the command of a committed entry, and returns whether the machine should apply it.
+---@param term integer the entry's term
 ---@param command raft.Command
----@return boolean is_new false if it was applied before, or nobody waits for it
+---@return boolean is_new false if the command was applied before, or its origin has given up on it
 function Sessions:apply(term, command)
   local origin, number = command.origin, command.number
   local session = self:get(origin, command.session, command.floor)

@@ -1,30 +1,39 @@
--- Keeps a server from skipping an entry that raises only because the script is not set up yet.
+-- Keeps a server from skipping an entry that raises only because the script has not finished its
+-- setup, for example because an on_init function has not yet loaded a table that `apply` uses.
 --
--- The machine cannot simply wait for the functions of on_init: one may loop forever, or wait for
--- the group. So it applies entries at once. If one raises a new error that the setup may explain,
--- the machine stops, and later begins again from its snapshot.
+-- The machine cannot simply wait for the on_init functions, because one of them may loop forever or
+-- wait for the group. So it applies entries at once. If an entry raises a new error that the
+-- unfinished setup could explain, the machine stops, and later starts over from its snapshot.
 --
--- - For an entry that it has applied before, it tries until every function of on_init has ended.
---   While the script has another task or a timer, it tries for PATIENCE.
--- - For a new entry it waits only for on_init, and only for PATIENCE; and not at all if the group
---   is new, or if that function has called the group.
--- - An upgrade waits PATIENCE for a follower's on_init, unless it is already in the log.
--- - Nothing notices an early `apply` that gives another result without an error.
--- - An `apply` that reads a variable of an earlier run may raise in every replay. A changed script
---   is then refused until that error is fixed.
+-- - An entry that this server has applied before is retried until all on_init functions have
+--   returned. During the first PATIENCE seconds, it is also retried while the script has any other
+--   task or timer.
+-- - A new entry is retried only while an on_init function runs, and only during the first PATIENCE
+--   seconds. It is not retried if the group is new, or if every running on_init function has itself
+--   sent a request to the group.
+-- - An upgrade waits up to PATIENCE seconds for a follower's on_init functions, unless the upgrade
+--   is already in the log.
+--
+-- Known limits:
+--
+-- - If `apply` runs too early and gives a different result without raising, this module does not
+--   notice.
+-- - If `apply` depends on a variable that only an earlier incarnation had set, it may raise in
+--   every replay. A changed script is then refused until that error is fixed.
 
 local background = require "hearsay.raft.background"
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
-local PATIENCE = 10 -- seconds from the start, for work that may never end
+local PATIENCE = 10 -- seconds after startup for which we wait for setup work that may never end
 
 ---@class raft.Setup
 ---@field server raft.Server
----@field deadline number The patience ends at this time.
----@field began_empty boolean
----@field askers table<thread, boolean> These functions of on_init have called the group.
----@field index integer The machine has last stopped for the setup at this entry; or 0.
+---@field deadline number The time when the PATIENCE seconds end.
+---@field began_empty boolean The server started in term 0, with no data from an earlier
+---  incarnation.
+---@field askers table<thread, boolean> The on_init tasks that have sent a request to the group.
+---@field index integer The entry at which the machine last stopped to wait for the setup, or 0.
 local Setup = {}
 Setup.__index = Setup
 
@@ -37,7 +46,8 @@ function setup.new(server)
     began_empty = server.term == 0, askers = {}, index = 0 }, Setup)
 end
 
--- Whether this server has run since its group's first entry. Then no other is ahead in its setup.
+-- Whether this server has been running since the group's first entry. In that case no other server
+-- has had more time for its setup.
 ---@param self raft.Setup
 ---@return boolean
 local function is_founder(self)
@@ -45,12 +55,13 @@ local function is_founder(self)
   return self.began_empty and (server.status.progress.target or server.follower.leader_commit) <= 1
 end
 
---- Whether an entry that raises should be tried again later.
+--- Whether the script's unfinished setup could explain an error in this entry, so that the entry
+--- should be retried later.
 ---@param index integer
 ---@return boolean
 function Setup:may_explain(index)
   local history, is_early = self.server.log.history, node.now() < self.deadline
-  if history and index <= history.applied then -- the disk proves that it can be applied
+  if history and index <= history.applied then -- this server has applied the entry before
     return next(dispatch.unfinished_inits) ~= nil or is_early and not background.is_idle()
   elseif is_early and not is_founder(self) and self.server.machine:can_retry() then
     for task in pairs(dispatch.unfinished_inits) do
@@ -62,15 +73,16 @@ function Setup:may_explain(index)
   return false
 end
 
---- Stops the machine, if the setup may explain the errors of an entry.
+--- Stops the machine if an entry raised more errors than before, and the unfinished setup could
+--- explain them.
 ---@param index integer
----@param count integer of its changes that have raised
----@param why string the last of these errors
+---@param count integer how many of the entry's changes raised
+---@param why string the message of the last error
 ---@return boolean has_stopped
 function Setup:hold(index, count, why)
   local server, history = self.server, self.server.log.history
   local is_new = count > (history and history.errors[index] or 0)
-  -- A replay at init comes after the setup, and before there is a follower.
+  -- `server.follower` is nil during the replay at init, which runs only after the setup has ended.
   if not (is_new and server.follower and self:may_explain(index)) then
     return false
   end
@@ -87,8 +99,9 @@ local function is_holding(self)
   return machine.failure and self.index > 0 and machine.failed_at == self.index
 end
 
---- Whether the machine has yet to get past a held entry that only other scripts have applied. The
---- server may have to refuse this script, so no snapshot must replace that entry.
+--- Whether the machine is still held at an entry that only other scripts have applied. The server
+--- may yet have to refuse this script because of that entry, so the follower must not install a
+--- snapshot that would hide it.
 ---@return boolean?
 function Setup:delays_replay()
   local machine, history = self.server.machine, self.server.log.history
@@ -96,7 +109,7 @@ function Setup:delays_replay()
     and history:is_new_to_script(self.index)
 end
 
--- Has the machine begin again, without waiting for its next retry.
+-- Restarts a stopped machine from its snapshot at once, without waiting for its retry timer.
 ---@param self raft.Setup
 local function retry(self)
   local machine = self.server.machine
@@ -105,8 +118,11 @@ local function retry(self)
   end
 end
 
---- Notes that the running task calls the group.
----@return boolean may_wait whether its request may wait for a machine that has stopped
+--- Called for each request to the group. If the caller is an on_init function, the machine must not
+--- wait for that function to return, or the two would deadlock. So this records the caller, and
+--- restarts a machine that is held for the setup.
+---@return boolean may_wait whether the request should wait for the stopped machine instead of
+---  failing
 function Setup:note_request()
   local matters = next(dispatch.unfinished_inits)
     and (node.now() < self.deadline or is_holding(self))
@@ -121,8 +137,9 @@ function Setup:note_request()
   return true
 end
 
---- The version to tell the leader. It is none while a function of on_init may still set up what
---- `upgrade` needs, since the last server to name its version is upgraded at once.
+--- Returns the script version that a follower reports in its acks. The leader starts an upgrade as
+--- soon as the last server reports the new version. So this returns nil while an on_init function
+--- may still be setting up what `upgrade` needs, for at most PATIENCE seconds.
 ---@return integer?
 function Setup:ready_version()
   if next(dispatch.unfinished_inits) and node.now() < self.deadline then
@@ -131,7 +148,7 @@ function Setup:ready_version()
   return self.server.options.version
 end
 
---- Call this periodically.
+--- Restarts a held machine once the setup can no longer explain the error. Call it periodically.
 function Setup:poll()
   if is_holding(self) and not self:may_explain(self.index) then
     retry(self)

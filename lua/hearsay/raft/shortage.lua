@@ -1,5 +1,6 @@
--- A shortage of memory, coroutines or timers is local to one node. What a function has done in
--- spite of one may differ from what it does at other replicas, also if it has caught the error.
+-- Detects a "shortage": this node ran out of memory, coroutines or timers. A shortage hits only one
+-- node, so a function that ran into it may have behaved differently than on the other replicas,
+-- even if it caught the error.
 
 local dispatch = require "hearsay.dispatch"
 
@@ -7,9 +8,9 @@ local CAUGHT = "not enough memory (--max-memory), coroutines or timers, which a 
 
 local shortage = {}
 
---- Raises if there was a shortage.
+--- Raises if a shortage has occurred since `before` was read.
 ---@param before integer an earlier result of dispatch.shortages
----@param why any the error that it has caused, if that is known
+---@param why any the error to raise, if the caller knows which error the shortage caused
 function shortage.check(before, why)
   if dispatch.shortages() > before then
     error(why or CAUGHT, 0)

@@ -1,8 +1,8 @@
--- Writes a state into a snapshot, and reads it back. Both work in steps, between which the server
--- answers its messages.
+-- Writes the state into a snapshot, and reads it back. Both work in steps, and pause between the
+-- steps so that the server can answer messages.
 --
--- The text of a snapshot has one JSON value a line: first a raft.SnapshotHead, then each
--- part of the state. An empty schedule is left out.
+-- A snapshot's text has one JSON value per line: first a header (raft.SnapshotHead), and then each
+-- part of the state. The header omits the schedule if it is empty.
 
 local dispatch = require "hearsay.dispatch"
 local flow = require "hearsay.flow"
@@ -17,17 +17,20 @@ local MIN_PIECE = 4096 -- bytes
 local PAUSE = 0.001 -- seconds between two steps
 
 ---@class raft.SnapshotHead
----@field sessions any[][] as from Sessions:save
+---@field sessions any[][] The result of Sessions:save.
 ---@field schedule? raft.Scheduled[]
----@field ties? raft.Ties Snapshots of 0.10.0 have none, which counts as "call".
----@field version? integer The group's version, unless that is 0.
----@field script? string The hash of the script that has written it, if the server is durable.
+---@field ties? raft.Ties The schedule's tie-breaking rule. Release 0.10.0 omits it, which means
+---  "call".
+---@field version? integer The version of the group's data; omitted if it is 0.
+---@field script? string The hash of the script that wrote the snapshot, if the server is durable.
 
 local snapshot_text = {}
 
---- Makes an iterator over texts wait between steps. It raises if the work has been abandoned.
+--- Wraps an iterator over strings so that it pauses after every STEP_BYTES. The new iterator raises
+--- if `goes_on` returns false after a pause.
 ---@param next_text fun(): string?
----@param goes_on? fun(): boolean is asked after each wait. Without it, nothing waits
+---@param goes_on? fun(): boolean returns whether to continue. If it is nil, the iterator never
+---  pauses
 ---@return fun(): string?
 function snapshot_text.in_steps(next_text, goes_on)
   local bytes = 0
@@ -44,7 +47,7 @@ function snapshot_text.in_steps(next_text, goes_on)
   end
 end
 
--- Adds a line to a draft. Returns false if that draft was abandoned.
+-- Adds a line to an unfinished snapshot, in pieces. Returns false if the snapshot was abandoned.
 ---@param server raft.Server
 ---@param draft raft.Snapshot
 ---@param line string
@@ -57,14 +60,14 @@ local function add_line(server, draft, line)
     snapshots:add(piece)
     offset = offset + #piece
     if draft.size // STEP_BYTES > steps then
-      server.log:sync() -- so that the sync of an entry never has much else to write
+      server.log:sync() -- sync as we go, so that the next sync of an entry stays fast
       node.sleep(PAUSE)
     end
   end
   return snapshots.draft == draft
 end
 
---- Writes a head, and the state as it is now.
+--- Writes the header and the current state into an unfinished snapshot.
 ---@param server raft.Server
 ---@param draft raft.Snapshot
 ---@param head raft.SnapshotHead
@@ -84,8 +87,9 @@ function snapshot_text.write(server, draft, head, state)
   return true
 end
 
--- A snapshot may come from another server, so the version of this log says nothing about it. But
--- its keys are sorted, so one of version 2 begins with "origins", which no later head has.
+-- Whether a snapshot may be in the format of version 2. The version of our own log does not tell
+-- us, because the snapshot may come from another server. But the keys are sorted, so a version 2
+-- snapshot begins with "origins", a key that no later header has.
 ---@param snapshots raft.Snapshots
 ---@param snapshot raft.Snapshot
 ---@return boolean
@@ -94,7 +98,7 @@ local function may_be_old(snapshots, snapshot)
   return start == OLD_START:sub(1, #start)
 end
 
---- The group's version in the snapshot of a log.
+--- Returns the version of the group's data in the log's snapshot, or 0 if it has none.
 ---@param log raft.Log
 ---@return integer
 function snapshot_text.version(log)
@@ -105,12 +109,13 @@ function snapshot_text.version(log)
   return assert(json.decode((assert(snapshots:lines(snapshot)())))).version or 0
 end
 
---- Replaces a state by that of a snapshot.
+--- Replaces the script's state with the contents of a snapshot.
 ---@param snapshots raft.Snapshots
 ---@param snapshot raft.Snapshot
 ---@param state raft.State
----@param goes_on? fun(): boolean is asked after each wait. Without it, nothing waits
----@return raft.SnapshotHead? head nil if it did not go on
+---@param goes_on? fun(): boolean is called after each pause, and returns whether to continue. If it
+---  is nil, the snapshot is read without pauses
+---@return raft.SnapshotHead? head the header; nil if `goes_on` stopped the load
 function snapshot_text.read(snapshots, snapshot, state, goes_on)
   local next_line, bytes = snapshots:lines(snapshot), 0
   if state.is_map and may_be_old(snapshots, snapshot) then
@@ -119,7 +124,7 @@ function snapshot_text.read(snapshots, snapshot, state, goes_on)
   local first = assert(next_line())
   local head = assert(json.decode(first))
   state:clear(head.origins ~= nil or #first < snapshot.size)
-  if head.origins then -- version 2 has all in one line
+  if head.origins then -- version 2 stores the whole snapshot in one line
     head.sessions = require("hearsay.compat.raft_origins")(head.origins)
     dispatch.next_slice(true)
     state.own:add(head.state)

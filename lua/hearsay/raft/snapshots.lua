@@ -1,21 +1,23 @@
--- Keeps the text of snapshots in pieces, under one key of a hearsay.log. No snapshot is ever in
--- memory as a whole, unless that log is.
+-- Stores the text of snapshots in pieces, under one key of a hearsay.log. A whole snapshot is
+-- therefore never in memory, unless the server has no disk and that log is in memory itself.
 --
--- The offset of a piece is the position of its last byte, counted over all snapshots. So one read
--- finds the piece that has a given byte. Only the newest draft may grow.
+-- The texts of all snapshots form one sequence of bytes. A piece's offset in the log is the
+-- position of its last byte in that sequence, so a single lookup finds the piece that contains a
+-- given byte. A snapshot that is still being written is called a draft. Only the newest draft can
+-- grow.
 
 local KEY = "snapshots"
 
 ---@class raft.Snapshot
----@field index integer of the last entry that it replaces
----@field term integer of that entry
----@field time_us integer of that entry
----@field offset integer bytes before its text
----@field size integer bytes of its text
+---@field index integer The index of the last entry that the snapshot covers.
+---@field term integer The term of that entry.
+---@field time_us integer The timestamp of that entry.
+---@field offset integer The number of bytes before this snapshot in the sequence of all texts.
+---@field size integer The length of the snapshot's text in bytes.
 
 ---@class raft.Snapshots
 ---@field journal hearsay.log.log
----@field pieces integer This run has added so many.
+---@field pieces integer The number of pieces added since the server started.
 ---@field draft? raft.Snapshot
 local Snapshots = {}
 Snapshots.__index = Snapshots
@@ -28,7 +30,7 @@ function snapshots.new(journal)
   return setmetatable({ journal = journal, pieces = 0 }, Snapshots)
 end
 
---- Begins an empty draft, and abandons any other.
+--- Begins an empty draft, and abandons the previous draft if there is one.
 ---@param index integer
 ---@param term integer
 ---@param time_us integer
@@ -40,16 +42,16 @@ function Snapshots:begin(index, term, time_us)
 end
 
 --- Adds a piece to the draft.
----@param text string not empty
+---@param text string must not be empty
 function Snapshots:add(text)
   local draft = assert(self.draft)
   assert(self.journal:insert(KEY, draft.offset + draft.size + #text, text))
   draft.size, self.pieces = draft.size + #text, self.pieces + 1
 end
 
---- Returns a snapshot's text from a position to the end of that piece.
+--- Returns a snapshot's text from a position to the end of the piece that contains the position.
 ---@param snapshot raft.Snapshot
----@param position integer bytes to skip, less than its size
+---@param position integer how many bytes to skip; must be less than the snapshot's size
 ---@return string
 function Snapshots:read(snapshot, position)
   local from = snapshot.offset + position + 1

@@ -1,4 +1,5 @@
--- The script's state, as lines of JSON. The options `save` and `load` are a state of one part.
+-- Converts the script's state to lines of JSON and back, one line for each part of the state. If
+-- the script gives `save` and `load` instead of a `state`, they are wrapped as a state of one part.
 
 local digest = require "hearsay.digest"
 local dispatch = require "hearsay.dispatch"
@@ -8,12 +9,12 @@ local long_json = require "hearsay.internal.long_json"
 local map = require "hearsay.raft.map"
 local shortage = require "hearsay.raft.shortage"
 
-local ONE_PART = 64 << 10 -- bytes; a map of this size has one part, whatever the order of its keys
-local MAX_DEPTH = 3 -- of the tables that `save` makes around those of the state
+local ONE_PART = 64 << 10 -- bytes; a smaller map is always one part, whatever its key order
+local MAX_DEPTH = 3 -- how deep `shared_tables` searches in the result of `save`
 
 ---@class raft.State
 ---@field own table The script's state, which has `parts`, `clear` and `add`.
----@field load function The script's function that takes a part.
+---@field load function The script's function that loads a part. Error reports point to it.
 ---@field has_one_part boolean The script gave `save` and `load`, and no `state`.
 ---@field is_map boolean The script's state is a hearsay.raft.map.
 local State = {}
@@ -21,7 +22,8 @@ State.__index = State
 
 local state = {}
 
--- Calls a function of the script that may go through the whole state. Raises after a shortage.
+-- Calls a function of the script with a fresh watchdog allowance, since it may traverse the whole
+-- state. Raises if the node ran out of memory, coroutines or timers during the call.
 ---@param fn function
 ---@param ... any
 ---@return any its first result
@@ -33,7 +35,7 @@ local function call(fn, ...)
   return result
 end
 
----@param options table of raft.start
+---@param options table the options of raft.start
 ---@return raft.State
 function state.new(options)
   local own = options.state or {
@@ -49,9 +51,9 @@ function state.new(options)
   }, State)
 end
 
---- Returns an iterator over the parts of the state as it is now. Take the first before any wait,
---- since `save` returns the state and not a copy.
----@param encode? fun(part: any): string by default, as for a snapshot
+--- Returns an iterator over the encoded parts of the current state. Fetch the first line before
+--- yielding, because `save` may return the live state and not a copy.
+---@param encode? fun(part: any): string defaults to the encoding that snapshots use
 ---@return fun(): string?
 function State:lines(encode)
   local next_part = call(self.own.parts, self.own)
@@ -63,7 +65,7 @@ function State:lines(encode)
   end
 end
 
---- All lines at once; nil if they are longer than a limit.
+--- Returns all lines of the state in a list, or nil if together they exceed `max_bytes`.
 ---@param max_bytes number
 ---@return string[]?
 function State:copy(max_bytes)
@@ -78,16 +80,18 @@ function State:copy(max_bytes)
   return lines
 end
 
---- A hash of one line, to be added to those of the others. It ignores order, since `save` may list
---- keys as `pairs` gives them. A script's own `state` may also split its parts anywhere.
+--- Hashes one line. The sum over all lines is the hash of the state. The hash ignores order, since
+--- `save` may list keys in the order of `pairs`. For a script's own `state`, it also ignores how
+--- the values are grouped into parts.
 ---@param line string
 ---@return integer
 function State:hash(line)
   return digest.unordered(line, self.has_one_part and "whole" or self.is_map and "members" or "any")
 end
 
--- Finds the tables that two results of `save` share. Returns the sum of the hashes of their paths,
--- and one of their contents.
+-- Finds the tables that appear, by identity, at the same path in two results of `save`. These
+-- belong to the live state and were not built for saving. Returns two sums of hashes: one over
+-- their paths, and one over their contents.
 ---@param a any
 ---@param b any
 ---@param path string
@@ -110,10 +114,10 @@ local function shared_tables(a, b, path, depth)
   return places, contents
 end
 
---- A hash in which order counts, of those tables that are the state itself. A table that is made
---- for saving may have any order, and is left out.
----@param lines string[] a copy of the state as it is now
----@return integer? places names the tables; nil if there are none
+--- Returns an order-sensitive hash of the tables that belong to the live state. Tables that `save`
+--- builds are left out, because their order may come from `pairs`.
+---@param lines string[] the current state, from `copy`
+---@return integer? places identifies which tables were hashed; nil if none were
 ---@return integer? hash
 function State:exact_digest(lines)
   if self.is_map and lines[1] and not lines[2] and #lines[1] < ONE_PART then
@@ -124,17 +128,19 @@ function State:exact_digest(lines)
   end
 end
 
---- Begins to replace the state.
----@param has_parts boolean
+--- Clears the state before the parts of a snapshot or a copy are added.
+---@param has_parts boolean whether any parts will follow
 function State:clear(has_parts)
   call(self.own.clear, self.own)
   if self.has_one_part and not has_parts then
-    call(self.own.add, self.own, nil) -- `save` has returned nil, which is no part
+    call(self.own.add, self.own, nil) -- `save` returned nil, so pass nil to `load`
   end
 end
 
+--- Decodes a line, and adds that part to the script's state.
 ---@param line string
----@param watch? fun(part: any): any its result is closed once the script has taken the part
+---@param watch? fun(part: any): any is called with the decoded part. Its result is a to-be-closed
+---  value, which is closed once the script has loaded the part
 function State:add(line, watch)
   local part, why = json.decode(line)
   assert(part ~= nil, why)
@@ -142,9 +148,9 @@ function State:add(line, watch)
   call(self.own.add, self.own, part)
 end
 
---- Replaces the state by a copy.
+--- Replaces the state with lines that `copy` returned.
 ---@param lines string[]
----@param watch? fun(part: any): any as for `add`
+---@param watch? fun(part: any): any is passed on to `add`
 function State:restore(lines, watch)
   self:clear(lines[1] ~= nil)
   for _, line in ipairs(lines) do

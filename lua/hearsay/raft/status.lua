@@ -1,31 +1,35 @@
--- Tells the operator how a server is doing: changes in the node's log, and figures as measures.
+-- Tells the operator how a server is doing. It logs changes, publishes figures with node.measure,
+-- and reports the server's availability and health to the host.
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 local progress = require "hearsay.raft.progress"
 
-local SEEKS, FOLLOWS, LEADS = 0, 1, 2 -- the roles, as a measure
+local SEEKS, FOLLOWS, LEADS = 0, 1, 2 -- the values of the measure "raft role"
 local PERIOD = 1 -- seconds between two polls
-local LEADERLESS = 4 -- election timeouts, after which a server says that it does not serve
-local SUMMARY = 10 -- seconds between two lines on failed requests
-local LARGE_PART = 16 << 20 -- bytes; encoding that many takes about a heartbeat
+local LEADERLESS = 4 -- election timeouts without a leader until the server reports itself down
+local SUMMARY = 10 -- the minimum seconds between two summaries of failed requests
+local LARGE_PART = 16 << 20 -- bytes; encoding this much takes about one heartbeat interval
 
 ---@class raft.Status
 ---@field server raft.Server
 ---@field progress raft.Progress
----@field commit integer The group's commit index at the last poll. A server behind it lags.
----@field conditions table<string, string> The node's log has last said this of each server.
----@field refused integer So many requests were refused since the last summary.
----@field expired integer So many requests were given up since the last summary.
----@field summed_at number The last summary was logged at this time.
----@field logged_timeout number The node's log has last named this election timeout.
----@field is_too_slow boolean The RTT is longer than the timeouts can follow.
----@field has_large_part boolean The node's log has warned of a large part of the state.
----@field led_at number This server last knew a leader at this time.
----@field problem string The host was last told of this problem. It is empty if there is none.
----@field note string The same, for what does not make the node unhealthy.
----@field disk_failure? string|false The first reason while the disk fails. Later ones may differ.
----@field shortages integer This was dispatch.shortages at the last poll.
+---@field commit integer The group's commit index at the last poll. A server lags if it has not
+---  reached this index by the next poll.
+---@field conditions table<string, string> The condition last logged for each server, such as
+---  "lags".
+---@field refused integer The number of requests refused since the last summary.
+---@field expired integer The number of requests that timed out since the last summary.
+---@field summed_at number The time when the last summary was logged.
+---@field logged_timeout number The election timeout that was last logged.
+---@field is_too_slow boolean The RTT is too long even for the adapted timeouts.
+---@field has_large_part boolean The warning about a large part of the state has been logged.
+---@field led_at number The last time when this server knew a leader.
+---@field problem string The health problems last reported to the host, or "" for none.
+---@field note string The notes last reported to the host. A note does not make the node unhealthy.
+---@field disk_failure? string|false The first error since the disk began to fail. It is kept so
+---  that the report stays the same if later errors differ.
+---@field shortages integer The value of dispatch.shortages() at the last health check.
 local Status = {}
 Status.__index = Status
 
@@ -64,7 +68,7 @@ function Status:note_expiry()
   self.expired = self.expired + 1
 end
 
---- Notes the size of a part of the state, which was encoded at once.
+--- Logs a warning, once, if a part of the state is so large that encoding it may cause an election.
 ---@param bytes integer
 function Status:note_part(bytes)
   if bytes > LARGE_PART and not self.has_large_part then
@@ -78,7 +82,7 @@ end
 ---@param self raft.Status
 ---@param id string
 ---@param condition string
----@param lag integer entries
+---@param lag integer how many entries the server is behind
 local function report(self, id, condition, lag)
   if condition ~= (self.conditions[id] or "has caught up") then
     self.conditions[id] = condition
@@ -141,8 +145,9 @@ local function sum_up(self)
   self.refused, self.expired, self.summed_at = 0, 0, node.now()
 end
 
---- Syncs the server's log, for work that repeats while the disk fails. That failure raises no
---- error, since check_service logs it once.
+--- Syncs the server's log, and returns false instead of raising if the disk fails. It is meant for
+--- work that repeats, such as rounds and acks: check_service reports the failure once, so that the
+--- node's log is not flooded.
 ---@return boolean is_synced
 function Status:try_sync()
   local is_synced, why = pcall(self.server.sync, self.server)
@@ -168,7 +173,7 @@ function Status:check_service()
   node.set_serving(not why, why and "raft: " .. why or nil, "raft")
 end
 
---- Tells the host of the problems in spite of which this server serves.
+--- Reports to the host the problems that need attention but do not keep this server from serving.
 function Status:check_health()
   self.progress:check()
   local machine = self.server.machine

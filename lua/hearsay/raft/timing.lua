@@ -1,6 +1,6 @@
--- The timeouts of a server. Each is its option, or a multiple of the round-trip time (RTT) if that
--- is longer. The RTT is the time until a majority has acked, or until this server's disk has
--- synced, whichever is longer.
+-- Computes a server's timeouts. Each timeout is the value of its option, or a multiple of the
+-- round-trip time (RTT) if that is longer. The RTT is the time until a majority has acked, or until
+-- this server's disk has synced, whichever is longer.
 --
 -- Leaders and candidates measure the RTT, and a leader sends it to its followers. Only acks under a
 -- light load count, because an overloaded group should refuse requests and not wait longer. A
@@ -9,26 +9,28 @@
 
 local node = require "hearsay"
 
-local ELECTION_RTTS, DEADLINE_RTTS = 4, 6 -- a request at a follower takes two
-local MAX_TIMEOUT = 10 -- seconds
-local SAMPLES = 5 -- their median counts, so that one pause changes nothing
-local SPACING, LIFETIME = 0.05, 10 -- seconds between two samples, and until they are out of date
+local ELECTION_RTTS, DEADLINE_RTTS = 4, 6 -- in RTTs; a request at a follower needs two RTTs
+local MAX_TIMEOUT = 10 -- seconds; a slow RTT extends no timeout beyond this
+local SAMPLES = 5 -- we use the median of this many samples, so one pause has no effect
+local SPACING, LIFETIME = 0.05, 10 -- seconds: the minimum gap between samples, and their lifetime
 
 ---@class raft.Samples
 ---@field list number[] The last samples in seconds, with the newest at the end.
 ---@field median number The median of that list.
----@field at number The last sample was taken at this time.
+---@field at number The time of the last sample.
 
 ---@class raft.Timing
 ---@field server raft.Server
----@field election_timeout number After so many seconds without a leader, an election begins.
----@field request_timeout number After so many seconds, a client's request is given up.
----@field heartbeat number An idle leader begins a round at this interval, in seconds.
----@field quorum_rtt number A majority acks within so many seconds.
----@field rtt number This is `quorum_rtt`, or the duration of a sync here if that is longer.
----@field peak_rtt number The longest recent RTT. It covers large entries, which are rare.
----@field peak_at number That RTT was measured at this time.
----@field samples table<string, raft.Samples> The RTTs by peer, and under its own id its syncs.
+---@field election_timeout number Seconds without a leader before an election may begin.
+---@field request_timeout number Seconds before the server gives up on a client's request.
+---@field heartbeat number Seconds between the rounds of an idle leader.
+---@field quorum_rtt number Seconds until a majority has acked.
+---@field rtt number The larger of `quorum_rtt` and the duration of this server's syncs.
+---@field peak_rtt number The longest recent RTT. The request timeout is based on it, to allow for
+---  occasional large entries.
+---@field peak_at number The time when `peak_rtt` was measured.
+---@field samples table<string, raft.Samples> The RTT samples by peer. This server's own id holds
+---  the durations of its syncs.
 local Timing = {}
 Timing.__index = Timing
 
@@ -43,7 +45,7 @@ function timing.new(server)
   return self
 end
 
---- The median of a server's samples; nil if it has no recent one.
+--- Returns the median of a server's samples, or nil if it has no recent sample.
 ---@param id string
 ---@return number?
 function Timing:median(id)
@@ -51,7 +53,7 @@ function Timing:median(id)
   return samples and node.now() - samples.at < LIFETIME and samples.median or nil
 end
 
---- Sets the seconds in which a majority acks, and derives the timeouts.
+--- Sets how many seconds a majority takes to ack, and recomputes the timeouts.
 ---@param quorum_rtt number
 function Timing:set_quorum_rtt(quorum_rtt)
   local options = self.server.options
@@ -68,7 +70,8 @@ function Timing:set_quorum_rtt(quorum_rtt)
 end
 
 ---@param self raft.Timing
----@return number seconds in which the fastest majority has an entry, or else all that answer
+---@return number seconds the time until the fastest majority has an entry. If too few servers have
+---  recent samples, it is the time of the slowest among them
 local function majority_rtt(self)
   local medians = { self:median(self.server.id) or 0 }
   for _, id in ipairs(node.peers) do
@@ -81,7 +84,7 @@ local function majority_rtt(self)
   return medians[math.min(#medians, self.server.quorum)]
 end
 
---- Notes how long a peer took to answer, or this server to sync.
+--- Records how long a peer took to answer, or, for this server's own id, how long a sync took.
 ---@param id string
 ---@param seconds number
 function Timing:sample(id, seconds)
@@ -100,7 +103,8 @@ function Timing:sample(id, seconds)
   self:set_quorum_rtt(id == self.server.id and self.quorum_rtt or majority_rtt(self))
 end
 
---- The seconds to wait for a reply. It is long, because even a late reply is a sample of the RTT.
+--- Returns the seconds to wait for a reply. The wait is long, because a late reply still gives a
+--- useful sample of the RTT.
 ---@return number
 function Timing:rpc_timeout()
   return math.max(MAX_TIMEOUT, 2 * self.election_timeout)

@@ -1,8 +1,9 @@
--- The version of the group's data, and those that the servers' scripts declare.
+-- Upgrades the group's data once every server runs a script with a higher `version`.
 --
--- Each ack names the version of the follower's script. Once all are above the group's, the leader
--- logs the lowest. At that entry each server copies its state, calls the script's `upgrade`, and
--- takes a snapshot. A new group upgrades at its first entry, before any change.
+-- Each ack reports the version of the follower's script. When all scripts have a higher version
+-- than the data, the leader appends an entry with the lowest of their versions. At that entry, each
+-- server backs up its state if it is durable, calls the script's `upgrade`, and takes a snapshot. A
+-- new group upgrades at its first entry, before any change.
 
 local codec = require "hearsay.raft.codec"
 local copies = require "hearsay.raft.copies"
@@ -16,8 +17,9 @@ local text_parts = require "hearsay.internal.text_parts"
 ---@field server raft.Server
 ---@field own integer The script's version.
 ---@field group integer The version of this server's state.
----@field first integer The lowest version that a survey has found. A new group begins with it.
----@field copied integer The state before this entry needs no further copy.
+---@field first integer The lowest script version among this server and the peers that it has
+---  surveyed (see hearsay.raft.rejoin). A new group starts at this version.
+---@field copied integer The index of the last upgrade entry for which a backup was attempted.
 local Versions = {}
 Versions.__index = Versions
 
@@ -30,7 +32,7 @@ function versions.new(server)
   return setmetatable({ server = server, own = own, group = 0, first = own, copied = 0 }, Versions)
 end
 
---- Says why the script cannot use data of a version, if it cannot.
+--- Returns an error message if data of this version is too new for the script, and otherwise nil.
 ---@param version integer
 ---@return string?
 function Versions:why_too_new(version)
@@ -40,7 +42,7 @@ function Versions:why_too_new(version)
   end
 end
 
---- Raises if an earlier run has reached a higher version than the script's.
+--- Raises if the data on disk has been upgraded to a higher version than the script's.
 function Versions:check_disk()
   local log = self.server.log
   local version = snapshot_text.version(log)
@@ -60,8 +62,9 @@ local function version_of(peer)
   return peer:is_silent() and 0 or peer.script_version
 end
 
---- The version that a leader should log now, if any. A server may have stopped for a rollback since
---- its last ack, so all must ack again after the last one has got the new script.
+--- Returns the version to which the leader should upgrade the group in this round, or nil. A server
+--- may have been stopped for a rollback since its last ack. So after the last server has reported
+--- the new version, every follower must ack one more round.
 ---@param replication raft.Replication
 ---@return integer?
 function Versions:due(replication)
@@ -77,7 +80,8 @@ function Versions:due(replication)
   end
 end
 
---- At the leader, names the servers for which an upgrade waits.
+--- On the leader, returns a message that names the servers that hold up an upgrade, if there are
+--- any.
 ---@return string?
 function Versions:describe_wait()
   local replication, highest = self.server.replication, self.own
@@ -100,7 +104,7 @@ function Versions:describe_wait()
   end
 end
 
--- Returns an iterator over the text of a copy of the state.
+-- Returns an iterator over the pieces of a backup: a header with the version, and then the state.
 ---@param self raft.Versions
 ---@return fun(): string?
 local function state_pieces(self)
@@ -116,7 +120,8 @@ local function state_pieces(self)
   end
 end
 
--- Copies the state while the machine waits before an entry.
+-- Backs up the state while the machine waits before the upgrade entry at `index`. A failed backup
+-- is logged, and does not prevent the upgrade.
 ---@param self raft.Versions
 ---@param index integer
 local function copy_state(self, index)
@@ -140,7 +145,9 @@ local function copy_state(self, index)
   end
 end
 
---- Prepares for an entry that names a version. The machine asks again at each step.
+--- Returns whether the machine may apply an upgrade entry yet. If the state needs a backup first,
+--- this starts the backup, and the machine asks again at its next step. If the version is too new
+--- for the script, this halts the machine.
 ---@param index integer
 ---@param version integer
 ---@return boolean may_apply

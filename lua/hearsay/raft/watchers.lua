@@ -11,7 +11,7 @@ local watchers = {}
 local list = {} ---@type raft.Watcher[]
 
 ---@param fn fun(leader: string?)
----@param leader? string the current one
+---@param leader? string the current leader
 function watchers.add(fn, leader)
   table.insert(list, { fn = fn, leader = leader })
 end

@@ -13,15 +13,15 @@ local quorum = {}
 ---@class hearsay.quorum.ask.options
 ---@field count? integer how many replies are enough; by default a majority of `ids`
 ---@field timeout? number seconds, by default 1
----@field accept? fun(reply: table, id: string): any whether a reply counts. It also gets those that come after the call has returned. An error reply never counts
+---@field accept? fun(reply: table, id: string): any decides whether a reply counts. It is also called for replies that arrive after `ask` has returned. An error reply never counts
 
----Sends each node the same request, and waits for enough replies. It fails once all nodes have
----answered or timed out.
+---Sends the same request to each node, and waits for enough replies. If too few replies count, it
+---fails only after every node has answered or timed out.
 ---@param ids string[] may include this node
 ---@param body table
 ---@param options? hearsay.quorum.ask.options
 ---@return table[]? # the bodies of the replies that count, in the order of their arrival
----@return any # their senders; or after nil the error `timeout`, since some nodes may have acted
+---@return any # the ids of their senders. On failure, this is the error `timeout`, which is indefinite because some nodes may have acted
 function quorum.ask(ids, body, options) end
 
 return quorum

@@ -13,7 +13,7 @@
 ---      state = values,
 ---    }
 ---
----Never change a table that is a value in the map: set a new one.
+---Never modify a table that is stored in the map. Call `set` with a new table instead.
 ---@class hearsay.raft.map
 local map = {}
 
@@ -24,7 +24,7 @@ function map.new() end
 ---@class hearsay.raft.map.Map
 local a_map = {}
 
----The value of a key.
+---Returns the value of a key.
 ---@param key string
 ---@return any # value nil if there is none
 function a_map:get(key) end
@@ -34,15 +34,16 @@ function a_map:get(key) end
 ---@param value any any JSON value; nil removes the key
 function a_map:set(key, value) end
 
----Returns an iterator over parts of the map as it is now, whatever is set later. Each part is a
----table of keys and values. Each unfinished iterator keeps the old values of the keys that change.
+---Returns an iterator over the map's current contents, in parts. Each part is a table of keys and
+---values. Later calls of `set` do not affect the result, so an unfinished iterator keeps the old
+---values of changed keys in memory.
 ---@return fun(): table<string, any>?
 function a_map:parts() end
 
 ---Removes all keys.
 function a_map:clear() end
 
----Sets all keys of a part.
+---Sets every key and value of a part that `parts` returned.
 ---@param part table<string, any>
 function a_map:add(part) end
 
