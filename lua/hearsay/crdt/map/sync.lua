@@ -1,8 +1,18 @@
 --- Replicates a map for hearsay.crdt.gossip, by sending deltas. hearsay.crdt.map lists the
---- invariants and the papers, and hearsay.crdt.map.store defines lives, cells and dots.
+--- invariants and the papers.
 ---
---- There are three messages, where NAME is the gossip option `name`. A pull and a delta may be
---- large, so they are sent as transfers (hearsay.crdt.map.transfers).
+--- The problem. Every node changes its own copy of the map, and the copies must converge although
+--- messages get lost and nodes restart. Sending the whole map each time would cost too much, so a
+--- node sends a peer only the changes that the peer lacks.
+---
+--- The terms. A *life* is one incarnation of a node, and numbers its changes from 1. A *version
+--- vector* says how many changes of each life a node has applied, and a *digest* is a short hash of
+--- that state (hearsay.crdt.map.store). A *delta* holds the changes that a given vector lacks
+--- (hearsay.crdt.map.delta). A *token* is a random number that a node changes in order to reject
+--- the deltas that were computed for its earlier state (hearsay.crdt.map.peers).
+---
+--- The messages. NAME is the gossip option `name`. A pull and a delta may be large, so they are
+--- sent as transfers (hearsay.crdt.map.transfers).
 ---
 ---     NAME_offer   { token, life, digest, at, is_reply, owners, wall_ms }
 ---                  "Pull from me, unless your digest equals mine."
@@ -11,7 +21,9 @@
 ---     NAME         [receiver's token, sender's token, delta, needs]
 ---                  A delta, which is either pushed or the answer to a pull.
 ---
---- Release 0.10.0 sends no `owners`. Such a peer gets neither `needs` nor chunks.
+--- `owners` is a hash for hearsay.crdt.map.retirement, and `wall_ms` is the wall clock for
+--- hearsay.crdt.map.clocks. Release 0.10.0 sends no `owners`, and such a peer gets neither `needs`
+--- nor chunks.
 ---
 --- A node keeps a lower bound of each peer's version vector. It pushes its own changes to the peer
 --- right away if the delta is small. For all other changes it only sends an offer. The peer pulls
@@ -23,6 +35,19 @@
 --- pulls if they take too long. Such a delay suggests message loss, so for a while the receiver
 --- includes the dependencies in its own pushes. If it is already pulling from another node, it sets
 --- `only_pushes`, which asks the peer to do the same instead of answering the pull.
+---
+--- What must always hold:
+---
+--- - A node applies a delta only if it has every change that the delta builds on. If it lacks the
+---   delta's base, it discards the delta, changes the token, and pulls.
+--- - A durable node syncs its changes before it sends a delta, a digest or a vector that includes
+---   them.
+---
+--- Where we depart from the paper on delta CRDTs (Almeida et al.). It keeps a buffer of deltas
+--- until all neighbours have acknowledged them, and falls back to the whole state. We keep no such
+--- buffer, so an absent peer costs no memory. It also assumes that a replica's state is durable.
+--- Our nodes may lose their state, so each incarnation is a new replica, and old ones are
+--- eventually forgotten.
 
 local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
