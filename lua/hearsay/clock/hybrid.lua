@@ -5,14 +5,14 @@
 --     local stamp = clock:stamp()                -- [microseconds, counter, id]
 --     local ok, err = clock:receive(msg.body.stamp)
 --
--- If one event could have caused another, its stamp is smaller, whatever the clocks show. The
--- microseconds of a stamp are at least those of this node's clock, and at most those of the fastest
--- clock that it has heard from. The counter orders events within a microsecond, and events while
--- this clock is behind.
+-- If one event could have caused another, its stamp is smaller, whatever the physical clocks show.
+-- A stamp's microseconds are at least the time of this node's clock, and at most the time of the
+-- fastest clock that the node has heard from. The counter orders the events within one microsecond,
+-- and the events that happen while this node's clock is behind a stamp that it has seen.
 --
--- The clock refuses a stamp that is too far ahead, or one wrong clock would pull all others along.
--- Clocks without a common zero, such as node.now of several nodes, keep the order too; set
--- `max_drift` to math.huge for them.
+-- The clock refuses a stamp that is too far ahead, because otherwise one wrong clock would drag all
+-- the others forward. The order also holds for clocks without a common origin, such as node.now on
+-- different nodes; set `max_drift` to math.huge for those.
 --
 -- Source: S. Kulkarni, M. Demirbas, D. Madappa, B. Avva, M. Leone, Logical Physical Clocks and
 -- Consistent Snapshots in Globally Distributed Databases, OPODIS 2014. All calls are O(1).
@@ -33,7 +33,7 @@ local OPTIONS = {
 }
 
 ---@class hearsay.clock.hybrid.new.options
----@field now fun(): number the physical clock in seconds; it may go back
+---@field now fun(): number returns the physical time in seconds, which may go backwards
 ---@field max_drift? number (default 0.5) seconds by which a stamp may be ahead of that clock
 
 ---@class hearsay.clock.hybrid.Hybrid
@@ -60,7 +60,8 @@ function Hybrid:physical()
   return math.floor(self.now() * 1e6)
 end
 
--- Moves past this clock's last stamp and past another one, and up to the physical clock.
+-- Advances the clock past both its own last stamp and the stamp (`time`, `counter`), and at least
+-- to the physical time.
 ---@param physical integer
 ---@param time integer
 ---@param counter integer
@@ -72,7 +73,7 @@ function Hybrid:advance(physical, time, counter)
 end
 
 --- Returns a stamp for an event of this node, such as sending a message.
----@param id? string by default a name that is new at each start of the node
+---@param id? string defaults to a name that is unique to this incarnation of the node
 ---@return table # the array [microseconds, counter, id]
 function Hybrid:stamp(id)
   id = id or replica.or_life(id)
@@ -83,10 +84,11 @@ function Hybrid:stamp(id)
   return json.array({ self.time, self.counter, id })
 end
 
---- Takes the stamp of a message into account: from now on, stamps of this clock are greater.
+--- Advances the clock past a received stamp, so that all later stamps of this clock are greater.
 ---@param stamp any
----@return boolean? # true; or nil, and the clock is unchanged
----@return hearsay.errors.err? # malformed_request; abort if it is more than `max_drift` ahead
+---@return boolean? # true; nil on an error, which leaves the clock unchanged
+---@return hearsay.errors.err? # malformed_request, or abort if the stamp is more than `max_drift`
+---  ahead
 function Hybrid:receive(stamp)
   local ok, err = hybrid.check(stamp)
   if not ok then
@@ -102,7 +104,7 @@ function Hybrid:receive(stamp)
   return true
 end
 
---- Checks that something is a stamp.
+--- Checks that a value is a well-formed stamp.
 ---@param stamp any
 ---@return table? # the stamp
 ---@return hearsay.errors.err? # malformed_request

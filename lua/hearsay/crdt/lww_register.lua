@@ -1,13 +1,15 @@
---- One value, of which the last write wins. hearsay.crdt describes what all types have in common.
+--- A register that holds one value, where the last write wins. hearsay.crdt describes what all
+--- types have in common.
 --
 --     local name = lww_register.new()
 --     name:set("Ada")
 --     name:value()                 -- "Ada"
 --
--- A write gets a Lamport stamp, [time, replica], that is greater than that of the value which it
--- replaces. Replicas keep the value with the greatest stamp. Of two concurrent writes one is lost,
--- the same one everywhere; use an or_set if both matter. A restarted node without a disk has seen
--- no value until a peer's state arrives, so an older value may beat its write. All calls are O(1).
+-- Each write gets a Lamport stamp, [time, replica], that is greater than the stamp of the value it
+-- replaces. Replicas keep the value with the greatest stamp. So one of two concurrent writes is
+-- lost, and all replicas lose the same one; use an or_set if both matter. A node that restarts
+-- without a disk has no value until a peer's state arrives, so an older value may win over a write
+-- that it makes before then. All calls are O(1).
 -- @module hearsay.crdt.lww_register
 
 local changes = require "hearsay.crdt.changes"
@@ -29,7 +31,7 @@ local lww_register = {}
 local TEXT <const> = "hearsay.text" -- the field with the value as JSON, if there are callbacks
 
 --- Makes a register without a value.
----@param ... nil it starts empty; give a first state to `merge`
+---@param ... nil no arguments are allowed; pass an initial state to `merge`
 ---@return hearsay.crdt.lww_register.Register
 function lww_register.new(...)
   expect.nothing("lww_register.new", lww_register, ...)
@@ -38,10 +40,11 @@ end
 
 ---@param value any
 ---@param stamp table
----@return boolean # whether the value is later, and has replaced ours
+---@return boolean # whether the stamp is later than ours, so that the value has replaced ours
 function Register:take(value, stamp)
   local order = self.stamp and lamport.compare(stamp, self.stamp) or 1
-  -- Stamps are equal only if two replicas had the same name. All replicas still agree.
+  -- Stamps are equal only if two replicas had the same name. Comparing the values then keeps all
+  -- replicas in agreement.
   local is_later = order > 0
     or order == 0 and json.encode(value, true) > json.encode(self.content, true)
   if is_later then
@@ -54,9 +57,9 @@ function Register:take(value, stamp)
   return is_later
 end
 
---- Writes a value, which replaces all that this replica has seen.
----@param ... any the value, which is any JSON value, also json.null. The name of a replica may come
----   first
+--- Writes a value, which replaces every value that this replica has seen.
+---@param ... any the value: any JSON value, including json.null. It may be preceded by the name of
+---  the writing replica
 function Register:set(...)
   local id, value = ...
   if value == nil then
@@ -82,9 +85,9 @@ function Register:state()
   return { value = self.content, stamp = self.stamp }
 end
 
---- Takes the value of another replica, if it is later.
+--- Adopts the value in another replica's state, if its stamp is later.
 ---@param state table
----@return boolean? # whether it was later; or nil, and nothing is changed
+---@return boolean? # whether the value was adopted; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # malformed_request
 function Register:merge(state)
   if type(state) ~= "table" or json.is_array(state)

@@ -53,35 +53,38 @@
 --
 -- **Memory and disk** grow and shrink with the live entries. A node also keeps:
 --
---   - the latest removals: at most 256, and one more for every two values, shares or elements
+--   - the latest removals: at most 256, plus one for every two values, shares or elements
 --   - a counter's share for each incarnation that has changed it, until the key is removed
 --   - a value that has lost against a concurrent one, until the next write to its key
---   - a number for each expired write, for as long again as it has lived; after a restart, for up
---     to the longest time to live in the map
---   - a name and a number for each incarnation that wrote something which is still there. The
---     others are forgotten once all nodes have been up and in contact for about a minute.
+--   - a marker for each expired write, for about as long as the write had lived; after a restart,
+--     for up to the longest time to live in the map
+--   - a name and a count for each incarnation that has writes in the map. Other incarnations are
+--     forgotten once all nodes have been up and in contact for about a minute.
 --
--- **An old copy of a disk** is repaired by the other nodes, and the node logs a warning if it can
--- tell. But the copy brings back, on all nodes, removed entries whose writers have been forgotten
--- since the copy was made. An empty disk never brings an entry back.
+-- **An old copy of a disk**, such as a restored backup, is repaired by the other nodes, and the
+-- node logs a warning if it detects the case. But if an entry was removed after the copy was made,
+-- and its writer has since been forgotten, the copy brings that entry back on all nodes. An empty
+-- disk never brings an entry back.
 --
 -- **Invariants:**
 --
--- 1. A node shows a change only with all that its writer had seen, and never half of one.
+-- 1. A node shows a change only together with all changes that its writer had seen, and never shows
+--    half of a change.
 -- 2. A durable node sends only what is on its disk.
 -- 3. A local expiry removes nothing from other nodes, unless the clock runs over twice as fast.
--- 4. One wrong wall clock hides entries only at its node until it hears the rest, except as above.
+-- 4. A single wrong wall clock hides entries only at its own node, and only until that node hears
+--    from the others. The exceptions are under "Time to live".
 -- 5. Apart from that, a write that has expired at a running node does not return there.
--- 6. Nodes that can talk agree in the end, also if one starts from an old copy.
+-- 6. Nodes that can communicate eventually agree, even if one starts from an old copy of its disk.
 -- 7. An incarnation is forgotten only once no node has its writes or lacks its removals.
--- 8. A node serves its whole stored map or none, whatever its size.
+-- 8. A node serves either all of its stored map or none of it, however large the map is.
 -- 9. A change costs each peer about the same, however many nodes there are, unless links fail.
--- 10. Memory, disk and time are proportional to the live entries, also inside a set.
+-- 10. Memory, disk space and time are proportional to the live entries and set elements.
 --
 -- Sources: P. S. Almeida, A. Shoker, C. Baquero, Delta State Replicated Data Types, JPDC 111, 2018,
 -- for dot stores, causal contexts and delta intervals. V. Enes, C. Baquero, P. S. Almeida,
 -- A. Shoker, Join Decompositions for Efficient Synchronization of CRDTs after a Network Partition,
--- 2016, for repair that a digest drives.
+-- 2016, for digest-driven repair. `lua/hearsay/crdt/map/sync.lua` explains the protocol.
 -- @module hearsay.crdt.map
 
 local brief = require "hearsay.brief"
@@ -107,22 +110,24 @@ local MAX_WARNINGS = 10
 
 ---@class hearsay.crdt.map.Map
 ---@field store hearsay.crdt.map.store.Store
----@field node? table nil in plain Lua
----@field _replica? string its name, if the script has chosen one
+---@field node? table the hearsay module; nil in plain Lua
+---@field _replica? string the writer's name, if the script has chosen one
 ---@field changes? hearsay.crdt.changes.Changes
----@field touched string[] the slots that the running change has touched, if there are callbacks
----@field olds table<string, string|false> their texts before it
----@field timer? table for expiry
+---@field touched string[] the slots that the current change has touched (see
+---  hearsay.crdt.map.slots); empty unless there are callbacks
+---@field olds table<string, string|false> the text of each touched slot before the change
+---@field timer? table the periodic timer that deletes expired entries
 ---@field pending? hearsay.crdt.map.Pending
 ---@field disk? hearsay.crdt.map.disk.Disk
----@field _wall_clocks? hearsay.crdt.map.clocks.Clocks if it is shared
+---@field _wall_clocks? hearsay.crdt.map.clocks.Clocks the peers' wall clocks; nil unless the map is
+---  replicated
 local Map = { __name = "hearsay.map" }
 Map.__index = Map
 Map.__hearsay_data = false
 
 local map = {}
 
---- Makes an empty map. `hearsay.crdt.gossip` shares it.
+--- Creates an empty map. Pass it to `hearsay.crdt.gossip` to replicate it.
 ---@param options? { replica: string? } `replica` names the writer outside a node. The name must be
 ---   new for each map
 ---@return hearsay.crdt.map.Map
@@ -141,7 +146,8 @@ function map.new(options)
     olds = {} }, Map)
 end
 
--- Begins a method that has a key. This and the next checks raise at the script's line.
+-- Checks `self` and the key at the start of a public method, and brings the map up to date. Like
+-- the checks below, it reports errors at the script's line.
 ---@param self hearsay.crdt.map.Map
 ---@param method string
 ---@param key any
@@ -175,7 +181,7 @@ end
 
 ---@param method string
 ---@param options any
----@return number|false # milliseconds to live
+---@return number|false # the time to live in milliseconds, or false if the write does not expire
 local function time_to_live(method, options)
   if options == nil then
     return false
@@ -203,7 +209,8 @@ local function writer(self, method)
   return self._replica or replica.life()
 end
 
--- Another node may have chosen the kind, so this is an error for the client.
+-- Raises if the key holds another kind. That need not be a bug in the script, since another node
+-- may have chosen the kind. So it raises a protocol error, which a handler returns to its client.
 ---@param self hearsay.crdt.map.Map
 ---@param method string
 ---@param key string
@@ -217,7 +224,7 @@ local function check_kind(self, method, key, kind)
 end
 
 ---@param self hearsay.crdt.map.Map
----@param name string of the writer
+---@param name string the writer's name
 ---@param key string
 ---@return hearsay.crdt.map.store.Cell?
 local function own_share(self, name, key)
@@ -237,7 +244,7 @@ function Map:get(key)
   return decode(self.store:text_of(key))
 end
 
---- Whether the map has a key; or, with an element, whether the key's set has that. O(1).
+--- Whether the map has a key. If `element` is given, whether the key's set contains it. O(1).
 ---@param key string
 ---@param element? any
 ---@return boolean
@@ -249,13 +256,14 @@ function Map:has(key, element)
   return self.store:collect({}, key, SET, encode("has", element))[1] ~= nil
 end
 
---- Writes a value, which replaces those that this node has seen. The map stores a copy.
+--- Writes a value, which replaces the key's values that this node has seen. The map stores a copy.
 ---
---- This and the other writes raise error 22 (precondition-failed) if the key holds another kind. In
---- a handler that becomes the reply.
+--- Like the other writes, it raises error 22 (precondition-failed) if the key holds another kind.
+--- In a handler, that error becomes the reply.
 ---@param key string
----@param value any any JSON value, also json.null
----@param options? { ttl: number? } `ttl` is the seconds until it expires; by default it stays
+---@param value any any JSON value, including json.null
+---@param options? { ttl: number? } `ttl` is the seconds until the value expires; by default it
+---  never does
 function Map:put(key, value, options)
   begin(self, "put", key)
   local name, text = writer(self, "put"), encode("put", value)
@@ -266,8 +274,8 @@ function Map:put(key, value, options)
     { kind = VALUE, texts = { text }, ms = ms, time = time })
 end
 
---- Changes a counter, which begins at 0. Its value is the sum of a share for each incarnation.
---- Raises error 14 (abort) if it would leave the range of ±2^53.
+--- Adds to a counter, which begins at 0. Its value is the sum of one share for each incarnation.
+--- Raises error 14 (abort) if the counter would leave the range of ±2^53.
 ---@param key string
 ---@param amount? integer (default 1) may be negative
 ---@param options? { ttl: number? } `ttl` is the seconds until this incarnation's share expires
@@ -307,7 +315,7 @@ function Map:add(key, element, options)
   return is_new
 end
 
---- Removes an element from a set. The key goes with its last element.
+--- Removes an element from a set. Removing the last element also removes the key.
 ---@param key string
 ---@param element any
 ---@return boolean # whether the set had it
@@ -323,7 +331,7 @@ end
 
 --- Removes a key of any kind, with all writes to it that this node has seen.
 ---@param key string
----@param ... nil `discard` removes one element of a set
+---@param ... nil no further argument is allowed; use `discard` to remove one element of a set
 ---@return boolean # whether the map had it
 function Map:remove(key, ...)
   begin(self, "remove", key)
@@ -342,7 +350,7 @@ end
 --- a concurrent remove.
 ---@param key string
 ---@param ttl number seconds from now
----@return boolean # false if there is nothing to renew, as after it has expired
+---@return boolean # false if there is nothing to renew, for example because the entry has expired
 function Map:renew(key, ttl)
   begin(self, "renew", key)
   local name, ms = writer(self, "renew"), time_to_live("renew", { ttl = ttl or false })
@@ -364,7 +372,7 @@ function Map:renew(key, ttl)
 end
 
 --- Returns the keys, in byte order. O(all keys).
----@param prefix? string only those that begin with it
+---@param prefix? string return only the keys that begin with this prefix
 ---@return string[]
 function Map:keys(prefix)
   prefix = prefix or ""
@@ -391,11 +399,11 @@ function Map:value()
   return entries
 end
 
---- Calls a function after the value of a key has changed: by this node, by another, or by expiry.
---- A renewal is no change. hearsay.crdt says how callbacks run.
+--- Registers a function to call whenever a key's value changes, whether through this node, another
+--- node, or expiry. A renewal does not count as a change. hearsay.crdt says how callbacks run.
 ---
---- For a set it is called once for each element: `value` is one that has come, or `old` one that
---- has gone. A durable map also reports the entries that it loads.
+--- For a set, the function is called once for each element: `value` is an element that was added,
+--- or `old` is an element that was removed. A durable map also reports the entries that it loads.
 ---@param fn fun(key: string, value: any, old: any) nil stands for no entry
 function Map:on_change(fn)
   begin(self, "on_change", "")
@@ -405,16 +413,17 @@ function Map:on_change(fn)
   slots.watch(self)
 end
 
---- Returns everything, with the time that each entry has left.
+--- Returns the map's whole state, for `merge` on another replica. It includes the time that each
+--- entry has left.
 ---@return table
 function Map:state()
   begin(self, "state", "")
   return map_delta.make(self.store, {}, now(self), true)
 end
 
--- For the map's messages and its log.
----@param delta any[] that was checked, and fits
----@param origin number the time on this node's clock from which its deadlines count
+-- Applies a delta. hearsay.crdt.map.receiver calls this for the deltas of peers.
+---@param delta any[] a delta that has passed map_delta.check and map_delta.fits
+---@param origin number the time on this node's clock to which the delta's deadlines are relative
 ---@param chunks? hearsay.crdt.map.delta.Chunks
 ---@return boolean # whether anything was new
 function Map:apply(delta, origin, chunks)
@@ -423,7 +432,8 @@ function Map:apply(delta, origin, chunks)
   return updates.complete(self)
 end
 
--- The log calls this after the load. A queue of changes would take more memory than the map.
+-- Reports the loaded entries to the callbacks; hearsay.crdt.map.disk calls this after loading. It
+-- uses an iterator, because queueing a change for each entry would take more memory than the map.
 function Map:_report_loaded()
   if self.changes then
     local shown, place = slots.shown_cells(self.store), 0
@@ -439,14 +449,15 @@ function Map:_report_loaded()
   updates.finish(self)
 end
 
--- The map's messages and its log call this before they read the store.
+-- Completes any interrupted change, and deletes expired entries. The replication and disk modules
+-- call this before they read the store.
 function Map:refresh()
   refresh(self)
 end
 
---- Takes the changes of another replica.
+--- Merges the result of another replica's `state` into this map.
 ---@param state table
----@return boolean? # whether anything was new; or nil, and nothing is changed
+---@return boolean? # whether anything was new; nil on an error, which leaves the map unchanged
 ---@return hearsay.errors.err? # malformed_request
 function Map:merge(state)
   begin(self, "merge", "")

@@ -18,7 +18,7 @@ local NAME_BITS = 48
 ---@type string?
 local life
 
--- The types also work in plain Lua, where there is no node.
+-- Returns this node's id, or nil before init and in plain Lua, where the CRDTs also work.
 ---@return string?
 local function node_id()
   local node = package.loaded.hearsay
@@ -73,7 +73,7 @@ end
 --- Warns if a script uses the node's id as its replica name, but has loaded neither hearsay.log nor
 --- hearsay.kv, and so cannot restore its count after a restart. The library cannot substitute a
 --- safe name, because scripts see the name as a key in the state.
----@param where string the method
+---@param where string the method's name, for the warning
 ---@param name any
 ---@param expected string
 function replica.check_name(where, name, expected)
@@ -82,7 +82,7 @@ function replica.check_name(where, name, expected)
 end
 
 --- Raises at the script's line if hearsay.durable has not opened its log, which it does at init.
----@param where string the method
+---@param where string the method's name, for the error message
 ---@param logs hearsay.log.log?
 function replica.check_open(where, logs)
   if not logs then

@@ -144,7 +144,7 @@ function States:send(peer)
   end
   local base, name = peer.our_base or EMPTY, node.random(1 << 53)
   local texts = { json.encode({ name = name, base = base.name, settled = is_settled }) }
-  local max_bytes = math.min(TEXT_BYTES, flow.limit() // 2 + 1) -- escapes may double a text
+  local max_bytes = math.min(TEXT_BYTES, flow.limit() // 2 + 1) -- escaping may double the size
   for _, item in ipairs(delta.make(base.text, text, max_bytes)) do
     texts[#texts + 1] = json.encode(item)
   end

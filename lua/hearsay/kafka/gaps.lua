@@ -1,11 +1,11 @@
--- Finds the messages that a node of durable 5c has lost, and fetches them back from a peer.
--- recovery.lua decides when.
+-- Finds the messages that a node of the durable Kafka variant (challenge 5c) has lost, and fetches
+-- them back from a peer. hearsay.kafka.recovery decides when to do so.
 
 local flow = require "hearsay.flow"
 local json = require "hearsay.json"
 local node = require "hearsay"
 
-local FETCH_KEYS = 200 -- in one request
+local FETCH_KEYS = 200 -- the maximum number of keys in one request
 local MIN_TIMEOUT, MAX_TIMEOUT, PING_TIMEOUT, PAUSE = 1, 120, 5, 0.1 -- seconds
 
 --- A gap describes a peer's messages of one key. The peer has `count` messages below the offset
@@ -26,6 +26,7 @@ Gaps.__hearsay_data = false
 
 local gaps = {}
 
+-- Answers a `fetch`: reads each key's messages from its offset on, as far as they fit in a reply.
 ---@param logs hearsay.log.log
 ---@param offsets table<string, integer>
 ---@return table<string, table>
@@ -36,7 +37,7 @@ local function read_for_peer(logs, offsets)
     bytes = bytes + #json.encode(key)
     if bytes > room and next(found) then
       break
-    elseif count > 0 and bytes > flow.capacity() then -- one message, which is fetched in parts
+    elseif count > 0 and bytes > flow.capacity() then -- too large: the peer must use fetch_part
       found[key], room = { { after - 1 } }, 0
     elseif count > 0 then
       found[key], room = list, math.max(room - bytes, 0)
@@ -113,7 +114,7 @@ function Gaps:insist(id, body)
     if reply then
       return reply
     end
-    repeat -- waits out an outage, so that the time-out stays short
+    repeat -- wait for an outage to end here, so that it does not inflate the timeout
       node.sleep(PAUSE)
     until gaps.ping(id)
   end
@@ -132,9 +133,11 @@ function Gaps:fetch_in_parts(id, key, offset)
   return assert(json.decode(text))[1][2]
 end
 
+--- Passes the messages of one key from a `fetch` reply to `take`.
 ---@param id string
 ---@param gap kafka.Gap
----@param list table[] {offset, message}, ..
+---@param list table[] the fetched pairs {offset, message}. A pair lacks its message if that was too
+---  large
 ---@return integer? # the next offset to fetch, or nil if there is no more to fetch for this gap
 function Gaps:take_fetched(id, gap, list)
   for i, pair in ipairs(list) do
@@ -153,7 +156,7 @@ end
 
 ---@param id string
 ---@param by_key table<string, kafka.Gap>
----@param from integer the lowest offset
+---@param from integer the offset at which to start fetching
 function Gaps:fetch(id, by_key, from)
   local offsets = {}
   for key, gap in pairs(by_key) do
@@ -174,7 +177,7 @@ end
 --- Fetches the missing messages of the given gaps from one peer, and empties `texts`. Fetches from
 --- the offset `from` first, and then from 0 for the gaps that are still open.
 ---@param id string
----@param texts string[] from `own` or `stable`
+---@param texts string[] the gaps as JSON, from `own` or `stable`
 ---@param from integer an old copy of the log has all messages below this offset
 function Gaps:fill(id, texts, from)
   while texts[1] do
@@ -188,7 +191,7 @@ function Gaps:fill(id, texts, from)
       bytes = bytes + #table.remove(texts)
     end
     self:fetch(id, by_key, from)
-    self:fetch(id, by_key, 0) -- a salvaged log has gaps anywhere
+    self:fetch(id, by_key, 0) -- a salvaged log may lack messages at any offset
   end
 end
 

@@ -1,20 +1,23 @@
 --- Recovers a restarted node of the durable 5c variant. This module serves only that script, which
 -- shows how to use it: `hearsay new kafka_5c_durable` writes a copy.
 --
--- A node that starts cannot tell whether its disk is an old copy. If it is, the node would give out
--- offsets a second time. So it first gets a snapshot from its peers, with a summary of each key:
+-- A starting node cannot tell whether its disk is an old copy. If it is, the node would assign some
+-- offsets a second time. So before it serves, it gets a snapshot from its peers, with a summary of
+-- each key:
 --
--- - It waits for each peer that it has heard from. Once the others have been silent for 3 s, a
---   majority that includes itself is enough. So one dead machine does not block a restart.
+-- - It waits for the snapshot of every peer that shows signs of life. Once the remaining peers have
+--   been silent for 3 s, a majority that includes the node itself is enough. So one dead machine
+--   does not block a restart.
 -- - Its disk is *behind* if it is empty, or if a peer has a message or a clock that this node once
---   had and now lacks. Then it waits for all peers: n0 may have sent its last message only to n2,
---   and n1 knows nothing of that offset. It then fetches what it has lost.
--- - Maelstrom never replaces a disk, so there an empty one is a first start.
+--   had and now lacks. In that case the node waits for all peers, because it may have sent its last
+--   message to only one of them. It then fetches what it has lost.
+-- - Maelstrom never replaces a disk, so under Maelstrom an empty disk means a first start.
 --
--- If only an absent peer could show that the disk is behind, two messages may get one offset. The
--- nodes report that when they meet.
+-- If only an absent peer could show that the disk is behind, two messages may get the same offset.
+-- The nodes report this conflict once they are in contact again.
 --
--- A message is *stable* once all disks have had it. A snapshot only counts the stable messages.
+-- A message is *stable* once every node has stored it. A snapshot does not carry the stable
+-- messages, but only their count.
 -- @module hearsay.kafka.recovery
 
 local dispatch = require "hearsay.dispatch"
@@ -30,7 +33,7 @@ local PING_PERIOD = 0.5 -- seconds
 
 -- The log stores three numbers as the committed offsets of these keys.
 local STABLE = "\0started" -- the messages below this offset are stable
-local BEHIND = "\0behind" -- odd while the disk is behind, so that a restart does not forget that
+local BEHIND = "\0behind" -- odd while the disk is behind; stored so that it survives a restart
 local CONFLICT = "\0conflict" -- an offset at which this node's message differs from a peer's
 local IS_PRIVATE = { [STABLE] = true, [BEHIND] = true, [CONFLICT] = true }
 
@@ -39,7 +42,8 @@ local IS_PRIVATE = { [STABLE] = true, [BEHIND] = true, [CONFLICT] = true }
 ---@field logs hearsay.log.log
 ---@field box hearsay.outbox.Outbox
 ---@field clock integer the clock of the newest message in the logs
----@field clocks integer[] by place in node.ids: all messages of that node up to this clock are here
+---@field clocks integer[] for each node, in the order of node.ids: this replica has all of that
+---  node's messages up to this clock
 
 ---@class hearsay.kafka.recovery.Recovery
 ---@field has_own_messages boolean false until the node has fetched any recent messages of its own
@@ -50,7 +54,7 @@ local IS_PRIVATE = { [STABLE] = true, [BEHIND] = true, [CONFLICT] = true }
 ---@field replica kafka.Replica
 ---@field announce fun()
 ---@field gaps kafka.Gaps
----@field heard table<string, boolean> by peer: its whole snapshot has arrived
+---@field heard table<string, boolean> by peer: whether its whole snapshot has arrived
 ---@field alive_at table<string, number> by peer: the time of its last sign of life
 ---@field stored table<string, integer> by peer: its disk has all messages below this offset
 ---@field stable integer
@@ -66,11 +70,12 @@ Recovery.__hearsay_data = false
 local recovery = {}
 
 ---@param offset integer
----@return string id of the node that gave it out
+---@return string id the node that assigned this offset
 local function owner(offset)
   return node.ids[offset % #node.ids + 1]
 end
 
+-- Returns the offset below which a replica with these clocks has every message.
 ---@param clocks integer[]
 ---@return integer
 local function watermark(clocks)
@@ -80,7 +85,7 @@ end
 --- Creates the recovery, and registers its message handlers. Call it in the script's main part.
 ---@param replica table the script's `logs`, its outbox `box`, the `clock` of its newest message,
 ---   and the `clocks` of all nodes, in the order of node.ids
----@param announce fun() syncs, and sends the clocks to the peers
+---@param announce fun() syncs the logs, and sends the clocks to the peers
 ---@return hearsay.kafka.recovery.Recovery
 function recovery.new(replica, announce)
   local self = setmetatable({ replica = replica, announce = announce, heard = {}, alive_at = {},
@@ -122,14 +127,14 @@ function Recovery:insert(key, offset, message)
   local replica = self.replica
   local is_new, has_another = replica.logs:insert(key, offset, message)
   if is_new then
-    replica.logs:commit(STABLE, self.stable) -- only now, so an idle node needs no room on its disk
+    replica.logs:commit(STABLE, self.stable) -- only on a write: an idle node needs no disk space
   elseif has_another then
     self.conflict = { key = key, offset = offset }
     log_conflict(node.id, self.conflict)
     replica.box:add({ conflict = self.conflict })
-    if owner(offset) ~= node.id then -- the status names the nodes that differ from the owner
+    if owner(offset) ~= node.id then -- only nodes that disagree with the owner report it
       report_conflict(replica.logs:commit(CONFLICT, offset))
-      node.spawn(self.announce) -- syncs the mark
+      node.spawn(self.announce) -- syncs the CONFLICT offset to disk
     end
   end
   replica.clock = math.max(replica.clock, offset // #node.ids)
@@ -182,7 +187,8 @@ function Recovery:why_waiting()
   return text:format(node.id, table.concat(self:unheard(), ", "))
 end
 
--- A large snapshot takes a while, so pings tell a slow peer from an absent one.
+-- Pings the peers whose snapshots are missing. A large snapshot takes a while to arrive, so the
+-- pings distinguish a slow peer from an absent one.
 function Recovery:ping_unheard()
   for _, id in ipairs(self:unheard()) do
     node.spawn(function()
@@ -356,7 +362,8 @@ function Recovery:next_clock()
   return math.max(self.replica.clock, self.min_clock) + 1
 end
 
---- Whether this node has sent its peers all its earlier messages. Only then may it raise its clock.
+--- Whether this node may announce a higher clock. That is safe only once it has recovered its own
+--- recent messages, and queued them for its peers.
 ---@return boolean
 function Recovery:may_announce()
   return self.has_own_messages

@@ -2,7 +2,8 @@
 --- comparing it with their median.
 ---
 --- An even number of clocks has two medians, and either may be wrong. So we date a write by the
---- later median, and take the current time from the earlier one, which favours keeping entries.
+--- later median, and take the current time from the earlier one. If in doubt, entries thus live too
+--- long and do not expire early.
 
 local node = require "hearsay"
 

@@ -1,42 +1,45 @@
---- What one store of a map has beyond a version vector. Messages, the log on disk and `state()` all
---- have this form:
+--- Builds, validates and applies deltas. A delta holds the changes that a map's store has beyond a
+--- given version vector. hearsay.crdt.map.store defines lives, cells, dots and markers. Messages,
+--- the log on disk and `state()` all use this format:
 ---
 ---     [is_full, [name, from, to, cells, rest], ..]      one list for each life
 ---
---- `cells` has the live cells among the events after `from`, up to `to`, with six items each:
---- number, key, kind, text, time, and the deadline in milliseconds or false. A marker is a cell
---- with the deadline LONG_AGO, and its time is the marker's own deadline. `rest` has the
---- removals among these events, as in the store.
+--- Each list covers the events of one life after `from`, up to and including `to`. `cells` has the
+--- cells of those events that still exist, as six items each: number, key, kind, text, time, and
+--- the deadline in milliseconds or false. A marker is encoded as a cell whose deadline is LONG_AGO,
+--- and whose time is the marker's own deadline. `rest` has the removals among those events, in the
+--- store's format.
 ---
---- If the store has dropped some of those removals, the delta is *full*. Then it names every life,
---- and `rest` lists the dots of all its cells and markers, as pairs: how many numbers to skip, and
---- how many to keep. The store keeps a removal for every two cells, so this list is in proportion
---- to what was missed.
+--- If the store has already dropped some of those removals, the delta is *full*. A full delta names
+--- every life that is not retired. Its `rest` lists the dots of all the life's cells and markers,
+--- so that the receiver can delete the others. That list is run-length encoded as pairs: how many
+--- numbers to skip, and how many to keep. The store keeps one removal for every two cells, so the
+--- list's size is proportional to the number of events that the receiver missed.
 ---
---- The cells of a large delta go ahead in *chunks*, [name, cells]. The store may change while they
---- are made: the delta comes last, and has those changes.
+--- The cells of a large delta are sent ahead of it in *chunks*, each [name, cells]. The store may
+--- change while the chunks are built. The delta itself is built last, and includes those changes.
 ---
---- A delta is applied whole. So a store never shows a change without those that came before it.
+--- A delta is applied atomically, so a store never shows a change without those that preceded it.
 
 local json = require "hearsay.json"
 local malformed = require "hearsay.malformed"
 local map_store = require "hearsay.crdt.map.store"
 local sorted = require "hearsay.sorted"
 
-local CELL = 6 -- items
+local CELL = 6 -- the number of list items that encode one cell
 local LONG_AGO = -(1 << 42) -- milliseconds
 local MIN_GRACE = 5 -- seconds by which a message may have delayed another node's copy of a cell
-local CHUNK_BYTES, CELL_BYTES = 64 << 10, 32 -- the second is beside a cell's key and text
-local MANY_BYTES = 4 * CHUNK_BYTES -- of keys and texts; a delta with more should have chunks
+local CHUNK_BYTES, CELL_BYTES = 64 << 10, 32 -- CELL_BYTES excludes the cell's key and text
+local MANY_BYTES = 4 * CHUNK_BYTES -- a delta with more bytes of keys and texts needs chunks
 local math_type = math.type
 
---- Returns a chunk by its place, from 1.
+--- A function that returns a delta's chunk by its position, counted from 1, or nil after the last.
 ---@alias hearsay.crdt.map.delta.Chunks fun(place: integer): any[]?
 
-local map_delta = { MANY_EVENTS = 1000 } -- a delta with more should have chunks
+local map_delta = { MANY_EVENTS = 1000 } -- a delta with more events needs chunks
 
--- The numbers of the cells and markers after `from`, up to `to`, ascending. O(those events, or the
--- life's cells).
+-- Returns, in ascending order, the numbers of a life's cells and markers after `from` and up to
+-- `to`. It scans either that range or all the life's cells, whichever is cheaper.
 ---@param life hearsay.crdt.map.store.Life
 ---@param from integer
 ---@param to integer
@@ -65,7 +68,7 @@ end
 ---@param life hearsay.crdt.map.store.Life
 ---@param number integer
 ---@param origin number
----@return integer bytes about
+---@return integer bytes the approximate size of the encoded cell
 local function append_cell(list, life, number, origin)
   local cell, at = life.cells[number], #list
   if type(cell) == "table" then
@@ -92,6 +95,7 @@ local function removals_after(life, from)
   return table.move(removals, first, #removals, 1, json.array())
 end
 
+-- Run-length encodes the numbers of a life's cells and markers, for the `rest` of a full delta.
 ---@param life hearsay.crdt.map.store.Life
 ---@return integer[]
 local function live_runs(life)
@@ -108,7 +112,8 @@ local function live_runs(life)
   return runs
 end
 
---- How many events a store has beyond a vector, and whether a delta for it must be full. O(lives).
+--- Counts the store's events that a vector lacks, and checks whether the delta for that vector must
+--- be full. O(lives).
 ---@param store hearsay.crdt.map.store.Store
 ---@param vector table<string, integer>
 ---@return integer events
@@ -124,7 +129,7 @@ function map_delta.measure(store, vector)
   return events, is_full
 end
 
---- Whether the delta for a vector should have chunks.
+--- Whether the delta for a vector is large enough to be split into chunks.
 ---@param store hearsay.crdt.map.store.Store
 ---@param vector table<string, integer>
 ---@return boolean
@@ -146,11 +151,12 @@ function map_delta.is_large(store, vector)
   return bytes > MANY_BYTES
 end
 
+--- Builds the delta with the store's changes that `vector` lacks.
 ---@param store hearsay.crdt.map.store.Store
----@param vector table<string, integer> what the receiver has at least
----@param origin number the time on this node's clock from which deadlines count
----@param is_full? boolean true makes it full in any case
----@param chunked? table<string, integer> from map_delta.chunk
+---@param vector table<string, integer> a lower bound of the receiver's version vector
+---@param origin number the time on this node's clock to which the delta's deadlines are relative
+---@param is_full? boolean true forces a full delta
+---@param chunked? table<string, integer> the result of map_delta.chunk, whose cells are left out
 ---@return any[] delta
 function map_delta.make(store, vector, origin, is_full, chunked)
   is_full = is_full or select(2, map_delta.measure(store, vector))
@@ -171,12 +177,12 @@ function map_delta.make(store, vector, origin, is_full, chunked)
   return delta
 end
 
---- Makes the chunks of a delta.
+--- Builds the chunks of a delta. Afterwards, pass the result to map_delta.make.
 ---@param store hearsay.crdt.map.store.Store
 ---@param vector table<string, integer> as for map_delta.make
----@param origin number the same
----@param emit fun(text: string) gets each chunk as JSON, and may wait
----@return table<string, integer> chunked up to which event they have the cells of each life
+---@param origin number as for map_delta.make
+---@param emit fun(text: string) is called with each chunk as JSON, and may yield
+---@return table<string, integer> chunked for each life, the last event that the chunks cover
 function map_delta.chunk(store, vector, origin, emit)
   local chunked, lives = store:vector(), {}
   for i, name in ipairs(sorted.keys(chunked)) do
@@ -196,7 +202,7 @@ function map_delta.chunk(store, vector, origin, emit)
   return chunked
 end
 
---- Raises a vector to the counts of a delta.
+--- Advances a version vector in place, so that it covers the events of a delta.
 ---@param vector table<string, integer>
 ---@param delta any[]
 function map_delta.advance(vector, delta)
@@ -216,7 +222,8 @@ local function each_chunk(chunks)
   end
 end
 
---- Whether a cell of a delta expires within a span of time, in seconds from the delta's origin.
+--- Whether any cell of a delta has its deadline between two times, in seconds from the delta's
+--- origin.
 ---@param delta any[]
 ---@param chunks? hearsay.crdt.map.delta.Chunks
 ---@param after number
@@ -290,7 +297,7 @@ local function are_runs(runs)
   return #runs % 2 == 0
 end
 
---- Checks the form of a delta.
+--- Checks that a delta is well formed.
 ---@param delta any
 ---@return boolean? ok
 ---@return hearsay.errors.err? # malformed_request
@@ -323,7 +330,7 @@ function map_delta.is_chunk(chunk)
     and are_cells(chunk[2], 0, math.maxinteger)
 end
 
---- Whether a store has all that a delta builds on.
+--- Whether the store has all the events that precede the delta, so that applying it leaves no gap.
 ---@param store hearsay.crdt.map.store.Store
 ---@param delta any[]
 ---@return boolean
@@ -374,7 +381,8 @@ local function take_removals(store, life, removals)
   end
 end
 
--- Deletes the cells that the sender has seen, and no longer has.
+-- Handles the `rest` of a full delta: deletes the cells and markers that the sender has seen but no
+-- longer has.
 ---@param store hearsay.crdt.map.store.Store
 ---@param life hearsay.crdt.map.store.Life
 ---@param to integer
@@ -418,18 +426,18 @@ local function take_chunks(store, delta, origin, now, chunks)
   local counts = {}
   map_delta.advance(counts, delta)
   for chunk in each_chunk(chunks) do
-    if counts[chunk[1]] then -- or its life was retired meanwhile
+    if counts[chunk[1]] then -- otherwise the sender has retired that life since
       take_cells(store, store:life(chunk[1]), chunk[2], origin, now)
     end
   end
-  take_rests(store, delta) -- some of those cells were removed meanwhile
+  take_rests(store, delta) -- the sender may have removed some of those cells since
 end
 
---- Applies a delta that was checked, and fits. After an error, call it again before any other use
---- of the store.
+--- Applies a delta that has passed `check` and `fits`. If this raises, for example for lack of
+--- memory, call it again before any other use of the store.
 ---@param store hearsay.crdt.map.store.Store
 ---@param delta any[]
----@param origin number the time on this node's clock from which its deadlines count
+---@param origin number the time on this node's clock to which the delta's deadlines are relative
 ---@param now number
 ---@param chunks? hearsay.crdt.map.delta.Chunks
 ---@return boolean # whether the store has changed

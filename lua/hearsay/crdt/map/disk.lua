@@ -1,7 +1,9 @@
---- Keeps a map in a log, for hearsay.durable. hearsay.crdt.map.log has the format.
+--- Stores a map in a log file, for hearsay.durable. hearsay.crdt.map.log defines the format.
 ---
---- The first record has the whole map. Once the later ones have outgrown it, or the map has shrunk
---- by a quarter, a new first record replaces them all. Changes go on while its chunks are written.
+--- The first record holds the whole map, and each later record holds the changes since the previous
+--- one. When the later records are larger than the first, or the map has shrunk by a quarter, a
+--- compaction replaces them all with a new first record. The map can still be changed while the
+--- compaction writes its chunks.
 
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
@@ -15,20 +17,28 @@ local replica = require "hearsay.crdt.replica"
 local PERIOD = 0.25 -- seconds between background writes
 local MIN_WASTE = 16 << 10 -- less waste than this, in bytes, does not trigger a compaction
 local CELL_BYTES = 64 -- the estimated size of a cell, without its key and text
-local MAX_OVERRUN = 16 << 20 -- bytes beyond twice the first record at which changes wait for one
+-- Once the later records exceed twice the first record by this many bytes, a compaction stops
+-- yielding, so that new changes cannot outrun it.
+local MAX_OVERRUN = 16 << 20
 local MAX_MISDATING = 10 -- seconds by which a record's date may be wrong
-local UNKNOWN_LAG = 1 << 40 -- seconds; the entries of such a record lose no time at the next start
+-- The lag in seconds for a record that was written while the wall clock seemed to have gone back.
+-- It is so large that the next start subtracts no downtime from the record's entries.
+local UNKNOWN_LAG = 1 << 40
 
 ---@class hearsay.crdt.map.disk.Disk
 ---@field map hearsay.crdt.map.Map
 ---@field log hearsay.crdt.map.log.Log
 ---@field saved table<string, integer> the version vector of the events that are in the log
----@field had_data? boolean whether the log had changes at the start
----@field recovery? hearsay.crdt.map.recovery.Recovery until the cluster's clocks are known
----@field tied? hearsay.crdt.map.recovery.Recovery after that, while the two medians differ
----@field known_offset? number the least offset of the cluster's clocks, by the last record
----@field min_offset number of the dates of this life's records, as in hearsay.crdt.map.clocks
----@field max_offset number
+---@field had_data? boolean whether the log held any changes at startup
+---@field recovery? hearsay.crdt.map.recovery.Recovery the loaded deadlines, until the cluster's
+---  clocks are known and can correct them
+---@field tied? hearsay.crdt.map.recovery.Recovery the same object after that correction, kept for
+---  as long as the two medians of the clocks disagree
+---@field known_offset? number the cluster's time minus node.now(), according to the last record.
+---  After a restart, it is only a lower bound
+---@field min_offset number the lowest clock offset (see hearsay.crdt.map.clocks) that has dated a
+---  record since startup or the last compaction
+---@field max_offset number the highest such offset
 ---@field must_compact boolean whether the log has wrong deadlines, or a compaction has failed
 ---@field compacting hearsay.tasks.Lock
 ---@field expired any[] the expired dots that the next record will list
@@ -37,12 +47,12 @@ local UNKNOWN_LAG = 1 << 40 -- seconds; the entries of such a record lose no tim
 ---@field later_bytes integer the total size of the later records
 ---@field peak integer the largest `weight` after any record. Loading the log needs that much memory
 ---@field is_unsynced? boolean
----@field syncing hearsay.tasks.Lock held while the timer waits for the disk
+---@field syncing hearsay.tasks.Lock held while the periodic timer waits for a sync
 local Disk = {}
 Disk.__index = Disk
 Disk.__hearsay_data = false
 
---- The script's object. It may keep fields of its own there.
+--- The object that durable.replica returns. The script may add its own fields to it.
 ---@class hearsay.crdt.map.disk.Stored
 ---@field _disk hearsay.crdt.map.disk.Disk
 local Stored = {}
@@ -50,6 +60,7 @@ Stored.__index = Stored
 
 local map_disk = {}
 
+-- Estimates the size of a store's cells.
 ---@param store hearsay.crdt.map.store.Store
 ---@return integer bytes
 local function weight(store)
@@ -155,7 +166,7 @@ end
 ---@param self hearsay.crdt.map.disk.Disk
 ---@return boolean
 local function is_compaction_due(self)
-  if self.recovery then -- only the log has the true deadlines, and the cells that seem expired
+  if self.recovery then -- only the log has the true deadlines and the cells that seem expired
     return self.later_bytes > self.first_bytes + MAX_OVERRUN
   end
   return self.must_compact or self.later_bytes > math.max(self.first_bytes, MIN_WASTE)
@@ -179,7 +190,8 @@ local function tend(self)
   end
 end
 
---- Loads the map at init. Call it in the script's main part.
+--- Arranges to load the map at init, and to store its changes from then on. Call it in the script's
+--- main part.
 ---@param file string
 ---@param map hearsay.crdt.map.Map
 ---@return hearsay.crdt.map.disk.Stored
@@ -227,7 +239,7 @@ function map_disk.start(file, map)
   return setmetatable({ _disk = self }, Stored)
 end
 
---- Waits until the present state is on disk.
+--- Waits until the map's current state is on disk.
 ---@return boolean? ok
 ---@return string? why
 function Disk:sync()
@@ -238,7 +250,7 @@ function Disk:sync()
   return ok, err
 end
 
---- As Disk:sync.
+--- Waits until the map's current state is on disk. Returns nil and a message if the disk fails.
 ---@return boolean? ok
 ---@return string? why
 function Stored:sync()

@@ -8,10 +8,12 @@
 ---   - `w` is the wall clock when the record was written.
 ---   - `l` is the maximum number of seconds by which that clock was behind the cluster's, if known.
 ---   - `e` is the cluster's time when the node last knew it, plus the node's running time since.
----   - `g` appears in a compacted record, whose cells are old: their markers must stay `g` seconds.
+---   - `g` appears only in a compacted record. Its cells may be much older than the record, so it
+---     says for how many seconds their markers must stay after they expire.
 ---
---- The entries of the key "data" are [bytes before, total bytes, part of a record's text]; a record
---- that a crash has cut is ignored. The chunks of its delta are earlier entries of the key "cells".
+--- A record is split into entries under the key "data", each [bytes before, total bytes, part of
+--- the record's text]. A record that a crash has left incomplete is ignored. The chunks of a
+--- record's delta are written before the record, under the key "cells".
 
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
@@ -63,7 +65,7 @@ function Log:append_chunk(text)
 end
 
 ---@param record hearsay.crdt.map.log.Record
----@return integer offset of its first entry
+---@return integer offset the offset of the record's first entry
 ---@return integer bytes
 function Log:append(record)
   record.format = FORMAT
@@ -101,7 +103,7 @@ function Log:read_chunk(offset)
   return entries[1][2], bytes
 end
 
---- Calls a function for each whole record, in order.
+--- Calls a function for each complete record, in order.
 ---@param take fun(record: hearsay.crdt.map.log.Record, bytes: integer)
 function Log:replay(take)
   local parts, done = {}, 0

@@ -11,7 +11,7 @@
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
-local NEAR = 2 -- distance in the ring of nodes; more distant peers get fewer offers
+local NEAR = 2 -- peers within this distance in the ring of node ids get more offers
 local LOSSY = 30 -- seconds for which a node sends no needs after a sign of message loss
 local FIRST_AUDIT_GAP, MAX_AUDIT_GAP = 5, 3600 -- seconds
 local AUDIT_PATIENCE = 20 -- extra seconds before an audit reuses a peer from an earlier audit
@@ -34,12 +34,13 @@ local AUDIT_PATIENCE = 20 -- extra seconds before an audit reuses a peer from an
 ---@field needs_full? boolean whether that answer must be a full delta
 ---@field is_owed_reply? boolean whether we must tell the peer that our digests are equal
 ---@field offered_at number when we last sent it an offer
----@field must_pull? boolean whether our own changes were too large to push
----@field behind_since? number since when it may lack changes of other nodes
----@field has_news_since? number since when we want to pull from it
----@field offset? number our clock minus its clock, when its last delta arrived; or less, if
----   an offer was faster since
----@field was_late? boolean whether its last delta was refused for its delay
+---@field must_pull? boolean whether our own changes were too large to push, so the peer must pull
+---  them
+---@field behind_since? number the time since which the peer may lack changes that other nodes wrote
+---@field has_news_since? number the time since which we have wanted to pull from the peer
+---@field offset? number our clock minus the peer's timestamp when its last delta arrived, or a
+---  lower value from an offer since. It is the baseline for detecting a delayed delta
+---@field was_late? boolean whether we refused the peer's last delta because it was delayed
 
 ---@class hearsay.crdt.map.peers.Sync
 ---@field map hearsay.crdt.map.Map
@@ -48,7 +49,7 @@ local AUDIT_PATIENCE = 20 -- extra seconds before an audit reuses a peer from an
 ---@field peers table<string|integer, hearsay.crdt.map.peers.Peer> by id, and as a list
 ---@field deltas hearsay.internal.transfer.Transfers
 ---@field pulls hearsay.internal.transfer.Transfers
----@field source? hearsay.crdt.map.peers.Peer from which we are pulling
+---@field source? hearsay.crdt.map.peers.Peer the peer that we are currently pulling from
 ---@field source_heard_at number
 ---@field retirement hearsay.crdt.map.retirement.Retirement
 ---@field is_sending? boolean whether the sender is running; it may be waiting for the disk
@@ -118,7 +119,7 @@ function map_peers.note_audit(self, peer)
   end
 end
 
---- Makes the peers, and plans the first audit. Call it at init.
+--- Creates the record of each peer, and makes the first audit due. Call it at init.
 ---@param self hearsay.crdt.map.peers.Sync
 function map_peers.start(self)
   for i, id in ipairs(node.peers) do

@@ -9,8 +9,8 @@ local node = require "hearsay"
 local replica = require "hearsay.crdt.replica"
 local version_vector = require "hearsay.clock.version_vector"
 
-local MAX_HELD = 64 -- deltas of a peer that may wait for their needs
-local LATE = 0.25 -- seconds by which a delta may be slower than earlier messages
+local MAX_HELD = 64 -- the maximum number of a peer's deltas that wait for their needs
+local LATE = 0.25 -- a delta is late if it took this many seconds longer than earlier messages
 local LATE_SHARE = 0.1 -- a late delta is refused if its delay is this fraction of a time to live
 
 local map_receiver = {}
@@ -59,7 +59,7 @@ function map_receiver.take_offer(self, peer, body)
   if body.digest == self.store:digest() then
     take_vector(self, peer, self.store:vector(), body.owners)
     peer.has_news_since, peer.is_owed_reply = nil, not body.is_reply
-    if self.store.deadlines.live == 0 then -- the digest covers all other cells
+    if self.store.deadlines.live == 0 then -- without expiring cells, the digest covers every cell
       map_peers.note_audit(self, peer)
     elseif map_peers.is_audit_due(self, peer) then
       plan_pull(peer)

@@ -9,7 +9,8 @@ local node = require "hearsay"
 -- message looks like a small clock error, and must not shorten a time to live.
 local MIN_AHEAD, MIN_BEHIND = 2, 60
 
---- When a loaded record was written: by the wall clock, and as estimated on this life's clock.
+--- The time when a loaded record was written: `wall` by the wall clock, and `at` as an estimate on
+--- the scale of node.now().
 ---@alias hearsay.crdt.map.recovery.Moment { wall: number, lag: integer?, at: number }
 
 ---@class hearsay.crdt.map.recovery.Recovery
@@ -79,7 +80,7 @@ end
 function map_recovery.load(store, log, on_record)
   local self = setmetatable({ store = store, estimates = setmetatable({}, { __mode = "k" }),
     hidden = {}, loaded_at = node.now(), loaded_wall = node.wall_time() }, Recovery)
-  local on_conflict = store.on_conflict -- a cell that has expired may still be there
+  local on_conflict = store.on_conflict -- expired cells could cause false conflicts during the load
   local before_change = store.before_change
   store.on_conflict, store.before_change = nil, nil
   log:replay(function(record, bytes) on_record(record, bytes + load_record(self, log, record)) end)

@@ -1,4 +1,5 @@
---- Forgets the lives of a map that no node needs any more, so that restarts leave nothing behind.
+--- Forgets the lives (past incarnations of nodes) that no node needs any more, so that the version
+--- vector does not grow with every restart.
 ---
 --- A life is a candidate if it has ended and has no cells or markers. When this node picks the
 --- candidates, it saves its version vector as the *goal*. Once every peer has reported a vector

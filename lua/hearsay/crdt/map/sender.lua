@@ -1,5 +1,5 @@
---- Sends a map's offers, pulls and deltas, once in each gossip window (a "turn").
---- hearsay.crdt.map.sync describes the protocol.
+--- Sends a map's offers, pulls and deltas, in one round per gossip window. hearsay.crdt.map.sync
+--- describes the protocol.
 
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
@@ -21,8 +21,8 @@ local PULL_TIMEOUT = 2 -- seconds without progress before we pull from another p
 
 local map_sender = {}
 
---- Functions that each send one message. A turn first builds its messages, then waits until the
---- state in them is on disk, and only then calls these functions.
+--- A list of functions that each send one message. A round first builds its messages, then waits
+--- until the state in them is on disk, and only then calls these functions.
 ---@alias hearsay.crdt.map.sender.Sends function[]
 
 ---@param self hearsay.crdt.map.peers.Sync
@@ -132,7 +132,7 @@ local function push(self, peer, has, sends)
   return 0
 end
 
--- Prepares this turn's messages to a peer: the answer to its pull, or else a push and an offer if
+-- Prepares this round's messages to a peer: the answer to its pull, or else a push and an offer if
 -- they are due. No delta is sent while the deadlines loaded from disk may still need correcting.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param peer hearsay.crdt.map.peers.Peer
@@ -170,7 +170,7 @@ end
 ---@param sends hearsay.crdt.map.sender.Sends
 local function pull_from(self, peer, sends)
   if stuck_since(peer) then
-    map_peers.renew_token(self, peer) -- or its answer would build on the held deltas
+    map_peers.renew_token(self, peer) -- otherwise its answer would build on the held deltas
     map_peers.note_loss(self)
   end
   local token, is_source = peer.our_token, peer == self.source

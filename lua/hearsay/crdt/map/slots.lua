@@ -41,7 +41,7 @@ local function watch(self)
     end
   end
   function self.store.before_change(cell)
-    touch(cell.key) -- also for a set, which may hide a value
+    touch(cell.key) -- for a set too, since a set may hide the key's value
     if cell.kind == SET then
       touch(cell.key .. BETWEEN .. cell.text)
     end

@@ -1,13 +1,18 @@
---- The state of a replicated map: a dot store, and a version vector as its causal context.
+--- The state of a replicated map: a dot store, with a version vector as its causal context.
 ---
---- A *life* is a replica. It numbers its events from 1, and each event writes one *cell* or removes
---- one. A cell never changes; its life and number are its *dot*. Invariants:
+--- A *life* is a replica, normally one incarnation of a node. It numbers its events from 1. Each
+--- event either writes or removes one *cell*, which holds a value, a share of a counter, or an
+--- element of a set. A cell never changes. It is identified by its *dot*: the life and the number
+--- of the event that wrote it. Invariants:
 ---
----   - The store has applied all events of a life up to `count`, and all that those depend on.
----   - So a dot up to `count` without a cell is removed or expired, and is never taken again.
----   - `removals` has each removal of a life above its `floor`. Older ones are dropped.
----   - A cell that expires leaves a *marker* under its dot, for as long again as it has lived here.
----     Other nodes may still have the cell, and must not take its absence for a removal.
+---   - The store has applied all events of a life up to `count`, and all events that they depend
+---     on.
+---   - So if a dot up to `count` has no cell, the cell was removed or has expired, and the store
+---     never accepts it again from a peer.
+---   - `removals` lists every removal by a life after the event `floor`. Older removals are
+---     dropped.
+---   - A cell that expires leaves a *marker* under its dot, for about as long as the cell has lived
+---     here. Other nodes may still have the cell, and must not mistake its absence for a removal.
 ---
 --- `insert` and `delete` allocate memory and call functions only before or after they update the
 --- tables. So running out of memory never leaves a cell half inserted or half deleted.
@@ -16,37 +21,42 @@ local deadlines = require "hearsay.crdt.map.deadlines"
 local sorted = require "hearsay.sorted"
 
 local MIN_REMOVALS = 256 -- the store keeps up to this many removals, plus one per two cells
-local MIN_SHRINK = 32 -- items; smaller tables are not worth a copy
-local STACK_SLOTS = 128 -- for the deepest call of a change, and a hook
-local SWEEP_RATE = 20000 -- dots a second that are searched for old markers
+local MIN_SHRINK = 32 -- a table with fewer items is not worth copying to shrink it
+local STACK_SLOTS = 128 -- enough for the deepest call of a change, plus the watchdog's hook
+local SWEEP_RATE = 20000 -- the search for expired markers visits this many dots per second
 
 ---@class hearsay.crdt.map.store.Cell
 ---@field life hearsay.crdt.map.store.Life
 ---@field number integer
 ---@field key string
 ---@field kind integer VALUE, COUNTER or SET
----@field text string as JSON: the value, a life's share of the counter, or one element of the set
----@field time integer milliseconds of the writer's wall clock; orders concurrent values
----@field expires_at number|false on this node's clock
----@field grace number|false seconds for which its marker stays
----@field next? hearsay.crdt.map.store.Cell another cell of this key and kind, or element
+---@field text string the JSON of the value, of a life's share of the counter, or of one element of
+---  the set
+---@field time integer the writer's wall clock in milliseconds, which orders concurrent values
+---@field expires_at number|false the deadline on this node's clock, or false if the cell never
+---  expires
+---@field grace number|false for how many seconds the cell's marker stays after it expires
+---@field next? hearsay.crdt.map.store.Cell the next cell with the same key and kind (in a set, also
+---  the same element)
 
 ---@class hearsay.crdt.map.store.Life
 ---@field name string
----@field hash integer of the name
----@field count integer
----@field cells table<integer, hearsay.crdt.map.store.Cell|number|false?> by number. A marker is
----   the time until which it stays
----@field size integer how many cells and markers it has
----@field peak integer the most cells since `cells` was made
----@field removals any[] three items each: the event's number, and the name and number of the dot
----@field floor integer
----@field retired_at? number since when no node needs it: see hearsay.crdt.map.retirement
+---@field hash integer the hash of the name
+---@field count integer the number of this life's events that the store has applied
+---@field cells table<integer, hearsay.crdt.map.store.Cell|number|false?> the cells and markers by
+---  event number. A marker is stored as the time until which it stays
+---@field size integer the number of cells and markers
+---@field peak integer the largest `size` since the table `cells` was created
+---@field removals any[] three items for each removal: the event's number, and the life name and
+---  number of the removed dot
+---@field floor integer the removals up to this event have been dropped
+---@field retired_at? number the time when the life was retired: see hearsay.crdt.map.retirement
 
 ---@class hearsay.crdt.map.store.Store
 ---@field lives table<string, hearsay.crdt.map.store.Life?> by name
----@field kinds table<string, any>[] by kind and key: the first cell. A set has one by element
----@field size integer how many cells it has
+---@field kinds table<string, any>[] by kind and then by key, the first cell of a linked list. For a
+---  set, the value is a table with one such list for each element
+---@field size integer the number of cells
 ---@field bytes integer the total size of the cells' keys and texts
 ---@field peak integer the largest number of cells since `kinds` was created
 ---@field set_sizes table<string, integer?> the number of cells in each set that has had several
@@ -109,7 +119,8 @@ function Store:life(name)
   return life
 end
 
---- Drops a life. It has only markers and expired cells, if it was loaded from a disk.
+--- Deletes a life, with any cells and markers that it has left. It can have some only while a log
+--- is being loaded.
 ---@param life hearsay.crdt.map.store.Life
 function Store:forget(life)
   for number in pairs(life.cells) do
@@ -132,7 +143,8 @@ function Store:vector()
   return vector
 end
 
---- A hash that is equal for stores with the same events. O(lives).
+--- Returns a hash of the version vector and of the cells that never expire. Nodes compare it to
+--- find out whether they are in sync. O(lives).
 ---@return integer
 function Store:digest()
   local sum = self.checksum
@@ -141,10 +153,10 @@ function Store:digest()
       sum = sum + hash_dot(life, -life.count)
     end
   end
-  return sum >> 11 -- so that any reader of JSON keeps it exact
+  return sum >> 11 -- 53 bits, which any JSON parser keeps exact
 end
 
---- A hash that is equal for stores in which the same lives have cells or markers. O(lives).
+--- Returns a hash of the set of lives that have cells or markers. O(lives).
 ---@return integer
 function Store:owners()
   local sum = 0
@@ -165,7 +177,7 @@ function Store:insert(cell)
   local chains, slot, hash = kinds[cell.kind], key, hash_dot(life, cell.number)
   local is_conflict = not chains[key]
     and (kinds[VALUE][key] or kinds[COUNTER][key] or kinds[SET][key])
-  life.cells[cell.number] = false -- makes room
+  life.cells[cell.number] = false -- allocate the slot before anything changes
   if cell.expires_at then
     if self.on_deadline then
       self.on_deadline(cell)
@@ -179,7 +191,7 @@ function Store:insert(cell)
       chains, slot, self.set_sizes[key] = chains[key], cell.text, self.set_sizes[key] or 1
     end
     if chains[slot] then
-      cell.next = chains[slot] -- a ninth field doubles a table, so most cells do without it
+      cell.next = chains[slot] -- set only if needed: a ninth field doubles the table's size
     end
     chains[slot] = cell
     if cell.kind == SET then
@@ -196,7 +208,7 @@ function Store:insert(cell)
   end
 end
 
--- Lua does not shrink a table whose keys are only deleted.
+-- Copies a table to free memory, because Lua does not shrink a table when keys are deleted.
 ---@param map table
 ---@return table
 local function copy(map)
@@ -207,9 +219,9 @@ local function copy(map)
   return new
 end
 
--- Call it after a life or a store has lost a cell.
+-- Updates `peak` after a life, a set or the store has lost a cell.
 ---@param owner { size: integer, peak: integer }
----@return boolean # whether its tables should be copied
+---@return boolean # whether the owner has shrunk so much that its tables should be copied
 local function has_shrunk(owner)
   owner.peak = math.max(owner.peak, owner.size + 1)
   if owner.peak < MIN_SHRINK or owner.size > owner.peak // 4 then
@@ -219,7 +231,7 @@ local function has_shrunk(owner)
   return true
 end
 
--- Call it after a set has lost a cell.
+-- Copies a set's table if most of its cells are gone. Call it after the set has lost a cell.
 ---@param self hearsay.crdt.map.store.Store
 ---@param key string
 ---@param size integer
@@ -233,7 +245,7 @@ end
 
 --- Deletes a cell from this store, without recording a removal event.
 ---@param cell hearsay.crdt.map.store.Cell
----@param marker? number leaves a marker until this time
+---@param marker? number if given, a marker replaces the cell until this time
 function Store:delete(cell, marker)
   local key, life = cell.key, cell.life
   if self.before_change then
@@ -382,7 +394,7 @@ end
 ---@param list hearsay.crdt.map.store.Cell[]
 ---@param key string
 ---@param kind integer
----@param element? string only those of this element of a set
+---@param element? string for a set, collect only the cells of this element
 ---@return hearsay.crdt.map.store.Cell[] list
 function Store:collect(list, key, kind, element)
   local found = self.kinds[kind][key]
@@ -420,7 +432,7 @@ function Store:winner(key)
   return best
 end
 
---- The value of a key as JSON.
+--- Returns the value of a key as JSON, or nil if the key is absent.
 ---@param key string
 ---@return string?
 function Store:text_of(key)

@@ -56,7 +56,7 @@ function map_transfers.start(name, take)
   return transfer.start(name, function(src, items, from, is_last, stamp)
     local got = from == 0 and { parts = {}, chunks = {}, count = 0 } or unfinished[src]
     if not got or got.count ~= from then
-      return -- an error has lost some items
+      return -- an earlier error has lost some items of this transfer
     end
     for _, item in ipairs(items) do
       if item == true then

@@ -63,8 +63,10 @@ local function complete(self)
   return is_changed
 end
 
--- Completes or drops an interrupted change. A local change must not depend on memory for doubling a
--- large table, because it would then block the removals that could free that memory.
+-- Completes or drops an interrupted change. A local change may have failed because there was no
+-- memory to grow a large table. Retrying that would block the very removals that could free memory.
+-- So we drop a local change that had no effect yet, and otherwise first drop the writer's recorded
+-- removals.
 ---@param self hearsay.crdt.map.Map
 ---@param pending hearsay.crdt.map.Pending
 local function resume(self, pending)
@@ -92,7 +94,7 @@ function refresh(self)
   end
 end
 
---- New cells of one key.
+--- Describes the cells that a local change writes to one key: one cell for each of `texts`.
 ---@alias hearsay.crdt.map.Write
 ---| { kind: integer, texts: string[], ms: number|false, time?: integer }
 
@@ -119,7 +121,7 @@ local function change(self, name, key, old, write)
     for _, text in ipairs(write.texts) do
       to = to + 1
       if life then
-        life.cells[to] = false -- makes room, while a failure still changes nothing
+        life.cells[to] = false -- allocate the slot while a failure still changes nothing
       end
       local items = { to, key, write.kind, text, write.time or 0, write.ms }
       table.move(items, 1, #items, #cells + 1, cells)

@@ -1,7 +1,7 @@
 ---@meta hearsay.clock.version_vector
 -- Written by `make docs`.
 
----Version vectors: how many changes of each replica this node knows.
+---Version vectors, which count how many changes of each replica this node has seen.
 ---
 ---    local vector = version_vector.new()
 ---
@@ -9,12 +9,14 @@
 ---    vector:compare(msg.body.version)           -- "before" if they have more than we have
 ---    vector:merge(msg.body.version)
 ---
----A vector has a count for each replica; a missing count is 0. One vector is before another if no
----count is greater and some are smaller. If each has a greater count, they are concurrent: each
----side has a change that the other does not know. Lamport clocks cannot detect that.
+---A vector has a count for each replica; a missing count is 0. One vector is before another if none
+---of its counts is greater and at least one is smaller. If each vector has a count that is greater
+---than the other's, they are concurrent: each side has a change that the other has not seen.
+---Lamport clocks cannot detect that.
 ---
----The state of a vector is an object of ids and counts. Merging takes the greater of two counts, so
----states may be lost, late or duplicated.
+---The state of a vector is a JSON object that maps ids to counts. Merging takes the greater of two
+---counts, so it does no harm if a state arrives late or twice, and a later state makes up for a
+---lost one.
 ---
 ---Source: D. S. Parker et al., Detection of Mutual Inconsistency in Distributed Systems, IEEE
 ---Transactions on Software Engineering 9(3), 1983. `advance` and `get` are O(1), all other calls
@@ -23,13 +25,13 @@
 local version_vector = {}
 
 ---Makes a vector with all counts at 0.
----@param ... nil it starts empty; give a first state to `merge`
+---@param ... nil no arguments are allowed; pass an initial state to `merge`
 ---@return hearsay.clock.version_vector.Vector
 function version_vector.new(...) end
 
----Checks that something is the state of a vector.
+---Checks that a value is a well-formed state of a vector.
 ---@param state any
----@param what? string (default "version vector") its name in the error
+---@param what? string (default "version vector") what the error message calls the value
 ---@return table? # the state
 ---@return hearsay.errors.err? # malformed_request
 function version_vector.check(state, what) end
@@ -42,21 +44,21 @@ local a_vector = {}
 ---@return integer
 function a_vector:get(id) end
 
----Raises the count of a replica. Only that replica may do so.
----@param id? string by default a name that is new at each start, since a restart forgets the count
----@param by? integer (default 1) from 0
----@return integer? # the new count; or nil, and nothing is changed
+---Increases the count of a replica. Only that replica itself may do so.
+---@param id? string defaults to a name that is unique to this incarnation of the node, since a restart forgets the count
+---@param by? integer (default 1) must not be negative
+---@return integer? # the new count; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # abort if the count would not fit 64 bits
 function a_vector:advance(id, by) end
 
----Adds the counts of another vector.
+---Merges the state of another vector into this one, by taking the greater count for each replica.
 ---@param state table
----@return boolean? # whether anything was new; or nil, and nothing is changed
+---@return boolean? # whether any count has grown; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # malformed_request
 function a_vector:merge(state) end
 
 ---Compares this vector with another.
----@param state table of the other vector
+---@param state table the state of the other vector
 ---@return string? # "before", "after", "equal" or "concurrent"
 ---@return hearsay.errors.err? # malformed_request
 function a_vector:compare(state) end

@@ -12,12 +12,14 @@
 ---has seen (observed-remove). A concurrent add has another dot, and stays. A removed element can be
 ---added again.
 ---
----There are no tombstones. A version vector says which dots a replica has ever seen. If a dot is in
----one state only, it is new if the other vector has not got that far, and removed if it has. So a
----state has the present elements, and one number for each replica.
+---There are no tombstones. Instead, a version vector records which dots a replica has ever seen.
+---Suppose that only one of two merging states has a dot. If the other state's vector covers that
+---dot, the dot was removed there; otherwise it is new. So a state holds only the current elements,
+---and one number for each replica.
 ---
----A node is a new replica at each start, also with hearsay.durable: its disk may be an old copy.
----So each restart that is followed by an add makes the state about 20 bytes longer, for good.
+---A node becomes a new replica at each start, even with hearsay.durable, because its disk may be an
+---old copy. So each restart that is followed by an add permanently adds about 20 bytes to the
+---state.
 ---
 ---Source: A. Bieniusa, M. Zawirski, N. Preguica, M. Shapiro, C. Baquero, V. Balegas, S. Duarte, An
 ---Optimized Conflict-free Replicated Set, INRIA 8083, 2012. For n elements `add`, `remove` and
@@ -26,7 +28,7 @@
 local or_set = {}
 
 ---Makes an empty set.
----@param ... nil it starts empty; give a first state to `merge`
+---@param ... nil no arguments are allowed; pass an initial state to `merge`
 ---@return hearsay.crdt.or_set.ORSet
 function or_set.new(...) end
 
@@ -34,9 +36,9 @@ function or_set.new(...) end
 local a_or_set = {}
 
 ---Adds an element. If the set has it already, the add still wins over concurrent removes.
----@param ... any the element, which is any JSON value; 1, 1.0 and "1" are different. The name of a replica may come first. node.id there stands for the node's current replica name
+---@param ... any the element: any JSON value, where 1, 1.0 and "1" are different. It may be preceded by the name of the writing replica. If that name is node.id, the replica name of the node's current incarnation is used instead
 ---@return boolean? # whether it is new
----@return hearsay.errors.err? # abort if the numbers of this replica do not fit 64 bits
+---@return hearsay.errors.err? # abort if this replica's count of adds would overflow 64 bits
 function a_or_set:add(...) end
 
 ---Removes an element, with all adds of it that this replica has seen.
@@ -57,13 +59,14 @@ function a_or_set:value() end
 ---@return table # `seen`, the state of a version vector, and `entries`, an array of [element, {replica: number}]
 function a_or_set:state() end
 
----Takes the adds and removes of another replica.
+---Merges the adds and removes in another replica's state into this set.
 ---@param state table
----@return boolean? # whether the state has changed; or nil, and nothing is changed
+---@return boolean? # whether the state has changed; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # malformed_request
 function a_or_set:merge(state) end
 
----Calls a function for each element that comes or goes. hearsay.crdt says how callbacks run.
+---Registers a function to call for each element that is added or removed. hearsay.crdt says how
+---callbacks run.
 ---@param fn fun(element: any, is_present: boolean)
 function a_or_set:on_change(fn) end
 

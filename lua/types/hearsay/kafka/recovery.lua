@@ -4,26 +4,29 @@
 ---Recovers a restarted node of the durable 5c variant. This module serves only that script, which
 ---shows how to use it: `hearsay new kafka_5c_durable` writes a copy.
 ---
----A node that starts cannot tell whether its disk is an old copy. If it is, the node would give out
----offsets a second time. So it first gets a snapshot from its peers, with a summary of each key:
+---A starting node cannot tell whether its disk is an old copy. If it is, the node would assign some
+---offsets a second time. So before it serves, it gets a snapshot from its peers, with a summary of
+---each key:
 ---
----- It waits for each peer that it has heard from. Once the others have been silent for 3 s, a
----  majority that includes itself is enough. So one dead machine does not block a restart.
+---- It waits for the snapshot of every peer that shows signs of life. Once the remaining peers have
+---  been silent for 3 s, a majority that includes the node itself is enough. So one dead machine
+---  does not block a restart.
 ---- Its disk is *behind* if it is empty, or if a peer has a message or a clock that this node once
----  had and now lacks. Then it waits for all peers: n0 may have sent its last message only to n2,
----  and n1 knows nothing of that offset. It then fetches what it has lost.
----- Maelstrom never replaces a disk, so there an empty one is a first start.
+---  had and now lacks. In that case the node waits for all peers, because it may have sent its last
+---  message to only one of them. It then fetches what it has lost.
+---- Maelstrom never replaces a disk, so under Maelstrom an empty disk means a first start.
 ---
----If only an absent peer could show that the disk is behind, two messages may get one offset. The
----nodes report that when they meet.
+---If only an absent peer could show that the disk is behind, two messages may get the same offset.
+---The nodes report this conflict once they are in contact again.
 ---
----A message is *stable* once all disks have had it. A snapshot only counts the stable messages.
+---A message is *stable* once every node has stored it. A snapshot does not carry the stable
+---messages, but only their count.
 ---@class hearsay.kafka.recovery
 local recovery = {}
 
 ---Creates the recovery, and registers its message handlers. Call it in the script's main part.
 ---@param replica table the script's `logs`, its outbox `box`, the `clock` of its newest message, and the `clocks` of all nodes, in the order of node.ids
----@param announce fun() syncs, and sends the clocks to the peers
+---@param announce fun() syncs the logs, and sends the clocks to the peers
 ---@return hearsay.kafka.recovery.Recovery
 function recovery.new(replica, announce) end
 
@@ -60,7 +63,8 @@ function a_recovery:receive(id, entries) end
 ---@return integer
 function a_recovery:next_clock() end
 
----Whether this node has sent its peers all its earlier messages. Only then may it raise its clock.
+---Whether this node may announce a higher clock. That is safe only once it has recovered its own
+---recent messages, and queued them for its peers.
 ---@return boolean
 function a_recovery:may_announce() end
 
