@@ -1,8 +1,9 @@
---- Flow control: decides how much a peer may be sent.
+--- Flow control: decides how much data a node may send to a peer.
 --
--- A node that sends faster than the network carries builds a queue, which delays all its messages.
--- A flow prevents that for one numbered sequence of items, such as the values of a set. It sends
--- nothing itself. Links (hearsay.gossip.link) and outboxes have one for each peer:
+-- A node that sends faster than the network can carry builds up a queue, which delays all its
+-- messages. A flow prevents this for one numbered sequence of items, such as the values of a set.
+-- The flow only keeps the accounts, and its caller sends the messages. Links (hearsay.gossip.link)
+-- and outboxes have one flow for each peer:
 --
 --     local peer, items = flow.new(), {}
 --
@@ -23,22 +24,25 @@
 --       if peer:is_silent() then node.send("n1", { type = "probe", stamp = peer:stamp() }) end
 --     end)
 --
--- Each message has a *stamp*, the time at which it was sent. An *ack* says up to which position the
--- peer has all items. If the peer acks at once, it echoes the stamp, which gives a sample of the
--- round-trip time (RTT). When `is_silent`, the caller must send a *probe*: a stamp without items.
--- If an ack echoes a stamp but lacks items that were sent well before it, `sent` goes back to them.
+-- Each message carries a *stamp*, the time at which it was sent. An *ack* reports the position up
+-- to which the peer has all items. If the peer acks at once, it echoes the stamp, which gives a
+-- sample of the round-trip time (RTT). When `is_silent` returns true, the caller must send a
+-- *probe*: a message with a stamp but no items. If an ack echoes a stamp but does not cover items
+-- that were sent well before that stamp, those items count as lost. `sent` then moves back, so that
+-- the caller sends them again.
 --
--- The *window* bounds the bytes in flight. It follows the *queueing delay*, which is the RTT minus
--- the minimum RTT, and aims at half a second. So it also adapts to weights that a script cannot
--- see, such as those of `--payload`. A loss halves it. The window is in one of three states:
+-- The *window* limits the bytes in flight. The flow sizes it to keep the *queueing delay*, which is
+-- the RTT minus the minimum RTT, at about half a second. Because it measures delay, it also adapts
+-- to message sizes that a script cannot see, such as the padding of `--payload`. A loss halves the
+-- window. The window is in one of three states:
 --
 --     slow_start   no sample has shown a queue; the window grows up to eightfold in an RTT
---     congested    the latest sample showed a queue; the window shrinks if that is too long
---     steady       the queue has gone; the window grows with more care than in slow_start
+--     congested    the latest sample showed a queue; the window shrinks if the delay is too long
+--     steady       the queue has emptied; the window grows more slowly than in slow_start
 --
--- After 30 s without a sample, a flow returns to slow_start with 4 KiB. A route that has become
--- slower looks like a queue, so a flow that stays congested *drains*, at most every 10 s: it uses
--- the smallest window until its queue is empty, and then measures the minimum RTT again.
+-- After 30 s without a sample, a flow returns to slow_start with a window of 4 KiB. A route whose
+-- latency has risen looks like a queue, so a flow that stays congested *drains*, at most every 10
+-- s: it uses the smallest window until its queue is empty, and then measures the minimum RTT again.
 --
 -- Invariants:
 --
@@ -51,7 +55,8 @@
 -- 7. Each stamp of a flow is greater than the one before.
 --
 -- Sources: RFC 6298 for the timeout, RFC 8985 for detecting loss by time, FAST TCP for a window
--- that follows the queueing delay, and BBR for draining the queue.
+-- that follows the queueing delay, and BBR for draining the queue. Unlike in RFC 6298, a timeout
+-- leads only to a probe and not to a retransmission, so the timeout can be short: 4 s at most.
 -- @module hearsay.flow
 
 -- This file counts the bytes in flight. flow/rtt.lua estimates the RTT, and flow/window.lua
@@ -64,26 +69,26 @@ local windows = require "hearsay.flow.window"
 
 local DEFAULT_LIMIT = 64 << 10
 local DEFAULT_LINE = 64 << 20 -- the longest line that a node accepts
-local ENVELOPE = 512 -- bytes of a message beside its items
-local SAMPLE_GAP = 1 -- seconds between two RTT samples while much is in flight
-local TICK = 1e-6 -- seconds between two stamps of one instant
+local ENVELOPE = 512 -- bytes reserved for the fields of a message other than its items
+local SAMPLE_GAP = 1 -- seconds between RTT samples while more than 4 KiB are in flight
+local TICK = 1e-6 -- seconds added to a stamp to keep it unique if the clock has not advanced
 
--- Private fields of a flow. Plain names are the script's.
+-- Keys of a flow's private fields. The prefix keeps them apart from fields that a script adds.
 local MESSAGES <const> = "hearsay.messages" -- each hearsay.flow.Message in flight, oldest first
 local IN_FLIGHT <const> = "hearsay.in_flight" -- the sum of their bytes
 local RTT <const> = "hearsay.rtt" -- a hearsay.flow.Rtt
 
 ---@class hearsay.flow.Message
----@field last integer the position of its last item
----@field bytes integer the size of its items
----@field in_flight integer the bytes that were in flight once it was sent
+---@field last integer the position of the message's last item
+---@field bytes integer the total size of the message's items
+---@field in_flight integer the bytes in flight just after it was sent, including its own
 ---@field stamp number
 
 ---@class hearsay.flow.Flow
 ---@field sent integer the position up to which items were sent, and are not known to be lost
 ---@field confirmed integer the position up to which the peer has all items
----@field confirmed_at number the stamp of the moment at which `confirmed` last grew
----@field last_stamp number the latest stamp that was given out
+---@field confirmed_at number when `confirmed` last advanced, as a stamp
+---@field last_stamp number the latest stamp that this flow has issued
 ---@field window hearsay.flow.Window
 local Flow = {}
 Flow.__index = Flow
@@ -92,18 +97,18 @@ Flow.__hearsay_data = false
 local flow = {}
 
 local own_limit = DEFAULT_LIMIT
-local is_logged = {} -- by warning
+local is_logged = {} -- the warnings that were already logged, as a set
 
---- The bytes of items that one message may carry; a larger single item travels alone. It is 64 KiB,
---- or a sixteenth of the transport's longest line if that is less: `max_payload` of NATS, or
---- `--max-line` of the simulator.
+--- Returns the max bytes of items in one message; a larger item is sent alone. The limit is 64 KiB,
+--- or a sixteenth of the transport's longest line if that is less. The longest line is
+--- `max_payload` with NATS, and `--max-line` in the simulator.
 ---@return integer
 function flow.limit()
   return math.max(1, math.min(own_limit, (dispatch.max_line or DEFAULT_LINE) // 16))
 end
 
---- Replaces the 64 KiB of `flow.limit` for this node.
----@param bytes integer from 1
+--- Replaces the default 64 KiB of `flow.limit` for this node.
+---@param bytes integer the new limit, at least 1
 function flow.set_limit(bytes)
   if math.type(bytes) ~= "integer" or bytes < 1 then
     error("flow.set_limit: expected a number of bytes, from 1, got " .. tostring(bytes), 2)
@@ -111,15 +116,15 @@ function flow.set_limit(bytes)
   own_limit = bytes
 end
 
---- The bytes of the largest item that the transport can carry.
+--- Returns the size in bytes of the largest item that the transport can carry.
 ---@return integer
 function flow.capacity()
   local line = dispatch.max_line or DEFAULT_LINE
   return math.max(line - ENVELOPE, line // 2)
 end
 
---- Whether the transport can carry an item. If not, a warning in the node's log names the item,
---- once, and the caller should skip it.
+--- Returns whether the transport can carry an item. If it cannot, this logs a warning, once for
+--- each item, and the caller should skip the item.
 ---@param text string the item as JSON
 ---@return boolean
 function flow.can_carry(text)
@@ -136,7 +141,7 @@ function flow.can_carry(text)
   return false
 end
 
---- Makes the flow to one peer, at position 0. Callers read its fields `sent` and `confirmed`.
+--- Creates a flow to one peer, at position 0. Callers may read its fields `sent` and `confirmed`.
 ---@return hearsay.flow.Flow
 function flow.new()
   return setmetatable({ sent = 0, confirmed = 0, confirmed_at = -math.huge, [MESSAGES] = {},
@@ -154,7 +159,8 @@ local function copy(object)
   return setmetatable(other, getmetatable(object))
 end
 
---- Makes another flow to the same peer, at position 0. It starts with the estimates of this one.
+--- Creates another flow to the same peer, at position 0, with a copy of this flow's RTT estimates
+--- and window.
 ---@return hearsay.flow.Flow
 function Flow:fork()
   local other = copy(self)
@@ -163,21 +169,23 @@ function Flow:fork()
   return other
 end
 
---- Forgets what is in flight, and goes on from a position. Keeps the window and the RTT.
+--- Forgets the messages in flight, and continues from a position. Keeps the window and the RTT
+--- estimates.
 ---@param position integer the peer has all items up to here
 function Flow:rewind(position)
   self.sent, self.confirmed, self[IN_FLIGHT], self[MESSAGES] = position, position, 0, {}
 end
 
---- The seconds to wait for an ack, by the measured RTT.
----@param min? number the least that it returns; default 1
+--- Returns how many seconds to wait for an ack, based on the measured RTT.
+---@param min? number a lower bound on the result; default 1
 ---@return number
 function Flow:timeout(min)
   return self[RTT]:timeout(min)
 end
 
---- Whether items are in flight, and the peer has acked none for a timeout. Then probe it.
----@param min? number as for `timeout`
+--- Returns whether items are in flight and the peer has acked none of them within the timeout. If
+--- so, the caller should send a probe.
+---@param min? number a lower bound on the timeout, in seconds; default 1
 ---@return boolean
 function Flow:is_silent(min)
   local oldest = self[MESSAGES][1]
@@ -195,7 +203,7 @@ local function expire(self, now)
   end
 end
 
---- The bytes of items that the next message may carry; 0 if the sender must wait.
+--- Returns how many bytes of items the next message may carry, or 0 if the sender must wait.
 ---@return integer
 function Flow:room()
   local now, limit = node.now(), flow.limit()
@@ -211,8 +219,8 @@ function Flow:room()
   return math.min(limit, math.floor(free))
 end
 
---- Whether the next message should ask for an ack at once: the flow drains, or much is in flight
---- and the RTT has not been measured lately.
+--- Returns whether the next message should ask for an immediate ack. The flow needs one while it
+--- drains, and when more than 4 KiB are in flight and the latest RTT sample is over a second old.
 ---@return boolean
 function Flow:needs_answer()
   local now, sampled_at = node.now(), self[RTT].sampled_at or -math.huge
@@ -220,7 +228,7 @@ function Flow:needs_answer()
     or self[IN_FLIGHT] > windows.INITIAL and now - sampled_at > SAMPLE_GAP
 end
 
---- A stamp for a probe: the time, and greater than all earlier stamps.
+--- Returns a stamp for a probe: the current time, raised if needed to exceed all earlier stamps.
 ---@return number
 function Flow:stamp()
   local now, next_stamp = node.now(), self.last_stamp + TICK
@@ -229,10 +237,10 @@ function Flow:stamp()
   return self.last_stamp
 end
 
---- Notes a message with the items after `sent`.
----@param last integer the position of its last item
----@param bytes integer the size of its items
----@return number stamp for the message
+--- Records that the caller is sending a message with the items that follow `sent`.
+---@param last integer the position of the message's last item
+---@param bytes integer the total size of the message's items
+---@return number stamp the stamp to put in the message
 function Flow:record(last, bytes)
   local stamp, in_flight, messages = self:stamp(), self[IN_FLIGHT] + bytes, self[MESSAGES]
   messages[#messages + 1] = { last = last, bytes = bytes, in_flight = in_flight, stamp = stamp }
@@ -240,10 +248,10 @@ function Flow:record(last, bytes)
   return stamp
 end
 
---- Takes an ack. Late and repeated ones do no harm.
+--- Processes an ack from the peer. Late and duplicate acks are harmless.
 ---@param got integer the peer has all items up to this position
----@param stamp? number of the message that the peer has acked without waiting. Only such an ack
----   shows the RTT and losses
+---@param stamp? number the echoed stamp, if the peer acked that message without delay. Only an ack
+---   with a stamp can measure the RTT or reveal a loss
 function Flow:confirm(got, stamp)
   local rtt, window, messages, acked = self[RTT], self.window, self[MESSAGES], 0
   if stamp then
@@ -263,7 +271,7 @@ function Flow:confirm(got, stamp)
   if got > self.confirmed then
     self.confirmed, self.sent, self.confirmed_at = got, math.max(self.sent, got), self:stamp()
   elseif stamp and stamp > self.confirmed_at and got < self.confirmed then
-    self:rewind(got) -- the peer has lost its count
+    self:rewind(got) -- the peer has lost items that it had confirmed, as in a restart
   end
   local oldest = self[MESSAGES][1]
   if stamp and oldest and stamp - oldest.stamp > rtt:reordering_window() then

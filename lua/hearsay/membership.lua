@@ -1,24 +1,46 @@
---- Partial views by HyParView: each node has a few neighbours, and replaces those that fail.
+--- Membership by HyParView: each node knows a few neighbours, and replaces those that fail.
 --
 --     local view = membership.start { active = 5 }
 --     view:serve(gossip.start { policy = "batch" })
 --
--- The neighbours are the *active view*. Links are symmetric, and together they form a random graph.
--- The *passive view* has further nodes as replacements. A node joins through a contact, which sends
--- its id on random walks; where a walk ends, the node gets a neighbour. Now and then a node swaps a
--- sample of both views with the node at the end of another walk, which keeps them fresh.
+-- In a large cluster, a node cannot afford to monitor all other nodes, but gossip needs a graph
+-- that stays connected when nodes fail. So each node keeps two partial views of the cluster. The
+-- *active view* holds its neighbours, and these links together form a random graph. The *passive
+-- view* holds other nodes that can replace a failed neighbour.
 --
--- Cost: `active` heartbeats a node and `period`, and about eight messages a shuffle. A node keeps
--- `active + passive` ids, however large the cluster is. All nodes have joined after log2(n) times
--- `stagger` and a few round trips, so give a run that much `--warm-up`.
+-- A node joins through a contact, which sends the new node's id on random walks. The node at the
+-- end of each walk becomes a neighbour. Each node also *shuffles* periodically: it exchanges a
+-- sample of its views with the node at the end of a random walk, which keeps the passive views
+-- fresh. The messages are:
 --
--- Survives crashes of most nodes, restarts, loss and partitions. It notices a failure after
--- `timeout`.
+--     view_join      asks a contact to link to the sender and to start the walks
+--     view_walk      carries the id of a joining node along a random walk
+--     view_link      tells the receiver that the sender has made it a neighbour
+--     view_ask       asks a node of the passive view for a link; a full node may refuse
+--     view_drop      tells the receiver that it is no longer the sender's neighbour
+--     view_alive     a heartbeat to a neighbour
+--     view_back      asks a lost neighbour or a random node for a link, which it cannot refuse
+--     view_shuffle   carries a sample of the sender's views along a random walk
+--     view_shuffled  the reply from the end of that walk, with a sample of its passive view
 --
--- Source: Leitao, Pereira, Rodrigues, HyParView, 2007, whose sizes are the defaults. The paper
--- learns of failures from TCP; here neighbours send heartbeats. A request for a link is urgent when
--- the active view is less than half full, not only when it is empty. Nodes keep asking the
--- neighbours that they lost, so the sides of a partition join again.
+-- Invariants: neither view exceeds its size or contains the node itself, and no id is in both.
+-- Links are meant to be symmetric. If a lost message or a restart leaves a link one-sided, the next
+-- heartbeat over it is answered with `view_drop`.
+--
+-- Cost: each node sends `active` heartbeats per `period`, and a shuffle takes about eight messages.
+-- A node's views hold `active + passive` ids, however large the cluster is. Joining takes log2(n)
+-- times `stagger` and a few round trips, so give a run that much `--warm-up`.
+--
+-- The protocol tolerates message loss, partitions, restarts, and the crash of most nodes. A node
+-- detects a neighbour's failure after `timeout`.
+--
+-- Source: Leitao, Pereira, Rodrigues, HyParView, 2007, whose view sizes are the defaults. We depart
+-- from the paper in three ways:
+--
+-- - Neighbours send heartbeats, since there is no TCP connection whose loss would reveal a failure.
+-- - A request for a link is urgent (cannot be refused) when the active view is less than half full,
+--   not only when it is empty, so that a few nodes that know only each other can rejoin.
+-- - Nodes keep contacting the neighbours that they lost, so the graph reconnects after a partition.
 -- @module hearsay.membership
 
 local dispatch = require "hearsay.dispatch"
@@ -28,13 +50,13 @@ local own = require "hearsay.internal.own"
 local spelling = require "hearsay.internal.spelling"
 local take_options = require "hearsay.take_options"
 
-local WALK, PASSIVE_AT = 6, 3 -- hops of a random walk; hops left where a join is noted as passive
-local SHUFFLED_ACTIVE, SHUFFLED_PASSIVE = 3, 4
-local REFUSALS = 3 -- after which a node waits a period before it asks for a link again
-local JOINS = 8 -- tries, after which a node links to any node that answers
-local CONNECTED = 3 -- neighbours with which a random graph is almost surely connected
+local WALK, PASSIVE_AT = 6, 3 -- hops of a walk; hops left when a joining id enters a passive view
+local SHUFFLED_ACTIVE, SHUFFLED_PASSIVE = 3, 4 -- ids from each view in a shuffle
+local REFUSALS = 3 -- refused requests for a link after which `fill` gives up until its next call
+local JOINS = 8 -- attempts to join, after which a node links to any node that answers
+local CONNECTED = 3 -- the degree from which a random graph is almost surely connected
 local UNAVAILABLE = 11
-local START_POLL = 0.1 -- seconds between two looks whether all nodes have started
+local START_POLL = 0.1 -- seconds between checks of whether all nodes have started
 local JITTER = 0.1
 
 local OPTIONS = {
@@ -47,10 +69,10 @@ local OPTIONS = {
 }
 
 ---@class hearsay.membership.start.options
----@field active? integer (default 5) max neighbours; with 2 the graph splits into rings
----@field passive? integer (default 30) max replacements
+---@field active? integer (default 5) size of the active view; with 2 the graph splits into rings
+---@field passive? integer (default 30) size of the passive view
 ---@field period? number (default 1) seconds between heartbeats; must exceed a round trip
----@field timeout? number (default 3.5) seconds of silence after which a neighbour has failed
+---@field timeout? number (default 3.5) seconds of silence after which a neighbour counts as failed
 ---@field shuffle? number (default 5) seconds between shuffles
 ---@field stagger? number (default 0.5) seconds in which the number of joined nodes doubles
 
@@ -58,18 +80,18 @@ local OPTIONS = {
 ---@field neighbours string[]
 ---@field passive string[]
 ---@field options hearsay.membership.start.options
----@field heard_at table<string, number?> by neighbour
----@field lost string[] neighbours that fell silent, the oldest first
+---@field heard_at table<string, number?> when each neighbour was last heard from; nil for other ids
+---@field lost string[] former neighbours that timed out, the oldest first
 ---@field listeners fun(id: string, is_up: boolean)[]
 ---@field has_joined boolean
----@field is_filling boolean whether a task is asking for links
+---@field is_filling boolean whether a task is running `fill`
 local View = {}
 View.__index = View
 View.__hearsay_data = false
 
 local membership = {}
 
--- Takes an id off a list. Returns whether it was there.
+-- Removes an id from a list. Returns whether it was there.
 ---@param list string[]
 ---@param id string
 ---@return boolean
@@ -83,7 +105,7 @@ local function remove(list, id)
   return false
 end
 
--- Up to `count` random ids of a list, other than those given.
+-- Returns up to `count` random ids from a list, excluding `but` and `and_but`.
 ---@param list string[]
 ---@param count integer
 ---@param but? string
@@ -109,7 +131,8 @@ local function is_peer(id)
   return type(id) == "string" and id ~= node.id and dispatch.place_of(id) ~= nil
 end
 
--- Notes a replacement. If the view is full, one of `spare` goes, or else a random one.
+-- Adds an id to the passive view, unless it is a neighbour. If the view is full, this evicts an id
+-- from `spare` (the ids just sent in a shuffle), or a random id if `spare` has none left.
 ---@param self hearsay.membership.View
 ---@param id string
 ---@param spare? string[]
@@ -147,7 +170,8 @@ local function unlink(self, id)
   return true
 end
 
--- Puts a node into the active view. If that is full, a random neighbour must go.
+-- Adds a node to the active view. If the view is full, a random neighbour moves to the passive
+-- view.
 ---@param self hearsay.membership.View
 ---@param id string
 local function link(self, id)
@@ -167,7 +191,7 @@ local function link(self, id)
   end
 end
 
--- Links to a node that asked for it, and tells it so.
+-- Makes a node a neighbour, and tells it to add the link on its side.
 ---@param self hearsay.membership.View
 ---@param id string
 local function accept(self, id)
@@ -175,7 +199,8 @@ local function accept(self, id)
   node.send(id, { type = own.types.view_link })
 end
 
--- Asks replacements for links while the active view has room.
+-- Asks nodes of the passive view for links while the active view has room. Forgets the nodes that
+-- do not reply.
 ---@param self hearsay.membership.View
 local function fill(self)
   if self.is_filling then
@@ -199,7 +224,8 @@ local function fill(self)
   self.is_filling = false
 end
 
--- Runs once a period.
+-- Runs once per period: drops silent neighbours, sends heartbeats to the others, and looks for new
+-- links.
 ---@param self hearsay.membership.View
 local function tick(self)
   for _, id in ipairs(table.move(self.neighbours, 1, #self.neighbours, 1, {})) do
@@ -217,7 +243,7 @@ local function tick(self)
     node.send(self.lost[node.random(#self.lost)], { type = own.types.view_back })
   end
   if self.has_joined and not self.passive[1] and #self.neighbours < #node.peers then
-    local id = node.peers[node.random(#node.peers)] -- this node may be on an island
+    local id = node.peers[node.random(#node.peers)] -- this node may be cut off from the rest
     if not self.heard_at[id] then
       node.send(id, { type = own.types.view_back })
     end
@@ -237,8 +263,9 @@ local function shuffle(self)
   end
 end
 
--- The contact of a node is one of those that began at least `stagger` before it. A contact that has
--- not joined refuses, or the two would begin a graph of their own.
+-- Joins the graph at init. Nodes join in waves that double in size, `stagger` seconds apart. A node
+-- picks its contact from the first half of the nodes up to itself, which have usually joined
+-- already. A contact that has not joined refuses, because the two would form a separate graph.
 ---@param self hearsay.membership.View
 local function join(self)
   local place, options = dispatch.place_of(node.id), self.options
@@ -267,7 +294,7 @@ local function join(self)
   self.has_joined = true
 end
 
--- Registers the handler of a message that only other nodes may send.
+-- Registers a handler that ignores messages from anyone but the other nodes of the cluster.
 ---@param message_type string
 ---@param fields table<string, string>
 ---@param fn fun(from: string, body: table): table?
@@ -296,7 +323,7 @@ local function handle_links(self)
   on("view_alive", {}, function(from)
     if self.heard_at[from] then
       self.heard_at[from] = node.now()
-    else -- a message was lost, or this node was restarted
+    else -- the link is one-sided: a message was lost, or this node has restarted
       node.send(from, { type = own.types.view_drop })
       remember(self, from)
     end
@@ -350,8 +377,9 @@ local function handle_walks(self)
   end)
 end
 
---- Starts the views. Call once, in the script's main part. `view.neighbours` is the active view and
---- `view.passive` the passive one. Both lists change in place; a script only reads them.
+--- Starts the protocol. Call it once, in the script's main part. `view.neighbours` is the active
+--- view and `view.passive` is the passive view. Both lists change in place, and a script must not
+--- modify them.
 ---@param options? hearsay.membership.start.options
 ---@return hearsay.membership.View
 function membership.start(options)
@@ -367,8 +395,8 @@ function membership.start(options)
   return self
 end
 
---- Registers a function that is called when a node has become a neighbour, or is one no longer.
----@param fn fun(id: string, is_up: boolean) must not wait
+--- Registers a function that is called when a node becomes a neighbour or stops being one.
+---@param fn fun(id: string, is_up: boolean) the listener, which must not wait
 function View:on_change(fn)
   if type(fn) ~= "function" then
     error("view:on_change: expected a function, got " .. type(fn), 2)
@@ -376,9 +404,10 @@ function View:on_change(fn)
   table.insert(self.listeners, fn)
 end
 
---- Lets a gossip policy run over the active view. All but `hub` and `direct` can.
----@param spread table what `gossip.start` has returned
----@return table # the same
+--- Makes a gossip policy use the active view as its neighbours. This works with every policy except
+--- `hub` and `direct`.
+---@param spread table the object that `gossip.start` returned
+---@return table # `spread`
 function View:serve(spread)
   spread.neighbours = self.neighbours
   spelling.fill()

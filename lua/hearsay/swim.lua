@@ -3,16 +3,26 @@
 --     local detector = swim.start { period = 1, suspicion = 5 }
 --     detector:on_change(function(id, state) node.log("%s is %s", id, state) end)
 --
--- Once a period a node pings the next of the others, which it visits in a random order. Without an
--- answer within `timeout` it asks some `helpers` to ping that node too. If the period ends without
--- an answer, the node is *suspect*, and after `suspicion` seconds it is *dead*. Such news rides on
--- pings and answers. A node that hears it of itself refutes it with a higher *incarnation* number.
+-- If every node sent heartbeats to every other node, its load would grow with the cluster. In SWIM,
+-- a node pings just one peer per period, and goes through its peers in a random order. If no ack
+-- arrives within `timeout`, it asks a few other nodes, the `helpers`, to ping that peer for it. If
+-- the period ends without an ack, the peer becomes *suspect*, and after `suspicion` seconds it is
+-- declared *dead*. These state changes, called *news* here, are piggybacked on pings and acks. A
+-- node that hears that it is suspected refutes this by raising its *incarnation* number.
 --
--- A node that calls `detector:leave()` tells all others, and is then *left* for them. Only a node
--- that misses this message can hold it suspect or dead, until it hears the news from another.
+--     swim_ping      asks the receiver for an ack. With `all`, both sides send all that they know
+--     swim_ping_for  asks the receiver to ping `target`, and to ack only if the target does
+--     swim_ack       the reply to either request
+--
+-- Invariants: only a node itself raises its incarnation. News with a higher incarnation replaces
+-- news with a lower one. Within an incarnation, a state only moves forward in the order alive,
+-- suspect, dead, left. So late or duplicate news never undoes a refutation.
+--
+-- A node that calls `detector:leave()` notifies all other nodes, which mark it as *left*. A node
+-- that misses this message may mark it suspect or dead until the news arrives from another node.
 -- That can happen if a node leaves just after a partition.
 --
--- Each node can have a little *metadata*, such as its zone or version, which travels with its news:
+-- Each node can publish a little *metadata*, such as its zone or version, along with its state:
 --
 --     local detector = swim.start()
 --     detector:set_metadata({ zone = "east" })
@@ -25,22 +35,24 @@
 --       return ok and { type = "leave_ok" }, err
 --     end)
 --
--- Cost: a node sends two messages a period, a ping and an answer; a ping that fails costs up to
--- four more for each helper. Some node suspects a failed one after about two periods, and the news
--- reaches all in a number of periods that grows with log(n).
+-- Cost: a node sends two messages per period on average, a ping and an ack. A failed ping costs up
+-- to four more messages for each helper. A failed node is first suspected after about two periods,
+-- and the news reaches all nodes in O(log n) periods.
 --
--- Survives loss, crashes, restarts and partitions.
+-- The protocol tolerates message loss, crashes, restarts and partitions.
 --
--- Source: Das, Gupta, Motivala, SWIM, 2002, with its suspicion, piggybacking and round-robin. The
--- members are those of `init`; one that has left is back once it restarts. Leaving and metadata
--- follow memberlist. It departs from the paper so that a cluster heals:
+-- Source: Das, Gupta, Motivala, SWIM, 2002, including its suspicion, piggybacking and round-robin
+-- probing. The members are the nodes listed in `init`, and a node that has left rejoins when it
+-- restarts. Leaving and metadata follow HashiCorp's memberlist. We depart from the paper so that a
+-- cluster recovers from a partition:
 --
--- - A node pings one of its dead now and then, which can refute that too. These pings, and the
---   first one after a start, exchange all that both nodes know, like memberlist's push/pull.
--- - News of a death only makes a node suspect, as when memberlist merges states. A node that was
---   cut off holds all others dead, and they must not believe that when it returns.
+-- - A node occasionally pings a node that it considers dead, which can then refute its death. These
+--   pings, and a node's pings from its start until the first ack, exchange the full state of both
+--   nodes, like memberlist's push/pull.
+-- - A report that a node is dead only makes it suspect, as when memberlist merges states. A node
+--   that was cut off considers all others dead, and they must not believe it when it returns.
 -- - A node pings a suspect itself before it declares it dead. As in Lifeguard (Dadgar, Phillips,
---   Currey, 2018), a ping tells a suspect of the suspicion, so the answer refutes it.
+--   Currey, 2018), the ping tells the suspect about the suspicion, so the ack can refute it.
 -- @module hearsay.swim
 
 local dispatch = require "hearsay.dispatch"
@@ -53,11 +65,12 @@ local own = require "hearsay.internal.own"
 local sorted = require "hearsay.sorted"
 local take_options = require "hearsay.take_options"
 
-local RANK = { alive = 1, suspect = 2, dead = 3, left = 4 } -- in one incarnation, the higher holds
+-- Within an incarnation, the higher rank wins.
+local RANK = { alive = 1, suspect = 2, dead = 3, left = 4 }
 local MAX_METADATA = 256 -- bytes of JSON
 local LEAVE_TIMEOUT = 5 -- seconds
-local NEWS = 6 -- items in a message, at most
-local REVISIT = 0.2 -- the chance in a period to ping one of the dead
+local NEWS = 6 -- max items of news that are gossiped in one message
+local REVISIT = 0.2 -- the probability, in each period, of pinging a dead node
 
 local OPTIONS = {
   period = { "number", default = 1, above = 0, finite = true },
@@ -69,32 +82,38 @@ local OPTIONS = {
 
 ---@class hearsay.swim.start.options
 ---@field period? number (default 1) seconds between pings; must exceed three round trips
----@field timeout? number (default 0.3) seconds until helpers are asked; less than `period`
----@field helpers? integer (default 3) nodes that are asked to ping
----@field suspicion? number (default 5) seconds that a suspect has to refute
----@field repeats? number (default 3) a node passes news on this many times log2(n)
+---@field timeout? number (default 0.3) seconds until helpers are asked; must be less than `period`
+---@field helpers? integer (default 3) how many nodes are asked to ping a peer that has not acked
+---@field suspicion? number (default 5) seconds that a suspect has to refute the suspicion
+---@field repeats? number (default 3) a node forwards each item of news `repeats` * log2(n) times
 
---- The metadata is JSON text. Only the node itself changes it, with a new incarnation.
+--- The state of one node, as it is gossiped. `metadata` is JSON text. Only the node itself changes
+--- its metadata, and it raises its incarnation when it does.
 ---@alias hearsay.swim.News {id: string, state: string, incarnation: integer, metadata: string?}
 
 ---@class hearsay.swim.Detector
----@field sent integer messages so far
+---@field sent integer how many messages the detector has sent
 ---@field options hearsay.swim.start.options
----@field known table<string, hearsay.swim.News?> by id; nil: alive in incarnation 0
----@field told table<string, integer?> by id, how often its news was passed on, until that is enough
----@field has_joined boolean another node has told it all that it knows
+---@field known table<string, hearsay.swim.News?> the latest news about each node; nil means alive
+---   in incarnation 0
+---@field told table<string, integer?> how often the news about each node has been forwarded; nil
+---   once it has been forwarded often enough
+---@field has_joined boolean whether this node has received another node's full state
 ---@field listeners fun(id: string, state: string)[]
----@field walk {at: integer, stride: integer, left: integer} through the peers
+---@field walk {at: integer, stride: integer, left: integer} the current round of pings; see
+---   new_walk
 local Detector = {}
 Detector.__index = Detector
 Detector.__hearsay_data = false
 
 local swim = {}
 
--- A node has only one detector. Its script may keep data in that object, so these are no fields.
+-- A node has only one detector. This state is kept outside the detector object, so that it cannot
+-- collide with fields that a script stores there.
 local has_left = false
 local own_metadata ---@type string?
-local outdated = {} ---@type table<string, true?> the nodes whose news of themselves has lost
+-- The nodes that have sent stale news about themselves. Our next message to each corrects it.
+local outdated = {} ---@type table<string, true?>
 local metadata_listeners = {} ---@type fun(id: string, metadata: any)[]
 
 local bury_later
@@ -106,7 +125,7 @@ local function news_of(self, id)
   return self.known[id] or { id = id, state = "alive", incarnation = 0 }
 end
 
--- The same news with another state.
+-- Returns a copy of the news with another state.
 ---@param news hearsay.swim.News
 ---@param state string
 ---@return hearsay.swim.News
@@ -114,8 +133,9 @@ local function in_state(news, state)
   return { id = news.id, state = state, incarnation = news.incarnation, metadata = news.metadata }
 end
 
--- Two lives of a node may use one incarnation for different metadata. Either wins everywhere, so
--- that the node hears of it, and refutes it if it is the wrong one.
+-- Whether `news` supersedes `old`. A restarted node may reuse an incarnation number with different
+-- metadata. Comparing the metadata makes all nodes pick the same version, so the node itself hears
+-- of that version and refutes it if it is wrong.
 ---@param news hearsay.swim.News
 ---@param old hearsay.swim.News
 ---@return boolean
@@ -128,7 +148,7 @@ local function is_newer(news, old)
   return (news.metadata or "") > (old.metadata or "")
 end
 
--- The truth about this node.
+-- Returns this node's actual state and metadata as news.
 ---@param incarnation integer
 ---@return hearsay.swim.News
 local function own_news(incarnation)
@@ -136,14 +156,15 @@ local function own_news(incarnation)
     metadata = own_metadata }
 end
 
--- Takes news if it is newer than what this node knows. It refutes wrong news of itself.
+-- Records news if it is newer than what this node knows, and notifies the listeners. False news
+-- about this node itself is refuted with a higher incarnation.
 ---@param self hearsay.swim.Detector
 ---@param news hearsay.swim.News
 local function learn(self, news)
   local id, old = news.id, news_of(self, news.id)
   if not is_newer(news, old) then
     if old.state == "left" and news.state == "suspect" then
-      self.told[id] = 0 -- somebody has missed it
+      self.told[id] = 0 -- some node has missed that it left, so spread that again
     end
     return
   elseif id == node.id then
@@ -174,7 +195,7 @@ local function is_member(id)
   return type(id) == "string" and dispatch.place_of(id) ~= nil
 end
 
----@param news any from a message
+---@param news any an unchecked value from a message
 ---@return boolean
 local function is_news(news)
   return type(news) == "table" and is_member(news.id) and RANK[news.state] ~= nil
@@ -182,9 +203,10 @@ local function is_news(news)
     and (news.metadata == nil or type(news.metadata) == "string" and #news.metadata <= MAX_METADATA)
 end
 
+-- Records the news in a message. A reported death counts only as a suspicion: see the header.
 ---@param self hearsay.swim.Detector
 ---@param from string
----@param list any from a message
+---@param list any the unchecked `news` field of the message
 local function learn_all(self, from, list)
   for _, news in ipairs(type(list) == "table" and list or {}) do
     if is_news(news) then
@@ -197,7 +219,7 @@ local function learn_all(self, from, list)
   end
 end
 
--- The first items of a list that fit into a message.
+-- Returns the longest prefix of a list that fits in a message, but at least its first item.
 ---@param list hearsay.swim.News[]
 ---@return hearsay.swim.News[]
 local function fitting(list)
@@ -212,9 +234,10 @@ local function fitting(list)
   return kept
 end
 
--- All that this node knows. If that is too much for a message, each gets another part of it.
+-- Returns all news that this node knows. If that is too much for one message, it returns `first`
+-- followed by as much as fits, starting from a random position.
 ---@param self hearsay.swim.Detector
----@param first hearsay.swim.News[] that it must have
+---@param first hearsay.swim.News[] the items that a partial list must include
 ---@return hearsay.swim.News[]
 local function all_news(self, first)
   local all = json.array()
@@ -229,8 +252,9 @@ local function all_news(self, first)
   return fitting(table.move(all, 1, start - 1, #first + 1, first))
 end
 
--- Adds news to a message: what was told least often. The receiver always hears if it is in doubt,
--- and that this node has refuted something. A message with `all` gets all that this node knows.
+-- Piggybacks on a message the news that has been forwarded least often. The message always includes
+-- this node's latest news about itself, and the news about the receiver if that is not alive or is
+-- `outdated`. A message with `all` gets all news that this node knows.
 ---@param self hearsay.swim.Detector
 ---@param to string
 ---@param body table
@@ -259,7 +283,8 @@ local function with_news(self, to, body)
   return body
 end
 
--- Sends a request. Returns whether it was answered in time.
+-- Sends a request with news, and records the news in the reply. Returns whether a reply came in
+-- time.
 ---@param self hearsay.swim.Detector
 ---@param to string
 ---@param body table
@@ -272,7 +297,8 @@ local function ask(self, to, body, timeout)
   return reply ~= nil
 end
 
--- Declares a suspect dead unless it refutes that in time. It gets a last ping.
+-- Waits for `suspicion` seconds, and then declares a suspect dead unless it has refuted the
+-- suspicion. Pings the suspect once more before the time is up.
 ---@param self hearsay.swim.Detector
 ---@param news hearsay.swim.News
 function bury_later(self, news)
@@ -285,8 +311,8 @@ function bury_later(self, news)
   learn(self, in_state(news, "dead"))
 end
 
--- A walk that visits each of so many places once: its stride has no divisor in common with their
--- number. It needs no list, which would take each node of a large cluster megabytes.
+-- Returns a random walk that visits each of `count` positions once, because its stride is coprime
+-- to `count`. A shuffled list would cost each node of a large cluster megabytes.
 ---@param count integer
 ---@return {at: integer, stride: integer, left: integer}
 local function new_walk(count)
@@ -302,7 +328,8 @@ local function new_walk(count)
   end
 end
 
--- The next peers of a walk that are neither dead nor left; fewer if there are no more.
+-- Advances a walk, and returns its next `count` peers, skipping `but` and those that are dead or
+-- have left. Returns fewer if the walk ends.
 ---@param self hearsay.swim.Detector
 ---@param walk {at: integer, stride: integer, left: integer}
 ---@param count integer
@@ -320,6 +347,8 @@ local function next_peers(self, walk, count, but)
   return ids
 end
 
+-- Pings a peer, first directly and then through helpers, and suspects it if no ack arrives within
+-- the period.
 ---@param self hearsay.swim.Detector
 ---@param target string
 local function probe(self, target)
@@ -359,7 +388,8 @@ local function begin_period(self)
   end
 end
 
--- Pings peers in turn until enough of them have taken this node's news. Returns how many have.
+-- Pings peers one at a time until `helpers` of them (at least one) have confirmed that this node is
+-- leaving, or the deadline passes. Returns how many have confirmed it.
 ---@param self hearsay.swim.Detector
 ---@param peers string[]
 ---@param deadline number
@@ -372,16 +402,18 @@ local function tell_of_leaving(self, peers, deadline)
     if timeout <= 0 or confirmed >= math.max(1, self.options.helpers) then
       break
     elseif not ask(self, id, { type = own.types.swim_ping }, timeout) then
-      node.sleep(math.max(0, began + timeout - node.now())) -- after an error, not only a time-out
-    elseif self.known[node.id] == news then -- else the peer knew a higher incarnation
+      -- An error reply may come before the timeout.
+      node.sleep(math.max(0, began + timeout - node.now()))
+    elseif self.known[node.id] == news then -- otherwise the peer knew a higher incarnation
       confirmed = confirmed + 1
     end
   end
   return confirmed
 end
 
--- Sends this node's news to each peer once, since gossip may be slower than a peer's next ping.
--- Nobody waits for the answers, which the msg_id makes late replies.
+-- Sends this node's news directly to each peer, since gossip may not reach a peer before that peer
+-- next pings this node. No task waits for the acks: with msg_id 0, they are dropped as late
+-- replies.
 ---@param self hearsay.swim.Detector
 ---@param peers string[]
 local function tell_all(self, peers)
@@ -418,7 +450,7 @@ function swim.start(options)
     if own_metadata and not self.known[node.id] then
       announce(self)
     end
-    if node.peers[1] then -- each node has its own phase
+    if node.peers[1] then -- a random delay keeps the nodes from pinging in step
       local function tick()
         if node.all_started() and not has_left then
           begin_period(self)
@@ -433,7 +465,7 @@ function swim.start(options)
   return self
 end
 
---- What this node believes of another.
+--- Returns the state of a node, as far as this node knows.
 ---@param id string
 ---@return string # "alive", "suspect", "dead" or "left"
 function Detector:state(id)
@@ -441,7 +473,7 @@ function Detector:state(id)
   return self.known[id] and self.known[id].state or "alive"
 end
 
---- The nodes in a state, in the order of their ids.
+--- Returns the ids of the nodes that are in a given state, sorted.
 ---@param state string "alive", "suspect", "dead" or "left"
 ---@return string[]
 function Detector:all(state)
@@ -457,7 +489,7 @@ function Detector:all(state)
 end
 
 --- Registers a function that is called when the state of a node has changed.
----@param fn fun(id: string, state: string) must not wait. An error in it is logged
+---@param fn fun(id: string, state: string) the listener, which must not wait. Its errors are logged
 function Detector:on_change(fn)
   if type(fn) ~= "function" then
     error("detector:on_change: expected a function, got " .. type(fn), 2)
@@ -465,8 +497,8 @@ function Detector:on_change(fn)
   table.insert(self.listeners, fn)
 end
 
---- Sets the metadata of this node. The others learn it within a few periods. It is not stored, so
---- set it at each start.
+--- Sets the metadata of this node. The other nodes learn it within a few periods. It is not stored
+--- on disk, so set it at each start.
 ---@param metadata any a value of up to 256 bytes of JSON, or nil
 function Detector:set_metadata(metadata)
   expect.object(self, "set_metadata")
@@ -482,9 +514,9 @@ function Detector:set_metadata(metadata)
   end
 end
 
---- The latest metadata that this node has heard of a node, also of one that is dead or has left.
+--- Returns the latest known metadata of a node, even if that node is dead or has left.
 ---@param id string
----@return any # a copy; nil if it knows none
+---@return any # a copy of the metadata, or nil if none is known
 function Detector:metadata(id)
   expect.that("detector:metadata", type(id) == "string", "a node's id", id)
   local text = news_of(self, id).metadata
@@ -492,7 +524,7 @@ function Detector:metadata(id)
 end
 
 --- Registers a function that is called when the metadata of a node has changed.
----@param fn fun(id: string, metadata: any) must not wait. An error in it is logged
+---@param fn fun(id: string, metadata: any) the listener, which must not wait. Its errors are logged
 function Detector:on_metadata(fn)
   expect.object(self, "on_metadata")
   if type(fn) ~= "function" then
@@ -501,11 +533,12 @@ function Detector:on_metadata(fn)
   table.insert(metadata_listeners, fn)
 end
 
---- Leaves the group until this node restarts. It stops pinging, and waits until `helpers` other
---- nodes have confirmed that. Then it sends each node one message, and the process can end.
----@param timeout? number (default 5) seconds
----@return true? ok at least one node has confirmed it, or all others are dead or have left
----@return any err `timeout`. The node has left all the same, and tells those that ping it
+--- Leaves the cluster until this node restarts. The node stops probing, and waits until `helpers`
+--- other nodes have confirmed that it is leaving. It then notifies each live node directly, after
+--- which the process can exit.
+---@param timeout? number (default 5) seconds to wait for the confirmations
+---@return true? ok true if at least one node confirmed, or if all others are dead or have left
+---@return any err a `timeout` error. The node has still left, and says so to nodes that ping it
 function Detector:leave(timeout)
   if type(timeout or 0) ~= "number" or not node.id then
     error("detector:leave: expected seconds or nothing, and a call after init", 2)

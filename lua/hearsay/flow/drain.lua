@@ -1,14 +1,15 @@
---- The drains of hearsay.flow. A node's flows may share one queue, which empties only if all of
---- them hold back together. So a node has one drain at a time, and its flows join that one.
+--- Coordinates the drains of hearsay.flow, in which flows send very little so that they can measure
+--- the minimum RTT again. A node's flows may share one queue, which empties only if all of them
+--- slow down together. So a node has one drain at a time, and its flows join that drain.
 
 local rtts = require "hearsay.flow.rtt"
 
-local PERIOD = 10 -- seconds from one drain to the next, at least
-local PERIOD_IN_LENGTHS = 4 -- the same, in lengths of the previous drain
+local PERIOD = 10 -- min seconds between the starts of two drains
+local PERIOD_IN_LENGTHS = 4 -- the same minimum, as a multiple of the previous drain's length
 
 ---@class hearsay.flow.Drain
 ---@field began_at number
----@field empty_at number a message that is sent from then on meets no queue of this node
+---@field empty_at number when this node's queue is expected to be empty
 ---@field ends_at number
 local Drain = {}
 Drain.__index = Drain
@@ -21,10 +22,10 @@ local function new(now)
   return setmetatable({ began_at = now, empty_at = now, ends_at = now }, Drain)
 end
 
-local latest = new(-PERIOD) -- of this node
+local latest = new(-PERIOD) -- this node's latest drain
 
 --- Returns the drain that is under way, if any.
----@param may_begin boolean whether to begin one, if the previous one is long enough ago
+---@param may_begin boolean whether to begin a drain if enough time has passed since the last one
 ---@param now number
 ---@return hearsay.flow.Drain?
 function drains.current(may_begin, now)
@@ -35,7 +36,8 @@ function drains.current(may_begin, now)
   return now <= latest.ends_at and latest or nil
 end
 
---- Gives the queue of one more flow the time to empty, which is that flow's latest RTT.
+--- Adds a flow to the drain. Extends the drain so that the flow's queue has time to empty, which
+--- takes about the flow's latest RTT.
 ---@param rtt number
 ---@param now number
 function Drain:join(rtt, now)
@@ -46,11 +48,12 @@ function Drain:join(rtt, now)
 end
 
 ---@param stamp number
----@return boolean # whether the message with that stamp has met no queue of this node
+---@return boolean # whether the message with that stamp was sent while the queue was empty
 function Drain:was_empty(stamp)
   return stamp >= self.empty_at and stamp < self.ends_at
 end
 
+-- Ends the drain at `time` at the latest.
 ---@param time number
 function Drain:end_by(time)
   self.ends_at = math.min(self.ends_at, time)

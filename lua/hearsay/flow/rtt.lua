@@ -1,20 +1,20 @@
 --- The RTT estimator of hearsay.flow. All times are seconds.
 
 local MIN_TIMEOUT, MAX_TIMEOUT = 1, 4 -- an early timeout only costs a probe
-local EXPIRY = 30 -- without a sample, after which the estimates are forgotten
-local HALF_LIFE = 10 -- of `reordering`
+local EXPIRY = 30 -- seconds without a sample after which the estimates are discarded
+local HALF_LIFE = 10 -- seconds after which `reordering` is halved, unless it is seen again
 
 ---@class hearsay.flow.Rtt
 ---@field latest number the latest sample; 0 if there is none
----@field sampled_at? number when it was taken
+---@field sampled_at? number when the latest sample was taken
 ---@field smoothed? number the moving average of the samples
----@field deviation number their mean deviation
+---@field deviation number the mean deviation of the samples
 ---@field min number the lowest sample since the latest drain
----@field drained? number the moving average of the samples that drains have given
+---@field drained? number the moving average of the minimum RTTs that drains have measured
 ---@field newest_stamp number the highest stamp that an ack has echoed
----@field reordering number how far messages have lately overtaken each other. A queue keeps their
----   order, so this is the network's own jitter
----@field reordering_at number when it was last seen or halved
+---@field reordering number by how many seconds messages have recently overtaken each other. A queue
+---   keeps messages in order, so this measures the network's own jitter
+---@field reordering_at number when `reordering` was last observed or halved
 local Rtt = {}
 Rtt.__index = Rtt
 
@@ -32,7 +32,9 @@ function Rtt:is_expired(now)
   return self.sampled_at ~= nil and now - self.sampled_at > EXPIRY
 end
 
----@param keeps_min boolean true while bytes are in flight: the next sample includes their queue
+--- Discards the estimates.
+---@param keeps_min boolean whether to keep the minimum RTT. Pass true while bytes are in flight,
+---   because the next sample will include their queueing delay
 function Rtt:reset(keeps_min)
   self.latest, self.deviation, self.reordering = 0, 0, 0
   self.sampled_at, self.smoothed, self.drained = nil, nil, nil
@@ -41,14 +43,14 @@ function Rtt:reset(keeps_min)
   end
 end
 
---- Takes the stamp that an ack has echoed.
+--- Updates the estimates with the stamp that an ack has echoed.
 ---@param stamp number
 ---@param now number
 function Rtt:sample(stamp, now)
   local seconds = math.max(0, now - stamp)
   self.latest, self.sampled_at, self.min = seconds, now, math.min(self.min, seconds)
 
-  local capped = math.min(seconds, MAX_TIMEOUT) -- a paused peer says nothing about the network
+  local capped = math.min(seconds, MAX_TIMEOUT) -- a paused peer must not inflate the estimate
   if self.smoothed then
     self.deviation = 0.75 * self.deviation + 0.25 * math.abs(self.smoothed - capped)
     self.smoothed = 0.875 * self.smoothed + 0.125 * capped
@@ -65,19 +67,21 @@ function Rtt:sample(stamp, now)
   self.newest_stamp = math.max(self.newest_stamp, stamp)
 end
 
---- Takes the latest sample as the new minimum. Call it if that message has met no queue.
+--- Makes the latest sample the new minimum RTT. Call it if that sample's message was not queued.
 function Rtt:replace_min()
   self.min, self.drained = self.latest, (self.latest + (self.drained or self.latest)) / 2
 end
 
----@param min? number the least that it returns
+--- Returns how long to wait for an ack.
+---@param min? number a lower bound on the result
 ---@return number
 function Rtt:timeout(min)
   local estimate = 1.25 * (self.smoothed or 0) + 4 * self.deviation
   return math.max(min or MIN_TIMEOUT, math.min(estimate, MAX_TIMEOUT))
 end
 
---- A message is lost if one that was sent this much later has arrived. Call it after a sample.
+--- Returns the threshold for detecting loss: an unacked message is lost if a message that was sent
+--- this much later has arrived. Call it only after a sample.
 ---@return number
 function Rtt:reordering_window()
   local by_rtt = math.min(math.max(self.smoothed / 4, 2 * self.deviation), MIN_TIMEOUT)

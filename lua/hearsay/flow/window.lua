@@ -1,19 +1,20 @@
 --- The window controller of hearsay.flow, whose header explains the states.
 
 local MIN, INITIAL = 512, 4096 -- bytes
-local MAX_MESSAGES = 32 -- full messages in the largest window
+local MAX_MESSAGES = 32 -- the largest window, in full messages
 local MAX_GROWTH = 8 -- factor by which the window may grow in an RTT
-local TARGET_DELAY = 0.5 -- seconds that our messages may queue
-local MAX_TARGET_DELAY = 2 -- the same, where latency is long or varies
-local CONGESTED_DELAY = TARGET_DELAY / 2 -- seconds of delay that show a queue
-local DRAIN_AFTER = 2 -- seconds of congestion
+local TARGET_DELAY = 0.5 -- the queueing delay to aim for, in seconds
+local MAX_TARGET_DELAY = 2 -- the highest target, for routes whose latency is long or varies
+local CONGESTED_DELAY = TARGET_DELAY / 2 -- a longer delay counts as congestion
+local DRAIN_AFTER = 2 -- seconds of congestion after which a flow may begin a drain
 
 ---@class hearsay.flow.Window
 ---@field state "slow_start"|"steady"|"congested"
 ---@field bytes number
----@field uncongested_at? number the time of the latest sample without a queue, or of the first one
+---@field uncongested_at? number the time of the latest sample that showed no queue, or of the first
+---   sample if all showed one
 ---@field drain? hearsay.flow.Drain the latest drain that this flow has joined
----@field awaits_min? boolean whether that drain has yet to give it a new minimum RTT
+---@field awaits_min? boolean whether the flow still waits for that drain to measure the minimum RTT
 local Window = {}
 Window.__index = Window
 
@@ -34,8 +35,8 @@ function Window:is_draining(now)
   return self.drain ~= nil and now < self.drain.ends_at
 end
 
---- Returns the bytes that may be in flight now. A flow with a long RTT first joins the node's
---- drain, or begins one if it has been congested for long.
+--- Returns how many bytes may be in flight. A flow with a long RTT first joins the node's current
+--- drain, or may begin a drain if it has been congested for DRAIN_AFTER seconds.
 ---@param rtt hearsay.flow.Rtt
 ---@param limit integer the bytes of a full message
 ---@param now number
@@ -52,9 +53,10 @@ function Window:allowance(rtt, limit, now)
   return self:is_draining(now) and MIN or math.min(self.bytes, MAX_MESSAGES * limit)
 end
 
---- Call it after each RTT sample. The first message that met an empty queue gives the new minimum.
+--- Call it after each RTT sample. During a drain, the first sample whose message was sent into an
+--- empty queue becomes the new minimum RTT.
 ---@param rtt hearsay.flow.Rtt
----@param stamp number of the sample's message
+---@param stamp number the stamp that the ack has echoed
 function Window:on_sample(rtt, stamp)
   if self.awaits_min and self.drain:was_empty(stamp) then
     self.awaits_min = false
@@ -63,10 +65,11 @@ function Window:on_sample(rtt, stamp)
   end
 end
 
---- Scales the window so that the queueing delay would meet the target. It scales the bytes that
---- were in flight, and not the window itself, so flows that share a queue do not overshoot.
----@param rtt hearsay.flow.Rtt whose latest sample is from a message with items
----@param in_flight integer the bytes that were in flight with that message
+--- Resizes the window after an ack, so that the queueing delay approaches the target. It scales the
+--- bytes that were in flight rather than the window itself, so that flows that share a queue do not
+--- overshoot.
+---@param rtt hearsay.flow.Rtt the estimator; its latest sample must be from a message with items
+---@param in_flight integer the bytes in flight just after that message was sent
 ---@param limit integer the bytes of a full message
 function Window:on_ack(rtt, in_flight, limit)
   local now, delay, jitter = assert(rtt.sampled_at), rtt.latest - rtt.min, 2 * rtt.reordering
@@ -75,7 +78,7 @@ function Window:on_ack(rtt, in_flight, limit)
   else
     self.state, self.uncongested_at = self.state == "slow_start" and "slow_start" or "steady", now
   end
-  -- Latency that is long, or that varies without any queue, raises the target.
+  -- Raise the target on routes whose latency is long, or varies even without a queue.
   local variation = 2 * ((rtt.drained or rtt.min) - rtt.min)
   local target = math.min(math.max(TARGET_DELAY, rtt.min, variation), MAX_TARGET_DELAY) + jitter
   local target_rtt = rtt.min + target
@@ -90,8 +93,9 @@ function Window:on_ack(rtt, in_flight, limit)
   end
 end
 
+--- Shrinks the window after a loss.
 ---@param rtt hearsay.flow.Rtt
----@param gap number seconds from the lost message to the one that has arrived
+---@param gap number seconds between sending the lost message and sending the acked one
 function Window:on_loss(rtt, gap)
   if gap > 2 * rtt:timeout() then -- after an outage, the speed of the route is unknown again
     self.bytes = math.min(self.bytes, INITIAL)

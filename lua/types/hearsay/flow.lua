@@ -1,11 +1,12 @@
 ---@meta hearsay.flow
 -- Written by `make docs`.
 
----Flow control: decides how much a peer may be sent.
+---Flow control: decides how much data a node may send to a peer.
 ---
----A node that sends faster than the network carries builds a queue, which delays all its messages.
----A flow prevents that for one numbered sequence of items, such as the values of a set. It sends
----nothing itself. Links (hearsay.gossip.link) and outboxes have one for each peer:
+---A node that sends faster than the network can carry builds up a queue, which delays all its
+---messages. A flow prevents this for one numbered sequence of items, such as the values of a set.
+---The flow only keeps the accounts, and its caller sends the messages. Links (hearsay.gossip.link)
+---and outboxes have one flow for each peer:
 ---
 ---    local peer, items = flow.new(), {}
 ---
@@ -26,22 +27,25 @@
 ---      if peer:is_silent() then node.send("n1", { type = "probe", stamp = peer:stamp() }) end
 ---    end)
 ---
----Each message has a *stamp*, the time at which it was sent. An *ack* says up to which position the
----peer has all items. If the peer acks at once, it echoes the stamp, which gives a sample of the
----round-trip time (RTT). When `is_silent`, the caller must send a *probe*: a stamp without items.
----If an ack echoes a stamp but lacks items that were sent well before it, `sent` goes back to them.
+---Each message carries a *stamp*, the time at which it was sent. An *ack* reports the position up
+---to which the peer has all items. If the peer acks at once, it echoes the stamp, which gives a
+---sample of the round-trip time (RTT). When `is_silent` returns true, the caller must send a
+---*probe*: a message with a stamp but no items. If an ack echoes a stamp but does not cover items
+---that were sent well before that stamp, those items count as lost. `sent` then moves back, so that
+---the caller sends them again.
 ---
----The *window* bounds the bytes in flight. It follows the *queueing delay*, which is the RTT minus
----the minimum RTT, and aims at half a second. So it also adapts to weights that a script cannot
----see, such as those of `--payload`. A loss halves it. The window is in one of three states:
+---The *window* limits the bytes in flight. The flow sizes it to keep the *queueing delay*, which is
+---the RTT minus the minimum RTT, at about half a second. Because it measures delay, it also adapts
+---to message sizes that a script cannot see, such as the padding of `--payload`. A loss halves the
+---window. The window is in one of three states:
 ---
 ---    slow_start   no sample has shown a queue; the window grows up to eightfold in an RTT
----    congested    the latest sample showed a queue; the window shrinks if that is too long
----    steady       the queue has gone; the window grows with more care than in slow_start
+---    congested    the latest sample showed a queue; the window shrinks if the delay is too long
+---    steady       the queue has emptied; the window grows more slowly than in slow_start
 ---
----After 30 s without a sample, a flow returns to slow_start with 4 KiB. A route that has become
----slower looks like a queue, so a flow that stays congested *drains*, at most every 10 s: it uses
----the smallest window until its queue is empty, and then measures the minimum RTT again.
+---After 30 s without a sample, a flow returns to slow_start with a window of 4 KiB. A route whose
+---latency has risen looks like a queue, so a flow that stays congested *drains*, at most every 10
+---s: it uses the smallest window until its queue is empty, and then measures the minimum RTT again.
 ---
 ---Invariants:
 ---
@@ -54,77 +58,81 @@
 ---7. Each stamp of a flow is greater than the one before.
 ---
 ---Sources: RFC 6298 for the timeout, RFC 8985 for detecting loss by time, FAST TCP for a window
----that follows the queueing delay, and BBR for draining the queue.
+---that follows the queueing delay, and BBR for draining the queue. Unlike in RFC 6298, a timeout
+---leads only to a probe and not to a retransmission, so the timeout can be short: 4 s at most.
 ---@class hearsay.flow
 local flow = {}
 
----The bytes of items that one message may carry; a larger single item travels alone. It is 64 KiB,
----or a sixteenth of the transport's longest line if that is less: `max_payload` of NATS, or
----`--max-line` of the simulator.
+---Returns the max bytes of items in one message; a larger item is sent alone. The limit is 64 KiB,
+---or a sixteenth of the transport's longest line if that is less. The longest line is
+---`max_payload` with NATS, and `--max-line` in the simulator.
 ---@return integer
 function flow.limit() end
 
----Replaces the 64 KiB of `flow.limit` for this node.
----@param bytes integer from 1
+---Replaces the default 64 KiB of `flow.limit` for this node.
+---@param bytes integer the new limit, at least 1
 function flow.set_limit(bytes) end
 
----The bytes of the largest item that the transport can carry.
+---Returns the size in bytes of the largest item that the transport can carry.
 ---@return integer
 function flow.capacity() end
 
----Whether the transport can carry an item. If not, a warning in the node's log names the item,
----once, and the caller should skip it.
+---Returns whether the transport can carry an item. If it cannot, this logs a warning, once for
+---each item, and the caller should skip the item.
 ---@param text string the item as JSON
 ---@return boolean
 function flow.can_carry(text) end
 
----Makes the flow to one peer, at position 0. Callers read its fields `sent` and `confirmed`.
+---Creates a flow to one peer, at position 0. Callers may read its fields `sent` and `confirmed`.
 ---@return hearsay.flow.Flow
 function flow.new() end
 
 ---@class hearsay.flow.Flow
 local a_flow = {}
 
----Makes another flow to the same peer, at position 0. It starts with the estimates of this one.
+---Creates another flow to the same peer, at position 0, with a copy of this flow's RTT estimates
+---and window.
 ---@return hearsay.flow.Flow
 function a_flow:fork() end
 
----Forgets what is in flight, and goes on from a position. Keeps the window and the RTT.
+---Forgets the messages in flight, and continues from a position. Keeps the window and the RTT
+---estimates.
 ---@param position integer the peer has all items up to here
 function a_flow:rewind(position) end
 
----The seconds to wait for an ack, by the measured RTT.
----@param min? number the least that it returns; default 1
+---Returns how many seconds to wait for an ack, based on the measured RTT.
+---@param min? number a lower bound on the result; default 1
 ---@return number
 function a_flow:timeout(min) end
 
----Whether items are in flight, and the peer has acked none for a timeout. Then probe it.
----@param min? number as for `timeout`
+---Returns whether items are in flight and the peer has acked none of them within the timeout. If
+---so, the caller should send a probe.
+---@param min? number a lower bound on the timeout, in seconds; default 1
 ---@return boolean
 function a_flow:is_silent(min) end
 
----The bytes of items that the next message may carry; 0 if the sender must wait.
+---Returns how many bytes of items the next message may carry, or 0 if the sender must wait.
 ---@return integer
 function a_flow:room() end
 
----Whether the next message should ask for an ack at once: the flow drains, or much is in flight
----and the RTT has not been measured lately.
+---Returns whether the next message should ask for an immediate ack. The flow needs one while it
+---drains, and when more than 4 KiB are in flight and the latest RTT sample is over a second old.
 ---@return boolean
 function a_flow:needs_answer() end
 
----A stamp for a probe: the time, and greater than all earlier stamps.
+---Returns a stamp for a probe: the current time, raised if needed to exceed all earlier stamps.
 ---@return number
 function a_flow:stamp() end
 
----Notes a message with the items after `sent`.
----@param last integer the position of its last item
----@param bytes integer the size of its items
----@return number # stamp for the message
+---Records that the caller is sending a message with the items that follow `sent`.
+---@param last integer the position of the message's last item
+---@param bytes integer the total size of the message's items
+---@return number # stamp the stamp to put in the message
 function a_flow:record(last, bytes) end
 
----Takes an ack. Late and repeated ones do no harm.
+---Processes an ack from the peer. Late and duplicate acks are harmless.
 ---@param got integer the peer has all items up to this position
----@param stamp? number of the message that the peer has acked without waiting. Only such an ack shows the RTT and losses
+---@param stamp? number the echoed stamp, if the peer acked that message without delay. Only an ack with a stamp can measure the RTT or reveal a loss
 function a_flow:confirm(got, stamp) end
 
 return flow

@@ -6,16 +6,26 @@
 ---    local detector = swim.start { period = 1, suspicion = 5 }
 ---    detector:on_change(function(id, state) node.log("%s is %s", id, state) end)
 ---
----Once a period a node pings the next of the others, which it visits in a random order. Without an
----answer within `timeout` it asks some `helpers` to ping that node too. If the period ends without
----an answer, the node is *suspect*, and after `suspicion` seconds it is *dead*. Such news rides on
----pings and answers. A node that hears it of itself refutes it with a higher *incarnation* number.
+---If every node sent heartbeats to every other node, its load would grow with the cluster. In SWIM,
+---a node pings just one peer per period, and goes through its peers in a random order. If no ack
+---arrives within `timeout`, it asks a few other nodes, the `helpers`, to ping that peer for it. If
+---the period ends without an ack, the peer becomes *suspect*, and after `suspicion` seconds it is
+---declared *dead*. These state changes, called *news* here, are piggybacked on pings and acks. A
+---node that hears that it is suspected refutes this by raising its *incarnation* number.
 ---
----A node that calls `detector:leave()` tells all others, and is then *left* for them. Only a node
----that misses this message can hold it suspect or dead, until it hears the news from another.
+---    swim_ping      asks the receiver for an ack. With `all`, both sides send all that they know
+---    swim_ping_for  asks the receiver to ping `target`, and to ack only if the target does
+---    swim_ack       the reply to either request
+---
+---Invariants: only a node itself raises its incarnation. News with a higher incarnation replaces
+---news with a lower one. Within an incarnation, a state only moves forward in the order alive,
+---suspect, dead, left. So late or duplicate news never undoes a refutation.
+---
+---A node that calls `detector:leave()` notifies all other nodes, which mark it as *left*. A node
+---that misses this message may mark it suspect or dead until the news arrives from another node.
 ---That can happen if a node leaves just after a partition.
 ---
----Each node can have a little *metadata*, such as its zone or version, which travels with its news:
+---Each node can publish a little *metadata*, such as its zone or version, along with its state:
 ---
 ---    local detector = swim.start()
 ---    detector:set_metadata({ zone = "east" })
@@ -28,31 +38,33 @@
 ---      return ok and { type = "leave_ok" }, err
 ---    end)
 ---
----Cost: a node sends two messages a period, a ping and an answer; a ping that fails costs up to
----four more for each helper. Some node suspects a failed one after about two periods, and the news
----reaches all in a number of periods that grows with log(n).
+---Cost: a node sends two messages per period on average, a ping and an ack. A failed ping costs up
+---to four more messages for each helper. A failed node is first suspected after about two periods,
+---and the news reaches all nodes in O(log n) periods.
 ---
----Survives loss, crashes, restarts and partitions.
+---The protocol tolerates message loss, crashes, restarts and partitions.
 ---
----Source: Das, Gupta, Motivala, SWIM, 2002, with its suspicion, piggybacking and round-robin. The
----members are those of `init`; one that has left is back once it restarts. Leaving and metadata
----follow memberlist. It departs from the paper so that a cluster heals:
+---Source: Das, Gupta, Motivala, SWIM, 2002, including its suspicion, piggybacking and round-robin
+---probing. The members are the nodes listed in `init`, and a node that has left rejoins when it
+---restarts. Leaving and metadata follow HashiCorp's memberlist. We depart from the paper so that a
+---cluster recovers from a partition:
 ---
----- A node pings one of its dead now and then, which can refute that too. These pings, and the
----  first one after a start, exchange all that both nodes know, like memberlist's push/pull.
----- News of a death only makes a node suspect, as when memberlist merges states. A node that was
----  cut off holds all others dead, and they must not believe that when it returns.
+---- A node occasionally pings a node that it considers dead, which can then refute its death. These
+---  pings, and a node's pings from its start until the first ack, exchange the full state of both
+---  nodes, like memberlist's push/pull.
+---- A report that a node is dead only makes it suspect, as when memberlist merges states. A node
+---  that was cut off considers all others dead, and they must not believe it when it returns.
 ---- A node pings a suspect itself before it declares it dead. As in Lifeguard (Dadgar, Phillips,
----  Currey, 2018), a ping tells a suspect of the suspicion, so the answer refutes it.
+---  Currey, 2018), the ping tells the suspect about the suspicion, so the ack can refute it.
 ---@class hearsay.swim
 local swim = {}
 
 ---@class hearsay.swim.start.options
 ---@field period? number (default 1) seconds between pings; must exceed three round trips
----@field timeout? number (default 0.3) seconds until helpers are asked; less than `period`
----@field helpers? integer (default 3) nodes that are asked to ping
----@field suspicion? number (default 5) seconds that a suspect has to refute
----@field repeats? number (default 3) a node passes news on this many times log2(n)
+---@field timeout? number (default 0.3) seconds until helpers are asked; must be less than `period`
+---@field helpers? integer (default 3) how many nodes are asked to ping a peer that has not acked
+---@field suspicion? number (default 5) seconds that a suspect has to refute the suspicion
+---@field repeats? number (default 3) a node forwards each item of news `repeats` * log2(n) times
 
 ---Starts the detector. Call once, in the script's main part. `detector.sent` counts its messages.
 ---@param options? hearsay.swim.start.options
@@ -62,39 +74,40 @@ function swim.start(options) end
 ---@class hearsay.swim.Detector
 local a_detector = {}
 
----What this node believes of another.
+---Returns the state of a node, as far as this node knows.
 ---@param id string
 ---@return string # "alive", "suspect", "dead" or "left"
 function a_detector:state(id) end
 
----The nodes in a state, in the order of their ids.
+---Returns the ids of the nodes that are in a given state, sorted.
 ---@param state string "alive", "suspect", "dead" or "left"
 ---@return string[]
 function a_detector:all(state) end
 
 ---Registers a function that is called when the state of a node has changed.
----@param fn fun(id: string, state: string) must not wait. An error in it is logged
+---@param fn fun(id: string, state: string) the listener, which must not wait. Its errors are logged
 function a_detector:on_change(fn) end
 
----Sets the metadata of this node. The others learn it within a few periods. It is not stored, so
----set it at each start.
+---Sets the metadata of this node. The other nodes learn it within a few periods. It is not stored
+---on disk, so set it at each start.
 ---@param metadata any a value of up to 256 bytes of JSON, or nil
 function a_detector:set_metadata(metadata) end
 
----The latest metadata that this node has heard of a node, also of one that is dead or has left.
+---Returns the latest known metadata of a node, even if that node is dead or has left.
 ---@param id string
----@return any # a copy; nil if it knows none
+---@return any # a copy of the metadata, or nil if none is known
 function a_detector:metadata(id) end
 
 ---Registers a function that is called when the metadata of a node has changed.
----@param fn fun(id: string, metadata: any) must not wait. An error in it is logged
+---@param fn fun(id: string, metadata: any) the listener, which must not wait. Its errors are logged
 function a_detector:on_metadata(fn) end
 
----Leaves the group until this node restarts. It stops pinging, and waits until `helpers` other
----nodes have confirmed that. Then it sends each node one message, and the process can end.
----@param timeout? number (default 5) seconds
----@return true? # ok at least one node has confirmed it, or all others are dead or have left
----@return any # err `timeout`. The node has left all the same, and tells those that ping it
+---Leaves the cluster until this node restarts. The node stops probing, and waits until `helpers`
+---other nodes have confirmed that it is leaving. It then notifies each live node directly, after
+---which the process can exit.
+---@param timeout? number (default 5) seconds to wait for the confirmations
+---@return true? # ok true if at least one node confirmed, or if all others are dead or have left
+---@return any # err a `timeout` error. The node has still left, and says so to nodes that ping it
 function a_detector:leave(timeout) end
 
 return swim
