@@ -1,26 +1,28 @@
---- The option `topology` of a script: gives this node its neighbours in that graph.
+--- Implements the option `topology` of a script, which gives this node its neighbours in a graph.
 ---
---- Each of thousands of nodes may load this file, so it requires the others only when needed.
+--- Thousands of nodes may each load this file, so it requires other modules only when it needs
+--- them.
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 local spelling = require "hearsay.internal.spelling"
 
---- A node's part of a graph. For a file, the simulator sends it in `init`.
+--- What one node needs to know about a graph. For a graph file, the simulator sends this in `init`.
 ---@class hearsay.gossip.graph.Part
 ---@field neighbours string[]
----@field hops? integer across the graph
----@field centre? string if the graph is a star
+---@field hops? integer the number of hops across the graph
+---@field centre? string the centre, if the graph is a star
 ---@field warning? string
 
 local graph = {}
 
 local CHECKED = 300 -- the first node checks a topology message in clusters up to this size
 
---- Checks the option. Returns a built-in graph as its lower-case name, and others unchanged.
+--- Validates the option `topology`. Returns the lower-case name of a built-in graph, and any other
+--- graph unchanged.
 ---@param wanted any
 ---@return hearsay.internal.graph.Wanted? wanted
----@return string? why it is wrong
+---@return string? why the error, if the option is invalid
 function graph.read(wanted)
   if wanted == nil then
     return nil
@@ -68,7 +70,8 @@ local function why_odd(given)
   return checks.why_apart(cleaned, node.ids) or select(2, checks.both_ways(cleaned, node.ids))
 end
 
--- Puts a function around the script's handler of topology messages. Call it after the main part.
+-- Wraps the script's handler of `topology` messages, if it has one. Call it after the script's main
+-- part has run.
 ---@param around fun(handler: function, msg: table): any, any
 local function wrap_handler(around)
   local handler = dispatch.handlers.topology
@@ -79,7 +82,8 @@ end
 
 ---@param spread table
 local function follow_given(spread)
-  local taken = setmetatable({}, { __mode = "k" }) -- messages; the script may pass one on too
+  -- Messages already handled, since the script may call take_topology too.
+  local taken = setmetatable({}, { __mode = "k" })
   function spread.take_topology(_, msg)
     local given = msg.body.topology
     if taken[msg] or type(given) ~= "table" then

@@ -1,4 +1,4 @@
---- Warns once when another node gossips by a policy that this node cannot talk to.
+--- Warns once if another node runs a gossip policy that is incompatible with this node's policy.
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
@@ -25,7 +25,7 @@ local has_warned = {} ---@type table<string, true?> by the other policy
 ---@param src string
 ---@param message_type string
 ---@param ours string|table this node's policy
----@return boolean # whether it is from another policy
+---@return boolean # whether the message comes from another built-in policy
 function mismatch.warn(src, message_type, ours)
   local theirs = dispatch.place_of(src) and SENDERS[(message_type:gsub("^hearsay%.", ""))]
   if not theirs or theirs == ours then

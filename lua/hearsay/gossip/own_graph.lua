@@ -11,7 +11,7 @@ local built_count = 0 -- a script may have several graphs
 --- Checks the name of a built-in graph or of a file.
 ---@param wanted string
 ---@return string? name
----@return string? why it is wrong
+---@return string? why the error, if the name is invalid
 function own_graph.read_name(wanted)
   local topology_names = require "hearsay.topology.names"
   local name = require("hearsay.internal.graph").name_of(wanted)
@@ -79,7 +79,7 @@ local function declare_part(wanted, title, part)
   built_count = built_count + 1
   local built = { number = built_count, title = title, centre = part.centre }
   if type(wanted) == "string" and (dispatch.graphs or not is_file(wanted)) then
-    built.name = wanted -- the simulator knows its links
+    built.name = wanted -- the simulator can work out the links from the name
   else
     built.id, built.neighbours = node.id, part.neighbours
   end
@@ -87,7 +87,7 @@ local function declare_part(wanted, title, part)
   dispatch.declare(("built graph %x"):format(hash), text)
 end
 
---- This node's part of the graph. Raises if the graph cannot be built.
+--- Builds the graph, and returns this node's part of it. Raises an error if it cannot be built.
 ---@param wanted hearsay.internal.graph.Wanted
 ---@param needs_hops boolean
 ---@return hearsay.gossip.graph.Part

@@ -1,25 +1,39 @@
---- Plumtree: the values of each node travel along a tree, and announcements repair the trees.
+--- Plumtree: each node's values travel along a spanning tree, and announcements repair the trees.
 --
--- At first every link is *eager*: a node passes each new value on at once. A node that gets a value
--- twice *prunes* that link for values from the same first node, which leaves a tree. Once a window
--- nodes announce the ids of their values on all links (*ihave*), until they are confirmed
--- (hearsay.gossip.link). A node that still lacks an announced value after `timeout` asks for it
--- (*graft*), which makes that link eager again.
+-- Flooding is robust but sends many duplicates, and a tree sends none but breaks easily. Plumtree
+-- combines them. At first every link is *eager*: a node forwards each new value over it at once. A
+-- node that gets a duplicate *prunes* a link for all values from the same *root*, the node that got
+-- the value from a client. The remaining links form a tree. Once per window, nodes also announce
+-- their values' ids on all links. A node that still lacks an announced value after `timeout` asks
+-- for it, which *grafts* that link back into the tree.
 --
--- Cost, with e links among n nodes: n-1 messages a value, along the fastest paths. A node's first
--- values cost 2e - (n - 1) each, and the prunes. There are up to 2e announcements a window, and no
--- messages when nothing is new.
+--     plum_values   a value with its id and root, sent over the eager links
+--     plum_prune    asks the receiver to stop sending the values of one root
+--     plum_ihave    announces ids; hearsay.gossip.link repeats them until they are confirmed
+--     plum_graft    asks for missing values, and makes the link eager again for their roots
+--     plum_repair   carries the values that a graft asked for (hearsay.internal.transfer)
 --
--- Survives loss, partitions and restarts, as long as the neighbours form a connected graph. A lost
--- value arrives about a window and the timeout later. While messages are lost, links are grafted
--- and pruned again, and a value costs up to 2e. After a restart or a long outage the links compare
--- the values themselves, and those that they bring get no ids.
+-- Invariant: pruning never affects announcements. So a broken tree delays values, but loses none.
 --
--- Source: Leitao, Pereira, Rodrigues, Epidemic Broadcast Trees, 2007. The paper announces an id
--- once, on pruned links, and relies on a membership service to report failed links. Here ids are
--- announced on all links until they are confirmed. The paper has one tree for all values. Values
--- from several nodes prune it in several places at once, and it falls apart; so here each node has
--- its own. There is no optimization by hop counts: the first copy to arrive chooses the tree.
+-- Cost, with e links among n nodes: n-1 messages per value, along the fastest paths. Until a root's
+-- tree has formed, each of its values costs 2e - (n - 1) messages, plus the prunes. There are up to
+-- 2e announcements per window, and no messages when nothing is new.
+--
+-- The policy tolerates message loss, partitions and restarts, as long as the neighbours form a
+-- connected graph. A lost value is delayed by about a window plus `timeout`. While messages are
+-- being lost, links are repeatedly grafted and pruned, and a value costs up to 2e messages. After a
+-- restart or a long outage, the links' repair compares the values instead of the ids. Values that
+-- arrive that way have no id, and are not sent along the trees.
+--
+-- Source: Leitao, Pereira, Rodrigues, Epidemic Broadcast Trees, 2007. We depart from the paper in
+-- three ways:
+--
+-- - The paper announces an id once, on pruned links, and relies on a membership service to report
+--   failed links. We have no such service, so we announce ids on all links until they are
+--   confirmed.
+-- - The paper has one tree for all values. Concurrent values from different nodes prune that tree
+--   in several places at once, which disconnects it. So each root has its own tree.
+-- - Trees are not optimized by hop count. The first copy of a value to arrive decides the parent.
 -- @module hearsay.gossip.plumtree
 
 local flow = require "hearsay.flow"
@@ -36,9 +50,9 @@ local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
 local transfer = require "hearsay.internal.transfer"
 
-local JITTER = 0.25 -- part of the window
-local FIRST_GRAFT = 1024 -- bytes of ids in a graft; each answer raises that for the next one
-local GROWTH = 8
+local JITTER = 0.25 -- as a fraction of the window
+local FIRST_GRAFT = 1024 -- max bytes of ids in the first graft to a neighbour
+local GROWTH = 8 -- factor by which that limit grows after each complete answer
 
 local OPTIONS = {
   policy = { "string" },
@@ -49,7 +63,7 @@ local OPTIONS = {
 
 ---@class hearsay.gossip.plumtree.start.options
 ---@field window? number (default 1) mean seconds from one announcement on a link to the next
----@field timeout? number (default 0.5) seconds that a value may take after its announcement
+---@field timeout? number (default 0.5) seconds to wait for an announced value before asking for it
 ---@field retry? number (default 2) seconds until an unconfirmed announcement is repeated
 
 ---@class hearsay.gossip.plumtree.Missing
@@ -62,24 +76,25 @@ local OPTIONS = {
 ---@field ids hearsay.seen.seen the ids of the values, which this node announces
 ---@field entries table<string, any[]> by id: {id, value, root}. The root is the node that got the
 ---   value from a client
----@field senders table<string, string?> by id: the neighbour that sent it first
+---@field senders table<string, string?> by id: the neighbour that sent the value first
 ---@field trees table<string, { parent: string?, is_pruned: table<string, true?> }> by root
 ---@field missing hearsay.gossip.plumtree.Missing[] announced values that we wait for, oldest first
 ---@field missed table<string, hearsay.gossip.plumtree.Missing?> the items of `missing`, by id
 ---@field links table
----@field repairs hearsay.internal.transfer.Transfers the answers to grafts
----@field repaired_at number when a part of such an answer last came
----@field has_more table<string, true?> the neighbours whose last graft could not name all values
+---@field repairs hearsay.internal.transfer.Transfers sends and receives the answers to grafts
+---@field repaired_at number when a part of an answer to a graft last arrived
+---@field has_more table<string, true?> the neighbours from which we want more values than fitted in
+---   our last graft
 ---@field graft_bytes integer how many bytes of ids the next graft may carry
----@field is_waiting boolean whether a timer will look at the missing values
+---@field is_waiting boolean whether a timer is set to check the missing values
 local Plumtree = {}
 Plumtree.__index = Plumtree
 Plumtree.__hearsay_data = false
 
 local plumtree = { repairs = true }
 
---- Starts the trees. Set `neighbours` to a sparse graph: if all nodes are neighbours, each tree is
---- a star, and each node has a link to all others.
+--- Starts Plumtree. Set `neighbours` to a sparse graph: if all nodes are neighbours, each tree is a
+--- star, and each node keeps a link to every other node.
 ---@param options hearsay.gossip.plumtree.start.options
 ---@return hearsay.gossip.spread
 function plumtree.start(options)
@@ -137,7 +152,7 @@ function Plumtree:tree(root)
   return self.trees[root]
 end
 
--- Stores an entry and passes it on.
+-- Stores an entry and, if it is new, forwards it over the eager links of its root's tree.
 ---@param entry any[]
 ---@param from? string
 ---@return boolean # whether it is new
@@ -234,7 +249,8 @@ function Plumtree:next_holder(missing)
   end
 end
 
--- Asks for the values that are late.
+-- Sends grafts for the values that were announced more than `timeout` ago and are still missing.
+-- Forgets the values that have arrived, and those that no neighbour holds any more.
 function Plumtree:graft()
   local holders, wanted, still = {}, {}, {}
   local bytes, max_bytes = {}, math.min(self.graft_bytes, flow.limit()) -- by holder
@@ -264,7 +280,7 @@ function Plumtree:graft()
   self.missing = still
 end
 
--- Answers a graft: the neighbour gets these values, and all later ones from the same roots.
+-- Answers a graft: sends the requested values, and makes the link eager again for their roots.
 ---@param to string
 ---@param list any[] ids
 function Plumtree:give(to, list)

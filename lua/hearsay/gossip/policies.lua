@@ -1,4 +1,4 @@
---- The option `policy` of gossip.start: finds a built-in policy, or one of the user's.
+--- Resolves the option `policy` of gossip.start to a built-in policy or to a policy of the user.
 
 local policies = {}
 
@@ -40,7 +40,7 @@ local function has_word(list, word)
   return (" " .. list .. " "):find(" " .. word .. " ", 1, true) ~= nil
 end
 
---- The given options that belong only to other built-in policies, sorted.
+--- Returns the sorted names of the given options that belong only to other built-in policies.
 ---@param name string? the chosen built-in policy; if nil, the result is empty
 ---@param given table
 ---@return string[]
@@ -59,9 +59,9 @@ function policies.foreign_options(name, given)
   return found
 end
 
---- The given options that a built-in policy lacks, and that the script's default policy lists in
---- its `OPTIONS`. gossip.start drops these options, so that an argument can replace the user's
---- policy with a built-in policy.
+--- Returns the given options that the chosen built-in policy lacks, but that the script's default
+--- policy lists in its `OPTIONS`. gossip.start drops these options, so that an argument can replace
+--- the user's policy with a built-in policy.
 ---@param name string? the chosen built-in policy; if nil, the result is empty
 ---@param given table
 ---@param default any the default of the script's parameter `policy`
@@ -80,7 +80,7 @@ function policies.options_of_default(name, given, default)
   return found
 end
 
----@param name string of a file
+---@param name string a file name
 ---@return function? chunk
 local function find_file(name)
   for _, path in ipairs(require("hearsay.internal.script_files").places(name, arg[0])) do
@@ -96,16 +96,16 @@ end
 ---@return boolean
 local function can_require(name)
   for _, searcher in ipairs(package.searchers) do
-    if type((searcher(name))) == "function" then -- the last one may return nothing
+    if type((searcher(name))) == "function" then -- the last searcher may return no value at all
       return true
     end
   end
   return false
 end
 
--- Runs a file or a module once, as require does. Raises its errors.
+-- Loads a user's policy from a file or a module, only once, as require does. Its errors propagate.
 ---@param name string
----@return any # nil if there is none
+---@return any # nil if there is no such file or module
 local function load_own(name)
   if package.loaded[name] then
     return package.loaded[name]
@@ -120,10 +120,10 @@ local function load_own(name)
   return package.loaded[name]
 end
 
---- Finds a policy. Call it in a node.
+--- Finds and loads a policy. This works only inside a node.
 ---@param wanted any a built-in name, a module, a file or a table
 ---@return table? policy
----@return string? why there is none
+---@return string? why the error, if no policy was found
 function policies.find(wanted)
   local policy, name = wanted, policies.name_of(wanted)
   if name then

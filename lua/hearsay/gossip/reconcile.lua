@@ -4,18 +4,19 @@
 local flow = require "hearsay.flow"
 
 local SUMMARY_BYTES = 25
-local MIN_RANGES, FIRST_RANGES = 16, 256 -- in one request
+-- Ranges per request: the lower limit, and the initial number.
+local MIN_RANGES, FIRST_RANGES = 16, 256
 local TRIES = 4
 
 local reconcile = {}
 
---- The most summaries that one message may carry.
+--- Returns the max number of summaries that one message may carry.
 ---@return integer
 function reconcile.max_ranges()
   return math.max(MIN_RANGES, flow.limit() // SUMMARY_BYTES)
 end
 
---- Ranges of equal width that cover all hashes.
+--- Returns `count` ranges of equal width that together cover all hashes.
 ---@param count integer a power of two
 ---@return integer[]
 function reconcile.ranges(count)
@@ -32,7 +33,7 @@ end
 ---@param backlog hearsay.Backlog a backlog on which `begin` has been called
 ---@param open integer[] the ranges that are not settled yet
 ---@param ask fun(ranges: integer[]): string? returns the peer's summaries, or nil without an answer
----@return boolean # false if the peer does not answer; the backlog is then as it was
+---@return boolean # false if the peer does not answer; the backlog is then unchanged
 function reconcile.run(backlog, open, ask)
   local count, failures = FIRST_RANGES, 0
   while open[1] do

@@ -7,8 +7,8 @@ local node = require "hearsay"
 local policies = require "hearsay.gossip.policies"
 local spelling = require "hearsay.internal.spelling"
 
--- A policy that rejects an unknown option lists only its own options. This adds the options that
--- gossip.start has taken out before.
+-- A policy that rejects an unknown option lists only its own options in the error. This adds the
+-- options that gossip.start handles itself to that list.
 ---@param text string
 ---@return string
 local function with_own_options(text)
@@ -23,7 +23,7 @@ local function with_own_options(text)
   return start .. table.concat(require("hearsay.sorted").keys(is_known), ", ")
 end
 
--- Removes the options of other policies, and says so.
+-- Removes options that belong to other policies, and logs a note for each.
 ---@param options table
 ---@param names string[]
 ---@param policy_name string?
@@ -67,14 +67,14 @@ return function(options)
   drop_options(own, policies.options_of_default(name, own, (dispatch.defaults or {}).policy), name)
   local start = wanted and wanted ~= "star" and policy.start_without_star or policy.start
   local has_started, spread = pcall(start, own)
-  if not has_started then -- an error about an option names the script's line
+  if not has_started then -- an error about an option should point to the script's line
     local text = tostring(spread):match("gossip%.start: .*")
     error(text and with_own_options(text) or spread, text and 2 or 0)
   elseif type(spread) ~= "table" or type(spread.add) ~= "function" or not spread.values then
     error("gossip.start: the policy's start must return a table with values and a method add", 2)
   end
   spread.sends_to_all = policy.sends_to_all
-  if name then -- a user's own object stays as it is
+  if name then -- do not add methods to a user's own object
     spread.on_change = gossip.on_change
   end
   if type(options.policy) == "string" then

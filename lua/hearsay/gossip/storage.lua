@@ -5,8 +5,9 @@ local node = require "hearsay"
 
 local storage = {}
 
---- Returns a spread whose `add` stores the value first. A policy whose links repair need not spread
---- the values from the disk again.
+--- Returns a wrapper of a spread whose `add` writes the value to disk first. Values loaded from the
+--- disk are normally added and spread like new values. If the policy has `repairs` set, its links
+--- compare sets with their peers instead.
 ---@param spread table
 ---@param policy table
 ---@return table

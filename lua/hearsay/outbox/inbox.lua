@@ -14,7 +14,7 @@ local retries = require "hearsay.outbox.retries"
 local text_parts = require "hearsay.internal.text_parts"
 
 local FIRST_PAUSE, MAX_PAUSE = 1, 60 -- seconds
-local FEW = 100 -- entries; `receive` gets a bulk slice for more, or for a long one
+local FEW = 100 -- `receive` gets the larger (bulk) time slice for more entries, or for a long one
 
 --- Guards one call of `take` or `deliver` as a `<close>` value, and calls `recover` if that call
 --- raises an error. Only an attempt of `deliver` has `entries`.
@@ -90,7 +90,7 @@ function Inbox:recover(attempt)
   self.arrivals.got = self.got
   self.paused_until, self.pause = node.now() + self.pause, math.min(2 * self.pause, MAX_PAUSE)
   if not attempt.entries then
-    table.move({}, self.count + 1, #self.news, self.count + 1, self.news) -- drops the uncounted
+    table.move({}, self.count + 1, #self.news, self.count + 1, self.news) -- drop uncounted entries
   elseif self.may_repeat then
     self:put_back(attempt.entries)
   else

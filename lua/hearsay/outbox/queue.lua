@@ -15,7 +15,7 @@ local text_parts = require "hearsay.internal.text_parts"
 ---@field items table<integer, outbox.Item>
 ---@field first integer
 ---@field last integer
----@field taken integer the highest number that was ever in a message
+---@field taken integer the highest item number that has been sent
 ---@field bytes integer the total size of the items' texts
 local Queue = {}
 Queue.__index = Queue
@@ -49,7 +49,7 @@ end
 
 ---@param items outbox.Item[]
 function Queue:push(items)
-  table.move(items, 1, #items, self.last + 1, self.items) -- first, as it may run out of memory
+  table.move(items, 1, #items, self.last + 1, self.items) -- first, since it may run out of memory
   for i = 1, #items do
     self.last, self.bytes = self.last + 1, self.bytes + #items[i].text
   end
@@ -69,7 +69,8 @@ function Queue:renumbered()
   return new
 end
 
---- Puts the items after `body.from` into a message: a part, or at least one entry.
+--- Fills a message with the items after `body.from`: either one part, or as many whole entries as
+--- fit.
 ---@param body table the body of the message; its list `entries` must be empty
 ---@param room number how many bytes the items may take; the first item may exceed this limit
 ---@return integer last the number of the last item

@@ -13,7 +13,7 @@ local retries = {}
 
 --- Reports that a limit has interrupted the work, and that the work will be retried. Call this
 --- while the error is still unwinding the task.
----@param work string such as "outbox log: receiving from n1"
+---@param work string a description of the work, such as "outbox log: receiving from n1"
 function retries.note_failure(work)
   if not is_failing[work] then
     is_failing[work] = true

@@ -10,7 +10,7 @@ local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
 local timing = require "hearsay.gossip.hub.timing"
 
-local QUIET = 1 -- seconds until a leaf without values first greets its hub
+local QUIET = 1 -- seconds until a leaf's first tick, at which it greets its hub
 local FIELDS = { next = "number", time = "number", echo = "number?", window = "seconds?",
   aim = "number?", centre = "string?" }
 
@@ -31,7 +31,7 @@ local OPTIONS = {
 ---@field delay number the estimated one-way delay between this node and the hub, in seconds
 ---@field deviation number the smoothed mean deviation of the delay samples, in seconds
 ---@field aim? number the time, on the hub's clock, of the tick that the next up is meant for
----@field times table<string, number> the `time` of each node's last message
+---@field times table<string, number> the field `time` of the last message from each node
 ---@field [string] any
 
 local setup = {}
@@ -44,7 +44,7 @@ function setup.options(options)
 end
 
 -- Creates the state of the rounds, and registers the handlers of ups and downs.
----@param class table the methods of the round
+---@param class table the metatable with the methods of hearsay.gossip.hub
 ---@param options table
 ---@param values table a set of hearsay.seen
 ---@param on_star? fun(centre: string) called with the star's centre when an up or a down arrives
@@ -84,7 +84,7 @@ local function begin(self, centre)
 end
 
 --- Begins the rounds at init, with the first node as the hub.
----@param class table the methods of the round
+---@param class table the metatable with the methods of hearsay.gossip.hub
 ---@param options table the result of setup.options
 ---@return table spread
 function setup.on_star(class, options)
@@ -103,7 +103,7 @@ local function warn_of_hub_options(options)
 end
 
 --- Starts the batch policy, and switches to hub rounds if the graph turns out to be a star.
----@param class table the methods of the round
+---@param class table the metatable with the methods of hearsay.gossip.hub
 ---@param options table the result of setup.options
 ---@return table spread
 function setup.on_any_graph(class, options)

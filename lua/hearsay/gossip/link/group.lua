@@ -7,14 +7,14 @@ local own = require "hearsay.internal.own"
 
 ---@class hearsay.gossip.Group
 ---@field mode "one_set"|"two_sets"|"no_repair" see hearsay.gossip.link
----@field set hearsay.seen.seen the news to send
----@field into hearsay.seen.seen takes the news that arrives
+---@field set hearsay.seen.seen the set whose new values are sent as news
+---@field into hearsay.seen.seen the set to which incoming news is added
 ---@field whole hearsay.seen.seen the set that repairs compare and fill
 ---@field links table<string, hearsay.gossip.Link?> by node id; indexing creates a missing link
 ---@field list hearsay.gossip.Link[] the links that have been created so far
 ---@field recovered integer the last version of `whole` that came from the disk or from a repair
 ---@field old integer the values of `set` up to this version count as old
----@field next_old integer the version that replaces `old` next
+---@field next_old integer the value that `old` will get at its next update
 ---@field aged_at number when `old` was last replaced
 ---@field first_versions integer[] by the peer's place in node.ids: the version of `set` when the
 ---   link was created, or when it last noticed that the peer had restarted
@@ -22,11 +22,12 @@ local own = require "hearsay.internal.own"
 --- Tracks which versions of a peer's news have arrived. The news skips the values that the peer's
 --- repair sends, so `parts` tracks those values separately.
 ---@class hearsay.gossip.Inbox: hearsay.internal.arrivals.Arrivals
----@field complete_to integer the peer's highest version in a message without `link_owes`
+---@field complete_to integer the highest version that the peer has sent in a message without
+---   `link_owes`, that is, while it had no repair outstanding
 ---@field parts? { attempt: integer, arrivals: hearsay.internal.arrivals.Arrivals } tracks the
 ---   parts that have arrived from the latest attempt of the peer's repair
 
---- A link of link.lua. See link.all for the first five fields.
+--- The fields of a link, whose methods are in link.lua. link.all documents the first five fields.
 ---@class hearsay.gossip.Link
 ---@field id string
 ---@field place integer
@@ -35,14 +36,14 @@ local own = require "hearsay.internal.own"
 ---@field sent_at number
 ---@field group hearsay.gossip.Group
 ---@field kind? string the policy's name for its last message; nil until it has sent one
----@field type string that message's type on the wire
+---@field type string the type of that message on the wire, which may have the prefix "hearsay."
 ---@field sender hearsay.gossip.Sender sends the news; created on first use, as is the inbox
 ---@field repair? hearsay.gossip.Repair
 ---@field ["hearsay.inbox"] hearsay.gossip.Inbox
 ---@field ["hearsay.delivery"] "paced"|"unpaced"
----@field told integer the last ack that a message of the policy has carried
----@field answered integer the highest ack that a message of the peer's policy has carried
----@field waits_since? number when `silence` began
+---@field told integer the latest ack that we have sent in a message of the policy
+---@field answered integer the highest ack that the peer has sent in a message of its policy
+---@field waits_since? number since when our values have been unconfirmed; see Link:silence
 ---@field lags_since? number when the link first noticed that old values were still unsent
 ---@field has_restarted? boolean whether the peer has had an earlier session
 ---@field is_compared? boolean whether the policy compares the sets before it sends
@@ -58,14 +59,14 @@ local groups = {
 local all = {} ---@type hearsay.gossip.Group[]
 local session ---@type integer?
 
---- See link.session.
+--- Returns this node's session, a random number that changes when the node restarts.
 ---@return integer
 function groups.session()
   session = session or node.random(1 << 53)
   return session
 end
 
---- Acks a message at once.
+--- Acknowledges a message immediately, with a `link_ack`.
 ---@param link hearsay.gossip.Link
 ---@param body table the body of the message to acknowledge
 ---@param got integer the version to acknowledge
@@ -124,7 +125,7 @@ end
 --- nodes probably have these values already, so the links compare sets before sending them.
 ---@param set hearsay.seen.seen
 ---@param before integer
----@param source? string the node that sent them
+---@param source? string the node whose repair sent the values
 function groups.note_recovered(set, before, source)
   for _, group in ipairs(all) do
     if group.mode ~= "no_repair" and group.whole == set and before < #set then

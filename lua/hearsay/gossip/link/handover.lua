@@ -6,11 +6,11 @@
 local channel = require "hearsay.internal.channel"
 local node = require "hearsay"
 
-local WORTH_REPAIRING = 4096 -- bytes
+local WORTH_REPAIRING = 4096 -- a repair is worthwhile if more bytes than this are unsent
 local WORTH_COMPARING_AGAIN = 32 << 10 -- bytes; applies instead if the policy compares the sets
 local OLD = 2 -- seconds between updates of `group.old`; a value becomes old at its second update
-local SILENT = 4 -- seconds without an ack
-local SLOW = 10 -- seconds for which old values have waited on a congested link
+local SILENT = 4 -- seconds without an ack after which the peer counts as silent
+local SLOW = 10 -- seconds that old values may wait on a congested link before a repair
 
 local handover = {}
 
@@ -102,7 +102,8 @@ function handover.after_recovery(link, before)
   local version = #link.group.whole
   if link.group.mode == "two_sets" then
     want(link, before, version, true)
-  elseif link.kind and not link.is_compared then -- else its first message or the policy decides
+  -- Otherwise the first message or the policy decides.
+  elseif link.kind and not link.is_compared then
     want(link, before, version, true)
     link.sender:drop(before, version)
     link:publish()

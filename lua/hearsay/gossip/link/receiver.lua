@@ -52,7 +52,8 @@ local function merge(link, values, has_turn)
   if is_one_set then
     link:skip(before)
   end
-  if has_turn or not is_one_set then -- a slow link's repair has no turn, and its values are news
+  -- A slow link's repair has no turn, and its values count as news.
+  if has_turn or not is_one_set then
     groups.note_recovered(whole, before, link.id)
   end
   return count
@@ -61,8 +62,8 @@ end
 --- Merges the values of a part. Acks the part, unless a later attempt has begun.
 ---@param link hearsay.gossip.Link
 ---@param body table the part; its field `link_repair` is {attempt, from, version, has_turn}
----@param is_for_us boolean false if it was meant for an earlier session of this node
----@return integer count of the new values
+---@param is_for_us boolean false if the part was meant for an earlier session of this node
+---@return integer count how many of the values were new
 function receiver.take_part(link, body, is_for_us)
   local part = body.link_repair
   if not (type(part) == "table" and math.type(part[1]) == "integer"

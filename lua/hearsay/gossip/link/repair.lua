@@ -1,5 +1,22 @@
---- The sending side of a link's repair: finds out which of many old values the peer lacks, and
---- sends them beside the news. The header of hearsay.gossip.link has the states.
+--- The sending side of a link's repair, which helps a peer catch up after a restart or an outage.
+---
+--- Such a peer lacks many old values, and each of its neighbours has them. If the neighbours simply
+--- sent their backlogs, the peer would get every value many times. So they take turns (turns.lua),
+--- and each compares its set with the peer's set (reconcile.lua) and sends only the difference.
+--- handover.lua decides when a repair is needed, and receiver.lua is the peer's side.
+---
+--- One *attempt* exchanges these messages:
+---
+---     -> news with `link_ask`       checks that the peer is reachable
+---     <- link_ack                   has the size of the peer's set, and starts the attempt
+---     -> link_compare               asks for a turn and a summary of the peer's whole set
+---     -> link_compare, ..           asks for summaries of smaller ranges where the sets differ
+---     -> parts, with `link_repair`  carry the missing values; the peer acks each with a `link_ack`
+---     -> link_done                  ends the turn
+---
+--- Meanwhile, new values travel as news, and never wait for a repair. If an attempt fails or
+--- is stopped, its unconfirmed values go back into `wanted` for the next attempt. The header of
+--- hearsay.gossip.link lists the states of a repair, and the other invariants.
 
 local channel = require "hearsay.internal.channel"
 local json = require "hearsay.json"
@@ -10,11 +27,12 @@ local scope = require "hearsay.scope"
 local senders = require "hearsay.gossip.link.sender"
 local turns = require "hearsay.gossip.link.turns"
 
-local ALL = { 1 } -- the range of all hashes
+local ALL = { 1 } -- the range that covers all hashes
 local DIFFERENCE_BYTES = 75 -- the estimated bytes of summaries needed to find one difference
 local SAMPLE_BYTES = 4096 -- how many bytes of values we sample to estimate their mean size
 local FIRST_WAIT, MAX_WAIT = 1, 4 -- seconds that one request waits for a turn
-local FILL_GAP = 2 -- seconds without a part, after which a repair of this node counts as over
+-- Seconds without new values after which a peer's repair of our set counts as over.
+local FILL_GAP = 2
 
 --- A range of versions of the whole set.
 ---@class hearsay.gossip.Span
@@ -112,7 +130,8 @@ function Repair:wait_until_filled(size)
   end
 end
 
----@return table? reply with the size and the summary of the peer's set, once it is our turn
+--- Asks the peer for a turn, if the span needs one, and repeats the request while the peer is busy.
+---@return table? reply has the size and the summary of the peer's set; nil if the request failed
 function Repair:wait_for_turn()
   local wait = self.wanted.needs_turn and FIRST_WAIT or nil
   local reply = self:ask(ALL, wait)
@@ -127,7 +146,7 @@ end
 -- comparison saves the values that the peer may have. It costs summaries for each of the others.
 ---@param backlog hearsay.Backlog
 ---@param span hearsay.gossip.Span
----@param unknown integer how many values the peer has beside those that it has confirmed
+---@param unknown integer how many values the peer has besides those that it has confirmed to us
 ---@return boolean
 local function is_worth_comparing(backlog, span, unknown)
   local values, _, bytes = backlog:take(span.from, SAMPLE_BYTES)
@@ -153,8 +172,8 @@ function Repair:compare(backlog, summary)
   end)
 end
 
--- Puts back the values of an attempt that has ended before it could send. The policy's next probe
--- begins another attempt.
+-- If an attempt has ended before it could send, returns its span to `wanted`. The ack of the
+-- policy's next probe starts another attempt.
 function Repair:retry_later()
   if self.state == "waiting" or self.state == "comparing" then
     if self.taken then
@@ -192,7 +211,7 @@ function Repair:try(size, known)
   self.state, self.taken, self.wanted = "comparing", span, nil
   local flow, previous = self.link.sender.flow, self.flow
   if previous and previous.window.bytes > flow.window.bytes then
-    flow = previous -- that attempt has measured more of the route than the news has
+    flow = previous -- the previous attempt has grown a larger window than the news has
   end
   self.flow = flow:fork()
   local sender = senders.new(self.set, self, self.transmit, self.flow)
@@ -226,7 +245,8 @@ function Repair:proceed(sender)
   end
 end
 
---- Sends the next part. Its `from` and `version` are equal, since it has no news.
+--- Sends the next part, or a probe. The message's `from` and `version` are equal, since a part
+--- carries no news.
 ---@param is_probe? boolean
 function Repair:transmit(is_probe)
   local link, sender = self.link, assert(self.sender)

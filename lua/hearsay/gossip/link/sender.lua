@@ -4,8 +4,9 @@
 ---     0 ........ confirmed ........ sent ........ goal ........ the set's version
 ---        arrived        in flight      waits for room    waits for the policy
 ---
---- A value leaves the backlog if the peer has it, a repair has taken it, or no message can carry
---- it. `confirmed` and `sent` follow the flow's fields of the same names, but skip such values.
+--- A value leaves the backlog when the peer has it, when a repair takes it over, or if it is too
+--- large for any message. `confirmed` and `sent` follow the flow's fields of the same names, but
+--- skip such values.
 
 local backlog = require "hearsay.backlog"
 local flow = require "hearsay.flow"
@@ -13,7 +14,7 @@ local json = require "hearsay.json"
 
 local NO_VALUES = json.array()
 
---- See core/bind/backlog.c.
+--- The values of a set that one peer may lack. It is implemented in core/bind/backlog.c.
 ---@class hearsay.Backlog
 ---@field drop fun(self: hearsay.Backlog, from: integer, to: integer): integer
 ---@field next fun(self: hearsay.Backlog, version: integer): integer

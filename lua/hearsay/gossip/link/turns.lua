@@ -14,21 +14,22 @@ local node = require "hearsay"
 
 local LEASE = 4 -- seconds without values or a comparison, after which a turn expires
 local MAX_TURNS = 16
-local FIRST_DELAY, BACKOFF = 2, 3 -- seconds until another peer is admitted, and their growth factor
-local GRACE = 1 -- seconds in which a newly admitted peer can grow its window before we compare
+-- The seconds until an extra peer is admitted, and the factor by which that delay grows each time.
+local FIRST_DELAY, BACKOFF = 2, 3
+local GRACE = 1 -- seconds that a newly admitted peer gets to speed up before peers are compared
 local POLL = 0.5 -- seconds between checks for a free turn
 
 ---@class hearsay.gossip.Turn
----@field active_at number when its lease was last renewed
----@field parts integer the messages that have brought new values
+---@field active_at number when the turn's lease was last renewed
+---@field parts integer how many parts have brought new values in this turn
 
 ---@class hearsay.gossip.Turns
 ---@field held table<string, hearsay.gossip.Turn?> by peer
----@field received table<string, integer?> values from each peer since a turn was last given
+---@field received table<string, integer?> how many values each peer has sent since `given_at`
 ---@field allowed integer how many turns may be held at once
 ---@field given_at number when a turn was last given
 ---@field delay number seconds after `given_at` until a peer is admitted beyond `allowed`
----@field waiting integer peers that wait for a turn
+---@field waiting integer how many peers are waiting for a turn
 ---@field filled_at number when a repair last brought new values
 ---@field ended table a condition variable that `leave` notifies
 local Turns = {}
@@ -62,7 +63,7 @@ function Turns:count_held()
 end
 
 ---@param id string
----@return boolean # whether the peer has got a turn
+---@return boolean # whether the peer was given a turn
 function Turns:try_to_give(id)
   local count, now = self:count_held(), node.now()
   if count == 0 then
@@ -77,10 +78,10 @@ function Turns:try_to_give(id)
   return true
 end
 
---- Waits for a turn.
+--- Waits until a peer can be given a turn, or until the timeout.
 ---@param id string the peer
 ---@param timeout number seconds
----@return boolean # whether it has got one
+---@return boolean # whether the peer was given a turn
 function Turns:enter(id, timeout)
   local deadline = node.now() + timeout
   self.held[id], self.waiting = nil, self.waiting + 1

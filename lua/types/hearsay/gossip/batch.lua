@@ -1,25 +1,27 @@
 ---@meta hearsay.gossip.batch
 -- Written by `make docs`.
 
----Batch: once a window a node sends each neighbour all new values in one message.
+---Batch: once per window, a node sends each neighbour all new values in one message.
 ---
----A message carries the new values and confirms what has arrived (hearsay.gossip.link).
----Each node has its own timer, with jitter, so nodes that start together do not send together.
+---Sending each value at once costs a message per value and link. Batching trades delay for fewer
+---messages. The policy's only message, `batch`, carries the new values and acknowledges those that
+---have arrived. A link (hearsay.gossip.link) resends each value until the neighbour has confirmed
+---it. Each node has its own timer, with jitter, so nodes that start together do not send together.
 ---
----Cost: at most two messages a link and window, however many values there are, and none when
----nothing is new. On average a value waits half a window at each node that it passes. On a star it
----arrives within two windows and two hops; hearsay.gossip.hub keeps the timers in step, and needs
----one window.
+---Cost: at most two messages per link and window, however many values there are, and none when
+---nothing is new. On average, a value waits half a window at each node on its path. On a star it
+---arrives within two windows and two hops. hearsay.gossip.hub needs only one window, because it
+---synchronizes the timers.
 ---
----Survives loss, partitions and restarts, as long as the neighbours form a connected graph. A star
----depends on its hub.
+---The policy tolerates message loss, partitions and restarts, as long as the neighbours form a
+---connected graph. In a star, the centre is a single point of failure.
 ---@class hearsay.gossip.batch
 local batch = {}
 
 ---@class hearsay.gossip.batch.start.options
 ---@field window? number (default 0.5) mean seconds from one message on a link to the next
----@field jitter? number (default 0.1) the random part of each window, either way; less than 1
----@field retry? number (default 1) seconds until unconfirmed values are sent again; must exceed a round trip and a window
+---@field jitter? number (default 0.1) the fraction by which each window varies at random, in either direction; less than 1
+---@field retry? number (default 1) seconds until unconfirmed values are sent again; must exceed a round trip plus a window
 
 ---Starts sending batches.
 ---@param options hearsay.gossip.batch.start.options

@@ -1,35 +1,46 @@
 ---@meta hearsay.gossip.gossipsub
 -- Written by `make docs`.
 
----GossipSub: values flood a sparse mesh, and announcements outside of it repair the gaps.
+---GossipSub: values are flooded over a sparse mesh, and announcements to other neighbours repair
+---the gaps.
 ---
----A node chooses `degree` of its neighbours as its *mesh*, and tells them so (*graft*). It sends
----each new value to the mesh at once. At each heartbeat it fills a mesh that is below `low`, and
----cuts one that is above `high` (*prune*). It also announces the ids of its recent values to `lazy`
----other neighbours (*ihave*), which ask for those that they lack (*iwant*).
+---Flooding a dense graph sends each node many copies of every value. So a node chooses `degree` of
+---its neighbours as its *mesh*, and sends each new value only to them. At each heartbeat, a mesh
+---with fewer than `low` or more than `high` members is resized to `degree`. The node also announces
+---the ids of its recent values to `lazy` neighbours outside the mesh, in case they have missed any.
 ---
----Cost: a node gets about `degree` copies of a value, since it is also in the meshes of others. It
----sends `lazy` announcements a heartbeat while there are recent values. The first heartbeat builds
----the mesh, so give a run two of them as `--warm-up`.
+---    mesh_value   a value with its id
+---    mesh_graft   the sender has added the receiver to its mesh; the receiver does the same
+---    mesh_prune   the sender has dropped the receiver from its mesh; the receiver does the same
+---    mesh_ihave   announces the ids of recent values
+---    mesh_iwant   asks for the announced values that the sender lacks
 ---
----Survives loss, free riders and short partitions. A value is announced for `windows` heartbeats; a
----node that is away for longer never gets it. A graph with no links beside the mesh has no repair.
+---Invariant: a node floods a value to its mesh at most once, when it first sees the value's id.
 ---
----Source: the specification of libp2p's GossipSub v1.0, whose sizes are the defaults. Here there is
----one topic, to which all nodes subscribe, and ids are remembered for good. There are no scores.
+---Cost: a node gets about `degree` copies of each value, one from each member of its mesh. It sends
+---`lazy` announcements per heartbeat while there are recent values. The first heartbeat builds the
+---mesh, so give a run two heartbeats of `--warm-up`.
+---
+---The policy tolerates message loss, free riders and short partitions. A value is announced for
+---only `windows` heartbeats, so a node that is unreachable for longer never gets it. If the mesh
+---uses all links of the graph, heartbeats announce nothing, and lost values are not repaired.
+---
+---Source: the specification of libp2p's GossipSub v1.0, whose sizes are the defaults. To keep it
+---simple, there is one topic, to which all nodes subscribe, ids are never forgotten, and peers have
+---no scores.
 ---@class hearsay.gossip.gossipsub
 local gossipsub = {}
 
 ---@class hearsay.gossip.gossipsub.start.options
----@field degree? integer (default 6) the size that a mesh is brought to
----@field low? number (default two thirds of `degree`) a smaller mesh is filled
----@field high? number (default twice `degree`) a larger mesh is cut
----@field lazy? integer (default 6) neighbours that get an announcement
----@field heartbeat? number (default 1) seconds
----@field windows? integer (default 3) heartbeats in which a value is announced
----@field relay? boolean (default true) false: a free rider, which passes on only its own values
+---@field degree? integer (default 6) the target size of the mesh
+---@field low? number (default two thirds of `degree`) a smaller mesh grows to `degree`
+---@field high? number (default twice `degree`) a larger mesh is pruned to `degree`
+---@field lazy? integer (default 6) how many neighbours get an announcement at each heartbeat
+---@field heartbeat? number (default 1) seconds between heartbeats
+---@field windows? integer (default 3) for how many heartbeats a value is announced
+---@field relay? boolean (default true) false makes the node a free rider, which forwards only the values from its own clients
 
----Starts GossipSub. `spread.mesh` has the ids of the mesh; a script only reads it.
+---Starts GossipSub. `spread.mesh` lists the members of the mesh; a script must not modify it.
 ---@param options hearsay.gossip.gossipsub.start.options
 ---@return hearsay.gossip.gossipsub.Mesh
 function gossipsub.start(options) end

@@ -1,26 +1,33 @@
 ---@meta hearsay.gossip.push_pull
 -- Written by `make docs`.
 
----Push-pull: once a window each node sends a random other node all values that it has not
----confirmed. The reply brings the values of that node.
+---Push-pull: once per window, each node exchanges values with one random neighbour.
 ---
----Each pair of nodes has a link (hearsay.gossip.link). A pair does not know what others told it, so
----each value travels between all pairs that meet. Only a pair that is far apart compares its sets.
+---Random exchanges spread a value to all nodes without any tree or hub that could fail. The message
+---`push_pull` carries the values that the neighbour has not confirmed, and `push_pull_reply`
+---carries the neighbour's values back. Each pair of nodes has a link (hearsay.gossip.link), which
+---resends a value until it is confirmed. A node does not know what its neighbour has learned from
+---others, so each value travels between all pairs that meet. A pair compares its sets first only if
+---it has many old values to exchange.
 ---
----Cost: 2n messages a window, however many values there are, also when nothing is new. A value
----reaches everybody after about log2(n) + log2(log(n)) windows. At first each push doubles the
----number of nodes that have it; at the end each pull squares the fraction that lacks it.
+---Cost: 2n messages per window, however many values there are, even when nothing is new. A value
+---reaches all nodes after about log2(n) + log2(log(n)) windows. At first, the pushes double the
+---number of nodes that have it in each window. At the end, the pulls square the fraction that lacks
+---it.
 ---
----Survives loss, partitions, restarts, and nodes that reach each other only through others.
+---The policy tolerates message loss, partitions, restarts, and nodes that can reach each other only
+---through other nodes.
 ---
----Source: Karp et al., Randomized Rumor Spreading, 2000.
+---Source: Karp et al., Randomized Rumor Spreading, 2000. The paper stops sending a rumor after a
+---number of rounds. Here a value is offered to each neighbour until that neighbour confirms it, so
+---that it also reaches nodes that were unreachable.
 ---@class hearsay.gossip.push_pull
 local push_pull = {}
 
 ---@class hearsay.gossip.push_pull.start.options
----@field window? number (default 0.5) mean seconds from one push of a node to its next
+---@field window? number (default 0.5) mean seconds between a node's pushes
 
----Starts exchanging.
+---Starts the periodic exchanges.
 ---@param options hearsay.gossip.push_pull.start.options
 ---@return hearsay.gossip.spread
 function push_pull.start(options) end

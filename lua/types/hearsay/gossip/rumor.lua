@@ -1,30 +1,33 @@
 ---@meta hearsay.gossip.rumor
 -- Written by `make docs`.
 
----Rumor mongering: a node tells a new value to random neighbours until it loses interest.
+---Rumor mongering: a node pushes a new value to random neighbours until it loses interest.
 ---
----Once a `period` it pushes the value to one neighbour, which answers whether it knew it. With
----`counter` the node stops after `k` useless pushes in a row; otherwise after each useless one with
----a chance of 1 in `k`. Without `feedback` there are no answers, and every push counts as useless.
+---This spreads a value quickly without any state about the neighbours. Once per `period`, a node
+---sends the value to one neighbour in a `rumor` message. The reply, `rumor_ok`, says whether the
+---neighbour already knew it, in which case the push was *useless*. With `counter`, the node stops
+---after `k` useless pushes in a row. Otherwise it stops after each useless push with probability
+---1/`k`. Without `feedback` there are no replies, and every push counts as useless.
 ---
----Cost: a node sends a value about k + 1 times, however large the cluster is. With m pushes a node,
----a share of e^-m of the nodes never gets it.
+---Cost: a node sends each value about k + 1 times, however large the cluster is. With m pushes per
+---node, a fraction e^-m of the nodes never gets the value.
 ---
----Survives loss: a push without an answer counts as useless, but others make up for it. Promises
----nothing, even without faults. Add anti-entropy if every node must get every value.
+---The policy does not guarantee delivery, even without faults. Add anti-entropy if every node must
+---get every value. It tolerates some message loss: a push without a reply counts as useless, but
+---the pushes of other nodes make up for it.
 ---
 ---Source: Demers et al., Epidemic Algorithms for Replicated Database Maintenance, 1987, section
----1.4. Their sites work in common cycles, in which two pushes to one new site are both useful.
----`grace` does the same here.
+---1.4. In the paper, sites work in synchronized cycles, and two pushes to a new site in one cycle
+---both count as useful. Our nodes are not synchronized, so the option `grace` imitates that.
 ---@class hearsay.gossip.rumor
 local rumor = {}
 
 ---@class hearsay.gossip.rumor.start.options
----@field k? number (default 3) how soon a node loses interest
+---@field k? number (default 3) useless pushes after which a node stops; the mean without `counter`
 ---@field period? number (default 1) seconds between pushes; must exceed a round trip
----@field feedback? boolean (default true) the receiver answers whether it knew the value
----@field counter? boolean (default true) count useless pushes; false: toss a coin
----@field grace? number (default 0) seconds after a value's first copy in which others are useful
+---@field feedback? boolean (default true) whether the receiver replies that it knew the value or not
+---@field counter? boolean (default true) true counts the useless pushes; false stops at random
+---@field grace? number (default 0) seconds after a value first arrives during which further copies still count as useful
 
 ---Starts rumor mongering.
 ---@param options hearsay.gossip.rumor.start.options
