@@ -1,5 +1,5 @@
---- Implements topology.neighbours. A node that only follows the given graph loads this file, and
---- not all of hearsay.topology.
+--- Implements topology.neighbours. It is a separate file so that a node that only uses the graph
+--- from the `topology` message need not load all of hearsay.topology.
 
 ---@param message any a topology message, its body, or the topology in it
 ---@param id string

@@ -14,7 +14,7 @@ local topology_names = {}
 ---@class hearsay.topology.names.Family
 ---@field name string
 ---@field form string
----@field make? string the function of hearsay.topology.random_graphs
+---@field make? string the name of the function in hearsay.topology.random_graphs that builds it
 ---@field parameters hearsay.topology.names.Parameter[]
 
 ---@param name string
@@ -60,12 +60,12 @@ local function read_number(parameter, text)
   return number
 end
 
---- Reads a name in any letter case; tree5 is tree:5. Parameters that it leaves out have their
---- defaults.
+--- Parses the name of a topology, ignoring case. "tree5" means "tree:5". Omitted parameters get
+--- their defaults.
 ---@param name string
----@return hearsay.topology.names.Family? family nil if the name is not that of a family
----@return number[]? parameters nil if they are wrong
----@return string? hint what is wrong with them
+---@return hearsay.topology.names.Family? family nil if the name belongs to no family
+---@return number[]? parameters nil if the parameters are invalid
+---@return string? hint why the parameters are invalid
 function topology_names.read(name)
   local words = {}
   for word in (name:lower():gsub("^tree(%d+)$", "tree:%1") .. ":"):gmatch("(.-):") do

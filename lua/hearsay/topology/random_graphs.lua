@@ -1,15 +1,16 @@
---- The seeded families of hearsay.topology. Each takes the number of nodes, a random stream and its
--- parameters, and returns its edges as pairs of positions. All graphs are connected.
+--- The random graph families of hearsay.topology. Each function takes the number of nodes, a seeded
+--- random stream and the family's parameters, and returns the edges as pairs of node positions. All
+--- graphs are connected.
 -- @module hearsay.topology.random_graphs
 
 local random_graphs = {}
 
-local SWAPS = 5 -- tries for each edge, after which a regular graph looks random
+local SWAPS = 5 -- attempted swaps per edge, enough to make a regular graph look random
 
 ---@alias hearsay.topology.random_graphs.Edge integer[] two positions
 
---- Random numbers that depend on nothing but a seed. It is called as math.random is, and has the
---- methods of the simulator's streams.
+--- A random number generator that depends only on its seed. It can be called like math.random, and
+--- it has the same methods as the simulator's streams.
 ---@class hearsay.topology.random_graphs.Stream
 ---@field state integer
 ---@overload fun(m?: integer, n?: integer): number
@@ -64,7 +65,7 @@ function random_graphs.stream(seed)
   return setmetatable({ state = seed }, Stream --[[@as table]])
 end
 
--- A set of edges without loops and doubles.
+-- A set of undirected edges without self-loops or duplicates.
 ---@class hearsay.topology.random_graphs.Edges
 ---@field list hearsay.topology.random_graphs.Edge[]
 ---@field is_there table<integer, true?>
@@ -98,7 +99,7 @@ function Edges:add(a, b)
   end
 end
 
--- Gives an edge another second end.
+-- Reconnects the second end of an edge to the node `to`.
 ---@param edge hearsay.topology.random_graphs.Edge
 ---@param to integer
 function Edges:move(edge, to)
@@ -131,11 +132,12 @@ local function positions(n)
   return list
 end
 
---- Every node has `degree` neighbours; one has one fewer if both numbers are odd. A ring in random
---- order keeps the graph connected. The other edges swap their ends: a-b, c-d become a-d, c-b.
+--- A random graph in which every node has `degree` neighbours. If `n` and `degree` are both odd,
+--- one node has one fewer. A ring in random order keeps the graph connected. The other edges are
+--- randomized by swapping their ends: a-b and c-d become a-d and c-b.
 ---@param n integer
 ---@param random hearsay.topology.random_graphs.Stream
----@param degree integer from 2
+---@param degree integer at least 2
 ---@return hearsay.topology.random_graphs.Edge[]
 function random_graphs.regular(n, random, degree)
   local order = random:shuffle(positions(n))
@@ -159,12 +161,13 @@ function random_graphs.regular(n, random, degree)
   return list
 end
 
---- A ring on which each node has its `degree` nearest neighbours, and some edges lead to a random
---- node instead. Unlike in Watts and Strogatz's graph, the edges of the ring itself stay.
+--- A ring in which each node is linked to its `degree` nearest nodes, after which some edges are
+--- rewired to a random node. Unlike in Watts and Strogatz's graph, the edges of the ring itself are
+--- never rewired.
 ---@param n integer
 ---@param random hearsay.topology.random_graphs.Stream
----@param degree integer even, from 4
----@param chance number that an edge moves
+---@param degree integer an even number, at least 4
+---@param chance number the probability that an edge is rewired
 ---@return hearsay.topology.random_graphs.Edge[]
 function random_graphs.small_world(n, random, degree, chance)
   local edges = lattice(positions(n), degree // 2)
@@ -196,12 +199,12 @@ local function is_connected(n, list)
   return parts <= 1
 end
 
---- The graph of Watts and Strogatz (1998): each edge of such a ring may move its far end to a
---- random node that it has no link to. A graph that falls apart is drawn again.
+--- The graph of Watts and Strogatz (1998). It starts from the same ring as `small_world`, but any
+--- edge may be rewired to a random node. If the result is disconnected, a new graph is generated.
 ---@param n integer
 ---@param random hearsay.topology.random_graphs.Stream
----@param degree integer even, from 4
----@param chance number that an edge moves
+---@param degree integer an even number, at least 4
+---@param chance number the probability that an edge is rewired
 ---@return hearsay.topology.random_graphs.Edge[]
 function random_graphs.watts_strogatz(n, random, degree, chance)
   local edges, degrees = lattice(positions(n), degree // 2), {}
@@ -222,11 +225,11 @@ function random_graphs.watts_strogatz(n, random, degree, chance)
     or random_graphs.watts_strogatz(n, random, degree, chance)
 end
 
---- After Barabasi and Albert: each new node links to `count` earlier ones, which it chooses in
---- proportion to their degrees.
+--- The graph of Barabasi and Albert: each new node links to `count` earlier nodes, which it chooses
+--- with a probability proportional to their degrees.
 ---@param n integer
 ---@param random hearsay.topology.random_graphs.Stream
----@param count integer from 1
+---@param count integer the links of each new node, at least 1
 ---@return hearsay.topology.random_graphs.Edge[]
 function random_graphs.scale_free(n, random, count)
   local edges = new_edges()
@@ -244,12 +247,13 @@ function random_graphs.scale_free(n, random, count)
   return edges.list
 end
 
---- Nodes are dealt to `count` clusters in turn, as they are to regions. Each cluster is a regular
---- graph. Its first node is its hub, and is also linked to all other hubs.
+--- Assigns the nodes to `count` clusters round-robin, in the same way as to regions. Each cluster
+--- is a regular graph. The first node of a cluster is its hub, and is also linked to all other
+--- hubs.
 ---@param n integer
 ---@param random hearsay.topology.random_graphs.Stream
----@param count integer from 1
----@param degree integer within a cluster, from 2
+---@param count integer the number of clusters, at least 1
+---@param degree integer the degree within a cluster, at least 2
 ---@return hearsay.topology.random_graphs.Edge[]
 function random_graphs.clusters(n, random, count, degree)
   local edges = new_edges()

@@ -42,9 +42,9 @@ local function lattice(n, degree)
 end
 
 ---@param n integer the number of nodes
----@param degree integer below n; degree times n is even
+---@param degree integer less than n; degree times n must be even
 ---@param random fun(): number
----@return integer[][] edges pairs of positions from 1
+---@return integer[][] edges pairs of node positions, which start at 1
 return function(n, degree, random)
   local rows, edges = {}, lattice(n, degree)
   local function set(i, j, is_linked)
@@ -72,7 +72,7 @@ return function(n, degree, random)
     end
     if a ~= c and a ~= d and b ~= c and b ~= d and not rows[a][d] and not rows[c][b] then
       swap(a, b, c, d)
-      if reaches(rows, a, b) then -- then the whole graph is still connected
+      if reaches(rows, a, b) then -- if a still reaches b, the whole graph is still connected
         first[2], second[1], second[2] = d, c, b
       else
         swap(a, d, c, b)

@@ -1,4 +1,4 @@
---- The checks that every graph gets: its shape, its ids, one-way links, and separate parts.
+--- Checks a graph for a malformed table, unknown ids, one-way links, and disconnected parts.
 
 local failure = require "hearsay.internal.failure"
 local graph_names = require "hearsay.internal.graph.names"
@@ -9,7 +9,7 @@ local topology = require "hearsay.topology"
 
 local checks = {}
 
-local NAMED = 8 -- nodes that a message lists
+local NAMED = 8 -- max nodes that an error message lists
 
 ---@param names string[]
 ---@param max integer
@@ -36,7 +36,7 @@ local function is_list(list)
   return true
 end
 
---- Says that a name is none of the ids.
+--- Returns the error message for a name that is not a node's id.
 ---@param name any
 ---@param ids string[]
 ---@return string
@@ -46,8 +46,8 @@ function checks.unknown(name, ids)
     #ids > NAMED and ids[1] .. " to " .. ids[#ids] or table.concat(ids, ", "))
 end
 
---- Checks a table of neighbours. Returns it with a list for each node, without loops and doubles.
---- Raises a failure if it is malformed.
+--- Checks a table of neighbours, and raises a failure if it is malformed. Returns a copy with a
+--- list for each node, without self-loops and duplicates.
 ---@param made table
 ---@param ids string[]
 ---@param node_of fun(name: any): string? the id that a name stands for
@@ -90,8 +90,9 @@ end
 --- Adds the other direction to each link that has only one.
 ---@param neighbours hearsay.internal.graph.Neighbours
 ---@param ids string[]
----@return hearsay.internal.graph.Neighbours both a copy
----@return string? one_way names those links, if there are any
+---@return hearsay.internal.graph.Neighbours both a copy of the graph with every link in both
+---   directions
+---@return string? one_way a message that lists the one-way links; nil if there are none
 function checks.both_ways(neighbours, ids)
   local both, is_linked, one_way = {}, {}, {}
   for _, id in ipairs(ids) do
@@ -111,8 +112,8 @@ function checks.both_ways(neighbours, ids)
   return both, one_way[1] and "one-way links: " .. listed(one_way, 3)
 end
 
---- Returns the separate parts of a graph, the largest first. Each part is a list of ids.
----@param both hearsay.internal.graph.Neighbours with each link at both ends
+--- Returns the connected components of a graph, the largest first. Each is a list of ids.
+---@param both hearsay.internal.graph.Neighbours a graph that lists each link at both ends
 ---@param ids string[]
 ---@return string[][] parts
 ---@return table<string, string[]> part_of the part of each id
@@ -131,10 +132,10 @@ function checks.parts(both, ids)
   return parts, part_of
 end
 
---- Names the nodes that are apart from the largest part of a graph.
----@param both hearsay.internal.graph.Neighbours with each link at both ends
+--- Returns a message that lists the nodes outside the largest connected component.
+---@param both hearsay.internal.graph.Neighbours a graph that lists each link at both ends
 ---@param ids string[]
----@return string? # nil if the graph has one part
+---@return string? # nil if the graph is connected
 function checks.why_parted(both, ids)
   local parts, part_of = checks.parts(both, ids)
   if not parts[2] then
@@ -145,7 +146,8 @@ function checks.why_parted(both, ids)
     :format(#parts, parts[1][1], listed(others, NAMED))
 end
 
---- Says which nodes a value could not reach or leave, if one-way links keep their direction.
+--- Returns a message that names nodes between which there is no path, where a one-way link can be
+--- used only in its own direction.
 ---@param neighbours hearsay.internal.graph.Neighbours
 ---@param ids string[]
 ---@return string? # nil if the graph is connected

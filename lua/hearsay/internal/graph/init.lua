@@ -1,5 +1,5 @@
---- The one way from a name, a table, a function or a file to a graph. Scripts, --topology and
---- hearsay.testing all come here. The host only says how files are read.
+--- Builds a graph from a name, a table, a function or a file. Scripts, --topology and
+--- hearsay.testing all use this module. Each passes a `Host`, which says how to read files.
 
 local checks = require "hearsay.internal.graph.checks"
 local expect = require "hearsay.internal.expect"
@@ -15,19 +15,20 @@ local topology_names = require "hearsay.topology.names"
 ---@class hearsay.internal.graph.Graph
 ---@field neighbours hearsay.internal.graph.Neighbours
 ---@field latencies sim.graph.Edge[] the links that have a latency of their own
----@field notes? string[] how its file was read
----@field warning? string about a line of its file
+---@field notes? string[] notes for the user on how the graph's file was interpreted
+---@field warning? string a warning about a line of the file that may have been misread
 
 ---@class hearsay.internal.graph.Host
----@field read fun(path: string): string?, string? the text of a file, or nil and why not
----@field run fun(path: string): any as dofile
+---@field read fun(path: string): string?, string? returns a file's text, or nil and an error
+---@field run fun(path: string): any runs a Lua file, like dofile
 ---@field describe_error? fun(err: any): string the message handler for errors of the user's code
----@field seed? integer of a random graph; the default is 1, so that all nodes draw the same
+---@field seed? integer the seed of a random graph; the default is 1, so all nodes build the same
+---   one
 ---@field regions? table<string, string> the region of each node
 
 local graph = {}
 
-local DEGREE = 4 -- of topology.random_regular, as of the name "random"
+local DEGREE = 4 -- the degree for topology.random_regular, the same as for the name "random"
 
 ---@param path string
 ---@param host hearsay.internal.graph.Host
@@ -114,7 +115,8 @@ local function of_text(text, ids)
     warning = found.warning }
 end
 
---- The name of a built-in graph, in small letters. The functions of hearsay.topology have one too.
+--- Returns the lower-case name of a built-in graph, given its name or its function in
+--- hearsay.topology. Returns nil for any other graph.
 ---@param wanted any
 ---@return string?
 function graph.name_of(wanted)
@@ -132,8 +134,8 @@ function graph.name_of(wanted)
   return nil
 end
 
---- Builds a graph. A built-in name comes before a file of that name. Raises a failure that says
---- what is wrong.
+--- Builds a graph. A built-in name takes precedence over a file of that name. Raises a failure if
+--- the graph is invalid.
 ---@param wanted hearsay.internal.graph.Wanted
 ---@param ids string[]
 ---@param host hearsay.internal.graph.Host
@@ -153,13 +155,13 @@ function graph.resolve(wanted, ids, host)
   return of_text(read(wanted, host), ids)
 end
 
---- Builds the graph that a script has chosen. Its links count in both directions, as those of an
---- edge list do, since policies send confirmations back. Raises as `resolve`.
+--- Builds the graph that a script has chosen, and makes every link two-way, because policies send
+--- acknowledgements back over it. Raises a failure if the graph is invalid.
 ---@param wanted hearsay.internal.graph.Wanted
 ---@param ids string[]
 ---@param host hearsay.internal.graph.Host
 ---@return hearsay.internal.graph.Graph
----@return string? warning names a doubtful line, separate parts and one-way links
+---@return string? warning reports a doubtful line of the file, disconnected parts and one-way links
 function graph.for_script(wanted, ids, host)
   local built = graph.resolve(wanted, ids, host)
   if graph.name_of(wanted) then
@@ -174,7 +176,8 @@ function graph.for_script(wanted, ids, host)
   return built, warnings[1] and table.concat(warnings, "; ")
 end
 
---- The nodes that a file names, in natural order: none if it has a function. Raises as `resolve`.
+--- Returns the nodes that a file names, in natural order (n9 before n10). A Lua file that returns a
+--- function names none. Raises a failure if the file is invalid.
 ---@param path string
 ---@param host hearsay.internal.graph.Host
 ---@return string[]
@@ -189,8 +192,9 @@ function graph.nodes_in(path, host)
   end))
 end
 
---- The centre of a graph that is a star; nil for any other shape. Of two nodes it is the first.
----@param neighbours table<string, any> a topology message may have anything in place of a list
+--- Returns the centre of a graph that is a star, or nil for any other shape. With two nodes, the
+--- first is the centre.
+---@param neighbours table<string, any> the graph, which may come unchecked from a topology message
 ---@param ids string[]
 ---@return string?
 function graph.centre(neighbours, ids)
@@ -209,8 +213,8 @@ function graph.centre(neighbours, ids)
   return centre
 end
 
---- Estimates the max hops between two nodes, by two searches. That is exact on a tree, and at least
---- half of it on any graph.
+--- Estimates the graph's diameter in hops, with two breadth-first searches. The estimate is exact
+--- on a tree, and at least half of the diameter on any connected graph.
 ---@param neighbours hearsay.internal.graph.Neighbours
 ---@param ids string[]
 ---@param from string where the first search begins

@@ -1,4 +1,4 @@
---- The names that a table or a file gives its nodes, and the ids that they stand for.
+--- Collects the node names in a graph's table or file, and maps them to the cluster's ids.
 
 local failure = require "hearsay.internal.failure"
 local lists = require "hearsay.internal.lists"
@@ -7,7 +7,7 @@ local sorted = require "hearsay.sorted"
 local names = {}
 
 ---@param set table<string, true>
----@return string[] # in which n9 comes before n10
+---@return string[] # the names in natural order, in which n9 comes before n10
 local function in_order(set)
   local list = sorted.keys(set)
   table.sort(list, function(a, b)
@@ -17,7 +17,8 @@ local function in_order(set)
   return list
 end
 
---- The names in a list of neighbours. It skips nil and false, as in `{ parent, left, right }`.
+--- Returns the names in a list of neighbours. Skips nil and false, so that a user can write `{
+--- parent, left, right }` even if some of these are missing.
 ---@param list table
 ---@return any[]
 function names.of_list(list)
@@ -75,12 +76,12 @@ function names.of_file(found)
   return in_order(set)
 end
 
---- Finds the id of each name. If none is an id or looks like one, the first name stands for the
---- first id, and so on. Otherwise each id stands for itself, so that a mistyped one is noticed.
---- Raises a failure if there are too few ids.
----@param list string[] in natural order
+--- Maps names to node ids. If no name is an id or looks like one, the first name gets the first id,
+--- and so on, and a failure is raised if there are too few ids. Otherwise only real ids are mapped,
+--- each to itself, so that the caller notices a mistyped id.
+---@param list string[] the names, in natural order
 ---@param ids string[]
----@return table<string, string> by name
+---@return table<string, string> ids the id of each name
 function names.to_ids(list, ids)
   local same, mapped = {}, {}
   for _, id in ipairs(ids) do

@@ -1,5 +1,6 @@
---- Reads an adjacency list: on each line a node and its neighbours. networkx also has a form with a
---- line for each neighbour, below the node and their number.
+--- Reads an adjacency list, in which each line has a node and its neighbours. It also reads
+--- networkx's multiline form (right): a line with a node and its degree, and then one line for each
+--- neighbour.
 ---
 ---     0 1 2          a: b c          0 2
 ---     1 2            b: c            1 {'weight': 5}
@@ -23,8 +24,9 @@ local function after_colon(row)
     and lists.append({ node }, lists.matches(rest, "[^%s,;%[%]]+")) or nil
 end
 
--- Whether lines without colons list neighbours. Each node must have one line, and something must
--- rule out an edge list: the number of cells, a name in third place, or that all links are mutual.
+-- Whether rows without colons are an adjacency list. Each node must have exactly one row, and
+-- something must rule out an edge list: a row with one cell or more than three, a third cell that
+-- is not a number, or rows of three cells where every link is listed at both ends.
 ---@param rows sim.graph.Row[]
 ---@return boolean
 local function lists_neighbours(rows)
@@ -35,7 +37,7 @@ local function lists_neighbours(rows)
     end
     neighbours[row.cells[1]] = {}
     for i = 2, #row.cells do
-      if neighbours[row.cells[1]][row.cells[i]] then -- as the zeros in the matrix of a star are
+      if neighbours[row.cells[1]][row.cells[i]] then -- a repeated cell suggests a matrix
         return false
       end
       neighbours[row.cells[1]][row.cells[i]] = true
@@ -58,7 +60,8 @@ local function lists_neighbours(rows)
   return is_no_edge or has_third and is_mutual
 end
 
--- Whether the rows are blocks of a node, the number of its neighbours, and a line for each.
+-- Whether the rows have networkx's multiline form: a node and its degree, and then one row for each
+-- neighbour.
 ---@param rows sim.graph.Row[]
 ---@return boolean
 local function has_blocks(rows)
@@ -92,7 +95,7 @@ local function read_blocks(rows)
   return { nodes = nodes, edges = edges, notes = notes }
 end
 
---- Reads the rows as an adjacency list, or returns nil if they are none.
+--- Reads the rows as an adjacency list. Returns nil if they have another format.
 ---@param rows sim.graph.Row[]
 ---@param text string the whole file
 ---@return sim.graph.File?

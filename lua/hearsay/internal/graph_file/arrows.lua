@@ -10,8 +10,8 @@ local ARROWS = { "<?[-=]+>", "<%-+", "<>", "%s%-+%s", "%s–%s", "%s—%s", "→
 
 local arrows = {}
 
--- Puts spaces around a dash between two nodes. Names have dashes too, so the line must be
--- unambiguous: it has only ids and perhaps a latency, or it is one word with one dash.
+-- Puts spaces around a dash that links two nodes. Names can contain dashes too, so this changes
+-- only unambiguous lines: ids with an optional latency, or a single word with one dash.
 ---@param text string
 ---@return string
 local function with_spaced_dashes(text)
@@ -37,7 +37,8 @@ local function groups_of(text)
   end)
 end
 
--- Takes a latency from the end of a line. In "0 -> 1, 2" the last number is a node.
+-- Removes a latency from the end of a line's last group, and returns it. In "0 -> 1, 2" the last
+-- number is a node, not a latency.
 ---@param groups string[][]
 ---@param text string
 ---@return string?
@@ -50,8 +51,8 @@ local function take_latency(groups, text)
   return nil
 end
 
---- Returns nil unless each row has an arrow, with one node before it. Raises a failure that names
---- a bad line.
+--- Reads the rows as arrows. Returns nil unless every row has an arrow, and each arrow has exactly
+--- one node before it. Raises a failure that names the line if a row is invalid.
 ---@param rows sim.graph.Row[]
 ---@return sim.graph.File?
 function arrows.read(rows)

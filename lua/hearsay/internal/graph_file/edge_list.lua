@@ -1,4 +1,4 @@
---- Reads an edge list: on each line two nodes, and perhaps more about their link.
+--- Reads an edge list, in which each line has two nodes and, optionally, attributes of their link.
 ---
 ---     # a comment          source;target;latency          0 1 {'weight': 2.5}
 ---     n0 n1 20             n0;n1;12,5                     1 2 {}
@@ -11,13 +11,14 @@ local rows_of = require "hearsay.internal.graph_file.rows"
 local edge_list = {}
 
 ---@class sim.graph.Header
----@field from integer the column of each end of a link
----@field to integer
----@field names string[] of all columns
+---@field from integer the column with the first end of each link
+---@field to integer the column with the second end
+---@field names string[] the headings of all columns
 ---@field first integer the first row with an edge
----@field is_sure? boolean it names both ends; other words could also be the nodes of a matrix
+---@field is_sure? boolean whether known headings name both ends. A row of other words could also be
+---   the node names above a matrix
 
--- The headings of the two ends of a link, without what follows their first word.
+-- Maps each known heading, or first word of a heading, to the end of a link that it names.
 local ROLES = {}
 for role, words in pairs({
   from = "source src from start origin sender u node node1 nodea head left fromnodeid",
@@ -29,7 +30,8 @@ for role, words in pairs({
   end
 end
 
--- Reads cells as a header that names both ends of a link. Returns nil if they are none.
+-- Reads cells as a header that names both ends of a link. Returns nil if they are not such a
+-- header.
 ---@param cells string[]
 ---@param first integer
 ---@param is_node fun(name: string): boolean
@@ -40,7 +42,7 @@ local function named_header(cells, first, is_node)
     local name = cell:lower()
     local role = ROLES[name:gsub("%W", "")] or ROLES[name:match("^%a%a+%f[%W]")]
     if role == "from" and header.from then
-      role = "to" -- node, node
+      role = "to" -- a header such as "node, node"
     end
     if role and not is_node(cell) and not (#cell > 1 and latencies.meaning(cell)) then
       header[role] = header[role] or i
@@ -56,7 +58,7 @@ function edge_list.names_both_ends(cells)
   return named_header(cells, 2, function() return false end) ~= nil
 end
 
--- Whether the first row is a header in words that we do not know.
+-- Whether the first row looks like a header, although we do not know its headings.
 ---@param cells string[]
 ---@param below string[] the cells of the next row
 ---@return boolean
@@ -70,7 +72,8 @@ local function has_other_words(cells, below)
     and below[1]:find("^n?%d+$") ~= nil
 end
 
--- The cells of a header. Where spaces separate them, "latency (ms)" is one.
+-- Returns the headings in a row. Rejoins a heading such as "latency (ms)" that was split at its
+-- space.
 ---@param cells string[]
 ---@return string[]
 local function headings(cells)
@@ -85,9 +88,10 @@ local function headings(cells)
   return joined
 end
 
--- Whether a row such as "node1 node2" is a link, and no header: one of its names comes again below.
+-- Whether a row such as "node1 node2" is a link rather than a header. It is a link if one of its
+-- numbered names appears again in a later row.
 ---@param rows sim.graph.Row[]
----@param place integer of the row
+---@param place integer the index of the row
 ---@return boolean
 local function has_numbered_node(rows, place)
   local cells = rows[place].cells
@@ -104,7 +108,7 @@ local function has_numbered_node(rows, place)
   return false
 end
 
---- Finds the header, if there is one. It may stand below a title, or in a comment.
+--- Finds the header, if there is one. It may be below a title, or in a comment.
 ---@param rows sim.graph.Row[]
 ---@param is_node fun(name: string): boolean
 ---@return sim.graph.Header?
@@ -147,8 +151,8 @@ local function edge_of(row, header)
   return { from = from, to = to, line = row.number, attributes = row.attributes }
 end
 
--- Many exercises begin a graph with its numbers of nodes and links. Such a line is a valid link
--- too, so it stays one.
+-- Graphs from programming exercises often begin with a line that counts the nodes and links. Such a
+-- line is also a valid link, so we read it as a link, and return a warning.
 ---@param edges sim.graph.Edge[]
 ---@return string?
 local function warning_of_counts(edges)

@@ -1,5 +1,6 @@
---- Reads a graph from a text file: an edge list, a matrix, an adjacency list or JSON. The content
---- decides which it is, and notes tell the user how it was read.
+--- Reads a graph from a text file: an edge list, arrows, a matrix, an adjacency list, a table of
+--- neighbours, or JSON. The format is detected from the content, and notes tell the user how the
+--- file was interpreted.
 
 local adjacency = require "hearsay.internal.graph_file.adjacency"
 local arrows = require "hearsay.internal.graph_file.arrows"
@@ -17,18 +18,19 @@ local titles = require "hearsay.internal.graph_file.titles"
 ---@field to string
 ---@field latency? number milliseconds
 ---@field line integer
----@field attributes? string while it is read, see sim.graph.Row
+---@field attributes? string the unparsed attributes from sim.graph.Row; set only during parsing
 
 ---@class sim.graph.File
----@field nodes { name: string, line: integer }[] those that have a line of their own
+---@field nodes { name: string, line: integer }[] the nodes that have a line of their own
 ---@field edges sim.graph.Edge[]
 ---@field notes string[]
----@field names_ends? boolean a header says that both columns hold nodes
----@field warning? string about a line that may be misread
+---@field names_ends? boolean whether a header says that both columns hold nodes
+---@field warning? string a warning about a line that may have been misread
 
 local NO_LINKS = "it has no links; expected lines such as: n0 n1"
 
--- Formats that we do not read, each with a pattern for its beginning in small letters.
+-- Formats that we recognize but do not read. Each pattern is matched against the start of the file,
+-- in lower case.
 local OTHERS = {
   { "^pk\3\4", "a workbook or a zip file" }, { "^\x1f\x8b", "compressed with gzip" },
   { "^bzh%d", "compressed with bzip2" }, { "\0", "a binary file" },
@@ -85,7 +87,8 @@ local function read(rows, text, is_node)
   return edge_list.read(rows, header)
 end
 
--- Says if two names differ only in case or in a full stop at the end, as a mistyped one does.
+-- Returns a warning if two names differ only in case or in a final full stop, which suggests a
+-- typo.
 ---@param edges sim.graph.Edge[]
 ---@return string?
 local function alike_names(edges)
@@ -113,7 +116,8 @@ local function with_doubts(found)
   return found
 end
 
---- The id of a node in a file. networkx numbers its nodes, so 3 stands for n3. An id has no comma.
+--- Converts a name in a file to a node id. networkx numbers its nodes, so "3" becomes "n3". Commas
+--- become spaces, since an id cannot contain them.
 ---@param name string
 ---@return string
 function file.id_of(name)
@@ -122,9 +126,9 @@ function file.id_of(name)
   return digits and "n" .. digits or (name:gsub("%s*,%s*", " "))
 end
 
---- Reads a graph. Raises a failure that names a bad line, or what the file seems to be.
+--- Parses a graph file. Raises a failure that names the invalid line, or the unsupported format.
 ---@param content string
----@param is_node fun(name: string): boolean whether a name is known to be a node, and no heading
+---@param is_node fun(name: string): boolean whether a name is a known node, and so not a heading
 ---@return sim.graph.File
 function file.parse(content, is_node)
   local text = rows_of.plain(content)

@@ -1,7 +1,7 @@
 --- Finds the latencies among the columns or keys of a graph file, and reads them.
 ---
---- Only a heading that says so gives latencies. A weight does too if it varies: Gephi and networkx
---- give every link the weight 1 when nobody chose one.
+--- A column holds latencies only if its heading says so. A weight also counts as a latency, but
+--- only if it varies, because Gephi and networkx give every link the weight 1 by default.
 
 local failure = require "hearsay.internal.failure"
 local layout = require "cli.layout"
@@ -13,8 +13,8 @@ local MAX_MS = 1000000
 --- A column of a file, or a key in the attributes of its links.
 ---@class sim.graph.Field
 ---@field kind "column"|"key"
----@field name string its heading
----@field texts table<integer, string> by the place of each link that has one
+---@field name string the column's heading, or the key
+---@field texts table<integer, string> the field's value for each link that has one, by link index
 
 ---@class sim.graph.Unit
 ---@field name string
@@ -45,12 +45,13 @@ end
 
 local ONE_WAY = set_of "latency latencies delay delays lag latenz latence latencia latenza"
 local ROUND_TRIP = set_of "rtt ping roundtrip"
--- These words name a latency only beside a unit of time, as in "time (ms)".
+-- These words mean a latency only together with a unit of time, as in "time (ms)".
 local NEUTRAL = set_of "time duration weight cost in one way link travel propagation dauer zeit"
 local SPREAD = set_of "jitter std stddev stdev sd dev deviation var variance variation"
 local TYPICAL = set_of "avg average mean median"
 
--- The words of a heading, in small letters: "latencyMs" and "Latency (ms)" have the same.
+-- Splits a heading into lower-case words, so that "latencyMs" and "Latency (ms)" give the same
+-- words.
 ---@param heading string
 ---@return string[]
 local function words_of(heading)
@@ -64,12 +65,12 @@ local function words_of(heading)
 end
 
 ---@class sim.graph.Meaning
----@field rank integer how surely it is the latency; the lowest wins
+---@field rank integer decides between several candidate fields; the lowest rank wins
 ---@field unit? sim.graph.Unit
 ---@field is_round_trip? boolean
 ---@field is_weight? boolean
 
---- What a heading says about its numbers; nil if they are no latencies.
+--- Interprets a heading. Returns nil if it does not describe latencies.
 ---@param heading string
 ---@return sim.graph.Meaning?
 function latencies.meaning(heading)
@@ -95,7 +96,7 @@ function latencies.meaning(heading)
   return nil
 end
 
---- Reads a number that may have a decimal comma, and a unit of time.
+--- Parses a number, which may have a decimal comma and a unit of time.
 ---@param text string
 ---@return number? number
 ---@return sim.graph.Unit? unit
@@ -107,7 +108,7 @@ function latencies.number(text)
   return tonumber((digits:gsub(",", "."))), UNITS[unit:lower()]
 end
 
--- Whether a number could have thousands or decimals, as 1,200 has.
+-- Whether a number's separator could mark either thousands or decimals, as in "1,200".
 ---@param text string
 ---@param has_commas boolean whether other numbers of the file have a comma
 ---@return boolean
@@ -116,7 +117,8 @@ local function is_ambiguous(text, has_commas)
   return mark == "," or mark == "." and has_commas
 end
 
--- Names the lines whose links have no latency, where others have one.
+-- Returns the end of a note that names the first link without a latency, or "" if all links have
+-- one.
 ---@param edges sim.graph.Edge[]
 ---@return string
 local function gaps(edges)
@@ -128,12 +130,13 @@ local function gaps(edges)
     lines[2] and (" and %s more have"):format(layout.whole(#lines - 1)) or " has")
 end
 
---- Gives each link that has a text its latency. Raises a failure that names a bad line.
+--- Parses the texts as latencies, and stores them in the edges. Raises a failure that names the
+--- line of an invalid latency.
 ---@param edges sim.graph.Edge[]
----@param texts table<integer, string> by the place of the link
----@param source string where they stand, such as "the third column"
+---@param texts table<integer, string> the latency of each link that has one, by link index
+---@param source string where the texts come from, such as "the third column"
 ---@param meaning? sim.graph.Meaning
----@return string? note what was read; nil if there is no text
+---@return string? note a summary for the user; nil if there are no texts
 function latencies.take(edges, texts, source, meaning)
   local unit, has_commas = meaning and meaning.unit or UNITS.ms, false
   local is_halved = meaning and meaning.is_round_trip
@@ -167,9 +170,10 @@ function latencies.take(edges, texts, source, meaning)
     low == high and ("%g"):format(low) or ("%g to %g"):format(low, high), gaps(edges))
 end
 
--- The weight that all links have, or nil if it varies. A link without one has 1.
+-- Returns the weight that all links share, or nil if it varies or has a unit of time. A missing
+-- weight counts as 1.
 ---@param field sim.graph.Field
----@param count integer of the links
+---@param count integer the number of links
 ---@return (number|string)?
 local function common_weight(field, count)
   local common
@@ -194,10 +198,11 @@ local function has_numbers(field)
   return is_numeric and not field.name:lower():find("^id$") and field.name ~= ""
 end
 
---- Gives the links the latencies of the field that has them, if there is one.
+--- Picks the field that most likely holds the latencies, if any, and stores its values in the
+--- edges.
 ---@param edges sim.graph.Edge[]
 ---@param fields sim.graph.Field[]
----@return string[] notes which field it took, and which numbers it ignored
+---@return string[] notes for the user: which field was used, and which numeric fields were ignored
 function latencies.choose(edges, fields)
   local best, best_meaning, names = nil, nil, {}
   for _, field in ipairs(fields) do
@@ -223,7 +228,8 @@ function latencies.choose(edges, fields)
   return notes
 end
 
---- The fields of the attributes that networkx writes, such as {'weight': 2.5}.
+--- Returns a field for each key in the attributes that networkx writes, such as {'weight': 2.5}.
+--- Removes the attributes from the edges.
 ---@param edges sim.graph.Edge[]
 ---@return sim.graph.Field[]
 function latencies.keys(edges)

@@ -1,5 +1,5 @@
 --- Reads a graph from a square matrix, with or without the names of its nodes. A matrix of zeros
---- and ones only says which nodes are linked. Any other has latencies.
+--- and ones only says which nodes are linked. In any other matrix, the cells are latencies.
 ---
 ---     0 1 1          ,a,b,c
 ---     1 0 0          a,0,5,9
@@ -10,18 +10,18 @@ local failure = require "hearsay.internal.failure"
 local latencies = require "hearsay.internal.graph_file.latencies"
 local lists = require "hearsay.internal.lists"
 
-local TITLES = 5 -- rows that may stand above a matrix
+local TITLES = 5 -- a matrix must begin within this many rows, since a title may precede it
 local NO_LINK = { [""] = true, ["-"] = true, inf = true, infinity = true, nan = true, na = true,
   ["n/a"] = true, none = true, null = true, ["false"] = true }
 
 ---@class sim.graph.Matrix
----@field names string[] of the columns
+---@field names string[] the node of each column
 ---@field rows { name: string, line: integer, cells: string[] }[] in the order of the file
 ---@field corner string the text above the names of the rows
 
 local matrix = {}
 
--- The number in a cell: 0 for no link, nil if it is no number.
+-- Returns the number in a cell, 0 if the cell means "no link", or nil if it is not a number.
 ---@param cell string?
 ---@return number?
 local function entry(cell)
@@ -35,9 +35,9 @@ local function is_numeric(cells)
   return #lists.filter(cells, entry) == #cells
 end
 
--- Reads rows that begin with their names, below a row with the same names.
+-- Reads a matrix in which each row begins with a node's name, below a header with the same names.
 ---@param rows sim.graph.Row[]
----@param top integer the place of that row
+---@param top integer the index of the header row
 ---@return sim.graph.Matrix?
 local function with_names(rows, top)
   local count, heading = #rows - top, rows[top].cells
@@ -46,7 +46,7 @@ local function with_names(rows, top)
   end
   local found = { names = table.move(heading, #heading - count + 1, #heading, 1, {}), rows = {},
     corner = #heading > count and heading[1] or "" }
-  local open, is_taken = {}, {} -- the place of each column by its name; whether it has its row
+  local open, is_taken = {}, {} -- columns by name; the columns whose row was found
   for place, name in ipairs(found.names) do
     open[tonumber(name) or name:lower()] = place
   end
@@ -72,7 +72,8 @@ local function with_names(rows, top)
   return is_marked and numeric[1] and found or nil
 end
 
--- A square of numbers could also be an edge list, above all one of three rows.
+-- Whether a square of numbers looks like a matrix. It could also be an edge list, especially if it
+-- has three rows.
 ---@param found sim.graph.Matrix
 ---@return boolean
 local function looks_like_one(found)
@@ -111,7 +112,8 @@ local function without_names(rows, first)
     found.names[i] = #above == count and above[i] or tostring(i - 1)
     found.rows[i] = { name = found.names[i], line = row.number, cells = row.cells }
   end
-  local has_corner = count > 2 and rows[first].cells[1] == "" -- and names: ,0,1,2
+  -- The header ",0,1,2" of a named matrix.
+  local has_corner = count > 2 and rows[first].cells[1] == ""
     and rows[first].cells[3] == "1" and rows[first + 2].cells[1] == "1"
   return count > 1 and not has_corner and looks_like_one(found) and found or nil
 end
@@ -154,7 +156,8 @@ function matrix.find_bare(rows)
   return nil
 end
 
--- Finds a column after the first that has exactly the other headings, beside columns of numbers.
+-- Finds the column with the names of a matrix's rows, if that is not the first column. In every
+-- row, it must hold one of the headings, and all other cells must be numbers.
 ---@param rows sim.graph.Row[]
 ---@return integer?
 local function later_column_of_names(rows)
@@ -172,8 +175,8 @@ local function later_column_of_names(rows)
   return nil
 end
 
---- Raises a failure if rows that are no matrix seem meant as one: numbers follow names that the
---- first row has too.
+--- Raises a failure if the rows look like a malformed matrix: several rows begin with a name from
+--- the first row, followed by numbers. Call it only if no valid matrix was found.
 ---@param rows sim.graph.Row[]
 function matrix.refuse_near_miss(rows)
   local column = later_column_of_names(rows)
@@ -196,7 +199,7 @@ function matrix.refuse_near_miss(rows)
     or ("it has %d rows, and other columns than theirs"):format(#rows - 1)))
 end
 
---- The links of a matrix. Raises a failure that names a bad line.
+--- Converts a matrix to links. Raises a failure that names the line of an invalid latency.
 ---@param found sim.graph.Matrix
 ---@return sim.graph.File
 function matrix.read(found)

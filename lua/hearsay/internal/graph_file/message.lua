@@ -15,7 +15,7 @@ local function is_object(value)
 end
 
 ---@param text string
----@return table<string, integer> # the first line that has each string
+---@return table<string, integer> # for each JSON string, the first line on which it appears
 local function lines_of_names(text)
   local lines, number = {}, 0
   for line in text:gmatch("[^\n]*") do
@@ -27,7 +27,8 @@ local function lines_of_names(text)
   return lines
 end
 
---- Returns nil if the text has another form, or no links. Raises a failure for malformed JSON.
+--- Reads the graph. Returns nil if the text has another format, or has no links. Raises a failure
+--- if it is malformed JSON.
 ---@param text string
 ---@return sim.graph.File?
 function message.read(text)

@@ -1,18 +1,19 @@
---- Looks at the names in a graph that has been read. A name such as "n1,n2" shows that the file has
---- a form that we do not know, and that the result is another graph than the user meant.
+--- Checks the node names of a parsed graph for signs that the file was misread. A name such as
+--- "n1,n2" shows that the file has a format that we do not know, so the graph is not what the user
+--- meant.
 
 local failure = require "hearsay.internal.failure"
 local latencies = require "hearsay.internal.graph_file.latencies"
 local lists = require "hearsay.internal.lists"
 local rows_of = require "hearsay.internal.graph_file.rows"
 
--- What people and their tools write into a cell that has no neighbour, in small letters.
+-- Placeholders that people and tools write in a cell to mean "no neighbour", in lower case.
 local NO_NODE = { "none", "(none)", "no neighbors", "no neighbours", "null", "nil", "nan", "n/a",
   "#n/a", "-", "--", "–", "—" }
 
 local misreads = {}
 
--- Says why a name is not that of one node.
+-- Returns the reason why a name does not look like a single node, or nil if it does.
 ---@param name string
 ---@param is_node fun(word: string): boolean
 ---@return string?
@@ -30,8 +31,8 @@ local function why_no_name(name, is_node)
   return nil
 end
 
--- Looks for a word such as "none" in place of a neighbour. NA may also be North America, so it only
--- gets a warning.
+-- Raises a failure for a placeholder such as "none" in place of a neighbour. "NA" may also mean
+-- North America, so it only gets a warning.
 ---@param edges sim.graph.Edge[]
 ---@param has_line table<string, true> the names that begin a link or a row, and so are nodes
 ---@return string? warning
@@ -48,9 +49,10 @@ local function check_placeholders(edges, has_line)
   return warning
 end
 
--- Looks for a link with a latency, such as "A-B 5", that was read as the nodes A-B and 5. Names
--- such as us-east have dashes too. So this only warns, unless the links join up, as A-B and B-C do.
--- A name with two different numbers is a node, since a link has only one latency.
+-- Detects a link with a latency, such as "A-B 5", that was read as the two nodes "A-B" and "5".
+-- Real names such as us-east have dashes too, so this only warns, unless the supposed links form a
+-- chain, as A-B and B-C do. A name that appears with two different numbers must be a node, since a
+-- link has only one latency.
 ---@param edges sim.graph.Edge[]
 ---@param is_source table<string, true>
 ---@param is_target table<string, true>
@@ -78,9 +80,9 @@ local function check_dashes(edges, is_source, is_target)
   return text
 end
 
---- Raises a failure that names the first line with such a name. A name of plain words may be meant,
---- so it only gets a warning: "db backup" beside the nodes db and backup, or "Paris, TX" at the
---- start of a link, where nobody lists neighbours.
+--- Raises a failure for the first name that shows that the file was misread. A name made of plain
+--- words may be intended, so it only gets a warning. Examples are "db backup" when db and backup
+--- are also nodes, and "Paris, TX" as the first end of a link, where nobody would list neighbours.
 ---@param file sim.graph.File
 ---@return string? warning
 function misreads.check(file)
@@ -90,7 +92,8 @@ function misreads.check(file)
     is_source[edge.from], is_target[edge.to] = true, true
   end
   for name in pairs(is_source) do
-    -- Words that stand together at both ends of links are one name, as "north east" is.
+    -- A name with spaces that appears as both a source and a target, such as "north east", is
+    -- intended.
     is_checked[name] = is_target[name] and name:find("^%w+ [%w ]+$") ~= nil
   end
   local function is_node(word)

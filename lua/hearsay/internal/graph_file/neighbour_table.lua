@@ -16,11 +16,11 @@ local LIST_HEADINGS = { "neighbors", "neighbours", "peers", "links", "targets", 
   "connectedto", "linkedto", "adjacent", "children" }
 local NUMBERED_HEADINGS = { "neighbor", "neighbour", "peer", "link", "target", "child" }
 
-local TITLES = 5 -- rows that may stand above the header
+local TITLES = 5 -- the header must be within this many rows, since a title may precede it
 local WORD, ITEM = "[^%s,;|%[%]{}'\"]+", "[^,;|%[%]{}]+"
 
 ---@class sim.graph.NeighbourHeader
----@field row integer its place among the rows, since a title may stand above it
+---@field row integer the index of the header row, which may be below a title
 ---@field width integer
 ---@field node integer the column of the nodes
 ---@field neighbours integer[] the columns of their neighbours
@@ -42,7 +42,8 @@ local function find_header(rows)
       end
     end
     local is_edge_list = edge_list.names_both_ends(rows[row].cells) and not neighbours[2]
-      or lists.filter(rows[row].cells, latencies.meaning)[1] ~= nil -- each row has one latency
+      -- A latency column implies one link per row.
+      or lists.filter(rows[row].cells, latencies.meaning)[1] ~= nil
     if node and not is_edge_list and (has_list or neighbours[2]) then
       return { row = row, width = #rows[row].cells, node = node, neighbours = neighbours }
     end
@@ -50,8 +51,8 @@ local function find_header(rows)
   return nil
 end
 
--- The names in a cell. Spaces separate them only if each word is a node, since a name may have
--- spaces too.
+-- Splits a cell into names. A name may contain spaces, so spaces separate names only if every word
+-- is a node.
 ---@param cell string
 ---@param has_row table<string, true> the first cell of each row
 ---@return string[]
@@ -100,8 +101,8 @@ local function refuse_latency(names, line, has_row)
   end
 end
 
--- Numbered nodes look like latencies. This warns if each row ends with a third number that has no
--- heading and no row of its own.
+-- Numeric node names look like latencies. Returns a warning if every row ends with a number in a
+-- third column without a heading, and that number has no row of its own.
 ---@param rows sim.graph.Row[]
 ---@param header sim.graph.NeighbourHeader
 ---@param has_row table<string, true>
@@ -118,7 +119,7 @@ local function doubt_of_numbers(rows, header, has_row)
     :format(first.number, first.cells[3])
 end
 
---- Returns nil unless the rows begin with the header of such a table.
+--- Reads the table. Returns nil if the rows do not have the header of such a table.
 ---@param rows sim.graph.Row[]
 ---@return sim.graph.File?
 function neighbour_table.read(rows)
@@ -139,7 +140,7 @@ function neighbour_table.read(rows)
     local names = names_in(cells[header.node] or "", has_row)
     failure.need(names[1], ("line %d: the column of the nodes is empty"):format(line))
     for place, cell in ipairs(cells) do
-      -- A list in the last column may lack its quotes, and so go on in further cells.
+      -- An unquoted list in the last column continues in the cells after that column.
       if lists.contains(header.neighbours, math.min(place, header.width)) then
         lists.append(names, names_in(cell, has_row))
       end
@@ -152,7 +153,7 @@ function neighbour_table.read(rows)
   end
   if header.neighbours[2] and not lists.filter(edges, function(e) return has_row[e.to] end)[1]
     and rows[header.row].cells[header.node]:lower() == "id" then
-    return nil -- its first column numbers the links
+    return nil -- this is an edge list whose "id" column numbers the links
   end
   return { nodes = nodes, edges = edges, warning = doubt_of_numbers(rows, header, has_row),
     notes = { "read as a table of nodes and their neighbours" } }

@@ -3,19 +3,20 @@
 local layout = require "cli.layout"
 
 ---@class sim.graph.Row
----@field number integer of its line
+---@field number integer the line number
 ---@field text string
----@field cells string[] without the empty ones at the end
----@field width integer the number of cells with those
+---@field cells string[] the cells, without trailing empty cells
+---@field width integer the number of cells, including the trailing empty cells
 ---@field attributes? string what networkx writes in braces after an edge
----@field comment? string[] the cells of a comment right above it
+---@field comment? string[] the cells of a comment directly above the row, which may be a header
 
-local SPREADSHEET_ERROR = "^#%u[%u/0]+[!?A][,;\t]" -- such as #N/A, which is no comment
+local SPREADSHEET_ERROR = "^#%u[%u/0]+[!?A][,;\t]" -- such as #N/A, which is not a comment
 local MARKDOWN_RULE = "^%s*|[%s:]*%-%-[%s:|-]*$" -- below the header of a table
 
 local rows = {}
 
---- Returns a file as UTF-8 with line feeds. Spreadsheets also save UTF-16, with a byte order mark.
+--- Normalizes a file's text to UTF-8 with line feeds. It also accepts UTF-16 with a byte order
+--- mark, which spreadsheets may save.
 ---@param text string
 ---@return string
 function rows.plain(text)
@@ -31,7 +32,7 @@ function rows.plain(text)
     :gsub("\27%[[%d;]*m", ""):gsub("\r\n?", "\n"))
 end
 
--- Turns a tuple of Python into one word: (0, 1) becomes 0_1. Returns nil for other brackets.
+-- Turns a Python tuple into one word: (0, 1) becomes 0_1. Returns nil if the text is not a tuple.
 ---@param text string
 ---@return string?
 local function tuple_name(text)
@@ -72,7 +73,7 @@ local function split(line, separator)
   return cells, width
 end
 
--- Splits a line at its own separator.
+-- Detects the separator of a line, and splits the line into cells.
 ---@param line string
 ---@param is_csv boolean whether a header has shown that commas separate the columns
 ---@return string[] cells
@@ -95,7 +96,8 @@ local function cells_of(line, is_csv)
   return cells, width, attributes
 end
 
--- Returns the lines of a text with their numbers. A cell in quotes may go on in the next lines.
+-- Iterates over the lines of a text and their numbers. If a quoted cell spans several lines, they
+-- are joined into one.
 ---@param text string
 ---@return fun(): string?, integer?
 local function lines_of(text)
@@ -114,7 +116,7 @@ local function lines_of(text)
   end
 end
 
---- The lines that have cells, without comments.
+--- Returns the rows of a file, skipping blank lines and comments.
 ---@param text string as rows.plain returns it
 ---@return sim.graph.Row[]
 function rows.read(text)
@@ -136,7 +138,7 @@ function rows.read(text)
   return found
 end
 
---- A cell or a line as a message shows it.
+--- Makes a cell or a line safe and short enough to quote in a message.
 ---@param text string
 ---@return string
 function rows.shown(text)

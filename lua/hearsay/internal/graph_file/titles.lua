@@ -1,17 +1,17 @@
---- Finds a title that would be read as a link, such as "Table 1" or "My ring". Its own words do not
---- show that it is a title, but the rows below it do.
+--- Detects a title that would be read as a link, such as "Table 1" or "My ring". A title cannot be
+--- recognized by its own words, but only by the header or the adjacency list that follows it.
 
 local edge_list = require "hearsay.internal.graph_file.edge_list"
 local failure = require "hearsay.internal.failure"
 local lists = require "hearsay.internal.lists"
 local rows_of = require "hearsay.internal.graph_file.rows"
 
-local MAX_ROWS = 4 -- of a title
+local MAX_ROWS = 4 -- the max rows of a title
 
 local titles = {}
 
 -- Whether a row is a header. Words such as "start" and "end" may also be nodes, but then at least
--- one of them has another link.
+-- one of them appears in another row.
 ---@param rows sim.graph.Row[]
 ---@param place integer
 ---@return boolean
@@ -24,7 +24,7 @@ local function is_header(rows, place)
     end)
 end
 
--- Whether all rows from a place on, and none above it, have the form "a: b c".
+-- Whether the rows from index `place` on all have the form "a: b c", and no earlier row does.
 ---@param rows sim.graph.Row[]
 ---@param place integer
 ---@return boolean
@@ -38,7 +38,7 @@ local function begins_neighbours(rows, place)
   return true
 end
 
---- Raises a failure that names the line of a title.
+--- Raises a failure if the rows begin with a title.
 ---@param rows sim.graph.Row[] rows that are about to be read as links, from the first one on
 function titles.refuse(rows)
   for place = 2, math.min(#rows, MAX_ROWS + 1) do
