@@ -1,12 +1,13 @@
---- The broadcast node of the scripts in variants/, which release 94863cd has among its challenges.
+--- The broadcast node behind the scripts in compat/variants, which were challenges in release
+--- 94863cd.
 -- @module hearsay.compat.broadcast
 
 local gossip = require "hearsay.gossip"
 local node = require "hearsay"
 local topology = require "hearsay.topology"
 
----@param options table of gossip.start
----@param graph? string the name of a topology; default: the one that the node is told
+---@param options table the options for gossip.start
+---@param graph? string the name of a topology; by default, the `topology` message decides
 return function(options, graph)
   local spread = gossip.start(options)
 

@@ -1,4 +1,5 @@
---- challenges/broadcast_3c.lua with the parameter `policy`, which it has up to release f38f7161.
+--- The old version of challenges/broadcast_3c.lua, which had the parameter `policy` up to release
+--- f38f7161.
 
 local node = require "hearsay"
 
@@ -6,7 +7,7 @@ local node = require "hearsay"
 return function(...)
   local options = node.parameters({ policy = "push", topology = "given", timeout = 0.5, cap = 2 },
     ...)
-  for _, name in ipairs({ "timeout", "cap" }) do -- other policies need not have those of push
+  for _, name in ipairs({ "timeout", "cap" }) do -- these defaults suit only the push policy
     if not (" " .. table.concat({ ... }, " ")):find(" " .. name .. "=") then
       options[name] = nil
     end

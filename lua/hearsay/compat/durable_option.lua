@@ -1,8 +1,9 @@
---- Guesses whether a policy that does not declare `stores_values` stores its own values: it does if
---- its `start` reads the option `durable`.
+--- Guesses whether a policy that does not declare `stores_values` stores its values on disk itself.
+--- We assume that it does if its `start` reads the option `durable`.
 
---- Offers the option, but not to `pairs`, since most policies refuse options that they do not know.
----@param options table for the policy's `start`
+--- Makes `options.durable` readable, and records whether it is read. The option is hidden from
+--- `pairs`, because most policies reject options that they do not know.
+---@param options table the options that will be passed to the policy's `start`
 ---@param durable any
 ---@return fun(): boolean was_read
 return function(options, durable)

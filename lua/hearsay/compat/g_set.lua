@@ -1,4 +1,4 @@
---- The methods of hearsay.crdt.g_set that release 94863cd has. They are those of hearsay.seen.
+--- The methods that hearsay.crdt.g_set had in release 94863cd. They forward to hearsay.seen.
 -- @module hearsay.compat.g_set
 
 local old = {}
@@ -11,7 +11,7 @@ end
 
 ---@param set table
 ---@param version integer
----@return any # the elements that came after it, for a message's body
+---@return any # the elements added after that version, ready for a message's body
 function old.since(set, version)
   return (set.elements:since(version))
 end

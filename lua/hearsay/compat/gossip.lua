@@ -1,4 +1,4 @@
---- hearsay.gossip and its policies as release 94863cd has them.
+--- Keeps the options and functions that hearsay.gossip and its policies had in release 94863cd.
 -- @module hearsay.compat.gossip
 
 local node = require "hearsay"
@@ -11,7 +11,8 @@ local old = { POSITIVE = { above = 0 } }
 --- Checks the options of a script's own policy, and fills in its defaults.
 ---@param options table
 ---@param defaults table<string, number>
----@param limits? table<string, { above: number?, below: number? }> without a limit, from 0
+---@param limits? table<string, { above: number?, below: number? }> exclusive bounds for each
+---   option. No option may be negative
 ---@return table<string, number>
 function old.parameters(options, defaults, limits)
   local parameters = rename(defaults, {})
@@ -43,7 +44,8 @@ for policy, names in pairs({
   end
 end
 
---- `backup` is a second policy, anti_entropy, on the same values.
+--- Starts `direct` with its old options. `backup` also runs anti_entropy on the same values, with
+--- that many seconds as its window.
 ---@param start fun(options: table): table
 ---@param options table
 ---@return table spread
@@ -56,7 +58,8 @@ function old.direct(start, options)
   return spread
 end
 
---- `patience` is `timeout` in windows. With `keepalive` the hub also sends to idle leaves.
+--- Starts `hub` with its old options. `patience` is `timeout`, counted in windows. The hub also
+--- sends to any leaf to which it has sent nothing for `keepalive` seconds.
 ---@param start fun(options: table): table
 ---@param options table
 ---@return table spread

@@ -1,5 +1,6 @@
---- Links whose messages a script receives itself, without `link.on`. No `link_ack` paces them, so
---- each message has all unconfirmed values that the transport can carry, and there is no repair.
+--- Supports links whose messages a script handles itself, without `link.on`. No `link_ack` arrives
+--- for flow control, so each message carries all unconfirmed values that the transport can take,
+--- and the link's repair does not run.
 -- @module hearsay.compat.link
 
 local flow = require "hearsay.flow"

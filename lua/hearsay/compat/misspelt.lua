@@ -1,5 +1,6 @@
---- Handles `neighbors` where it is meant as `neighbours`, but is another field: in a user's own
---- policy, or after a script has stored an empty table there.
+--- Handles scripts that write `neighbors` for `neighbours` where hearsay.internal.spelling cannot
+--- make one an alias of the other: in a user's own policy, or after a script has stored an empty
+--- table in `neighbors`.
 
 local dispatch = require "hearsay.dispatch"
 local graph = require "hearsay.gossip.graph"
@@ -8,7 +9,7 @@ local spelling = require "hearsay.internal.spelling"
 
 local getinfo = package.loaded.debug.getinfo -- a script may have a global `debug` of its own
 
-local MAX_CLASSES = 5 -- that an object inherits from
+local MAX_CLASSES = 5 -- how far up an object's inheritance chain to search
 
 local UNUSED = "hearsay: warning the script sets `neighbors` to a list of nodes, but Hearsay keeps "
   .. "the neighbours in another field; if you mean those, write `neighbours`"
@@ -17,12 +18,13 @@ local misspelt = {}
 
 local has_warned = false
 
--- Whether a function in the object, or in one of its classes, has a name in its code.
+-- Whether the bytecode of a function in the object, or in one of its classes, contains `name`.
 ---@param object any
 ---@param name string
 ---@return boolean
 local function mentions(object, name)
-  -- A dumped string follows its size, so a longer text with that word does not match.
+  -- In bytecode a string follows its length, so a longer string that contains the name does not
+  -- match.
   local dumped = string.char(0x80 | (#name + 1)) .. name
   for _ = 0, MAX_CLASSES do
     if type(object) ~= "table" then
@@ -30,7 +32,8 @@ local function mentions(object, name)
     end
     for key, value in next, object do
       local is_lua, code = pcall(string.dump, value, true)
-      if is_lua and key ~= "take_topology" and code:find(dumped, 1, true) then -- that one is ours
+      -- We add take_topology.
+      if is_lua and key ~= "take_topology" and code:find(dumped, 1, true) then
         return true
       end
     end
@@ -63,7 +66,8 @@ local function uses(spread, policy, name)
   return policy ~= nil and (mentions(policy, name) or mentions(spread, name))
 end
 
--- Reads a field, also an inherited one. A strict object may raise for one that it lacks.
+-- Reads a field, which may be inherited. Returns nil if the object raises an error for missing
+-- fields.
 ---@param object table
 ---@param name string
 ---@return any
@@ -74,10 +78,10 @@ local function read(object, name)
   end
 end
 
--- Searches the script and the policy's file.
+-- Searches the code of the script and of the policy's file for the two spellings.
 ---@param policy table
----@return boolean has_american whether one of them has `neighbors`
----@return boolean has_both whether one of them has both spellings
+---@return boolean has_american whether either file uses `neighbors`
+---@return boolean has_both whether one file uses both spellings
 local function search_files(policy)
   local start, has_american = read(policy, "start"), false
   local source = type(start) == "function" and getinfo(start, "S").source or ""
@@ -93,23 +97,24 @@ local function search_files(policy)
   return has_american, false
 end
 
---- Makes a function that copies the neighbours to the spelling that a spread lacks, and keeps that
---- copy up to date. A policy whose code has both spellings means two things, and gets no copy.
---- `neighbors` is set only if the searched code has it, since another module may own that field.
+--- Returns a function that copies a spread's neighbours to the spelling that it lacks, and updates
+--- that copy on each call. If a policy's code uses both spellings, they mean different things, so
+--- nothing is copied. `neighbors` is set only if the searched code uses it, since another module
+--- may own that field.
 ---@param spread table
----@param policy table a user's own
+---@param policy table a policy that the user wrote
 ---@return function
 local function filler(spread, policy)
   local has_american = uses(spread, policy, "neighbors")
   local has_british = uses(spread, policy, "neighbours")
   local is_wanted, may_own = true, false
-  if not has_american then -- the methods may call local functions that have it
+  if not has_american then -- the methods may call local functions that use it
     is_wanted, may_own = search_files(policy)
   end
   if has_american and has_british or may_own and not has_british then
     return function() end
   end
-  local copies = {} -- by field
+  local copies = {} -- the list that we last copied into each field
   return function()
     local british, american = read(spread, "neighbours"), read(spread, "neighbors")
     if american == copies.neighbors and is_wanted and not may_own then
@@ -122,9 +127,9 @@ local function filler(spread, policy)
   end
 end
 
---- Warns if the script has set `neighbors` to nodes, and the policy does not read that.
+--- Warns if the script has set `neighbors` to a list of nodes that the policy does not read.
 ---@param spread table
----@param policy? table a user's own
+---@param policy? table a policy that the user wrote
 local function check(spread, policy)
   local own = rawget(spread, "neighbors")
   if not has_warned and spelling.is_list_of_nodes(own)
@@ -134,17 +139,18 @@ local function check(spread, policy)
   end
 end
 
---- Warns if `neighbors` seems to be meant as `neighbours`, once the code that runs now is done.
+--- After the running code has finished, warns if `neighbors` seems to be meant as `neighbours`.
 ---@param object table
----@param policy? table the user's policy that has made it
+---@param policy? table the user's policy that created the object
 function misspelt.check_soon(object, policy)
-  pcall(node.after, 0, function() -- a hint must not fail, as at the memory limit
+  pcall(node.after, 0, function() -- a hint must not raise, even at the memory limit
     pcall(spelling.fill)
     pcall(check, object, policy)
   end)
 end
 
---- Gives the spread of a user's own policy the spelling that it lacks, whenever the graph changes.
+--- Keeps both spellings up to date in the spread of a user's own policy, whenever the graph
+--- changes.
 ---@param spread table
 ---@param policy table
 function misspelt.follow(spread, policy)

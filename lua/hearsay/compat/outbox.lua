@@ -1,5 +1,5 @@
---- hearsay.outbox as release 94863cd has it: the options `extra`, `resend` and `limit`, and methods
--- that wait for confirmations.
+--- Keeps the API that hearsay.outbox had in release 94863cd: the options `extra`, `resend` and
+--- `limit`, and the methods that wait for confirmations.
 -- @module hearsay.compat.outbox
 
 local json = require "hearsay.json"
@@ -13,10 +13,10 @@ local OPTIONS = { extra = { "function" }, limit = { "number", above = 0 } }
 
 local old = {}
 
---- Takes the marked entries out of a list.
+--- Separates the script's own entries from the entries that carry a result of `extra`.
 ---@param entries any[]
 ---@return any[] # the entries of the script
----@return table? # the result of `extra`, if no entry follows it
+---@return table? # the result of `extra`, if it is the last entry of the list
 local function split(entries)
   local own, extra = json.array(), nil
   for _, entry in ipairs(entries) do
@@ -28,8 +28,8 @@ local function split(entries)
   return own, extra
 end
 
---- Starts an outbox that ends each window with the result of `extra`. Without a snapshot it keeps
--- all entries, and sends them to a restarted peer again.
+--- Starts an outbox that appends the result of `extra` to the entries of each window. Without the
+--- option `snapshot`, it keeps all entries, so that it can resend them to a restarted peer.
 ---@param start fun(options: table): table
 ---@param options table
 ---@return table outbox
@@ -83,7 +83,7 @@ function old.start(start, options)
   return box
 end
 
---- The position up to which a node is known to have everything.
+--- Returns the position up to which a node has confirmed all entries.
 ---@param box table
 ---@param id string
 ---@return integer
@@ -97,7 +97,7 @@ function old.confirmed(box, id)
   return peer.position
 end
 
---- The position that a number of nodes have, this one included.
+--- Returns the highest position that at least `count` nodes have confirmed, including this node.
 ---@param box table
 ---@param count integer
 ---@return integer
@@ -110,7 +110,8 @@ local function reached(box, count)
   return positions[#positions + 1 - count]
 end
 
---- Returns the list of waiting functions, and looks at it after each message from now on.
+--- Returns the list of callbacks that wait for confirmations. The first call wraps `box.take`, so
+--- that the list is checked after each message.
 ---@param box table
 ---@return { position: integer, count: integer, fn: function }[]
 local function waiting(box)
@@ -166,7 +167,7 @@ function old.wait(box, position, count)
   end
 end
 
---- Whether each peer has sent all that it had, at some time since this node started.
+--- Whether this node has caught up with every peer at least once since it started.
 ---@param box table
 ---@return boolean
 function old.is_ready(box)
@@ -176,7 +177,7 @@ function old.is_ready(box)
     local peer = box.peers[id]
     if not peer.was_complete then
       is_ready = false
-      -- The message that would have told us may be lost. A peer answers every greeting.
+      -- The message that said so may have been lost. Greet the peer, which always replies.
       if peer.session > 0 and node.now() - (peer.greeted_at or -math.huge) >= box.options.retry then
         peer.greeted_at = node.now()
         node.send(id, { type = box.options.name, session = box.session, of = 0, from = 0,

@@ -1,11 +1,11 @@
---- Parameters that the shipped scripts have only in earlier releases.
+--- Handles parameters that the shipped scripts had only in earlier releases.
 -- @module hearsay.compat.parameters
 
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 local node = require "hearsay"
 
---- By script: the new name of each old parameter; false if it no longer changes anything.
+--- For each script, the new name of each old parameter, or false if the parameter is ignored.
 local NAMES = {
   ["kafka_5a.lua"] = { segment = false },
   ["kafka_5b.lua"] = { linger = "window", commit = false },
@@ -14,23 +14,24 @@ local NAMES = {
   ["txn_root_pointer.lua"] = { linger = "window" },
 }
 
---- By script: the parameters that select its old version, a module of hearsay.compat.
+--- For each script, the parameters that select its old version, which is a module of
+--- hearsay.compat.
 local OLD_VERSIONS = {
   ["broadcast_3c.lua"] = { policy = true },
   ["kafka_5c.lua"] = { acks = true, durable = true, keep = true, leap = true, most = true,
     segment = true },
 }
 
---- By script: today's way to get what its old parameters gave.
+--- For each script, the current replacement for its old parameters.
 local TODAY = {
   ["broadcast_3c.lua"] = "challenges/broadcast_3d.lua with policy= and topology=given",
   ["kafka_5c.lua"] = "challenges/variants/kafka_5c_durable.lua, on a new data folder",
 }
 
--- Tells the log, and the simulator: see sim.diagnosis.old_programs.
----@param script string its path
+-- Reports that an old version runs, both in the log and to sim.diagnosis.old_programs.
+---@param script string the script's path
 ---@param file string
----@param name string of the parameter
+---@param name string the old parameter
 local function announce(script, file, name)
   local program = "lua/hearsay/compat/" .. file
   local text = ("the old parameter %s= runs %s in place of this script. Today's way is %s")
@@ -40,11 +41,12 @@ local function announce(script, file, name)
     json.encode({ file = file, program = program, text = text }, true))
 end
 
---- For an old version it raises a function, which the host runs in place of the rest of the script.
----@param script string its path
+--- Looks up a parameter that a script does not know. If it selects an old version, this raises a
+--- function as an error, and the host runs that function instead of the rest of the script.
+---@param script string the script's path
 ---@param name string? a parameter that the script does not have
 ---@param ... string all arguments of the script
----@return string|false|nil # nil if it is not an old parameter either
+---@return string|false|nil # the new name, false to ignore the parameter, or nil if it is unknown
 return function(script, name, ...)
   local file, args = script:match("[^/@]*$"), { ... }
   if (OLD_VERSIONS[file] or {})[name] then

@@ -1,5 +1,5 @@
---- Units of hearsay.registers in parts, as release 94863cd has them. Today a script adds a unit to
--- an outbox as one entry.
+--- Splits a unit of hearsay.registers (writes that apply together) into parts, as release 94863cd
+--- did. Current scripts add a whole unit to an outbox as one entry.
 -- @module hearsay.compat.registers
 
 local brief = require "hearsay.brief"
@@ -7,7 +7,7 @@ local errors = require "hearsay.errors"
 local json = require "hearsay.json"
 local registers = require "hearsay.registers"
 
-local PART = 100 -- writes
+local PART = 100 -- writes per part
 
 local old = {}
 
@@ -26,7 +26,7 @@ function old.parts(unit)
   return parts
 end
 
---- Takes the next part of a sender, and merges the unit after its last part.
+--- Receives the next part from a sender, and merges the whole unit when its last part arrives.
 ---@param values table the registers
 ---@param src string
 ---@param part table

@@ -1,8 +1,8 @@
---- Gives options their new names.
+--- Returns a copy of an options table in which the old names are replaced by the new ones.
 -- @module hearsay.compat.rename
 
----@param options table the options of a call, which stay as they are
----@param names table<string, string|false> the new name of each old one; false leaves it out
+---@param options table the options of a call; this table is not modified
+---@param names table<string, string|false> the new name of each old option; false drops the option
 ---@return table copy
 return function(options, names)
   local copy = {}

@@ -1,16 +1,17 @@
---- The receiving side of hearsay.internal.channel: counts the items that have arrived without a
---- gap, and holds the messages that came early.
+--- The receiving side of hearsay.internal.channel. It counts the items that have arrived without a
+--- gap, and buffers messages that arrive out of order until the gap is filled.
 
-local MAX_EARLY = 128 -- messages that wait for an earlier one; the peer repeats those beyond
+local MAX_EARLY = 128 -- max buffered messages; the peer resends any that are dropped
 
---- `got` never goes back, and each early message begins after it.
+--- Invariants: `got` never decreases, and each message in `early` begins after `got`.
 ---@class hearsay.internal.arrivals.Arrivals
 ---@field got integer all items up to this position have arrived
----@field early? { from: integer, to: integer, message: any }[] by rising `from`
+---@field early? { from: integer, to: integer, message: any }[] the buffer, sorted by `from`
 local Arrivals = {}
 Arrivals.__index = Arrivals
 
---- Gets each message with new items, in order. Its first `known` items came before.
+--- Is called, in order, for each message that has new items. The message's first `known` items were
+--- already delivered.
 ---@alias hearsay.internal.arrivals.Deliver fun(message: any, known: integer)
 
 local arrivals = {}
@@ -34,7 +35,8 @@ local function hold(self, from, to, message)
   self.early, early[MAX_EARLY + 1] = early, nil
 end
 
---- Takes a message with the items after `from`, up to `to`. It may be late, early or a duplicate.
+--- Processes a message that has the items `from` + 1 to `to`. The message may be late, early or a
+--- duplicate.
 ---@param from integer
 ---@param to integer
 ---@param message? any

@@ -1,6 +1,6 @@
--- The batches of tasks.group_commit. One task of each batch, its leader, queues for the lock and
--- flushes. The others wait for it, and go on in order. If a limit ends the leader before the flush,
--- the next task leads.
+-- Implements tasks.group_commit. One task of each batch, its leader, queues for the lock and
+-- flushes the batch. The other tasks wait for the leader, and then resume in order. If one of the
+-- node's limits ends the leader before the flush, the next task becomes the leader.
 
 local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
@@ -8,25 +8,25 @@ local json = require "hearsay.json"
 local misuse = require "hearsay.internal.misuse"
 local node = require "hearsay"
 
-local MAX_WAITING = 64 -- batches
+local MAX_WAITING = 64 -- max batches that may wait for their flush
 
 ---@class hearsay.internal.batches.Batch
 ---@field number integer
 ---@field items any[]
----@field bytes integer of the items as a JSON array
----@field due number the end of its window
+---@field bytes integer the size of the items as a JSON array; counted only with `max_bytes`
+---@field due number when the batch's window ends
 ---@field has_leader boolean
----@field released hearsay.condition the leader has ended
+---@field released hearsay.condition signalled when the leader has finished or failed
 ---@field results? any[]
 ---@field err? any
 
 ---@class hearsay.internal.batches.Batches
 ---@field options table
 ---@field lock hearsay.tasks.Lock
----@field open? hearsay.internal.batches.Batch takes the next item
+---@field open? hearsay.internal.batches.Batch the batch that accepts new items
 ---@field made integer the number of the newest batch
 ---@field taken integer the number of the last batch whose flush has begun
----@field has_warned? boolean of missing results
+---@field has_warned? boolean whether the node has warned that `flush` returned too few results
 local Batches = {}
 Batches.__index = Batches
 
@@ -39,7 +39,7 @@ function batches.new(options, lock)
   return setmetatable({ options = options, lock = lock, made = 0, taken = 0 }, Batches)
 end
 
--- Releasing twice does no harm.
+-- Wakes the tasks that wait for the batch's leader. Calling it twice is harmless.
 ---@param batch hearsay.internal.batches.Batch
 local function release(batch)
   batch.has_leader = false
@@ -49,13 +49,13 @@ end
 local Batch = { __close = release }
 
 ---@param text string
----@return string # with the line of `flush`
+---@return string # the text, prefixed with the file and line at which `flush` is defined
 function Batches:about_flush(text)
   return ("%s: tasks.group_commit: %s")
     :format(misuse.place_of(self.options.flush) or self.lock.made_at, text)
 end
 
----@param count integer of the items
+---@param count integer the number of items in the batch
 function Batches:warn_of_short_list(count)
   self.has_warned = true
   node.log("hearsay: warning " .. self:about_flush(("flush returned no result for item %d of %d, "
@@ -68,7 +68,7 @@ function Batches:flush_once(batch)
     return
   end
   node.sleep(math.max(0, batch.due - node.now()))
-  dispatch.await_postponed() -- the callers of the last batch go on first
+  dispatch.await_postponed() -- let the callers of the previous batch resume first
   if self.open == batch then
     self.open = nil
   end
@@ -80,13 +80,13 @@ function Batches:flush_once(batch)
       .. type(results)), 0)
   end
   batch.results, batch.err = results, err
-  release(batch) -- before the lock, so that its tasks go on before the next batch
+  release(batch) -- before the lock is released, so these tasks resume before the next flush
   if results and results[count] == nil and not self.has_warned then
-    pcall(self.warn_of_short_list, self, count) -- a warning that fails must fail no call
+    pcall(self.warn_of_short_list, self, count) -- a failed warning must not fail the call
   end
 end
 
--- Returns when the flush of the batch has ended.
+-- Waits until the batch has been flushed. If the batch has no leader, this task flushes it.
 ---@param batch hearsay.internal.batches.Batch
 function Batches:await(batch)
   while batch.has_leader do

@@ -1,25 +1,26 @@
---- The loop that sends under hearsay.flow. Links, outboxes and transfers share it, and
---- hearsay.internal.arrivals is its receiving side.
+--- The send loop on top of hearsay.flow: it sends while the window has room, and probes a peer that
+--- does not ack. Links, outboxes and transfers share it. The receiving side is
+--- hearsay.internal.arrivals.
 
 local node = require "hearsay"
 
-local MIN_PROBE = 0.25 -- seconds until a source that waits for room probes
+local MIN_PROBE = 0.25 -- min seconds from a send to the first probe
 
---- A numbered sequence for one peer.
+--- The sender of a numbered sequence of items to one peer.
 ---@class hearsay.internal.channel.Source
 ---@field flow hearsay.flow.Flow
 ---@field has_more fun(self: hearsay.internal.channel.Source): boolean whether an item is unsent
 ---@field send_next fun(self: hearsay.internal.channel.Source) sends one message, and
 ---   records it in the flow
----@field probe? fun(self: hearsay.internal.channel.Source) sends a stamp without items; nil if
----   its owner has a timer for that
----@field is_persistent? boolean whether it probes until all is confirmed. Otherwise it probes once,
----   and only if it waits for room
----@field timer? table the channel's own
+---@field probe? fun(self: hearsay.internal.channel.Source) sends a stamp without items; nil if the
+---   source's owner sends probes from its own timer
+---@field is_persistent? boolean whether to keep probing until all items are confirmed. Otherwise
+---   the channel probes once, and only if unsent items are waiting for room in the window
+---@field timer? table the probe timer, which only this module sets
 
 local channel = {}
 
---- Cancels the probes.
+--- Cancels the probe timer of a source.
 ---@param source hearsay.internal.channel.Source
 function channel.stop(source)
   if source.timer then

@@ -1,6 +1,6 @@
---- Checks of arguments that a function may ignore or misread. Earlier releases took such calls, and
---- some gave the right result. So a check only warns, once for each line of the script.
---- Finding that line is slow, so it looks only at the first few calls with the same mistake.
+--- Checks for arguments that a function would ignore or misinterpret. Earlier releases accepted
+--- such calls, and some of them worked, so a check only warns, once for each line of the script.
+--- Finding that line is slow, so only the first few calls with the same mistake are examined.
 
 local json = require "hearsay.json"
 
@@ -9,9 +9,10 @@ local MAX_LOOKS <const> = 10
 local expect = {}
 
 local has_warned = {}
-local looks = {} ---@type table<string, table<string, integer?>?> by function and expectation
+-- How often we have looked up the caller's line, for each function and expectation.
+local looks = {} ---@type table<string, table<string, integer?>?>
 
----@param where string the function
+---@param where string the name of the function that was called
 ---@param what string
 ---@param got any
 local function say(where, what, got)
@@ -32,25 +33,28 @@ local function say(where, what, got)
   end
 end
 
+--- Unless `is_right` is true, logs the warning "WHERE: expected WHAT, got GOT".
 ---@param where string
 ---@param is_right any
 ---@param what string
 ---@param got any
 function expect.that(where, is_right, what, got)
   if not is_right and not (looks[where] and looks[where][what] == MAX_LOOKS) then
-    pcall(say, where, what, got) -- a warning that fails, as at the memory limit, fails no call
+    pcall(say, where, what, got) -- a failed warning, as at the memory limit, must not fail the call
   end
 end
 
---- Whether a value is a list, as far as its first item shows. A set of hearsay.seen is one. O(1).
+--- Whether a value looks like a list, judged in O(1) by its first item. A set of hearsay.seen
+--- counts as a list.
 ---@param value any
 ---@return boolean
 function expect.is_list(value)
   return json.is_array(value) or type(value) == "table" and (value[1] ~= nil or next(value) == nil)
 end
 
---- Warns if a method has got no object, as after a dot in place of a colon. That also shifts its
---- arguments, so call this where a method would only return an error for a missing one.
+--- Warns if a method was called without its object, as with a dot instead of a colon. That mistake
+--- shifts the arguments, so use this in methods that would otherwise just return an error about a
+--- missing argument.
 ---@param self any
 ---@param method string
 function expect.object(self, method)
@@ -59,7 +63,8 @@ function expect.object(self, method)
   end
 end
 
---- For a constructor that takes no first state. It may be called with a colon.
+--- Warns if a constructor that takes no initial state was given an argument. The module itself is
+--- allowed, since the constructor may be called with a colon.
 ---@param where string
 ---@param module table
 ---@param got any

@@ -11,12 +11,13 @@ function failure.raise(message, status)
   error(setmetatable({ message = message, status = status }, Failure))
 end
 
---- Like assert: returns the value, or raises a failure if there is none.
+--- Like assert: returns the value, or raises a failure if the value is nil or false.
 function failure.need(value, message, status)
   return value or failure.raise(message, status)
 end
 
---- Calls a function and returns its result; or nil, and the message and status of its failure.
+--- Calls a function and returns its result. If the function raises a failure, returns nil, the
+--- message and the exit status. Other errors are raised again.
 function failure.catch(fn, ...)
   local ok, result = xpcall(fn, debug.traceback, ...)
   if ok then

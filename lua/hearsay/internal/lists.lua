@@ -50,7 +50,7 @@ function lists.add(by_key, key, item)
   table.insert(by_key[key], item)
 end
 
---- Returns the matches of a pattern in a text.
+--- Returns all matches of a pattern in a string.
 function lists.matches(text, pattern)
   local found = json.array()
   for match in text:gmatch(pattern) do
@@ -73,7 +73,7 @@ function lists.last(list, count)
   return table.move(list, math.max(1, #list - count + 1), #list, 1, {})
 end
 
---- Returns the items of a list without their repetitions, in the order of their first occurrence.
+--- Returns the items of a list without duplicates, in the order of their first occurrence.
 ---@generic T
 ---@param list T[]
 ---@return T[]

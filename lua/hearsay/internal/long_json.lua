@@ -1,11 +1,13 @@
--- Encodes a value as json.encode does with sorted keys, but without its limit of twice --max-line.
+-- Encodes a value like json.encode with sorted keys, but without its size limit of twice
+-- --max-line. A table that is too large is encoded one element at a time.
 
 local json = require "hearsay.json"
 local sorted = require "hearsay.sorted"
 
-local MAX_DEPTH = 16 -- at which a table is still taken apart
+local MAX_DEPTH = 16 -- tables that are nested deeper are not split up
 
--- A key that is no string. It prefers one that does not continue the elements from 1 on.
+-- Returns a non-string key of a table, to name in an error. Prefers a key outside the table's array
+-- part.
 ---@param value table
 ---@return any
 local function stray_key(value)
@@ -23,11 +25,11 @@ local function stray_key(value)
 end
 
 ---@param value any
----@param texts string[] gets the text, in pieces
+---@param texts string[] the pieces of JSON are appended to this list
 ---@param depth integer
 ---@return boolean? is_done
----@return string? why not
----@return any key one that no JSON object can have
+---@return string? why the error of json.encode
+---@return any key a key that JSON does not allow, if that caused the error
 local function add(value, texts, depth)
   local ok, text = pcall(json.encode, value, true)
   if ok then
@@ -59,7 +61,7 @@ local function add(value, texts, depth)
   return true
 end
 
---- Returns the text and a newline. Raises if the value is not JSON.
+--- Returns the value as JSON, followed by a newline. Raises an error if it cannot be encoded.
 ---@param value any
 ---@return string
 return function(value)

@@ -1,20 +1,20 @@
---- Tells the simulator when code reads a field that is nil, while the table has one that is spelt
---- nearly the same, or the message has it in its body: see sim.diagnosis.misreads.
---- hearsay.dispatch chooses the tables.
+--- Detects misspelt field names, and reports them to sim.diagnosis.misreads. A read is reported if
+--- the field is nil but the table has a field with nearly the same name, or if code reads `msg.x`
+--- where it means `msg.body.x`. hearsay.dispatch chooses which tables are watched.
 
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 
-local MAX_NAMES = 200 -- that a node examines; a script may make up a name for each read
-local MAX_FIELDS = 100 -- that are compared with one
+local MAX_NAMES = 200 -- max names that a node examines, since a script may generate names
+local MAX_FIELDS = 100 -- max fields of a table to compare a name with
 
-local READER = 4 -- the level of the stack: above this module, pcall and `__index`
+local READER = 4 -- the stack level of the code that reads: above this module, pcall and `__index`
 
 local getinfo = package.loaded.debug.getinfo -- a script may have a global `debug` of its own
 local is_examined, count = {}, 0
 
--- Whether one letter more or less, or two swapped ones, make the difference. In names of four
--- letters or more, one other letter counts too.
+-- Whether two names differ by one added or missing letter, or by two swapped neighbouring letters.
+-- If `a` has four letters or more, one replaced letter counts too.
 ---@param a string
 ---@param b string
 ---@return boolean
@@ -30,13 +30,14 @@ end
 
 ---@param fields table
 ---@param name string
----@return string? # the first in byte order
+---@return string? # the field whose name is near `name`; the first in byte order if there are
+---   several
 local function near_field(fields, name)
   local found, compared = nil, 0
   for key in next, fields do
     compared = compared + 1
     if compared > MAX_FIELDS then
-      return nil -- it holds data, and is no record
+      return nil -- so large a table is a map of data, not a record
     elseif type(key) == "string" and key:find("^%a[%a_]+$") and is_near(name, key)
       and not (found and found < key) then
       found = key
@@ -45,7 +46,7 @@ local function near_field(fields, name)
   return found
 end
 
---- Examines a read that has found nothing. `__index` calls it through pcall.
+--- Examines a read of a missing field. The `__index` of a watched table calls this through pcall.
 ---@param fields table
 ---@param name any
 ---@param owner "node"|"parameters"|"graph"|"envelope"|"message"

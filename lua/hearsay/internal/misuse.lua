@@ -1,4 +1,4 @@
---- Names the user's line in the error for a wrong call of the library.
+--- Makes errors about a wrong call of the library point to the line in the user's script.
 
 local getinfo = package.loaded.debug.getinfo -- a script may have a global `debug` of its own
 
@@ -6,14 +6,15 @@ local misuse = {}
 
 --- Where a function is defined, as in "mine.lua:8".
 ---@param fn any
----@return string? # nil unless it is a function in Lua
+---@return string? # nil unless `fn` is a Lua function
 function misuse.place_of(fn)
   local at = type(fn) == "function" and getinfo(fn, "S")
   return at and at.linedefined > 0 and at.short_src .. ":" .. at.linedefined or nil
 end
 
---- The innermost line outside the library.
----@param fallback string? for a call such as `return lock:run(fn)`, whose line Lua forgets
+--- Returns the file and line of the innermost caller outside the library.
+---@param fallback string? the result if a tail call, such as `return lock:run(fn)`, has removed the
+---   caller from the stack
 ---@return string?
 function misuse.caller(fallback)
   for level = 2, math.huge do

@@ -10,7 +10,7 @@
 
 local old_names = {}
 
---- Looks up old functions, methods or fields in an adapter.
+--- Makes a module or class look up its old functions, methods or fields in an adapter.
 ---@param target table a module or a class, without a metatable
 ---@param adapter string a module of hearsay.compat, which returns a table with these names
 ---@param names string[]
@@ -26,15 +26,15 @@ function old_names.fields(target, adapter, names)
   })
 end
 
---- Sends the calls of `module.start(options)` that have an old option to an adapter.
+--- Wraps `module.start(options)`, so that calls with an old option go to an adapter.
 ---@param module table
 ---@param adapter string a module of hearsay.compat
----@param entry string its function, which gets today's `start` and the options
+---@param entry string the adapter's function, which is called with the real `start` and the options
 ---@param names string[] the old options
 function old_names.options(module, adapter, entry, names)
   local start = module.start
   function module.start(options)
-    for i = 1, #names do -- ipairs would prevent the tail call, which keeps the lines in errors
+    for i = 1, #names do -- ipairs would prevent the tail call, and errors would name this file
       if type(options) == "table" and options[names[i]] ~= nil then
         return require("hearsay.compat." .. adapter)[entry](start, options)
       end
@@ -45,7 +45,7 @@ end
 
 --- Runs the old version of a shipped script, if one of its arguments is an old parameter.
 --- Copies of kafka_5c.lua from releases up to f38f7161 call this.
----@param adapter string a module of hearsay.compat: a function that gets the arguments
+---@param adapter string a module of hearsay.compat that returns a function of the arguments
 ---@param names string[] the old parameters
 ---@param ... string the script's arguments
 ---@return boolean # whether it ran the old version; the script must then return

@@ -1,7 +1,8 @@
---- The message types that the library chooses, such as "batch" or "link_ack".
+--- Keeps the library's message types, such as "batch" or "link_ack", apart from a script's types.
 ---
---- A script may handle a type of the same name. The library's type then gets the prefix "hearsay.",
---- whichever of the two was registered first. All nodes run the same script, so they agree.
+--- If a script handles a type of the same name, the library's type gets the prefix "hearsay.",
+--- whichever of the two was registered first. All nodes run the same script, so they agree on the
+--- names.
 ---
 ---     own.on("flood", { value = "any" }, take)
 ---     node.send(id, { type = own.types.flood, value = value })
@@ -11,7 +12,7 @@ local node = require "hearsay"
 
 local own = {}
 
---- By the library's name of a type, the name to send.
+--- Maps the library's name for a message type to the name that is sent.
 ---@type table<string, string>
 own.types = setmetatable({}, {
   __index = function(types, name)
@@ -22,7 +23,7 @@ own.types = setmetatable({}, {
 
 local is_registered = {} ---@type table<string, true?>
 
---- As node.on, for a type of the library.
+--- Like node.on, but for one of the library's message types.
 ---@param name string
 ---@param fields table<string, string>
 ---@param fn fun(msg: table): table?, any

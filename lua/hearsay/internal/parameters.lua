@@ -9,7 +9,7 @@ local FROM_TEXT = {
   string = tostring,
 }
 
---- Whether an argument can spell a value.
+--- Whether a value can be written as an argument: a number, a boolean or a string.
 ---@param value any
 ---@return boolean
 function parameters.is_plain(value)
@@ -54,7 +54,7 @@ local function parse(name, default, text)
   return value
 end
 
---- Returns a script's arguments without `--data DIR`, which the host has taken.
+--- Returns a script's arguments without `--data DIR`, which the host handles.
 ---@param arguments string[]
 ---@return string[]
 function parameters.without_data(arguments)
@@ -70,11 +70,12 @@ function parameters.without_data(arguments)
   return rest
 end
 
---- Returns the defaults, changed by the arguments. Raises if one of those does not fit.
----@param defaults table<string, any> a list has the allowed values, the default first. An argument
---- replaces any other table, or a function, by a string
+--- Returns the defaults, overridden by the arguments. Raises an error for an invalid argument.
+---@param defaults table<string, any> a default that is a list gives the allowed values, of which
+---   the first is the default. For any other table or a function, the argument is taken as a string
 ---@param arguments string[]
----@param rename? fun(name: string?): string|false|nil gets an unknown name; false ignores it
+---@param rename? fun(name: string?): string|false|nil maps an unknown name to a known one, or to
+---   false to ignore the argument
 ---@return table<string, any>
 function parameters.read(defaults, arguments, rename)
   local values, names = {}, {}

@@ -1,10 +1,10 @@
---- Tells the simulator of a message that the node has refused: see sim.diagnosis.refusals.
+--- Reports a message that the node has refused to the simulator: see sim.diagnosis.refusals.
 
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
 local sorted = require "hearsay.sorted"
 
-local MAX_KINDS = 20 -- that a node reports; a script may make up a type for each message
+local MAX_KINDS = 20 -- max kinds of refusals that a node reports, since a script may generate types
 local MAX_NAMES, MAX_NAME_BYTES = 100, 100
 
 local kinds, count = {}, 0
@@ -21,9 +21,11 @@ local function listed(names)
   return kept
 end
 
---- Reports a refusal, unless the message is a late reply, or a client gets the error.
+--- Reports a refusal, unless the message is a late reply, or is a client's request, whose error
+--- reply the simulator sees anyway.
 ---@param msg table
----@param field {name: string, kind: string}? that it lacks; nil if it has no handler
+---@param field {name: string, kind: string}? the field that is missing or has the wrong type; nil
+---   if the message has no handler
 return function(msg, field)
   local body = msg.body
   if body.in_reply_to or body.msg_id and not dispatch.place_of(msg.src) then

@@ -17,9 +17,9 @@ function script_files.read(path)
   return file:read("a")
 end
 
---- The paths that a name may stand for, in the order in which they count.
+--- Returns the paths that a file name may refer to, in the order in which they are tried.
 ---@param name string
----@param script string its path
+---@param script string the script's path
 ---@return string[]
 function script_files.places(name, script)
   local folder = script:match("^.*/")
@@ -31,7 +31,7 @@ end
 
 --- Returns the path of a file. Raises a failure if it cannot be read.
 ---@param name string
----@param script string its path
+---@param script string the script's path
 ---@param read fun(path: string): string?, string?
 ---@return string
 function script_files.find(name, script, read)
@@ -47,8 +47,8 @@ function script_files.find(name, script, read)
   return places[1]
 end
 
---- Says so if a script gets arguments, and its source has no way to read them.
----@param script string its path
+--- Returns a warning if a script is given arguments, but its source uses neither `...` nor `arg`.
+---@param script string the script's path
 ---@param args string[]
 ---@param read fun(path: string): string?, string?
 ---@return string?

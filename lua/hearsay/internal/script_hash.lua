@@ -5,10 +5,11 @@ local parameters = require "hearsay.internal.parameters"
 
 local script_hash = {}
 
---- Covers the modules that the script requires by a literal name, and those in `names`.
+--- Hashes a script's source and arguments, the modules in `names`, and all modules that these
+--- sources require by a literal name.
 ---@param source string
 ---@param arguments string[]
----@param read fun(name: string): string? returns the text of a module, unless it does not count
+---@param read fun(name: string): string? returns a module's source, or nil to leave the module out
 ---@param names? string[]
 ---@return integer
 function script_hash.of(source, arguments, read, names)
@@ -42,7 +43,8 @@ local function from_files()
   end, require("hearsay.sorted").keys(package.loaded))
 end
 
--- A script in the sandbox, or inside the executable, cannot read its source.
+-- Hashes the script's bytecode, for a script that cannot read its source because it runs in the
+-- sandbox or is built into the executable.
 ---@return integer
 local function from_code()
   local ok, main = pcall(require("hearsay.dispatch").load_file, arg[0])

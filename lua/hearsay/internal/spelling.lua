@@ -1,21 +1,22 @@
---- Lets scripts write `neighbors` for the field `neighbours` of an object that the library has
---- made. For a user's own policy, see hearsay.compat.misspelt.
+--- Lets scripts write `neighbors` for the field `neighbours` of the library's objects. For a user's
+--- own policy, see hearsay.compat.misspelt.
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
 local spelling = {
-  fills = {}, ---@type function[] from compat.misspelt, one for each policy of the user's own
+  fills = {}, ---@type function[] compat.misspelt adds one for each policy that the user wrote
 }
 
---- Call it when the neighbours of a policy may have changed.
+--- Copies the neighbours of users' policies to the other spelling. Call it whenever the neighbours
+--- of a policy may have changed.
 function spelling.fill()
   for _, fill in ipairs(spelling.fills) do
     fill()
   end
 end
 
---- Before init, any string may be a node's id.
+--- Whether a value is a non-empty list of node ids. Before init, any string counts as an id.
 ---@param value any
 ---@return boolean
 function spelling.is_list_of_nodes(value)
@@ -31,11 +32,12 @@ function spelling.is_list_of_nodes(value)
   return true
 end
 
---- Makes `object.neighbors` read `object.neighbours`, until the script stores something under that
---- name: then the field is the script's own.
+--- Makes `object.neighbors` an alias of `object.neighbours`. If the script stores something else
+--- under `neighbors`, the alias ends and the field belongs to the script.
 ---@param object table
----@param is_settable? boolean whether a list of nodes in `neighbors` sets `neighbours` instead
----@param watcher? table the metatable for other reads, from dispatch.watcher; else the object's
+---@param is_settable? boolean whether assigning a list of nodes to `neighbors` sets `neighbours`
+---@param watcher? table a metatable from dispatch.watcher that handles reads of other missing
+---   fields; by default, the object's own metatable handles them
 ---@return table object
 function spelling.alias(object, is_settable, watcher)
   local index = (watcher or getmetatable(object) or {}).__index
@@ -48,7 +50,7 @@ function spelling.alias(object, is_settable, watcher)
     end
     local found = index and index[key]
     if found and type(found) == "function" then
-      methods[key] = found -- the library never replaces a method, so later calls need not come here
+      methods[key] = found -- cache the method, since the library never replaces one
     end
     return found
   end

@@ -4,7 +4,7 @@ local node = require "hearsay"
 
 local stderr = {}
 
-local pieces = {} -- of a line that has no newline yet
+local pieces = {} -- the pieces of the current line, which has no newline yet
 local is_flush_due = false
 
 local function end_line()
@@ -12,7 +12,8 @@ local function end_line()
   pieces = {}
 end
 
--- A real standard error is unbuffered, so an unfinished line must not wait for its end.
+-- Logs an unfinished line once the running code yields, because a real standard error is
+-- unbuffered.
 local function flush_soon()
   if is_flush_due then
     return

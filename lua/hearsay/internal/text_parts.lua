@@ -4,7 +4,7 @@ local json = require "hearsay.json"
 
 local text_parts = {}
 
---- As json.encode, but for a value of any length.
+--- Like json.encode, but without a limit on the length.
 ---@param value any
 ---@return string
 function text_parts.encode(value)
@@ -13,14 +13,14 @@ function text_parts.encode(value)
     return text
   end
   local is_long, long_text = pcall(require("hearsay.internal.long_json"), value)
-  return is_long and long_text:sub(1, -2) or error(text, 0) -- json.raw refuses its newline
+  return is_long and long_text:sub(1, -2) or error(text, 0) -- json.raw rejects the final newline
 end
 
---- Returns the part that begins after `offset` bytes. It ends with a whole character, because
---- messages are UTF-8, and it has at least one.
+--- Returns the part of `text` that begins after `offset` bytes. Messages must be valid UTF-8, so
+--- the part ends at a character boundary. It has at least one character.
 ---@param text string JSON
 ---@param offset integer
----@param limit number bytes of the part in a message, with its quotes and escapes
+---@param limit number the max bytes of the part once it is encoded, with its quotes and escapes
 ---@return string
 function text_parts.at(text, offset, limit)
   local function cut(bytes)
@@ -36,7 +36,8 @@ function text_parts.at(text, offset, limit)
   return cut(math.max(#part - excess, (limit - 2) // 2)) -- an escape at most doubles a byte of JSON
 end
 
---- As table.concat, which fails at the memory limit without collecting the garbage.
+--- Like table.concat, but collects garbage and retries if it fails. table.concat does not collect
+--- by itself when it reaches the memory limit.
 ---@param parts string[]
 ---@return string
 function text_parts.join(parts)
@@ -48,7 +49,7 @@ function text_parts.join(parts)
   return table.concat(parts)
 end
 
---- Whether an object of a message is {offset, total, text}.
+--- Whether an object from a message is a valid part: {offset, total, text}.
 ---@param part table
 ---@return boolean
 function text_parts.is_part(part)

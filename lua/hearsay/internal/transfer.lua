@@ -1,9 +1,10 @@
---- Sends a list of any length to one peer, in bounded parts and in order, under hearsay.flow.
+--- Sends a list of any length to one peer, in order and in parts of limited size, with hearsay.flow
+--- as flow control. The messages are:
 ---
 ---     { transfer = t, from = 3, items = [..], total = 9, stamp = s }   NAME
 ---     { transfer = t, got = 5, stamp = s }                             NAME_ack
 ---
---- A transfer outlasts partitions. If its receiver restarts, it begins again.
+--- A transfer resumes after a partition. If the receiver restarts, the transfer starts over.
 
 local arrivals = require "hearsay.internal.arrivals"
 local channel = require "hearsay.internal.channel"
@@ -14,8 +15,8 @@ local own = require "hearsay.internal.own"
 
 ---@class hearsay.internal.transfer.Sending: hearsay.internal.channel.Source
 ---@field id string the peer
----@field name string
----@field transfer integer a random name
+---@field name string the message type
+---@field transfer integer a random id that distinguishes this transfer from earlier ones
 ---@field texts string[] the items as JSON
 local Sending = { is_persistent = true }
 Sending.__index = Sending
@@ -24,14 +25,16 @@ Sending.__index = Sending
 ---@field transfer integer
 ---@field arrivals hearsay.internal.arrivals.Arrivals
 
---- Gets the next items of a list. `from` items came before; `is_last` ends the list. `at` is the
---- sender's clock when it sent the message that has just arrived.
+--- Is called with the next items of a list. `from` is the number of items before them, and
+--- `is_last` is true if they complete the list. `at` is the sender's clock when it sent the message
+--- that has just arrived.
 ---@alias hearsay.internal.transfer.Receive
 ---| fun(src: string, items: any[], from: integer, is_last: boolean, at: number)
 
 ---@class hearsay.internal.transfer.Transfers
 ---@field name string
----@field flows table<string, hearsay.flow.Flow> by peer; they keep what earlier transfers measured
+---@field flows table<string, hearsay.flow.Flow> by peer; reused so that a transfer starts with the
+---   RTT and window of the previous one
 ---@field sending table<string, hearsay.internal.transfer.Sending?> by peer
 ---@field receiving table<string, hearsay.internal.transfer.Receiving?> by peer
 local Transfers = {}
@@ -68,7 +71,7 @@ function Sending:probe()
   self:send(self.flow.sent, json.array(), self.flow:stamp())
 end
 
--- Fills the window, or ends the transfer.
+-- Sends as much as the window allows, or ends the transfer if the peer has confirmed all items.
 ---@param self hearsay.internal.transfer.Transfers
 ---@param sending hearsay.internal.transfer.Sending
 local function proceed(self, sending)
@@ -103,7 +106,8 @@ end
 
 --- Registers the handlers. Call it in the script's main part.
 ---@param name string the type of the messages
----@param receive hearsay.internal.transfer.Receive a late duplicate can make a list begin again
+---@param receive hearsay.internal.transfer.Receive is called with the items. A late duplicate of a
+---   message can make it receive a list from the start again
 ---@return hearsay.internal.transfer.Transfers
 function transfer.start(name, receive)
   local self = setmetatable({ name = name, flows = {}, sending = {}, receiving = {} }, Transfers)
@@ -119,14 +123,14 @@ function transfer.start(name, receive)
   return self
 end
 
---- Whether a list is on its way to a peer.
+--- Whether a transfer to a peer is in progress.
 ---@param id string
 ---@return boolean
 function Transfers:is_busy(id)
   return self.sending[id] ~= nil
 end
 
---- Gives up the list that is on its way to a peer, if there is one.
+--- Cancels the transfer to a peer, if one is in progress.
 ---@param id string
 function Transfers:cancel(id)
   if self.sending[id] then
@@ -135,7 +139,7 @@ function Transfers:cancel(id)
   end
 end
 
---- Begins to send a list to a peer that is not busy.
+--- Starts to send a list to a peer. No other transfer to that peer may be in progress.
 ---@param id string
 ---@param texts string[] the items as JSON; the transport must be able to carry each
 function Transfers:send(id, texts)

@@ -1,2 +1,2 @@
--- Today: challenges/broadcast_3b.lua with --topology grid.
+-- Replaced by challenges/broadcast_3b.lua with --topology grid.
 require("hearsay.compat.broadcast")({ policy = "flood" }, "grid")
