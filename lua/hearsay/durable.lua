@@ -8,9 +8,9 @@
 --       return { type = "add_ok" }
 --     end)
 --
--- A node stores a client's change before it answers. It stores the changes of other nodes in the
--- background: those are safe where they came from, and after a restart it fetches what it lacks.
--- For `hearsay node`, --data names the folder.
+-- A node writes a client's change to disk before it replies. It writes changes from other nodes in
+-- the background, because their origin has already stored them, and a restarted node fetches the
+-- changes that it lacks. With `hearsay node`, --data sets the folder of the log.
 -- @module hearsay.durable
 
 local dispatch = require "hearsay.dispatch"
@@ -22,9 +22,10 @@ local node = require "hearsay"
 local replicas = require "hearsay.crdt.replica"
 
 local KEY = "data"
-local PERIOD = 0.25 -- seconds from one write in the background to the next
-local ENTRY_BYTES = 64 << 10 -- of the values in one entry of a set's log
-local VALUES_AT_ONCE = 100000 -- for one call of on_load, which has the limit on instructions
+local PERIOD = 0.25 -- seconds between background writes
+local ENTRY_BYTES = 64 << 10 -- max bytes of values in one entry of a set's log
+-- Max values per call of on_load, which runs under the instruction limit.
+local VALUES_AT_ONCE = 100000
 local IN_MAIN_PART = "a call in the script's main part, since a later one opens no file"
 
 local durable = {}
@@ -32,13 +33,13 @@ local durable = {}
 ---@class hearsay.durable.Set
 ---@field values hearsay.seen.seen
 ---@field insert fun(value: any): boolean adds a value in memory
----@field saved integer the version of `values` up to which the log has them
+---@field saved integer the log contains all values up to this version of `values`
 ---@field logs hearsay.log.log each entry is a list of values
 local Set = {}
 Set.__index = Set
 Set.__hearsay_data = false
 
--- Appends the values that came from other nodes.
+-- Appends the values that are in the set but not yet in the log, which came from other nodes.
 ---@param self hearsay.durable.Set
 local function append_news(self)
   while self.saved < self.values:version() do
@@ -48,11 +49,12 @@ local function append_news(self)
   end
 end
 
--- Adds a value that the log has already.
+-- Adds a value that is already in the log to the set, and advances `saved` past it so that it is
+-- not appended again.
 ---@param self hearsay.durable.Set
 ---@param value any
 ---@param insert fun(value: any): boolean
----@return boolean # whether it is new
+---@return boolean # whether the value is new to the set
 local function insert_stored(self, value, insert)
   append_news(self)
   local is_new = insert(value)
@@ -60,6 +62,7 @@ local function insert_stored(self, value, insert)
   return is_new
 end
 
+-- Fills the set from its log at init.
 ---@param self hearsay.durable.Set
 ---@param on_load? fun(before: integer)
 local function load_values(self, on_load)
@@ -81,14 +84,14 @@ local function load_values(self, on_load)
   end
 end
 
---- Stores a set, and fills it from the disk before the node answers init. Call it in the script's
---- main part.
----@param file string the name of its log
+--- Keeps a set on disk. The set is filled from its log before the node replies to init. Call this
+--- in the script's main part.
+---@param file string the name of the log file
 ---@param values hearsay.seen.seen
 ---@param insert? fun(value: any): boolean adds a value to the set, in place of `values:add`. It
 ---   must not wait
----@param on_load? fun(before: integer) with it, values from the disk do not go through `insert`.
----   It is called when some are in the set, with the version before them
+---@param on_load? fun(before: integer) if given, values from the disk bypass `insert`. It is called
+---   after each batch of them is added, with the set's version before that batch
 ---@return hearsay.durable.Set
 function durable.set(file, values, insert, on_load)
   expect.that("durable.set", not node.id, IN_MAIN_PART, file)
@@ -102,17 +105,17 @@ function durable.set(file, values, insert, on_load)
     node.every(PERIOD, function()
       if self.saved < values:version() then
         append_news(self)
-        self.logs:sync() -- after a failure, the next client's change reports it
+        self.logs:sync() -- if this fails, the next client's change reports the error
       end
     end)
   end)
   return self
 end
 
---- Waits until a value is on disk, and then adds it. So no reader sees a value that a power failure
---- could take back. Raises the disk's error.
+--- Writes a value to disk, waits for the sync, and then adds the value to the set. Readers
+--- therefore never see a value that a power failure could lose. Raises an error if the disk fails.
 ---@param value any any JSON value
----@return boolean # whether it is new
+---@return boolean # whether the value is new to the set
 function Set:add(value)
   replicas.check_open("set:add", self.logs)
   nesting.check(value)
@@ -125,18 +128,20 @@ function Set:add(value)
   return insert_stored(self, value, self.insert)
 end
 
--- The field of a Replica that counts its `appends`, and has the last state that is known to be on
--- disk: `synced`, from the append `synced_appends`.
+-- The key of a Replica's private record of progress. In it, `appends` counts the states appended to
+-- the log, `synced` is the latest state known to be on disk, and `synced_appends` is the value of
+-- `appends` for that state.
 local PROGRESS <const> = "hearsay.progress"
 
 ---@class hearsay.durable.Replica
 ---@field replica table
----@field text? string the last state in the log
----@field logs hearsay.log.log its one entry is the state
+---@field text? string the state that was last appended to the log, as JSON
+---@field logs hearsay.log.log the log, which retains only the latest state
 local Replica = {}
 Replica.__index = Replica
 Replica.__hearsay_data = false
 
+-- Appends the replica's state to the log if it has changed, and drops the earlier states.
 ---@param self hearsay.durable.Replica
 local function append_state(self)
   local text = json.encode(self.replica:state(), true)
@@ -146,6 +151,7 @@ local function append_state(self)
   end
 end
 
+-- Syncs the log, and records which state is then on disk.
 ---@param self hearsay.durable.Replica
 ---@return boolean? ok
 ---@return string? why
@@ -159,10 +165,11 @@ local function sync_state(self)
   return ok, err
 end
 
---- Stores a replica of hearsay.crdt, and merges the stored state at init. Each change writes the
---- whole state, which suits counters and registers; a map writes only its changes.
---- hearsay.crdt.gossip then sends only states that are on disk. Call it in the script's main part.
----@param file string the name of its log
+--- Keeps a replica of hearsay.crdt on disk, and merges the stored state into it at init. Each
+--- change writes the whole state, which suits counters and registers; a map writes only its
+--- changes. hearsay.crdt.gossip then sends only states that are on disk. Call this in the script's
+--- main part.
+---@param file string the name of the log file
 ---@param replica table
 ---@return hearsay.durable.Replica
 function durable.replica(file, replica)
@@ -187,14 +194,14 @@ function durable.replica(file, replica)
     node.every(PERIOD, function()
       append_state(self)
       if progress.appends > progress.synced_appends then
-        sync_state(self) -- after a failure, the next client's change reports it
+        sync_state(self) -- if this fails, the next client's change reports the error
       end
     end)
   end)
   return self
 end
 
---- Waits until the present state is on disk. Raises the disk's error.
+--- Waits until the replica's current state is on disk. Raises an error if the disk fails.
 function Replica:save()
   replicas.check_open("replica:save", self.logs)
   append_state(self)

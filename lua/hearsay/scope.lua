@@ -1,19 +1,19 @@
---- Runs a function when a block ends, also by an error or a limit of the node.
+--- Runs a function when a block exits, even if an error or one of the node's limits ends the block.
 --
 --     local _ <close> = scope.on_exit(function() is_busy = false end)
 --     is_busy = true
 --     send_all() -- may raise
 --
--- Use it for each flag that other handlers wait for. Otherwise one error stops them all for good.
--- For a flag that is a lock, use hearsay.tasks.
+-- Use it to reset any flag that other handlers wait for. Otherwise one error leaves the flag set,
+-- and blocks them forever. If the flag is really a lock, use hearsay.tasks.
 -- @module hearsay.scope
 
 local Guard = { __close = function(self) self.fn() end }
 
 local scope = {}
 
---- Returns a value for a `<close>` variable.
----@param fn function is called when the variable's block ends
+--- Returns a guard to store in a `<close>` variable.
+---@param fn function the function to call when the variable goes out of scope
 ---@return table guard
 function scope.on_exit(fn)
   if type(fn) ~= "function" then

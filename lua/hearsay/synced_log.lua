@@ -1,4 +1,4 @@
---- Logs whose readers see only what is on disk, so that a kill takes back nothing that they saw.
+--- Logs whose readers see only what is on disk, so that a crash never loses data that was read.
 --
 --     local logs = synced_log.new { file = "events.log" }
 --
@@ -10,9 +10,10 @@
 --       return { type = "history_ok", events = logs:read("events", 0, 100) }
 --     end)
 --
--- A log of hearsay.log shows a change at once, even while another handler still waits for its sync.
--- Here a change waits for the disk, and only then becomes visible. Reads go on while the disk is
--- slow or full. A change that has failed may still appear later. The file is that of `log.open`.
+-- hearsay.log makes a change visible at once, even while the handler that made it still waits for
+-- its sync. Here a change becomes visible only after it is synced. Reads continue while the disk is
+-- slow or full. A change that has failed may still appear later. The file has the same format as
+-- with `log.open`.
 -- @module hearsay.synced_log
 
 local brief = require "hearsay.brief"
@@ -31,17 +32,19 @@ end })
 local synced_log = {}
 
 ---@class hearsay.synced_log.Logs
----@field logs hearsay.log.log has the unsynced changes too
+---@field logs hearsay.log.log the underlying logs, which include the unsynced changes
 ---@field keep number
----@field made_at? string the script's file and line
----@field ends table<string, integer> by changed key: the entries below this offset are synced
----@field commits table<string, integer> by changed key: its synced committed offset, or -1
+---@field made_at? string the file and line at which the script created the logs, for errors
+---@field ends table<string, integer> for each key that was appended to, the offset below which its
+---   entries are synced
+---@field commits table<string, integer> for each key that was committed, its synced committed
+---   offset, or -1
 local Logs = { __name = "hearsay.synced_log" }
 Logs.__index = Logs
 
---- Makes the logs, and opens their file at init. Call it in the script's main part.
+--- Creates the logs, and opens their file at init. Call it in the script's main part.
 ---@param options? { file: string?, keep: number? } without `file` the logs are in memory. With
----   `keep`, a commit drops the committed entries of its key, except for that many
+---   `keep`, a commit drops all but the last `keep` committed entries of its key
 ---@return hearsay.synced_log.Logs
 function synced_log.new(options)
   local given = take_options("synced_log.new", OPTIONS, options or {})
@@ -64,10 +67,11 @@ local function refuse(self, method, wanted, got)
     type(self) == "table" and self.made_at or nil)
 end
 
---- Adds a value at the end of a log, and waits until it is on disk. Raises the disk's error.
+--- Appends a value to a key's log, and waits until it is on disk. Raises an error if the disk
+--- fails.
 ---@param key string
 ---@param value any any JSON value
----@return integer # its offset, from 0
+---@return integer # the offset of the new entry; offsets start at 0
 function Logs:append(key, value)
   if type(key) ~= "string" then
     refuse(self, "append", "a string as the key", key)
@@ -92,7 +96,8 @@ local function sync_commit(self, key)
   self.commits[key] = math.max(self.commits[key], offset)
 end
 
---- Raises the committed offset of a key, and waits until it is on disk. Raises the disk's error.
+--- Advances the committed offset of a key, and waits until it is on disk. Raises an error if the
+--- disk fails.
 ---@param key string
 ---@param offset integer from 0
 function Logs:commit(key, offset)
@@ -103,11 +108,11 @@ function Logs:commit(key, offset)
   end
   self.commits[key] = self.commits[key] or self.logs:committed(key) or -1
   self.logs:commit(key, offset)
-  kafka.retain(self.logs, key, self.keep) -- before the sync, which may need that room
+  kafka.retain(self.logs, key, self.keep) -- before the sync, which may need the freed space
   sync_commit(self, key)
 end
 
---- The committed offset of a key, as the disk has it.
+--- Returns the committed offset of a key, ignoring commits that are not yet on disk.
 ---@param key string
 ---@return integer? # nil if there is none
 function Logs:committed(key)
@@ -118,15 +123,16 @@ function Logs:committed(key)
   return offset ~= -1 and offset or nil
 end
 
---- Reads the synced entries of a key. It waits for the disk, and raises its error, only if it skips
---- entries that an unsynced commit has dropped.
+--- Reads the synced entries of a key. It normally does not wait. But if an unsynced commit has
+--- dropped some of the requested entries, it first syncs that commit, and raises an error if the
+--- disk fails.
 ---@param key string
 ---@param from? integer the lowest offset; default 0
----@param max? integer how many entries at most
+---@param max? integer the max number of entries
 ---@param below? integer only entries with lower offsets than this
----@param max_bytes? integer how many bytes of JSON at most, but at least one entry
+---@param max_bytes? integer the max bytes of JSON; a larger first entry is still returned
 ---@return table # array: {{offset, value}, ..}
----@return integer # the number of entries in it
+---@return integer # the number of entries returned
 ---@return integer # the offset to read from next
 ---@return integer # the bytes of the entries as JSON
 function Logs:read(key, from, max, below, max_bytes)

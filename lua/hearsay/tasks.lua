@@ -1,6 +1,7 @@
---- Lets the tasks of one node take turns. A *task* is a running handler, timer or `node.spawn`.
+--- Locks and group commit for the tasks of a node. A *task* is a running handler, timer or
+--- `node.spawn`.
 --
--- While one task waits, others run. A lock keeps them out of code that waits halfway:
+-- While one task waits, other tasks run. A lock keeps them out of code that waits halfway through:
 --
 --     local lock = tasks.lock()
 --
@@ -40,10 +41,11 @@ local node = require "hearsay"
 local tasks = {}
 
 ---@class hearsay.tasks.Lock
----@field last? table the turn of the last task in the queue; nil if the lock is free
----@field holder? lightuserdata the coroutine that holds it
----@field made_at? string the script's file and line
----@field spawned? integer dispatch.shortages, while the task of `spawn` has not begun
+---@field last? table the turn (queue entry) of the last task in the queue; nil if the lock is free
+---@field holder? lightuserdata the coroutine that holds the lock
+---@field made_at? string the file and line at which the script created the lock, for errors
+---@field spawned? integer set while a task from `spawn` has yet to start: the value of
+---   dispatch.shortages() when it was spawned
 local Lock = { __name = "hearsay.lock" }
 Lock.__index = Lock
 Lock.__hearsay_data = false
@@ -54,12 +56,13 @@ function tasks.lock()
   return setmetatable({ made_at = misuse.caller() }, Lock)
 end
 
--- Each task waits for the end of the turn before its own. Ending a turn twice does no harm.
+-- Ends a task's turn, and wakes the next task. The queue is a chain of turns, in which each task
+-- waits for the turn before its own to end. Ending a turn twice is harmless.
 ---@param turn table
 ---@param ... any
----@return any ... the same values
+---@return any ... the extra arguments, unchanged
 local function end_turn(turn, ...)
-  local before = turn.before -- only if an error came before the task got the lock
+  local before = turn.before -- set only if the task failed before it got the lock
   turn.is_over = true
   if not before then
     turn.lock.holder = nil
@@ -87,12 +90,12 @@ local function check(method, self, fn)
   end
 end
 
---- Waits until the lock is free, and holds it while a function runs. Tasks get it in the order of
---- their calls. An error or a limit of the node releases it too. It raises if this task holds the
---- lock already.
----@param fn function may wait
----@param ... any its arguments
----@return any ... its results
+--- Waits until the lock is free, and holds it while a function runs. Tasks get the lock in the
+--- order of their calls. The lock is also released if an error or one of the node's limits ends the
+--- function. Raises an error if this task already holds the lock.
+---@param fn function the function to run, which may wait
+---@param ... any the arguments of `fn`
+---@return any ... the results of `fn`
 function Lock:run(fn, ...)
   check("run", self, fn)
   local task = dispatch.running()
@@ -109,7 +112,7 @@ function Lock:run(fn, ...)
     turn.before = nil
   end
   self.holder = task
-  return end_turn(turn, fn(...)) -- if a limit ends this call, `__close` repeats it
+  return end_turn(turn, fn(...)) -- if a limit interrupts end_turn, `__close` runs it again
 end
 
 ---@param self hearsay.tasks.Lock
@@ -119,15 +122,17 @@ local function run_spawned(self, ...)
   self:run(...)
 end
 
---- As `run`, but in a new task. It does nothing if the lock is held, so it suits a background loop
---- that must run only once at a time.
+--- Like `run`, but in a new task. It does nothing if the lock is held, so it suits a background
+--- loop of which only one instance may run.
 ---@param fn function
----@param ... any its arguments
+---@param ... any the arguments of `fn`
 function Lock:spawn(fn, ...)
   check("spawn", self, fn)
   if not self:is_held() then
     node.spawn(run_spawned, self, fn, ...)
-    self.spawned = dispatch.shortages() -- a later one may end that task before it begins
+    -- A limit of the node may end the task before it starts. That changes the count of shortages,
+    -- so the lock does not stay reserved forever.
+    self.spawned = dispatch.shortages()
   end
 end
 
@@ -143,14 +148,14 @@ local Group = { __name = "hearsay.group_commit" }
 Group.__index = Group
 Group.__hearsay_data = false
 
---- Makes a group commit. It collects items in batches, and flushes one batch at a time, in order.
---- A batch takes items until its flush begins. The options are:
+--- Creates a group commit, which collects items in batches and flushes one batch at a time, in
+--- order. A batch accepts items until its flush begins. The options are:
 ---
 --- - `flush(items)` may wait. It returns a list with a result for each item, or nil and an error.
----   If the list is too short, the other callers get nil, and the node warns once.
---- - `window` is the min seconds from a batch's first item to its flush; default 0.
---- - `max_bytes` bounds a batch as JSON; a larger item is flushed alone. It may be a function, such
----   as `flow.limit`. By default there is no bound, and the items need not be JSON.
+---   If the list is too short, the callers without a result get nil, and the node warns once.
+--- - `window` is the minimum time in seconds from a batch's first item to its flush; default 0.
+--- - `max_bytes` limits the size of a batch as JSON; a larger item is flushed alone. It may be a
+---   function, such as `flow.limit`. By default there is no limit, and the items need not be JSON.
 ---@param options { flush: function, window: number?, max_bytes: number|function? }
 ---@return hearsay.tasks.Group
 function tasks.group_commit(options)
@@ -160,14 +165,15 @@ function tasks.group_commit(options)
     window = { "number", default = 0, from = 0 },
     max_bytes = is_fixed and { "number", above = 0 } or { "function" },
   }, options)
-  local batches = require "hearsay.internal.batches" -- a node with only locks saves that memory
+  local batches = require "hearsay.internal.batches" -- loaded late to save memory
   return setmetatable({ batches = batches.new(options, tasks.lock()) }, Group)
 end
 
---- Adds an item to the next batch, and waits for its flush. If `flush` raises, the call that ran it
---- raises too, and the others of its batch return error 13. While 64 full batches wait, it refuses
---- the item with error 11. `flush` must not call it.
----@param item any not nil
+--- Adds an item to the next batch, and waits until that batch is flushed. If `flush` raises an
+--- error, the call that ran `flush` raises it too, and the other calls of the batch return error 13
+--- (crash). While 64 full batches are waiting, this returns error 11 (temporarily-unavailable).
+--- `flush` must not call this method.
+---@param item any any value except nil
 ---@return any # the item's result, or nil
 ---@return any # the error
 function Group:add(item)

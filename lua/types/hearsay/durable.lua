@@ -11,25 +11,26 @@
 ---      return { type = "add_ok" }
 ---    end)
 ---
----A node stores a client's change before it answers. It stores the changes of other nodes in the
----background: those are safe where they came from, and after a restart it fetches what it lacks.
----For `hearsay node`, --data names the folder.
+---A node writes a client's change to disk before it replies. It writes changes from other nodes in
+---the background, because their origin has already stored them, and a restarted node fetches the
+---changes that it lacks. With `hearsay node`, --data sets the folder of the log.
 ---@class hearsay.durable
 local durable = {}
 
----Stores a set, and fills it from the disk before the node answers init. Call it in the script's
----main part.
----@param file string the name of its log
+---Keeps a set on disk. The set is filled from its log before the node replies to init. Call this
+---in the script's main part.
+---@param file string the name of the log file
 ---@param values hearsay.seen.seen
 ---@param insert? fun(value: any): boolean adds a value to the set, in place of `values:add`. It must not wait
----@param on_load? fun(before: integer) with it, values from the disk do not go through `insert`. It is called when some are in the set, with the version before them
+---@param on_load? fun(before: integer) if given, values from the disk bypass `insert`. It is called after each batch of them is added, with the set's version before that batch
 ---@return hearsay.durable.Set
 function durable.set(file, values, insert, on_load) end
 
----Stores a replica of hearsay.crdt, and merges the stored state at init. Each change writes the
----whole state, which suits counters and registers; a map writes only its changes.
----hearsay.crdt.gossip then sends only states that are on disk. Call it in the script's main part.
----@param file string the name of its log
+---Keeps a replica of hearsay.crdt on disk, and merges the stored state into it at init. Each
+---change writes the whole state, which suits counters and registers; a map writes only its
+---changes. hearsay.crdt.gossip then sends only states that are on disk. Call this in the script's
+---main part.
+---@param file string the name of the log file
 ---@param replica table
 ---@return hearsay.durable.Replica
 function durable.replica(file, replica) end
@@ -37,16 +38,16 @@ function durable.replica(file, replica) end
 ---@class hearsay.durable.Set
 local a_set = {}
 
----Waits until a value is on disk, and then adds it. So no reader sees a value that a power failure
----could take back. Raises the disk's error.
+---Writes a value to disk, waits for the sync, and then adds the value to the set. Readers
+---therefore never see a value that a power failure could lose. Raises an error if the disk fails.
 ---@param value any any JSON value
----@return boolean # whether it is new
+---@return boolean # whether the value is new to the set
 function a_set:add(value) end
 
 ---@class hearsay.durable.Replica
 local a_replica = {}
 
----Waits until the present state is on disk. Raises the disk's error.
+---Waits until the replica's current state is on disk. Raises an error if the disk fails.
 function a_replica:save() end
 
 return durable

@@ -3,17 +3,17 @@
 
 ---Refuses values that are nested too deeply to be passed on.
 ---
----A message may be nested 128 deep. A client's value can fit its request, and yet not the message
----or the record in which a node wraps it. A node that took such a value would repeat it for ever,
----and all later values would wait behind it. So gossip, sets, kafka and transactions check each
----value before they change anything.
+---A message may be nested at most 128 levels deep. A client's value can fit in its request, but be
+---too deep for the message or record in which a node wraps it. A node that accepted such a value
+---would retry it forever, and all later values would wait behind it. So gossip, sets, kafka and
+---transactions check each value before they change any state.
 ---@class hearsay.nesting
 local nesting = {}
 
----Raises error 12 (malformed-request) if a value is nested more than 124 deep. In a handler that
----becomes the reply.
+---Raises error 12 (malformed-request) if a value is nested more than 124 levels deep. In a
+---handler, that error becomes the reply.
 ---@param value any
----@param extra? integer further levels that the value may have, because it is a wrapper itself
+---@param extra? integer additional levels to allow, if the value is itself a wrapper
 function nesting.check(value, extra) end
 
 return nesting

@@ -1,9 +1,10 @@
 ---@meta hearsay.tasks
 -- Written by `make docs`.
 
----Lets the tasks of one node take turns. A *task* is a running handler, timer or `node.spawn`.
+---Locks and group commit for the tasks of a node. A *task* is a running handler, timer or
+---`node.spawn`.
 ---
----While one task waits, others run. A lock keeps them out of code that waits halfway:
+---While one task waits, other tasks run. A lock keeps them out of code that waits halfway through:
 ---
 ---    local lock = tasks.lock()
 ---
@@ -41,14 +42,14 @@ local tasks = {}
 ---@return hearsay.tasks.Lock
 function tasks.lock() end
 
----Makes a group commit. It collects items in batches, and flushes one batch at a time, in order.
----A batch takes items until its flush begins. The options are:
+---Creates a group commit, which collects items in batches and flushes one batch at a time, in
+---order. A batch accepts items until its flush begins. The options are:
 ---
 ---- `flush(items)` may wait. It returns a list with a result for each item, or nil and an error.
----  If the list is too short, the other callers get nil, and the node warns once.
----- `window` is the min seconds from a batch's first item to its flush; default 0.
----- `max_bytes` bounds a batch as JSON; a larger item is flushed alone. It may be a function, such
----  as `flow.limit`. By default there is no bound, and the items need not be JSON.
+---  If the list is too short, the callers without a result get nil, and the node warns once.
+---- `window` is the minimum time in seconds from a batch's first item to its flush; default 0.
+---- `max_bytes` limits the size of a batch as JSON; a larger item is flushed alone. It may be a
+---  function, such as `flow.limit`. By default there is no limit, and the items need not be JSON.
 ---@param options { flush: function, window: number?, max_bytes: number|function? }
 ---@return hearsay.tasks.Group
 function tasks.group_commit(options) end
@@ -56,18 +57,18 @@ function tasks.group_commit(options) end
 ---@class hearsay.tasks.Lock
 local a_lock = {}
 
----Waits until the lock is free, and holds it while a function runs. Tasks get it in the order of
----their calls. An error or a limit of the node releases it too. It raises if this task holds the
----lock already.
----@param fn function may wait
----@param ... any its arguments
----@return any # ... its results
+---Waits until the lock is free, and holds it while a function runs. Tasks get the lock in the
+---order of their calls. The lock is also released if an error or one of the node's limits ends the
+---function. Raises an error if this task already holds the lock.
+---@param fn function the function to run, which may wait
+---@param ... any the arguments of `fn`
+---@return any # ... the results of `fn`
 function a_lock:run(fn, ...) end
 
----As `run`, but in a new task. It does nothing if the lock is held, so it suits a background loop
----that must run only once at a time.
+---Like `run`, but in a new task. It does nothing if the lock is held, so it suits a background
+---loop of which only one instance may run.
 ---@param fn function
----@param ... any its arguments
+---@param ... any the arguments of `fn`
 function a_lock:spawn(fn, ...) end
 
 ---Whether a task holds the lock, or is about to.
@@ -77,10 +78,11 @@ function a_lock:is_held() end
 ---@class hearsay.tasks.Group
 local a_group = {}
 
----Adds an item to the next batch, and waits for its flush. If `flush` raises, the call that ran it
----raises too, and the others of its batch return error 13. While 64 full batches wait, it refuses
----the item with error 11. `flush` must not call it.
----@param item any not nil
+---Adds an item to the next batch, and waits until that batch is flushed. If `flush` raises an
+---error, the call that ran `flush` raises it too, and the other calls of the batch return error 13
+---(crash). While 64 full batches are waiting, this returns error 11 (temporarily-unavailable).
+---`flush` must not call this method.
+---@param item any any value except nil
 ---@return any # the item's result, or nil
 ---@return any # the error
 function a_group:add(item) end
