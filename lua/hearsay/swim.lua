@@ -198,9 +198,12 @@ end
 ---@param news any an unchecked value from a message
 ---@return boolean
 local function is_news(news)
-  return type(news) == "table" and is_member(news.id) and RANK[news.state] ~= nil
-    and math.type(news.incarnation) == "integer"
-    and (news.metadata == nil or type(news.metadata) == "string" and #news.metadata <= MAX_METADATA)
+  if type(news) ~= "table" or not is_member(news.id) then
+    return false
+  elseif RANK[news.state] == nil or math.type(news.incarnation) ~= "integer" then
+    return false
+  end
+  return news.metadata == nil or type(news.metadata) == "string" and #news.metadata <= MAX_METADATA
 end
 
 -- Records the news in a message. A reported death counts only as a suspicion: see the header.

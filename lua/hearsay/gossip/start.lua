@@ -69,7 +69,10 @@ return function(options)
   local has_started, spread = pcall(start, own)
   if not has_started then -- an error about an option should point to the script's line
     local text = tostring(spread):match("gossip%.start: .*")
-    error(text and with_own_options(text) or spread, text and 2 or 0)
+    if text then
+      error(with_own_options(text), 2)
+    end
+    error(spread, 0)
   elseif type(spread) ~= "table" or type(spread.add) ~= "function" or not spread.values then
     error("gossip.start: the policy's start must return a table with values and a method add", 2)
   end

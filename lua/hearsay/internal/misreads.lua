@@ -23,9 +23,12 @@ local function is_near(a, b)
   while at <= #a and a:byte(at) == b:byte(at) do
     at = at + 1
   end
-  return a:sub(at + 1) == b:sub(at) or a:sub(at) == b:sub(at + 1)
-    or #a > 3 and a:sub(at + 1) == b:sub(at + 1)
-    or a:sub(at, at + 1):reverse() == b:sub(at, at + 1) and a:sub(at + 2) == b:sub(at + 2)
+  if a:sub(at + 1) == b:sub(at) or a:sub(at) == b:sub(at + 1) then -- added or missing
+    return true
+  elseif #a > 3 and a:sub(at + 1) == b:sub(at + 1) then -- replaced
+    return true
+  end
+  return a:sub(at, at + 1):reverse() == b:sub(at, at + 1) and a:sub(at + 2) == b:sub(at + 2)
 end
 
 ---@param fields table
@@ -38,8 +41,9 @@ local function near_field(fields, name)
     compared = compared + 1
     if compared > MAX_FIELDS then
       return nil -- so large a table is a map of data, not a record
-    elseif type(key) == "string" and key:find("^%a[%a_]+$") and is_near(name, key)
-      and not (found and found < key) then
+    end
+    local is_name = type(key) == "string" and key:find("^%a[%a_]+$")
+    if is_name and is_near(name, key) and not (found and found < key) then
       found = key
     end
   end

@@ -53,8 +53,9 @@ local function read_number(parameter, text)
   if number and parameter.is_whole then
     number = math.tointeger(number)
   end
-  if not number or number < parameter.min or number > parameter.max
-    or parameter.is_even and number % 2 == 1 then
+  if not number or number < parameter.min or number > parameter.max then
+    return nil
+  elseif parameter.is_even and number % 2 == 1 then
     return nil
   end
   return number

@@ -70,7 +70,8 @@ return function(n, degree, random)
     if random() < 0.5 then
       c, d = d, c
     end
-    if a ~= c and a ~= d and b ~= c and b ~= d and not rows[a][d] and not rows[c][b] then
+    local shares_node = a == c or a == d or b == c or b == d
+    if not shares_node and not rows[a][d] and not rows[c][b] then
       swap(a, b, c, d)
       if reaches(rows, a, b) then -- if a still reaches b, the whole graph is still connected
         first[2], second[1], second[2] = d, c, b

@@ -119,7 +119,9 @@ local function before_first_message(link)
   local recovered = group.mode == "one_set" and group.recovered or 0
   local version = math.max(group.first_versions[link.place], group.old, recovered)
   local are_large, are_several = exceeds(link, 0, version, WORTH_REPAIRING)
-  if are_several or are_large and (link.has_restarted or group.recovered > 0) or link.repair then
+  local may_be_known = link.has_restarted or group.recovered > 0
+  local is_worthwhile = are_several or are_large and may_be_known
+  if is_worthwhile or link.repair then
     hand_over(link, version, true)
   end
 end

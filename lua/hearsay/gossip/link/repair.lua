@@ -116,7 +116,10 @@ function Repair:ask(ranges, wait)
   local reply = self.state ~= "closed" and node.rpc(link.id, { type = own.types.link_compare,
     kind = link.type, ranges = json.array(ranges), patience = wait },
     link.sender.flow:timeout() + (wait or 0))
-  return self.state ~= "closed" and reply and reply.session == link.theirs and reply or nil
+  if not reply or self.state == "closed" or reply.session ~= link.theirs then
+    return nil
+  end
+  return reply
 end
 
 -- Waits until our set is as large as the peer's, or no repair has added to it for FILL_GAP seconds.

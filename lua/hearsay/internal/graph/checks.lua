@@ -167,8 +167,12 @@ function checks.why_apart(neighbours, ids)
   local to = topology.path_lengths(backwards, ids[1])
   for _, id in ipairs(ids) do
     if not (from[id] and to[id]) then
+      local source, target = ids[1], id
+      if from[id] then
+        source, target = id, ids[1]
+      end
       return ("the graph is not connected: no path leads from %s to %s. List each link at both "
-        .. "of its ends; %s"):format(from[id] and id or ids[1], from[id] and ids[1] or id, one_way)
+        .. "of its ends; %s"):format(source, target, one_way)
     end
   end
   return nil

@@ -20,8 +20,12 @@ local adjacency = {}
 local function after_colon(row)
   local text = row.text:gsub("%s#.*", ""):gsub('"([^%s"]+)"', "%1"):gsub("'([^%s']+)'", "%1")
   local node, rest = text:gsub("%sand%s", " "):match("^%s*([^%s:,;]+)%s*:(.*)$")
-  return node and (rest == "" or rest:find("^%s") or not rest:find(":"))
-    and lists.append({ node }, lists.matches(rest, "[^%s,;%[%]]+")) or nil
+  if not node then
+    return nil
+  elseif rest:find("^%S") and rest:find(":") then -- the colons belong to names, as in "a:1 b:2"
+    return nil
+  end
+  return lists.append({ node }, lists.matches(rest, "[^%s,;%[%]]+"))
 end
 
 -- Whether rows without colons are an adjacency list. Each node must have exactly one row, and
@@ -54,8 +58,9 @@ local function lists_neighbours(rows)
       is_mutual = is_mutual and neighbours[other][node] == true
     end
     has_third = has_third or third ~= nil
-    is_no_edge = is_no_edge or #row.cells == 1 or #row.cells > 3
-      or third ~= nil and not latencies.number(third)
+    local has_odd_width = #row.cells == 1 or #row.cells > 3
+    local is_third_a_name = third ~= nil and not latencies.number(third)
+    is_no_edge = is_no_edge or has_odd_width or is_third_a_name
   end
   return is_no_edge or has_third and is_mutual
 end

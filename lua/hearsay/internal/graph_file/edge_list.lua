@@ -139,12 +139,18 @@ end
 ---@return sim.graph.Edge
 local function edge_of(row, header)
   local cells = row.cells
-  local from, to = cells[header and header.from or 1], cells[header and header.to or 2]
-  local most = math.max(row.attributes and 2 or 3, header and #header.names or 0)
-  if not from or not to or from == "" or to == "" or #cells > most then
-    local hint = row.attributes and ". Put names with spaces in quotes"
-      or not header and #cells > most and '. Name the columns in a header, or write neighbours as '
-      .. '"a: b c d"' or ""
+  local from, to, max_cells = cells[1], cells[2], row.attributes and 2 or 3
+  if header then
+    from, to, max_cells = cells[header.from], cells[header.to], math.max(max_cells, #header.names)
+  end
+  local has_both_ends = from and to and from ~= "" and to ~= ""
+  if not has_both_ends or #cells > max_cells then
+    local hint = ""
+    if row.attributes then
+      hint = ". Put names with spaces in quotes"
+    elseif not header and #cells > max_cells then
+      hint = '. Name the columns in a header, or write neighbours as "a: b c d"'
+    end
     failure.raise(("line %d: expected two nodes and perhaps a latency, got %s%s"):format(row.number,
       rows_of.shown(row.text), hint))
   end

@@ -149,10 +149,12 @@ function latencies.take(edges, texts, source, meaning)
     if text then
       local number, own_unit = latencies.number(text)
       local ms = number and number * (own_unit or unit).ms / (is_halved and 2 or 1)
-      local hint = is_ambiguous(text, has_commas)
-        and "it could have thousands or decimals; write it as 1200 or as 1.2"
-        or not (ms and ms >= 0 and ms <= MAX_MS)
-        and ("expected %s from 0 to %s"):format(unit.name, layout.whole(MAX_MS / unit.ms))
+      local hint
+      if is_ambiguous(text, has_commas) then
+        hint = "it could have thousands or decimals; write it as 1200 or as 1.2"
+      elseif not (ms and ms >= 0 and ms <= MAX_MS) then
+        hint = ("expected %s from 0 to %s"):format(unit.name, layout.whole(MAX_MS / unit.ms))
+      end
       if hint and not text:find("^[%d.+-]") then
         hint = hint .. '. Write a link as "a b" or "a b 20", and neighbours as "a: b c d"'
       end

@@ -26,7 +26,12 @@ local matrix = {}
 ---@return number?
 local function entry(cell)
   cell = (cell or ""):lower()
-  return NO_LINK[cell] and 0 or cell == "true" and 1 or latencies.number(cell)
+  if NO_LINK[cell] then
+    return 0
+  elseif cell == "true" then
+    return 1
+  end
+  return (latencies.number(cell))
 end
 
 ---@param cells string[]
@@ -115,7 +120,10 @@ local function without_names(rows, first)
   -- The header ",0,1,2" of a named matrix.
   local has_corner = count > 2 and rows[first].cells[1] == ""
     and rows[first].cells[3] == "1" and rows[first + 2].cells[1] == "1"
-  return count > 1 and not has_corner and looks_like_one(found) and found or nil
+  if count > 1 and not has_corner and looks_like_one(found) then
+    return found
+  end
+  return nil
 end
 
 -- Whether a row is 0, 1, 2, .., which pandas writes above columns without names.

@@ -61,8 +61,9 @@ local function check_dashes(edges, is_source, is_target)
   local first, lefts, rights, joins_up, number_of = nil, {}, {}, false, {}
   for _, edge in ipairs(edges) do
     local left, right = edge.from:gsub("–", "-"):match("^([^-]+)%-+([^-]+)$")
-    if left and latencies.number(edge.to) and not edge.latency and not is_target[edge.from]
-      and not is_source[edge.to] then
+    local may_be_link = left and latencies.number(edge.to) and not edge.latency
+    local is_used_as_node = is_target[edge.from] or is_source[edge.to]
+    if may_be_link and not is_used_as_node then
       number_of[edge.from] = number_of[edge.from] or edge.to
       if number_of[edge.from] ~= edge.to then
         return nil

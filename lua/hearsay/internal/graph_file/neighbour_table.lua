@@ -78,8 +78,9 @@ local function has_bare_latencies(rows, header, has_row)
   local has_latency = false
   for i = header.row + 1, #rows do
     local cells = rows[i].cells
-    if cells[4] or not cells[2] or latencies.number(cells[2])
-      or cells[3] and (has_row[cells[3]] or not latencies.number(cells[3])) then
+    local has_named_target = cells[2] and not latencies.number(cells[2])
+    local is_third_a_node = cells[3] and (has_row[cells[3]] or not latencies.number(cells[3]))
+    if cells[4] or not has_named_target or is_third_a_node then
       return false
     end
     has_latency = has_latency or cells[3] ~= nil

@@ -73,6 +73,25 @@ local function split(line, separator)
   return cells, width
 end
 
+---@param bare string a line without its quoted cells
+---@param is_csv boolean whether a header has shown that commas separate the columns
+---@return string separator as `split` takes it
+local function separator_of(bare, is_csv)
+  local has_comma = bare:find(",") ~= nil
+  if is_csv and has_comma then
+    return ","
+  end
+  local preferred = bare:match(";") or bare:match("|") or bare:match("[^,%s] *(\t)")
+  if preferred then
+    return preferred
+  end
+  local is_decimal_comma = bare:find("^[^%s,]+ +[^%s,]+ +%d+,%d+$") -- as in "a b 12,5"
+  if has_comma and not is_decimal_comma then
+    return ","
+  end
+  return bare:match("\t") or " "
+end
+
 -- Detects the separator of a line, and splits the line into cells.
 ---@param line string
 ---@param is_csv boolean whether a header has shown that commas separate the columns
@@ -86,11 +105,10 @@ local function cells_of(line, is_csv)
   end
   line = (before or line):gsub("%b()", tuple_name)
   local bare = line:gsub('"[^"]*"', ""):match("^ *(.-) *$")
-  local separator = is_csv and bare:match(",") or bare:match(";") or bare:match("|")
-    or bare:match("[^,%s] *(\t)")
-    or not bare:find("^[^%s,]+ +[^%s,]+ +%d+,%d+$") and bare:match(",") or bare:match("\t") or " "
+  local separator = separator_of(bare, is_csv)
   local cells, width = split(line, separator)
-  if separator == "\t" and #cells <= 4 and (#cells < 2 or cells[1] ~= "" and cells[2] == "") then
+  local lacks_second = #cells < 2 or cells[1] ~= "" and cells[2] == ""
+  if separator == "\t" and #cells <= 4 and lacks_second then
     cells, width = split(line, " ") -- columns that are aligned with tabs
   end
   return cells, width, attributes
