@@ -151,7 +151,7 @@ end
 ---@param self hearsay.membership.View
 ---@param id string
 ---@param is_up boolean
-local function tell(self, id, is_up)
+local function notify(self, id, is_up)
   for _, listener in ipairs(self.listeners) do
     listener(id, is_up)
   end
@@ -166,7 +166,7 @@ local function unlink(self, id)
     return false
   end
   self.heard_at[id] = nil
-  tell(self, id, false)
+  notify(self, id, false)
   return true
 end
 
@@ -187,7 +187,7 @@ local function link(self, id)
     remove(self.passive, id)
     remove(self.lost, id)
     table.insert(self.neighbours, id)
-    tell(self, id, true)
+    notify(self, id, true)
   end
 end
 

@@ -116,7 +116,7 @@ local own_metadata ---@type string?
 local outdated = {} ---@type table<string, true?>
 local metadata_listeners = {} ---@type fun(id: string, metadata: any)[]
 
-local bury_later
+local declare_dead_later
 
 ---@param self hearsay.swim.Detector
 ---@param id string
@@ -173,7 +173,7 @@ local function learn(self, news)
   end
   self.known[id], self.told[id] = news, 0
   if news.state == "suspect" then
-    node.spawn(bury_later, self, news)
+    node.spawn(declare_dead_later, self, news)
   end
   for _, listener in ipairs(news.state ~= old.state and self.listeners or {}) do
     dispatch.call_back(listener, id, news.state)
@@ -304,7 +304,7 @@ end
 -- suspicion. Pings the suspect once more before the time is up.
 ---@param self hearsay.swim.Detector
 ---@param news hearsay.swim.News
-function bury_later(self, news)
+function declare_dead_later(self, news)
   local last = math.min(self.options.suspicion, self.options.period) --[[@as number]]
   node.sleep(self.options.suspicion - last)
   if self.known[news.id] == news and last > 0 then
@@ -397,7 +397,7 @@ end
 ---@param peers string[]
 ---@param deadline number
 ---@return integer
-local function tell_of_leaving(self, peers, deadline)
+local function confirm_leaving(self, peers, deadline)
   local confirmed = 0
   for _, id in ipairs(peers) do
     local news, began = self.known[node.id], node.now()
@@ -419,7 +419,7 @@ end
 -- replies.
 ---@param self hearsay.swim.Detector
 ---@param peers string[]
-local function tell_all(self, peers)
+local function notify_all(self, peers)
   for _, id in ipairs(peers) do
     node.send(id, { type = own.types.swim_ping, msg_id = 0, news = { self.known[node.id] } })
   end
@@ -552,8 +552,8 @@ function Detector:leave(timeout)
   local deadline = node.now() + (timeout or LEAVE_TIMEOUT)
   repeat
     local peers = node.peers[1] and next_peers(self, new_walk(#node.peers), #node.peers) or {}
-    if not peers[1] or tell_of_leaving(self, peers, deadline) > 0 then
-      tell_all(self, peers)
+    if not peers[1] or confirm_leaving(self, peers, deadline) > 0 then
+      notify_all(self, peers)
       return true
     end
   until node.now() >= deadline

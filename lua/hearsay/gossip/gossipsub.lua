@@ -138,7 +138,7 @@ local function admit(self, id)
 end
 
 ---@param self hearsay.gossip.gossipsub.Mesh
-local function mend_mesh(self)
+local function resize_mesh(self)
   local mesh, options = self.mesh, self.options
   if #mesh < options.low then
     for _, id in ipairs(outsiders(self, options.degree - #mesh)) do
@@ -233,7 +233,7 @@ function gossipsub.start(options)
   handle(self)
   node.on_init(function()
     gossip.every(taken.heartbeat, JITTER, function()
-      mend_mesh(self)
+      resize_mesh(self)
       announce(self)
     end)
   end)
@@ -258,7 +258,7 @@ function Mesh:add(value)
   if self.values:has(value) then
     return false
   end
-  mend_mesh(self) -- the first heartbeat may not have come yet
+  resize_mesh(self) -- the first heartbeat may not have come yet
   self.count = self.count + 1
   take(self, ("%s/%s/%d"):format(node.id, link.session(), self.count), value)
   return true

@@ -9,13 +9,13 @@ local node = require "hearsay"
 local timing = require "hearsay.gossip.hub.timing"
 
 local TICK_ERROR = 1e-4 -- seconds: timers count whole microseconds, so times are rounded
-local CALM = 10 -- windows without anything late, after which the hub stops hurrying
+local HURRY_WINDOWS = 10 -- windows without anything late, after which the hub stops hurrying
 
 local hurry = {}
 
 ---@param self hearsay.gossip.hub.Rounds
 local function note_lateness(self)
-  self.hurry_until = node.now() + CALM * self.options.window
+  self.hurry_until = node.now() + HURRY_WINDOWS * self.options.window
 end
 
 --- Chooses the length of the next window. The hub calls this at each tick. A tick counts as late if

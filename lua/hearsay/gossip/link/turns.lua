@@ -106,7 +106,7 @@ end
 -- was last given. Always false during the first GRACE seconds of that period.
 ---@param id string
 ---@return boolean
-function Turns:has_rival(id)
+function Turns:has_contender(id)
   if node.now() - self.given_at < GRACE or self:count_held() == 0 then
     return false
   end
@@ -134,7 +134,7 @@ function Turns:note_part(id, count, new)
     self.allowed = turn.parts > 1 and 1 or self.allowed
   end
   self.received[id] = (self.received[id] or 0) + count
-  if 2 * new < count and self:has_rival(id) then
+  if 2 * new < count and self:has_contender(id) then
     self.held[id] = nil
     return true
   end

@@ -53,20 +53,20 @@ end
 ---@param node_of fun(name: any): string? the id that a name stands for
 ---@return hearsay.internal.graph.Neighbours
 function checks.cleaned(made, ids, node_of)
-  local given, strangers, neighbours = {}, {}, {}
+  local given, unknown, neighbours = {}, {}, {}
   for key, list in pairs(made) do
     local id = node_of(key)
     if id then
       given[id] = list
     else
-      strangers[tostring(key)] = true
+      unknown[tostring(key)] = true
     end
   end
   if made[1] and type(made[1]) ~= "table" then
     failure.raise(("expected a table from each id to its neighbours, such as { %s = { %q }, .. }, "
       .. "and not one list"):format(ids[1], ids[#ids]))
-  elseif next(strangers) then
-    failure.raise(checks.unknown(sorted.keys(strangers)[1], ids))
+  elseif next(unknown) then
+    failure.raise(checks.unknown(sorted.keys(unknown)[1], ids))
   end
   for _, id in ipairs(ids) do
     local list, is_there = given[id] or {}, { [id] = true }
