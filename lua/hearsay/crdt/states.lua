@@ -128,8 +128,10 @@ end
 function States:is_due(peer)
   if self.transfers:is_busy(peer.id) then
     return false
+  elseif peer.is_owed then
+    return true
   end
-  return peer.is_owed or peer.is_link and peer.known ~= self.text
+  return peer.is_link and peer.known ~= self.text
     and (peer.sent ~= self.text or self.windows - peer.sent_in > 1)
 end
 

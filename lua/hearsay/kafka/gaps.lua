@@ -151,7 +151,10 @@ function Gaps:take_fetched(id, gap, list)
     end
   end
   local from = list[#list][1] + 1
-  return from <= (gap.last or gap.below - 1) and self:is_open(gap) and from or nil
+  if from <= (gap.last or gap.below - 1) and self:is_open(gap) then
+    return from
+  end
+  return nil
 end
 
 ---@param id string

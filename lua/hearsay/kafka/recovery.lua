@@ -182,8 +182,12 @@ function Recovery:why_waiting()
   if self.source then
     return ("%s is fetching its lost messages from %s"):format(node.id, self.source)
   end
-  local text = self:is_behind() and "%s has an empty or old disk, and must first hear from %s"
-    or "%s has restarted, and must first hear from %s" .. (node.ids[3] and ", or a majority" or "")
+  local text = "%s has restarted, and must first hear from %s"
+  if self:is_behind() then
+    text = "%s has an empty or old disk, and must first hear from %s"
+  elseif node.ids[3] then
+    text = text .. ", or a majority"
+  end
   return text:format(node.id, table.concat(self:unheard(), ", "))
 end
 

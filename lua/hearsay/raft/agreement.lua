@@ -225,6 +225,13 @@ local function reload(self, index, lines)
   end
 end
 
+-- Whether this node takes part in reloads. The first node of a group is the reference for the
+-- others, so it reloads only if it has no peers.
+---@return boolean
+local function may_reload()
+  return (node.id ~= node.ids[1] or not node.peers[1]) and not dispatch.skips_reloads
+end
+
 --- Reports the hash of the state after an entry with changes, if a comparison is due, and reloads
 --- the state if a reload is due. Do not call it while a snapshot is reading the state. Raises if a
 --- reload runs out of resources, because the state may then be incomplete.
@@ -232,8 +239,7 @@ end
 function Agreement:compare_state(index)
   self.entries = self.entries + 1
   local count = self.entries
-  local is_reload_due = count <= LAST_RELOAD and count & count - 1 == 0
-    and (node.id ~= node.ids[1] or not node.peers[1]) and not dispatch.skips_reloads
+  local is_reload_due = count <= LAST_RELOAD and count & count - 1 == 0 and may_reload()
   if self.period == math.huge or index % self.period ~= 0 and not is_reload_due then
     return
   end

@@ -109,16 +109,21 @@ end
 ---@param value any
 ---@return boolean
 local function is_command(value)
-  return json.is_array(value) and (#value == 4 or #value == 5 and is_natural(value[5]))
-    and type(value[1]) == "string" and is_natural(value[2]) and is_natural(value[3])
+  local has_shape = json.is_array(value) and (#value == 4 or #value == 5 and is_natural(value[5]))
+  return has_shape and type(value[1]) == "string" and is_natural(value[2]) and is_natural(value[3])
 end
 
 ---@param value any
 ---@return boolean
 function codec.is_entry(value)
-  return json.is_array(value) and is_natural(value[1])
-    and (value[2] == false or is_command(value[2])) and (value[3] == nil or is_natural(value[3]))
-    and (value[5] == nil or is_natural(value[5]))
+  if not (json.is_array(value) and is_natural(value[1])) then
+    return false
+  end
+  local command, time_us, version = value[2], value[3], value[5]
+  if command ~= false and not is_command(command) then
+    return false
+  end
+  return (time_us == nil or is_natural(time_us)) and (version == nil or is_natural(version))
 end
 
 --- Encodes a request that a follower forwards to the leader.

@@ -163,8 +163,10 @@ end
 function handover.start(server)
   local is_stopping = false
   messages.on("raft_take_over", function(id, body)
-    local is_willing = body.term == server.term and id == server.leader and not is_stopping
-      and server.election:may_stand() and server.machine:is_usable() and not server.log.failure
+    local is_from_leader = body.term == server.term and id == server.leader
+    local is_healthy = server.machine:is_usable() and not server.log.failure
+    local is_willing = is_from_leader and is_healthy and not is_stopping
+      and server.election:may_stand()
     if is_willing then
       server.election:take_over()
     end

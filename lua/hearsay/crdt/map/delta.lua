@@ -258,10 +258,14 @@ local function are_cells(cells, last, to)
   for at = 1, #cells, CELL do
     local number, key, kind, text, time, deadline = table.unpack(cells, at, at + CELL - 1)
     local value = type(text) == "string" and json.decode(text, false, true)
-    if math_type(number) ~= "integer" or number <= last or number > to or type(key) ~= "string"
-      or type(text) ~= "string" or value == nil or math_type(time) ~= "integer"
-      or deadline ~= false and math_type(deadline) ~= "integer"
-      or kind ~= map_store.VALUE and kind ~= map_store.SET
+    if math_type(number) ~= "integer" or number <= last or number > to then
+      return false
+    elseif type(key) ~= "string" or type(text) ~= "string" or value == nil then
+      return false
+    elseif math_type(time) ~= "integer"
+      or deadline ~= false and math_type(deadline) ~= "integer" then
+      return false
+    elseif kind ~= map_store.VALUE and kind ~= map_store.SET
       and (kind ~= map_store.COUNTER or math_type(value) ~= "integer") then
       return false
     end
@@ -277,8 +281,9 @@ end
 local function are_removals(removals, last, to)
   for at = 1, #removals, 3 do
     local event = removals[at]
-    if math_type(event) ~= "integer" or event <= last or event > to
-      or type(removals[at + 1]) ~= "string" or math_type(removals[at + 2]) ~= "integer" then
+    if math_type(event) ~= "integer" or event <= last or event > to then
+      return false
+    elseif type(removals[at + 1]) ~= "string" or math_type(removals[at + 2]) ~= "integer" then
       return false
     end
     last = event
@@ -308,9 +313,10 @@ function map_delta.check(delta)
   for i = 2, #delta do
     local list = json.is_array(delta[i]) and delta[i] or {}
     local name, from, to, cells, rest = table.unpack(list, 1, 5)
-    if type(name) ~= "string" or math_type(from) ~= "integer" or math_type(to) ~= "integer"
-      or from < 0 or to < from or not json.is_array(cells) or not json.is_array(rest)
-      or i > 2 and name <= delta[i - 1][1] then
+    local is_in_order = type(name) == "string" and (i == 2 or name > delta[i - 1][1])
+    local is_range = math_type(from) == "integer" and math_type(to) == "integer"
+      and from >= 0 and to >= from
+    if not (is_in_order and is_range and json.is_array(cells) and json.is_array(rest)) then
       return malformed("map", "[name, from, to, cells, rest] for each replica, by name", delta[i])
     elseif not are_cells(cells, from, to) then
       return malformed("map", "cells of number, key, kind, text, time and deadline", cells)

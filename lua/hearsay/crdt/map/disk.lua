@@ -156,8 +156,8 @@ local function check_clock(self, clocks)
   end
   local misdating = math.max(self.max_offset - clocks.late, clocks.late - self.min_offset)
   local is_tie, recovery = clocks.late - clocks.early > MAX_MISDATING, self.recovery or self.tied
-  if recovery and not (is_tie and self.tied) and recovery:correct(clocks.early)
-    or misdating > MAX_MISDATING and self.map.store.deadlines.live > 0 then
+  local has_corrected = recovery and not (is_tie and self.tied) and recovery:correct(clocks.early)
+  if has_corrected or misdating > MAX_MISDATING and self.map.store.deadlines.live > 0 then
     self.must_compact = true
   end
   self.recovery, self.tied = nil, is_tie and recovery or nil
