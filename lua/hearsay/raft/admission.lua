@@ -9,7 +9,7 @@ local node = require "hearsay"
 
 local OVERHEAD = 512 -- bytes that a request costs besides its text
 local LIGHT = 32 << 10 -- bytes; the bound never falls below this, however slow the group is
-local CALM = 30 -- the bound is removed after this many seconds without a slow or refused request
+local BOUND_LIFETIME = 30 -- seconds without a slow or refused request until the bound is removed
 
 ---@class raft.Admission
 ---@field server raft.Server
@@ -36,7 +36,7 @@ end
 ---@return boolean
 function Admission:has_room(bytes)
   local total = self.in_flight + bytes + OVERHEAD
-  if self.in_flight >= self.bound and node.now() - self.overloaded_at > CALM then
+  if self.in_flight >= self.bound and node.now() - self.overloaded_at > BOUND_LIFETIME then
     self.bound = math.huge
   end
   if self.count > 0

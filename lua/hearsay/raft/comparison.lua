@@ -74,7 +74,7 @@ end
 ---@param self raft.Comparison
 ---@param name raft.ComparisonName
 ---@param hash? integer
-local function tell_all(self, name, hash)
+local function broadcast(self, name, hash)
   for _, id in ipairs(name.ids) do
     if id ~= node.id then
       node.send(id, { type = own.types.raft_compare, term = name.term, number = name.number,
@@ -158,7 +158,7 @@ function Comparison:run()
   local ok, hash = pcall(hash_state, self)
   machine.reader = false
   if ok and hash then
-    tell_all(self, name, hash)
+    broadcast(self, name, hash)
   elseif not ok and not self.has_failed then
     node.log("raft: this node goes on without comparing its state: %s", tostring(hash))
   end
@@ -231,7 +231,7 @@ local function begin(self, peers)
     end
   end
   if ids[2] then
-    tell_all(self,
+    broadcast(self,
       { term = server.term, number = self.name.number + 1, index = server.log:last(), ids = ids })
   end
 end

@@ -49,7 +49,7 @@ end
 ---@return raft.Peer?
 local function successor(replication, index, round)
   for _, peer in ipairs(replication.peers) do
-    if peer.knows_handover and not peer.has_had_turn and not peer:is_silent()
+    if peer.knows_handover and not peer.was_tried and not peer:is_silent()
       and peer.match >= index and peer.acked_round >= round then
       return peer
     end
@@ -71,10 +71,10 @@ local function try(replication, likely)
     return successor(replication, server.log:last(), round)
   end)
   if not peer then
-    likely.has_had_turn = true
+    likely.was_tried = true
     return
   end
-  peer.has_had_turn = true
+  peer.was_tried = true
   node.log("raft: hands over to %s", peer.id)
   local reply = node.rpc(peer.id, { type = own.types.raft_take_over, term = server.term }, seconds)
   if reply and reply.is_willing then
@@ -127,7 +127,7 @@ local function give_up_lead(replication)
     if not likely then
       node.sleep(RETRY * server.timing.election_timeout)
       for _, peer in ipairs(replication.peers) do
-        peer.has_had_turn = false
+        peer.was_tried = false
       end
     elseif replication.held then
       node.sleep(POLL) -- a handover for live_stop is under way

@@ -28,7 +28,7 @@ hashes.pair = pair
 -- script may have built the string in a `pairs` loop.
 ---@param value string|number|boolean|userdata
 ---@return integer
-local function of_scalar(value)
+local function hash_scalar(value)
   if type(value) == "string" then
     return pair(STRING, digest.words(value))
   elseif type(value) == "number" then
@@ -56,9 +56,9 @@ function hashes.stored(value)
     value = not ok and {} or json.decode(text)
   end
   if type(value) == "string" then
-    return #value <= MAX_TEXT and value:find("^[[{]") and hashes.exact(value) or of_scalar(value)
+    return #value <= MAX_TEXT and value:find("^[[{]") and hashes.exact(value) or hash_scalar(value)
   end
-  return type(value) == "table" and pair(TABLE, 0) or of_scalar(value)
+  return type(value) == "table" and pair(TABLE, 0) or hash_scalar(value)
 end
 
 return hashes

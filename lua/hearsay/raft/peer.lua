@@ -48,7 +48,7 @@ local text_parts = require "hearsay.internal.text_parts"
 ---  appends may describe the follower's old disk.
 ---@field script_version integer The version of the follower's script, from its newest ack.
 ---@field knows_handover? boolean The follower supports raft_take_over (release 0.13.0 and later).
----@field has_had_turn? boolean The leader has already tried to hand over to this follower.
+---@field was_tried? boolean The leader has already tried to hand over to this follower.
 ---@field is_old? boolean The follower runs release 0.10.0 or earlier; nil until its first ack.
 ---@field is_stopped? true The follower runs 0.10.0, and has stopped because its state differed from
 ---  an earlier leader's.

@@ -235,7 +235,7 @@ local function send_all(self)
 end
 
 ---@param self hearsay.crdt.map.peers.Sync
-function map_sender.run_turn(self)
+function map_sender.run_round(self)
   if not self.is_sending and node.all_started() then
     local ok = xpcall(send_all, dispatch.report_error, self)
     self.is_sending, self.has_failed = false, not ok

@@ -117,7 +117,7 @@ function map_sync.start(map, name, window)
   end)
   node.on_init(function()
     map_peers.start(self)
-    node.every(window, function() map_sender.run_turn(self) end)
+    node.every(window, function() map_sender.run_round(self) end)
     node.every(RETIREMENT_PERIOD, function() retire(self) end)
   end)
 end

@@ -57,7 +57,7 @@ describe("a Raft leader that is about to stop", function()
       end
       host:run(0.26)
       assert.same({ 3, true }, { host.server.log:last(),
-        host.server.replication.peers[1].has_had_turn })
+        host.server.replication.peers[1].was_tried })
       assert.equal(has_ack and 1 or 0, host:count("hands over to n1"))
     end
   end)
