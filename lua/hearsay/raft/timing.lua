@@ -10,7 +10,7 @@
 local node = require "hearsay"
 
 local ELECTION_RTTS, DEADLINE_RTTS = 4, 6 -- in RTTs; a request at a follower needs two RTTs
-local MAX_TIMEOUT = 10 -- seconds; a slow RTT extends no timeout beyond this
+local MAX_TIMEOUT = 10 -- seconds; the RTT raises the election and request timeouts at most to this
 local SAMPLES = 5 -- we use the median of this many samples, so one pause has no effect
 local SPACING, LIFETIME = 0.05, 10 -- seconds: the minimum gap between samples, and their lifetime
 
