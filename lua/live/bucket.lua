@@ -1,4 +1,5 @@
---- The values of a cluster, in the JetStream bucket `hearsay-CLUSTER`.
+--- Stores a cluster's shared values in the JetStream key-value bucket `hearsay-CLUSTER`. The hosts
+-- keep their claims there, and the services (lin-kv and the others) keep their data. The keys are:
 --
 --     format             {"format": 2, "id": ..}. The id differs in each new bucket
 --     seat.ID            the claim on a node's id; see live.claim
@@ -8,12 +9,14 @@
 --     SERVICE.long.HASH  where that subject would be too long: the key, a line feed, the value
 --     lin-tso.ts         empty; its revision is the timestamp
 --
--- An empty value is that of a key that was only read. Format 1 had no `format` and no long keys, so
--- we only add `format` to such a bucket.
+-- An empty value marks a key that was read but never written. Format 1 had no `format` key and no
+-- long keys, so a bucket of format 1 is upgraded by just adding `format`.
 --
--- A read may be stale, since a deposed leader can still answer. So every request, even a read, ends
--- with a write at the revision that it saw, and starts over if the revision has changed. A bucket
--- with one replica has no leaders, so reading a stored key writes nothing, even when it is full.
+-- Requests must be linearizable, but a read may be stale, since a deposed NATS leader can still
+-- answer. So every request, even a read, ends with a write that is conditional on the revision that
+-- it read. The request starts over if the revision has changed. A bucket with one replica has no
+-- deposed leaders. There, reading a stored key needs no write, and works even when the store is
+-- full.
 -- @module live.bucket
 
 local errors = require "hearsay.errors"
@@ -25,16 +28,17 @@ local token = require "live.token"
 
 local FORMAT = 2
 local NONE = ""
-local SUBJECT_BYTES = 511 -- format 1 stored keys whole up to this length of their subject
+local SUBJECT_BYTES = 511 -- format 1 stored a key unhashed if its subject had at most this length
 local HEADROOM = 2048 -- bytes of a message that are left for headers, or for a reply's envelope
 local FIRST_TRIES = 10 -- new servers must elect a leader first
 local PAUSE = 0.3 -- seconds between two tries
-local MOST_CONFLICTS, MOST_SECONDS = 200, 4 -- for one request
+local MOST_CONFLICTS, MOST_SECONDS = 200, 4 -- a request gives up at either limit
 local REMINDER = 60 -- seconds between two log lines about a full store
-local RECORD_BYTES = 200 -- NATS stores at most this with a value, besides the names
+local RECORD_BYTES = 200 -- the most bytes that NATS stores with a value, besides the names
 
--- How much of the reserve of live.space a write must leave. So values stop growing first, and the
--- hosts can renew their claims to the last.
+-- The share of the reserve of live.space that each kind of write must leave free. As the store
+-- fills, writes that grow a value fail first, then the services' other writes. The hosts can renew
+-- their claims until the very end.
 local RESERVES = { growth = 1, rewrite = 0.5, host = 0 }
 
 ---@class live.Bucket
@@ -42,26 +46,30 @@ local RESERVES = { growth = 1, rewrite = 0.5, host = 0 }
 ---@field connection table see live.connection
 ---@field name string
 ---@field stream live.Stream
----@field info? table of the stream, when we last found it
----@field needs_ids? boolean see connection:put. It stays, since an old server may lead again
----@field say fun(text: string)
----@field id? string of the bucket that we know
----@field reconnects? integer of the connection when we last checked the bucket; nil: check it
+---@field info? table the stream's settings and state, as we last read them
+---@field needs_ids? boolean whether writes need message ids; see connection:put. Once true it stays
+---   true, since an old server may become the leader again
+---@field say fun(text: string) prints a line to the log
+---@field id? string the id in the `format` key of the bucket that we last found
+---@field reconnects? integer the connection's count of reconnects when we last checked the bucket.
+---   If it is nil, the next request checks the bucket again
 ---@field failure? string why the last check failed
----@field next_check number seconds
----@field next_reminder number seconds
+---@field next_check number the os.time before which a failed check is not repeated
+---@field next_reminder number the os.time before which a full store is not logged again
 local Bucket = {}
 Bucket.__index = Bucket
 
 local buckets = {}
 
---- Reads a key as connection:get does. When NATS cannot read its files, it reports a key as missing
--- and lets a write at revision 0 replace it. So we also look in its index. If it cannot read that
--- either, the write fails.
+--- Reads a key as connection:get does, but confirms that a missing key is really missing. When NATS
+--- cannot read its files, it reports a stored key as missing, and lets a write at revision 0
+--- replace it. So we also look for the key in the stream's index. If NATS cannot read the index
+--- either, the write fails.
 ---@param name string
----@param is_blind? boolean the caller replaces any value. Replicas could disagree on that write
+---@param is_blind? boolean true if the caller overwrites the value, whatever it is. The index is
+---   then skipped, but only with one replica, since replicas could disagree on that write
 ---@return string? text
----@return any revision or why the read failed; nil if the key is missing
+---@return any revision the key's revision, or why the read failed; nil if the key is missing
 function Bucket:get(name, is_blind)
   local text, revision = self.connection:get(name)
   if revision or is_blind and self:is_unreplicated() then
@@ -76,7 +84,7 @@ function Bucket:get(name, is_blind)
     .. "limit on open files"):format(self.name)
 end
 
---- Reads the record `format`, or writes it.
+--- Reads the key `format`, and creates it with a new bucket id if it is missing.
 ---@return string? text
 ---@return string? why
 function Bucket:read_format()
@@ -105,7 +113,7 @@ function Bucket:reach()
     return nil, why, true
   end
   local defect = self.stream:defect(info)
-  if defect and not self.id then -- a process that runs already goes on, and `status` reports it
+  if defect and not self.id then -- a running process continues, and `status` reports the defect
     return nil, defect, false
   end
   self.info, self.needs_ids = info, self.needs_ids or rules.needs_message_ids(info)
@@ -117,7 +125,7 @@ function Bucket:reach()
 end
 
 --- Finds the bucket, or creates it, and checks its settings and format.
----@param tries integer
+---@param tries integer how many times to try if JetStream is not ready
 ---@return boolean? is_same false if the server has lost the bucket that we knew
 ---@return string? why
 ---@return boolean? may_retry whether a later try may succeed
@@ -145,7 +153,7 @@ function Bucket:find(tries)
   return is_same
 end
 
---- Makes the bucket of a cluster, which is usable once `find` has succeeded.
+--- Creates the object for a cluster's bucket. It is usable once `find` has succeeded.
 ---@param cluster table see live.cluster
 ---@param say? fun(text: string) prints what happens to the bucket later
 ---@return live.Bucket
@@ -165,9 +173,10 @@ function buckets.open(cluster)
   return ok and bucket or nil, why
 end
 
---- Checks the bucket again after an error or a change of server. While that fails, it refuses at
--- once for a second, so that requests do not pile up behind timeouts.
----@return string? why the bucket cannot serve this request
+--- Checks the bucket again if there was an error or a reconnect since the last check. After a
+--- failed check, it returns the same failure for up to a second without asking the server, so that
+--- requests do not pile up behind timeouts.
+---@return string? why the reason why the bucket cannot serve this request
 function Bucket:check()
   if not self.connection:server() then
     return "there is no server"
@@ -193,7 +202,7 @@ function Bucket:check()
   return nil
 end
 
--- FNV-1a with 64 bits. The value has the key too, so a collision shows.
+-- The 64-bit FNV-1a hash. A long key is also stored with its value, so a collision is detected.
 ---@param text string
 ---@return integer
 local function hash(text)
@@ -204,11 +213,12 @@ local function hash(text)
   return sum
 end
 
---- Keys may be any JSON, and JetStream takes few characters.
+--- Encodes a service's key for the bucket. The key may be any JSON, but JetStream allows only a few
+--- characters. So we write the key in hexadecimal, or hash it if it is too long.
 ---@param service string
 ---@param key string
----@return string name of the key in the bucket
----@return string prefix of its value
+---@return string name the key's name in the bucket
+---@return string prefix the text that must precede the stored value; empty unless the key is hashed
 function Bucket:place(service, key)
   if #("$KV.%s.%s."):format(self.name, service) + 2 * #key > SUBJECT_BYTES then
     return ("%s.long.%016x"):format(service, hash(key)), key .. "\n"
@@ -221,7 +231,7 @@ function Bucket:recheck_later()
   self.reconnects = nil
 end
 
---- Returns the error of a call that failed. The next request checks the bucket.
+--- Returns the error for a failed call, and makes the next request check the bucket again.
 ---@param kind string the name of the error
 ---@param why string?
 ---@return nil
@@ -231,7 +241,7 @@ function Bucket:fail(kind, why)
   return nil, errors.new(kind, why)
 end
 
---- Logs that the store is full, unless we just did.
+--- Logs that the store is full, at most once in REMINDER seconds.
 ---@param why string
 function Bucket:report_full(why)
   if os.time() >= self.next_reminder then
@@ -240,21 +250,25 @@ function Bucket:report_full(why)
   end
 end
 
---- Writes a key as connection:put does, unless NATS might erase a value for lack of space.
+--- Writes a key as connection:put does, but refuses if space is so short that NATS might erase a
+--- value.
 ---@param name string
 ---@param text string
 ---@param revision? integer
----@param old? string the value of a service that this replaces
+---@param old? string the stored text that a service's write replaces. Without it, the write may use
+---   up the whole reserve
 ---@return integer|false|nil revision
 ---@return string? why
----@return boolean? is_read_only the store is full, nothing was written, and reads are current
+---@return boolean? is_read_only true if the store is full, nothing was written, and reads cannot be
+---   stale
 function Bucket:put(name, text, revision, old)
   local growth, reserves = #text, RESERVES.host
   if old then
     growth = #text - #old
     reserves = growth > 0 and RESERVES.growth or RESERVES.rewrite
   end
-  local overhead = RECORD_BYTES + #self.name + 2 * #name -- the subject and a header have the name
+  -- The name is in the subject and in a header.
+  local overhead = RECORD_BYTES + #self.name + 2 * #name
   local limit, reason = self.stream.space:shortage(growth + overhead, reserves)
   if limit then
     reason = ("the store of the bucket %s is full: raise %s"):format(self.name, limit.name)
@@ -271,7 +285,8 @@ function Bucket:put(name, text, revision, old)
   return done, why, is_full and not may_be_erased and self:is_unreplicated()
 end
 
---- Whether only one server has the bucket. Then no read is stale, and a refusal is definite.
+--- Returns whether the bucket has only one replica. Then no read is stale, and a refused write has
+--- definitely not happened.
 ---@return boolean
 function Bucket:is_unreplicated()
   local info = self.info
@@ -284,9 +299,10 @@ end
 
 --- Reads and changes the value of a key in one atomic step.
 ---@param service string
----@param key string as JSON
----@param change fun(text: string?): table, string? returns the reply, and a new value if it has one
----@param is_blind? boolean `change` ignores the old value
+---@param key string the key, encoded as JSON
+---@param change fun(text: string?): table, string? gets the current value. It returns the reply,
+---   and the new value if there is one. It is called again after each conflict
+---@param is_blind? boolean true if `change` ignores the old value
 ---@return table? reply
 ---@return table? error
 function Bucket:update(service, key, change, is_blind)
@@ -326,7 +342,7 @@ function Bucket:update(service, key, change, is_blind)
   return nil, errors.new("temporarily_unavailable", "other requests changed the key each time")
 end
 
---- Returns a number that is higher than all earlier ones.
+--- Returns a timestamp for lin-tso, which is higher than all earlier timestamps.
 ---@param service string
 ---@return integer?
 ---@return table? error

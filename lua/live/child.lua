@@ -1,4 +1,5 @@
---- A program that a host runs: starts it, and starts it again after a delay that grows.
+--- A child process of a host: the node's program, or the services. After the child has ended, the
+-- host can restart it with exponential backoff.
 -- @module live.child
 
 local live = require "live.core"
@@ -8,18 +9,18 @@ local FIRST_DELAY, LONGEST_DELAY = 1, 30 -- seconds
 
 ---@class live.Child
 ---@field command string[]
----@field variable {name: string, value: string} of its environment, and of no other program's
----@field process? table see live.core; nil while it does not run
+---@field variable {name: string, value: string} an environment variable that only this child gets
+---@field process? table see live.core; nil while the child is not running
 ---@field started_at? number
----@field start_at? number when it is due to start
----@field delay number
----@field starts integer
+---@field start_at? number when the next start is due; nil if none is planned
+---@field delay number the seconds to wait before the next restart
+---@field starts integer how many times we have tried to start the child
 local Child = {}
 Child.__index = Child
 
 local children = {}
 
---- Makes a child that is due to start.
+--- Creates a child whose first start is due at once.
 ---@param command string[]
 ---@param variable {name: string, value: string}
 ---@return live.Child
@@ -47,8 +48,9 @@ function Child:kill()
   self.process, self.start_at = nil, nil
 end
 
---- Kills it, and plans its next start.
----@return number seconds until then
+--- Kills the child, and schedules its restart. The delay doubles each time, up to LONGEST_DELAY. It
+--- starts over if the child ran for longer than that.
+---@return number seconds the delay until the restart
 function Child:start_later()
   self:kill()
   local delay = machine.now() - self.started_at > LONGEST_DELAY and FIRST_DELAY or self.delay

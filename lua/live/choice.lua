@@ -1,5 +1,6 @@
---- Finds an id for a host: the one that --id names, that of a local folder, or a free one.
--- It locks folders, asks NATS, and explains refusals. live.id_rules makes the decisions.
+--- Finds a node id for a host that is starting. The host takes the id that --id names, or else the
+-- id of a data folder on this machine, or else a free id. This module locks the folders, talks to
+-- NATS, and explains refusals. live.id_rules makes the decisions.
 -- @module live.choice
 
 local folders = require "live.folders"
@@ -8,21 +9,22 @@ local lists = require "sim.base.lists"
 local peers = require "live.peers"
 
 ---@class live.Refusal
----@field text string
+---@field text string the explanation for the operator
 ---@field may_retry? boolean whether a later try may succeed
 ---@field is_fatal? boolean whether other ids would fail in the same way
 
 ---@class live.Choice
 ---@field claim live.Claim
 ---@field root live.Root
----@field ids string[] among which to choose
----@field folders table<string, live.Folder> by id
----@field holders table<string, live.Holder> by id
+---@field ids string[] the ids to choose from
+---@field folders table<string, live.Folder> the local folder of each id, which need not exist
+---@field holders table<string, live.Holder> the last holder of each id, according to the bucket
 local Choice = {}
 Choice.__index = Choice
 
 local choice = {}
 
+--- Collects the facts about an id that live.id_rules needs.
 ---@param id string
 ---@return live.IdFacts
 function Choice:observe(id)
@@ -33,6 +35,7 @@ function Choice:observe(id)
     holder = self.holders[id] }
 end
 
+--- Explains why a folder's data may not be used: another disk has held its id, or may have.
 ---@param folder live.Folder
 ---@param holder live.Holder
 ---@return live.Refusal
@@ -62,7 +65,7 @@ local function refusal_for(id, outcome, detail)
     outcome == "draining" and "drains" or "does not answer"), may_retry = true }
 end
 
--- Explains a folder that another host has locked.
+-- Explains why we cannot use a folder that another host on this machine has locked.
 ---@param id string
 ---@return live.Refusal
 function Choice:busy(id)
@@ -133,8 +136,8 @@ function Choice:ambiguity(ambiguous)
     :format(table.concat(paths, ", ")) }
 end
 
--- Takes the id of a folder on this machine. If it returns neither a folder nor a refusal, no data
--- here lacks a host, so this host may take a free id.
+-- Tries to take the id of a folder on this machine. Returns neither a folder nor a refusal if this
+-- machine has no data that lacks a host. The caller may then take a free id.
 ---@return live.Folder?
 ---@return live.Refusal?
 function Choice:take_own()
@@ -142,7 +145,7 @@ function Choice:take_own()
   local all = lists.map(self.ids, function(id) return self:observe(id) end)
   local order, ambiguous = id_rules.own_order(all, keeps_data, self.claim.machine)
   for _, facts in ipairs(order) do
-    if self.folders[facts.id]:lock() ~= false then -- skip those of other hosts on this machine
+    if self.folders[facts.id]:lock() ~= false then -- skip folders that other hosts have locked
       local folder, refusal = self:try(facts.id, false)
       if not refusal then
         return folder
@@ -156,7 +159,7 @@ function Choice:take_own()
   return nil, first_refusal or ambiguous and self:ambiguity(ambiguous)
 end
 
--- The ids that were never held, and then the others.
+-- Returns the ids in the order in which to try them: first those that no host has ever held.
 ---@return string[]
 function Choice:free_order()
   local unheld = lists.filter(self.ids, function(id) return self.holders[id].name == nil end)
@@ -165,7 +168,7 @@ function Choice:free_order()
 end
 
 -- Explains why there is no free id.
----@param vacant string[] the ids that --id could take
+---@param vacant string[] the ids that an operator could take over with --id
 ---@param formed_size integer
 ---@return live.Refusal
 function Choice:no_free_id(vacant, formed_size)
@@ -194,7 +197,7 @@ function Choice:take_free(formed_size)
     if not id_rules.needs_name(self.holders[id], cluster) then
       folder, refusal = self:try(id, false)
     elseif id_rules.is_own(self:observe(id)) then
-      refusal = self:busy(id) -- take_own has skipped it, but its host may be about to end
+      refusal = self:busy(id) -- its host has the lock, but may be about to end
     elseif self.claim:probe(self.holders[id].name) ~= "here" then
       table.insert(vacant, id)
     end
@@ -228,12 +231,12 @@ function Choice:take(wanted)
   return self:take_free(size)
 end
 
---- Claims an id. The results are those that waiting.retry expects.
+--- Chooses an id and claims it. Returns its results in the form that waiting.retry expects.
 ---@param claim live.Claim
----@param ids string[] of all nodes
+---@param ids string[] the ids of all nodes
 ---@param root live.Root
 ---@param wanted string? the id that --id names
----@return live.Folder? folder of the id, locked
+---@return live.Folder? folder the locked folder of the claimed id
 ---@return string? why
 ---@return boolean? may_retry
 function choice.take(claim, ids, root, wanted)

@@ -1,4 +1,4 @@
---- Counts dropped messages, so that a flood of them takes few lines on the screen.
+--- Counts dropped messages by reason, so that a flood of them takes only a few lines of the log.
 -- @module live.drops
 
 local brief = require "hearsay.brief"
@@ -6,15 +6,16 @@ local brief = require "hearsay.brief"
 local QUIET = 5 -- seconds between two lines about one reason
 
 ---@class live.Reason
----@field why string the latest wording
----@field dest string the latest receiver
----@field count integer of messages since the last line
----@field quiet_until number
+---@field why string the reason, as it was worded for the latest message
+---@field dest string the receiver of the latest message
+---@field count integer the messages dropped since the last log line
+---@field quiet_until number the earliest time for the next log line
 
 ---@class live.Drops
 ---@field reasons live.Reason[]
----@field total integer of messages
----@field by_kind table<string, live.Reason>
+---@field total integer all messages dropped so far
+---@field by_kind table<string, live.Reason> the same reasons, keyed by their text without its
+---   numbers
 local Drops = {}
 Drops.__index = Drops
 
@@ -25,10 +26,10 @@ function drops.new()
   return setmetatable({ reasons = {}, by_kind = {}, total = 0 }, Drops)
 end
 
---- Notes a dropped message. Reasons that differ only in numbers count as one.
+--- Counts a dropped message. Reasons that differ only in their numbers count as the same reason.
 ---@param dest string
 ---@param why string
----@param detail? string which does not make it another reason
+---@param detail? string extra text for the log line; it is ignored when reasons are compared
 function Drops:add(dest, why, detail)
   local kind = why:gsub("%d+", "")
   local reason = self.by_kind[kind]
@@ -41,7 +42,7 @@ function Drops:add(dest, why, detail)
   self.total = self.total + 1
 end
 
---- Returns the lines that are due.
+--- Returns the log lines that are due, and resets the counts that they report.
 ---@param now number seconds
 ---@return string[]
 function Drops:take(now)

@@ -1,4 +1,5 @@
---- The faults that `./sim test --live` asks a host for, if it runs with --allow-faults.
+--- Injects the faults that `./sim test --live` requests from a host. The host refuses them unless
+-- it runs with --allow-faults.
 -- @module live.faults
 
 local errors = require "hearsay.errors"
@@ -6,19 +7,20 @@ local errors = require "hearsay.errors"
 ---@type table<string, fun(host: table, body: table, reply: string?): boolean?, string?>
 local actions = {}
 
---- Ends the program, as a loss of power would.
+--- Kills the program without warning.
 function actions.live_kill(host)
   host.program.child:kill()
 end
 
---- Starts it again.
+--- Starts the program again, unless it is running.
 function actions.live_start(host)
   if not host.program.child.process then
     return host.program:start()
   end
 end
 
---- Restarts it with an empty data folder, and ends all faults. The host replies when it is ready.
+--- Restarts the program with an empty data folder, and ends all faults. live.relay sends the reply
+--- once the program has answered init.
 function actions.live_reset(host, _, reply)
   host.program.child:kill()
   host.cuts, host.reset_reply = {}, reply
@@ -38,7 +40,7 @@ end
 
 actions.live_pause, actions.live_resume = pauser(true), pauser(false)
 
---- Drops messages from a node. Cuts add up, and each live_mend undoes one.
+--- Drops all messages from the node `body.from`. Cuts add up, and each live_mend undoes one cut.
 function actions.live_cut(host, body)
   host.cuts[body.from] = (host.cuts[body.from] or 0) + 1
 end
@@ -50,11 +52,11 @@ end
 
 local faults = {}
 
---- Handles the request for a fault.
+--- Handles a request for a fault.
 ---@param host table see live.host
 ---@param body table
----@param reply string? who asks
----@return table? answer nil if it comes later
+---@param reply string? the client that sent the request
+---@return table? answer nil while a live_reset is under way, whose reply is sent later
 function faults.obey(host, body, reply)
   if not actions[body.type] then
     return errors.body(errors.new("not_supported", "a host has no " .. body.type))

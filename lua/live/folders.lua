@@ -3,11 +3,13 @@
 --     store/live/CLUSTER/ID         the program's files
 --     store/live/CLUSTER/ID.claim   {"disk": .., "bucket": ..}, locked while a host runs
 --
--- The second is the claim file. It has the disk id of this copy of the node's data, and the id of
--- the bucket that has the claim (live.host). Folders of 0.8.0 and earlier have no claim file.
+-- ID.claim is the claim file. It holds the disk id of this copy of the node's data, and the id of
+-- the bucket that holds the claim. live.host explains these terms. Folders of release 0.8.0 and
+-- earlier have no claim file.
 --
--- A program with `--data DIR` keeps its files itself, so its folder here stays empty. If the
--- working directory is read-only, the claim files of such a script are in DIR/.live/CLUSTER.
+-- A program with `--data DIR` keeps its files in DIR, so its folder here stays empty. If that
+-- program is a script and the working directory is read-only, the claim files are in
+-- DIR/.live/CLUSTER instead.
 -- @module live.folders
 
 local json = require "hearsay.json"
@@ -20,10 +22,11 @@ local system = require "sim.base.system"
 ---@field path string
 ---@field claim_path string
 ---@field data_path string where the program's files are: `path`, or where `--data DIR` puts them
----@field disk? string
----@field bucket? string
----@field is_provisional? boolean whether a program that keeps data got this id as a free one
----@field replaces? string the machine that had this id, if the folder is new here
+---@field disk? string the disk id in the claim file
+---@field bucket? string the bucket id in the claim file
+---@field is_provisional? boolean true if the program keeps data, and the host took this id as a
+---   free id. The host gives it up if it learns that the cluster has run before
+---@field replaces? string the machine that last held this id, if this machine had no folder for it
 ---@field passed_over? live.Folder see folders.passed_over
 ---@field file? file* the claim file, while we have its lock
 local Folder = {}
@@ -32,15 +35,15 @@ Folder.__index = Folder
 local folders = {}
 
 ---@class live.Root
----@field path string of the parent of the nodes' folders
+---@field path string the directory that contains the nodes' folders
 ---@field keeps_data boolean whether the program stores data, and so must keep its id
----@field note? string for the log
+---@field note? string a warning for the log
 ---@field own? string the DIR of `--data DIR`
 ---@field is_script? boolean whether the program keeps each node's files in a folder DIR/ID
 
--- Makes a folder, and tries to write in it.
+-- Creates a folder, and checks that a file can be written in it.
 ---@param path string
----@return string? why it cannot
+---@return string? why the error; nil if the folder is writable
 local function why_unwritable(path)
   local is_made, why = system.run("mkdir -p -- " .. kinds.quote(path))
   if is_made then
@@ -71,10 +74,10 @@ local function data_of(args)
 end
 
 --- Chooses where the folders and claim files of a cluster are.
----@param cluster string its name
+---@param cluster string the cluster's name
 ---@param args string[] the program and its arguments
 ---@return live.Root?
----@return string? why the program's data cannot be written
+---@return string? why the error, if the program's data folder cannot be written
 function folders.root(cluster, args)
   local data, path = data_of(args), "store/live/" .. cluster
   if data.uses_ours or not data.own then
@@ -99,7 +102,7 @@ function folders.root(cluster, args)
   return not why and root_at(beside_data) or nil, why
 end
 
---- The folder of a node, which need not exist.
+--- Returns the folder of a node. It need not exist on disk.
 ---@param root live.Root
 ---@param id string
 ---@return live.Folder
@@ -112,10 +115,12 @@ function folders.of(root, id)
   return folder
 end
 
---- The data of another node on this machine, if the node that --id names has never run here.
+--- Looks for a sign of a wrong --id. If the node that --id names has never run on this machine,
+--- returns the folder of another node that has data here. `status` uses this to detect mixed-up
+--- ids.
 ---@param root live.Root
----@param ids string[] of all nodes
----@param named string
+---@param ids string[] the ids of all nodes
+---@param named string the id that --id names
 ---@return live.Folder?
 function folders.passed_over(root, ids, named)
   local own = folders.of(root, named)
@@ -138,8 +143,9 @@ function Folder:read_claim()
   end
 end
 
---- Whether the node has run here. Another host may just have claimed the folder and then made it,
---- so this reads the claim file again, after it has looked for the folder.
+--- Returns whether the node has run on this machine. Another host may just have written the claim
+--- file and then created the folder. So we look for the folder first, and then read the claim file
+--- again.
 ---@return boolean
 function Folder:exists()
   local is_made = system.is_folder(self.path)
@@ -153,26 +159,29 @@ local function has_files(path)
   return system.is_folder(path) and system.run("ls -A -- " .. kinds.quote(path)) ~= ""
 end
 
---- Whether the folder has files. Only a program that has run can have put them there.
+--- Returns whether the folder under store/live has files. That proves that the program has run,
+--- since nothing else writes there.
 ---@return boolean
 function Folder:has_data()
   return has_files(self.path)
 end
 
---- Whether the program would find files at its start. Those in a DIR may be from anybody.
+--- Returns whether the program would find files when it starts. This proves less than has_data,
+--- since anybody may have put files into the DIR of `--data DIR`.
 ---@return boolean
 function Folder:may_have_data()
   return has_files(self.data_path)
 end
 
---- Makes the folder, and tries to write in it.
----@return string? why it cannot be written
+--- Creates the folder, and checks that a file can be written in it.
+---@return string? why the error; nil if the folder is writable
 function Folder:why_unwritable()
   return why_unwritable(self.path)
 end
 
 --- Locks the claim file, so that no other host on this machine uses the folder.
----@return boolean? is_locked false if another host has it; nil if the file cannot be written
+---@return boolean? is_locked false if another host holds the lock; nil if the file cannot be
+---   written
 function Folder:lock()
   if self.file then
     return true
@@ -190,6 +199,8 @@ function Folder:lock()
   return true
 end
 
+--- Releases the lock. It also removes the claim file if that holds no claim, since `lock` may have
+--- created it.
 function Folder:unlock()
   if self.file then
     if not self.disk then
@@ -200,7 +211,7 @@ function Folder:unlock()
   end
 end
 
---- Writes the claim file if it has changed, and if we have its lock.
+--- Writes the claim file, if we hold its lock and its content has changed.
 ---@param disk string
 ---@param bucket string
 ---@return boolean? ok

@@ -1,5 +1,5 @@
---- Pure functions that decide which id a host may take, and with which data. They hold invariants 5
--- and 6 of live.host. live.choice collects the facts, and acts on the results.
+--- Pure functions that decide which id a host may take, and with which data. They enforce
+-- invariants 5 and 6 of live.host. live.choice collects the facts, and acts on the decisions.
 -- @module live.id_rules
 
 local lists = require "sim.base.lists"
@@ -7,10 +7,10 @@ local lists = require "sim.base.lists"
 ---@class live.IdFacts what a host knows about one id
 ---@field id string
 ---@field exists boolean whether this machine has a folder or a claim file for the id
----@field has_data boolean whether it exists, and the program would find files at its start
+---@field has_data boolean whether `exists` is true, and the program would find files at its start
 ---@field disk? string the disk id in the claim file; nil if that file is missing or damaged
----@field is_same_bucket boolean whether the claim file names today's bucket
----@field holder live.Holder the last one, according to the bucket
+---@field is_same_bucket boolean whether the claim file names the current bucket
+---@field holder live.Holder the last holder of the id, according to the bucket
 
 ---@class live.Situation
 ---@field keeps_data boolean whether the program stores data
@@ -20,13 +20,14 @@ local lists = require "sim.base.lists"
 
 ---@class live.IdDecision
 ---@field action "claim"|"unwritable"|"busy"|"out_of_date" all but "claim" are reasons to refuse
----@field disk? string the disk id to claim with; nil for a new one
+---@field disk? string the disk id to put in the claim; nil to generate a new disk id
 ---@field may_evict? boolean whether the id may be taken from a holder that does not answer
 
 local id_rules = {}
 
---- Whether the bucket shows that another disk has held the id since this folder did. A bucket that
--- the claim file does not name cannot show that. Without a claim file, any disk in the bucket does.
+--- Returns whether another disk has held the id since this folder did, so that the folder's data is
+--- out of date. The bucket proves that only if it is the bucket that the claim file names. If there
+--- is no claim file, any disk id in the bucket counts as another disk.
 ---@param facts live.IdFacts
 ---@return boolean
 function id_rules.is_replaced(facts)
@@ -67,7 +68,7 @@ function id_rules.decide(facts, situation)
     may_evict = situation.is_named or facts.disk == facts.holder.disk }
 end
 
--- Whether every node has a folder on this machine, and none has last run on another.
+-- Returns whether every node has a folder on this machine, and no node last ran on another machine.
 ---@param all live.IdFacts[]
 ---@param machine string
 ---@return boolean
@@ -80,15 +81,17 @@ local function is_all_local(all, machine)
   return true
 end
 
---- Orders the ids that have a folder on this machine: those with a claim file, those with data, and
--- empty ones. Replaced folders with data come last, so that the host can say why it refuses them.
+--- Returns the ids that have a folder on this machine, in the order in which to try them: folders
+--- with a claim file, then folders with data, then empty folders. Replaced folders with data come
+--- last, so that the host can say why it refuses them.
 --
--- Up to 0.8.0 a machine could take another id at each start, and got a folder without a claim file
--- each time. Several such folders are ambiguous, unless the whole cluster has run on this machine.
----@param all live.IdFacts[] one for each id of the cluster
+-- Up to release 0.8.0, a machine could take a different id at each start, and each id left a folder
+-- without a claim file. If there are several such folders, we cannot know which is current, unless
+-- the whole cluster has run on this machine.
+---@param all live.IdFacts[] the facts about each id of the cluster
 ---@param keeps_data boolean
 ---@param machine string the name of this machine
----@return live.IdFacts[] order in which to try them
+---@return live.IdFacts[] order the folders to try
 ---@return live.IdFacts[]? ambiguous the folders among which only --id can choose
 function id_rules.own_order(all, keeps_data, machine)
   local claimed, filled, empty, replaced = {}, {}, {}, {}
@@ -110,10 +113,12 @@ function id_rules.own_order(all, keeps_data, machine)
   return order
 end
 
---- Whether a host needs --id to take an id for which it has no folder, since the id may have data
--- elsewhere. All ids of a formed cluster were held, even if the bucket no longer says by whom.
+--- Returns whether a host needs --id to take an id for which it has no folder. It does if the id
+--- may have data on another machine. Every id of a formed cluster has had a holder, even if the
+--- bucket no longer names that holder.
 ---@param holder live.Holder
----@param cluster {keeps_data: boolean, size: integer, formed_size: integer} the last is 0 at first
+---@param cluster {keeps_data: boolean, size: integer, formed_size: integer} `formed_size` is 0
+---   until the cluster has formed
 ---@return boolean
 function id_rules.needs_name(holder, cluster)
   local was_held = holder.name ~= nil and cluster.formed_size > 0

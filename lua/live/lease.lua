@@ -1,7 +1,18 @@
---- Decides whether a host may carry its program's messages: see invariants 3 and 4 of live.host.
+--- The lease that allows a host to carry its program's messages.
 --
--- The host checks its claim in the bucket only when the lease has ended, or when it receives the
--- heartbeat of another host. So a node that stays connected does not need JetStream.
+-- A host that was frozen or cut off may have been replaced without knowing it, and two hosts must
+-- never act as the same node. So a host acts only while its lease is valid, and another host takes
+-- the id from a silent holder only after its probe has gone unanswered for longer than a lease. See
+-- invariants 2 to 4 of live.host.
+--
+-- The host gets a lease by confirming its claim in the bucket. It renews the lease with a
+-- heartbeat, `{holder, at}`, which it sends to its own node id. NATS keeps messages in order, so
+-- when the heartbeat comes back, the host has answered all earlier probes. The lease ends when the
+-- connection changes, or claims.LEASE seconds after the last successful check or heartbeat was
+-- sent.
+--
+-- The host checks the bucket only when the lease has ended, or when it receives another host's
+-- heartbeat. So a node that stays connected does not need JetStream.
 -- @module live.lease
 
 local json = require "hearsay.json"
@@ -9,15 +20,17 @@ local machine = require "hearsay.machine"
 local claims = require "live.claim"
 
 local HEARTBEAT = 0.5 -- seconds between two heartbeats
-local RETRY = 0.5 -- seconds after a check that failed
+local RETRY = 0.5 -- seconds until a failed check is repeated
 
 ---@class live.Lease
 ---@field claim live.Claim
 ---@field log live.Log
 ---@field is_valid boolean
----@field ends_at number by machine.now
----@field ends_by integer by os.time, which also runs while the machine is suspended
----@field epoch? integer in which the lease holds; nil while there is no connection
+---@field ends_at number when the lease ends, on the clock of machine.now
+---@field ends_by integer a second deadline, on the clock of os.time, which keeps running while the
+---   machine is suspended
+---@field epoch? integer the number of the connection for which the lease holds; nil while there is
+---   no connection
 ---@field next_heartbeat number
 ---@field next_check number
 ---@field trouble? string why the last check failed
@@ -27,7 +40,7 @@ Lease.__index = Lease
 
 local leases = {}
 
---- Makes a lease, which is valid after its first check.
+--- Creates a lease. It becomes valid with its first successful check.
 ---@param claim live.Claim
 ---@param log live.Log
 ---@return live.Lease
@@ -42,7 +55,7 @@ function Lease:extend(from)
   self.ends_by = os.time() + claims.LEASE
 end
 
--- Checks the claim in the bucket.
+-- Confirms the claim in the bucket. This renews the lease, finds a successor, or schedules a retry.
 function Lease:check()
   local asked_at = machine.now()
   local is_ours, detail = self.claim:confirm()
@@ -63,7 +76,8 @@ function Lease:check()
   end
 end
 
---- Updates `is_valid`. Call it after each wait, before any message is carried.
+--- Updates `is_valid`, and checks the claim or sends a heartbeat when that is due. The host calls
+--- this after each wait, before it carries any message.
 ---@param now number
 ---@param epoch integer? nil while there is no connection
 function Lease:update(now, epoch)
@@ -81,7 +95,8 @@ function Lease:update(now, epoch)
   end
 end
 
---- Handles a text that came on the node's subject, if it is a heartbeat.
+--- Handles a message on the node's subject if it is a heartbeat. Our own heartbeat renews the
+--- lease. Another host's heartbeat makes us check the claim.
 ---@param text string
 ---@return boolean is_heartbeat
 function Lease:receive_heartbeat(text)

@@ -1,15 +1,16 @@
---- The log of a host, on standard error. If its reader stalls, the host drops lines and goes on.
+--- Writes a host's log to standard error. If the reader stalls, the host drops lines instead of
+-- blocking.
 -- @module live.log
 
 local live = require "live.core"
 
-local PATIENCE = 1 -- seconds for the reader; less than a lease
-local LINE_BYTES = 64 << 10 -- a host that writes megabytes carries no messages, and loses its lease
+local PATIENCE = 1 -- seconds to wait for the reader; this must be shorter than a lease
+local LINE_BYTES = 64 << 10 -- writing megabytes would block the host until it loses its lease
 
 ---@class live.Log
----@field id? string of the node, once it has one
----@field dropped integer lines since the last whole one
----@field is_cut boolean whether the last line lacks its end
+---@field id? string the node's id, once the host has claimed it
+---@field dropped integer the lines that were dropped and not yet reported
+---@field is_cut boolean whether the last line was only partly written, and so lacks its newline
 local Log = {}
 Log.__index = Log
 
@@ -23,7 +24,7 @@ end
 
 ---@param text string
 ---@param seconds number the longest wait for the reader
----@return boolean is_whole
+---@return boolean is_whole whether the whole line was written
 function Log:write(text, seconds)
   local line = (self.is_cut and "\n" or "") .. os.date("%Y-%m-%d %H:%M:%S ")
     .. (self.id and self.id .. " " or "") .. text .. "\n"
@@ -34,7 +35,7 @@ function Log:write(text, seconds)
   return count == #line
 end
 
---- Prints a line with the date, the time and the node. It cuts a very long one.
+--- Prints a line with the date, the time and the node's id. Truncates a very long line.
 ---@param text string
 function Log:say(text)
   if #text > LINE_BYTES then

@@ -1,22 +1,22 @@
---- The measures of a program, as `node.measure` records them.
+--- Collects the values that a program records with `node.measure`, for the host's status.
 -- @module live.measures
 
 local json = require "hearsay.json"
 local machine = require "hearsay.machine"
 
-local MOST_NAMES, NAME_BYTES = 200, 100 -- so that a status fits a message
+local MOST_NAMES, NAME_BYTES = 200, 100 -- limits that keep a status within one message
 
 ---@class live.Measure
 ---@field last number
 ---@field count integer
 ---@field sum number
----@field at number
+---@field at number when the last value was recorded
 
 ---@class live.Measures
 ---@field by_name table<string, live.Measure>
 ---@field names string[]
 ---@field log live.Log
----@field has_warned? boolean
+---@field has_warned? boolean whether the log has said that some names are left out
 local Measures = {}
 Measures.__index = Measures
 
@@ -42,9 +42,10 @@ function Measures:add_name(name)
   return self.by_name[name]
 end
 
+--- Records a value of a measure. Infinities and NaN are ignored.
 ---@param name string
----@param text string its value
----@return boolean is_number
+---@param text string the value, as the program printed it
+---@return boolean is_number false if the text is not a number, so the caller should log the line
 function Measures:take(name, text)
   local value = tonumber(text)
   if not value or math.abs(value) == math.huge then
@@ -60,7 +61,7 @@ function Measures:take(name, text)
   return true
 end
 
----@return table[] measures with name, last, count, sum and age_seconds, by name
+---@return table[] measures sorted by name; each has name, last, count, sum and age_seconds
 function Measures:list()
   local list = json.array()
   table.sort(self.names)

@@ -1,5 +1,11 @@
---- The other hosts of a cluster: whether all have met, and which releases they run. See invariant 7
--- of live.host. Once all have met, each writes the number of nodes to `formed` in the bucket.
+--- Tracks the other hosts of a cluster: whether all have met, and which releases they run.
+--
+-- On a cluster's first start, no program may run until all hosts are there. On later starts, a host
+-- must not wait for the others, since some may be down. See invariant 7 of live.host.
+--
+-- So a new host sends the greeting `live_here` to each missing host until that host greets it too.
+-- The cluster has formed once a host has heard from all others, or a greeting says so. Each host
+-- then writes the number of nodes to the key `formed` in the bucket, where later starts find it.
 -- @module live.peers
 
 local command_line = require "hearsay.command_line"
@@ -9,7 +15,7 @@ local GREETING = 1 -- seconds between two greetings to a missing host
 
 local peers = {
   RELEASE = command_line.node().version,
-  UNNAMED_RELEASE = "0.8.0 or earlier", -- their greetings name no release
+  UNNAMED_RELEASE = "0.8.0 or earlier", -- those releases send no version in their greetings
 }
 
 ---@class live.Peers
@@ -17,23 +23,29 @@ local peers = {
 ---@field ids string[]
 ---@field log live.Log
 ---@field send fun(dest: string, body: table)
----@field releases table<string, string|false> by id; false until the node has greeted us
+---@field releases table<string, string|false> each node's release; false until it has greeted us
 ---@field is_formed boolean
----@field is_forgotten? boolean whether our data shows an earlier start, and the bucket does not
----@field earlier_member? string a node that greeted us with `is_forgotten` while we waited
----@field recorded_in? string the id of the bucket that is known to have `formed`
----@field found_size? integer what peers.formed_size has returned, once it has succeeded
+---@field is_forgotten? boolean true if our data shows that the cluster has run before, but the
+---   bucket has no record of that
+---@field earlier_member? string a node whose greeting had `is_forgotten`, while we were still
+---   waiting for the cluster to form
+---@field recorded_in? string the id of the bucket to which we have tried to write `formed`
+---@field found_size? integer the result of peers.formed_size, once that call has succeeded
 ---@field greeted_in? integer the epoch in which we last greeted all hosts
 ---@field next_greeting number
 ---@field said? string the last line in the log about missing hosts
 local Peers = {}
 Peers.__index = Peers
 
---- The number of nodes with which the cluster has formed; 0 if it has not. Releases up to 0.8.0 did
--- not write `formed`. Their cluster has formed if each id has a claim. A minority that was started
---- by itself does not make the others wait for it.
+--- Returns the number of nodes with which the cluster has formed, or 0 if it has not formed.
+---
+--- If a minority of the nodes was started as a smaller cluster, `formed` holds the smaller size and
+--- `left.N` records the full size. A host that is started with the full size again gets that size,
+--- so it does not wait for the minority.
+---
+--- Releases up to 0.8.0 did not write `formed`. Such a cluster has formed if every id has a claim.
 ---@param claim live.Claim
----@param count integer of nodes
+---@param count integer the value of --nodes
 ---@return integer?
 ---@return string? why
 function peers.formed_size(claim, count)
@@ -63,7 +75,7 @@ function peers.formed_size(claim, count)
 end
 
 ---@param claim live.Claim
----@param ids string[] of all nodes
+---@param ids string[] the ids of all nodes
 ---@param log live.Log
 ---@param send fun(dest: string, body: table)
 ---@return live.Peers
@@ -83,7 +95,8 @@ function Peers:greet(id, is_answer)
     formed = self.is_formed and #self.ids or nil, is_forgotten = self.is_forgotten })
 end
 
---- Handles a `live_here`.
+--- Handles the greeting `live_here` from another host, and answers it unless it is itself an
+--- answer.
 ---@param src string
 ---@param body table
 function Peers:receive_greeting(src, body)
@@ -109,7 +122,7 @@ function Peers:receive_greeting(src, body)
   end
 end
 
----@return string[] ids of the nodes that have not greeted us
+---@return string[] ids the nodes that have not greeted us
 function Peers:missing()
   local list = {}
   for _, id in ipairs(self.ids) do
@@ -128,7 +141,8 @@ function Peers:form(why)
   end
 end
 
--- Finds out whether the cluster has run before. Data in our folder proves that too.
+-- Finds out from the bucket whether the cluster has run before. If the bucket has no record, data
+-- in our own folder proves it too.
 ---@param folder live.Folder
 function Peers:look_up(folder)
   local size = peers.formed_size(self.claim, #self.ids)
@@ -139,7 +153,8 @@ function Peers:look_up(folder)
   end
 end
 
---- The number of nodes with which the cluster last ran, if today's are no majority of them.
+--- Returns the number of nodes with which the cluster last ran, if the current nodes are not a
+--- majority of that number. Raft gets it with init.
 ---@return integer?
 function Peers:earlier_count()
   return 2 * #self.ids <= (self.found_size or 0) and self.found_size or nil

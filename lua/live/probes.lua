@@ -1,17 +1,19 @@
---- Checks that requests to `any` and to the services are answered. NATS gives each to one member of
--- a queue group, also if that member or its server is frozen. So one answer proves little.
+--- Checks, for `status`, that requests to `any` and to the services are answered. NATS gives each
+-- such request to one member of a queue group, even if that member or its server is frozen. So a
+-- single answer proves little, and we send many requests.
 -- @module live.probes
 
 local clusters = require "live.cluster"
 local machine = require "hearsay.machine"
 local token = require "live.token"
 
-local COUNT = 24 -- requests. They miss a loss of one in three once in 17,000 times
-local REQUEST = '{"type":"live_status"}' -- lin-tso of 0.11.0 answers it with a timestamp
+local COUNT = 24 -- requests; if a third are lost, all 24 are answered once in 17,000 tries
+local REQUEST = '{"type":"live_status"}' -- the lin-tso of release 0.11.0 answers with a timestamp
 
 local probes = {}
 
--- A user who has no access to the subject learns nothing about it.
+-- Returns whether some requests to a subject time out. Returns false if the subject has no
+-- subscriber, or if this user has no permission to use it.
 ---@param connection table
 ---@param subject string
 ---@param seconds number
@@ -35,7 +37,7 @@ local function loses_requests(connection, subject, seconds)
 end
 
 ---@param cluster table see live.cluster
----@param seconds number to wait for an answer
+---@param seconds number how long to wait for an answer
 ---@return string[] problems
 function probes.problems(cluster, seconds)
   local names = {}

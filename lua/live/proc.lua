@@ -1,4 +1,4 @@
---- What Linux's /proc says about a process. On other systems the answers are nil.
+--- Reads facts about a process from Linux's /proc. On other systems, the functions return nil.
 -- @module live.proc
 
 local system = require "sim.base.system"
@@ -6,7 +6,7 @@ local system = require "sim.base.system"
 local proc = {}
 
 ---@param pid integer|string
----@param name string of a line of its status
+---@param name string the name of a line in /proc/PID/status
 ---@return string?
 local function field(pid, name)
   return (system.read(("/proc/%s/status"):format(pid)) or ""):match("\n" .. name .. ":%s*(%x+)")
@@ -20,7 +20,7 @@ function proc.memory(pid)
   return kib and kib * 1024
 end
 
---- The same with its descendants, since a program may be a wrapper.
+--- The resident memory of a process and its descendants, since a program may be a wrapper script.
 ---@param pid integer|string
 ---@return integer? bytes
 function proc.tree_memory(pid)

@@ -1,19 +1,24 @@
---- The program of a node: its init, its input and its diagnostics.
+--- Manages a node's program for its host: starts it, sends it init, queues its input, and reads its
+-- health from its stderr.
 --
--- A script's library reports on each of its parts, in statements of the kind "serving":
+-- The library of a script reports the health of each of its parts, such as Raft, in statements of
+-- the kind "serving". Their values are:
 --
---     true              all is well
---     true PROBLEM      it serves, but is not healthy
---     false WHY         it does not serve
---     note TEXT         it is healthy, and the status shows the text
---     catches up        it serves, but a node that has all the data serves better (live.standby)
---     needs IDS         it waits for these nodes. Only the simulator reads this
---     takes live_stop   it wants that request when a drain begins, and replies once it may end
+--     true              the part is healthy
+--     true PROBLEM      the part serves, but is not healthy
+--     false WHY         the part does not serve
+--     note TEXT         the part is healthy, and the status shows the text
+--     catches up        the part serves, but clients should prefer another node (live.standby)
+--     needs IDS         the part waits for these nodes. Only the simulator reads this
+--     takes live_stop   the part wants that request when a drain begins, and replies once the
+--                       program may end
 --
--- The node's own queue of requests (core/node/admission.h) is such a part too:
+-- The node's own queue of requests (core/node/admission.h) reports in the same way:
 --
---     takes live_drain  it has a queue, and refuses the requests in it when it gets that message
---     refused COUNT     it has refused so many more requests, and is overloaded until it says true
+--     takes live_drain  the queue wants that message when a drain begins, and then refuses the
+--                       requests that are waiting
+--     refused COUNT     the queue has refused COUNT more requests. It counts as overloaded until it
+--                       reports `true`
 -- @module live.program
 
 local children = require "live.child"
@@ -26,13 +31,15 @@ local proc = require "live.proc"
 local script_hash = require "live.script_hash"
 local sorted = require "hearsay.sorted"
 
-local INIT_TIMEOUT = 10 -- seconds. A script has none: it may load much data, and has a watchdog
-local STALL = 5 -- seconds without reading, after which a program is not ready
-local FULL_BYTES = 16 << 20 -- of unread input. Then clients are refused
-local MOST_BYTES = 32 << 20 -- then the messages of other nodes are dropped too
-local OUTAGE_COLUMNS = 1000 -- so that a status fits a message
+-- The seconds in which a program must answer init. A script has no such limit, since it may load
+-- much data, and its watchdog ends it if it hangs.
+local INIT_TIMEOUT = 10
+local STALL = 5 -- a program that leaves its input unread for this many seconds is stalled
+local FULL_BYTES = 16 << 20 -- with this much unread input, requests of clients are refused
+local MOST_BYTES = 32 << 20 -- with this much, messages from other nodes are dropped too
+local OUTAGE_COLUMNS = 1000 -- keeps a status within one message
 
-local programs = { INIT = "live" } -- who sends init
+local programs = { INIT = "live" } -- the `src` of the host's own messages to the program
 
 ---@class live.Program
 ---@field child live.Child
@@ -40,32 +47,36 @@ local programs = { INIT = "live" } -- who sends init
 ---@field ids string[]
 ---@field connection table
 ---@field log live.Log
----@field measures live.Measures of its current run
----@field outages table<string, string> why each part of its script does not serve
----@field problems table<string, string> what is wrong with each part that does serve
----@field notes table<string, string> what each part tells the operator while it is healthy
+---@field measures live.Measures the measures of the program's current run
+---@field outages table<string, string> for each part of the script that does not serve, the reason
+---@field problems table<string, string> for each part that serves but is unhealthy, the problem
+---@field notes table<string, string> for each healthy part that has a note for the operator, the
+---   note
 ---@field lagging table<string, string> the parts that are catching up
----@field takes_stop? boolean
----@field takes_drain? boolean whether it has a queue of requests, and has not got live_drain
----@field overloads table<string, string> the parts that refuse requests, since too many wait
+---@field takes_stop? boolean true if the program has asked for live_stop, and has not yet got it
+---@field takes_drain? boolean true if the program has asked for live_drain, and has not yet got it
+---@field overloads table<string, string> the parts that refuse requests because too many are
+---   waiting
 ---@field refused integer how many requests those parts have refused, in all runs
----@field has_stopped? boolean whether it has replied to live_stop that it needs no drain
----@field has_other_traffic? boolean whether it has sent a node or a service anything but Raft's
+---@field has_stopped? boolean whether the program has replied to live_stop that it needs no drain
+---@field has_other_traffic? boolean whether the program has sent a node or a service anything other
+---   than Raft's messages and errors
 ---@field script? string the hash of this run's script
----@field errors integer of the script in this run
+---@field errors integer the script's uncaught errors in this run
 ---@field last_error? {text: string, at: number}
----@field refusal? string the error with which it last answered init, unless it has run since
+---@field refusal? string the error with which the program last answered init; a successful init
+---   clears it
 ---@field has_answered boolean whether this run has answered init
----@field has_run boolean whether any has
----@field unread integer bytes
----@field read integer bytes
----@field read_at number when it last read, or had nothing to read
+---@field has_run boolean whether any run has answered init
+---@field unread integer the bytes of input that the program has not yet read
+---@field read integer the bytes of input that the program has read
+---@field read_at number when the program last read input, or had none to read
 local Program = {}
 Program.__index = Program
 
 ---@param command string[]
 ---@param claim live.Claim
----@param ids string[] of all nodes
+---@param ids string[] the ids of all nodes
 ---@param log live.Log
 ---@return live.Program
 function programs.new(command, claim, ids, log)
@@ -86,15 +97,15 @@ function Program:is_script()
   return false
 end
 
---- The longest message, for hearsay.flow. Only a script is told: another program may refuse an
---- unknown field of init.
+--- Returns the size limit of a message, which hearsay.flow gets through init. Returns nil unless
+--- the program is a script, since another program may refuse an init with an unknown field.
 ---@return integer?
 function Program:max_line()
   return self:is_script() and self.connection:max_payload() or nil
 end
 
 --- Starts the program and sends it init.
----@param earlier_count? integer as from Peers:earlier_count
+---@param earlier_count? integer the result of Peers:earlier_count
 ---@return boolean? ok
 ---@return string? why
 function Program:start(earlier_count)
@@ -107,18 +118,19 @@ function Program:start(earlier_count)
     self:feed(json.encode({ src = programs.INIT, dest = self.id, body = { type = "init", msg_id = 1,
       node_id = self.id, node_ids = self.ids, max_line = self:max_line(),
       earlier_count = self:is_script() and earlier_count or nil,
-      all_started_in = self:max_line() and 0 } })) -- NATS does not mind a node that is not there
+      -- Sending to a node that has not started is harmless.
+      all_started_in = self:max_line() and 0 } }))
   end
   return ok, why
 end
 
---- Queues a message. The program must run.
+--- Queues a message for the program's input. The program must be running.
 ---@param text string
 function Program:feed(text)
   self.unread = self.child.process:feed(text)
 end
 
---- Says why the program cannot take a message now.
+--- Returns why the program cannot take a message now, or nil if it can.
 ---@param is_from_client boolean
 ---@return string?
 function Program:why_not(is_from_client)
@@ -136,7 +148,7 @@ local function for_status(text)
   return layout.cut(layout.clean(text), OUTAGE_COLUMNS)
 end
 
---- Takes the reply to init.
+--- Handles the program's reply to init.
 ---@param body string
 ---@return boolean? ok
 ---@return string? why
@@ -151,7 +163,8 @@ function Program:take_answer(body)
   return true
 end
 
---- Tells the program that a drain has begun, if it has asked for that.
+--- Tells the program that a drain has begun. It sends live_drain and live_stop once each, and only
+--- if the program has asked for them.
 function Program:announce_stop()
   if not (self.has_answered and self.child.process) then
     return
@@ -168,9 +181,9 @@ function Program:announce_stop()
   end
 end
 
---- Takes a message to the host, if it is the reply to live_stop.
+--- Handles a message from the program to the host, if it is the reply to live_stop.
 ---@param body string
----@return boolean is_taken
+---@return boolean is_taken false if it is some other message
 function Program:take_stop_reply(body)
   local reply = json.decode(body, false, true) or {}
   if reply.type == "live_stop_ok" then
@@ -179,7 +192,8 @@ function Program:take_stop_reply(body)
   return reply.type == "live_stop_ok"
 end
 
---- Notes a message that the program sends to a node or a service.
+--- Inspects a message that the program sends to a node or a service. Any protocol other than Raft
+--- may hold data that the other nodes need, so it rules out an early end of the drain.
 ---@param body string
 function Program:note_sent(body)
   self.has_other_traffic = self.has_other_traffic
@@ -192,6 +206,8 @@ function Program:may_end()
   return self.has_stopped and not self.has_other_traffic
 end
 
+--- Reads the program's stderr. Statements about its health, errors and measures update the status,
+--- and the other lines go to the host's log.
 function Program:take_diagnostics()
   local process = assert(self.child.process)
   for line in process.err, process do
@@ -223,13 +239,13 @@ local function joined(by_part)
   return reasons[1] and for_status(table.concat(reasons, "; "))
 end
 
---- Why the script does not serve, as it has told `node.set_serving`.
----@return string? why nil if it serves
+--- Returns why the script does not serve, as it has reported with `node.set_serving`.
+---@return string? why nil if the script serves
 function Program:outage()
   return joined(self.outages)
 end
 
---- A problem that the library has reported, and that does not stop the script.
+--- Returns the problems that the library has reported for parts that still serve.
 ---@return string?
 function Program:problem()
   return joined(self.problems)
@@ -252,9 +268,10 @@ function Program:latest_error()
     age_seconds = math.floor(machine.now() - last.at) }
 end
 
---- Notes how far the running program has read.
+--- Records how far the running program has read its input, and checks the timeout of init. The host
+--- calls this on every tick.
 ---@param now number
----@return string? why it must end
+---@return string? why the reason to end the program, if there is one
 function Program:watch(now)
   local read, unread = self.child.process:progress()
   if read ~= self.read or unread == 0 then

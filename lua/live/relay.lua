@@ -1,7 +1,15 @@
---- Carries messages between NATS and a host's program, or says why it cannot.
+--- Carries messages between NATS and a host's program.
 --
--- A request whose type begins with `live_` is for the host and not for its program: `live_status`,
--- and those of live.faults.
+-- From NATS come whole messages, which have an envelope, and requests of NATS clients, which have
+-- only a body and an inbox for the reply. The relay adds an envelope to such a request, so the
+-- program sees only Maelstrom's protocol.
+--
+-- The program's messages pass, in either direction, only while the host's lease is valid (invariant
+-- 3 of live.host). If the program cannot take a client's request, the client gets an error. Other
+-- messages that cannot pass are dropped and counted, as on a lossy network.
+--
+-- A message whose type begins with `live_` is for the host, and not for its program. These are
+-- `live_status`, the greeting of live.peers, and the requests of live.faults.
 -- @module live.relay
 
 local clusters = require "live.cluster"
@@ -16,7 +24,7 @@ local report = require "live.report"
 local services = require "sim.services"
 local standby = require "live.standby"
 
-local UNSENT_BYTES = 32 << 20 -- that wait for the server. Then clients are refused
+local UNSENT_BYTES = 32 << 20 -- clients are refused while more than this waits to be sent to NATS
 local NOT_CHECKED = "the node has not yet checked that it still has its id"
 
 ---@class live.Relay
@@ -25,10 +33,10 @@ local NOT_CHECKED = "the node has not yet checked that it still has its id"
 ---@field is_server table<string, boolean> the nodes and services; all others are clients
 ---@field drops live.Drops
 ---@field counts table<string, integer> messages and bytes of the program, and refused requests
----@field unanswered integer requests of clients
----@field is_congested boolean whether too much waits for the server
----@field any_subject string of the requests for whichever node is ready
----@field takes_any boolean whether it is subscribed to that
+---@field unanswered integer an estimate of the clients' requests that the program has yet to answer
+---@field is_congested boolean whether more than UNSENT_BYTES wait to be sent to NATS
+---@field any_subject string the subject of requests that any ready node may serve
+---@field takes_any boolean whether the host is subscribed to `any_subject`
 ---@field standby live.Standby
 local Relay = {}
 Relay.__index = Relay
@@ -52,8 +60,9 @@ function relays.new(host)
   return self
 end
 
--- The ready nodes form a queue group, so NATS gives each request to one of them. An overloaded one
--- stays in it: that state changes quickly, and each exit loses the requests that are under way.
+-- Subscribes to `any` or unsubscribes, according to the node's state. The ready nodes form a queue
+-- group, so NATS gives each request to one of them. An overloaded node stays in the group, because
+-- that state changes quickly, and leaving the group loses the requests that are under way.
 function Relay:follow_state()
   local connection, state = self.cluster.connection, report.state_of(self.host)
   local is_up = state == "ready" or state == "overloaded"
@@ -72,7 +81,7 @@ function Relay:watch()
   self:follow_state()
 end
 
--- Sends a line. As on any network, a message may be dropped, and the node goes on.
+-- Sends a line, or counts it as dropped. As on any network, a lost message does not stop the node.
 ---@param dest string
 ---@param line string
 ---@param body string
@@ -85,15 +94,16 @@ function Relay:send(dest, line, body)
   return ok
 end
 
---- Sends a message of the host's own.
+--- Sends a message that comes from the host itself, and not from its program.
 ---@param dest string
 ---@param body table
 function Relay:send_own(dest, body)
   self:send(dest, json.encode({ src = self.host.id, dest = dest, body = body }), json.encode(body))
 end
 
--- The error for a client, if the program cannot take its request. Error 11 promises that a request
--- has no effect. A host that may have been replaced cannot, since its successor got it too.
+-- Returns the error for a client if the program cannot take its request, or else nil. The error
+-- temporarily_unavailable promises that the request had no effect. A host without a lease cannot
+-- promise that, since a successor may have received the request too. So it answers with a timeout.
 ---@return table?
 function Relay:refusal()
   local host = self.host
@@ -113,10 +123,10 @@ function Relay:feed(line)
   self.host.program:feed(line)
 end
 
--- Hands the program a client's request, or refuses it.
+-- Passes a client's request to the program, or refuses it with an error.
 ---@param line string
 ---@param client string
----@param body string? its text, if the client has chosen the msg_id
+---@param body string? the text of the body, if the client sent a whole message with its own msg_id
 function Relay:admit(line, client, body)
   local err = self:refusal()
   if not err then
@@ -136,7 +146,7 @@ end
 -- Handles a request to the host itself.
 ---@param body table
 ---@param client string?
----@return table? answer nil if it comes later
+---@return table? answer nil if the answer is sent later
 function Relay:obey(body, client)
   if body.type == "live_status" then
     self:follow_state() -- so that a client can rely on the answer
@@ -147,7 +157,8 @@ function Relay:obey(body, client)
   return faults.obey(self.host, body, client)
 end
 
--- Handles a NATS request that live.wrap does not. It has a body and no envelope.
+-- Handles a request of a NATS client that the fast path, live.wrap, has declined. The request is a
+-- body without an envelope.
 ---@param text string
 ---@param client string
 function Relay:take_request(text, client)
@@ -180,7 +191,8 @@ local function has_field(body, name)
   return body:find(name, 1, true) ~= nil and (json.decode(body, false, true) or {})[name] ~= nil
 end
 
--- Handles a whole message.
+-- Handles a message that has no inbox for a reply: a whole message with an envelope, or a
+-- heartbeat.
 ---@param text string
 function Relay:take_envelope(text)
   local host = self.host
@@ -202,7 +214,7 @@ function Relay:take_envelope(text)
       return
     end
   end
-  -- A reply from an outside service is no request of a client. A draining node still needs it.
+  -- A reply from an outside service is not a client's request, so a draining node still gets it.
   if not self.is_server[src] and not has_field(body, "in_reply_to") then
     self:admit(text, src, body)
     return
@@ -239,9 +251,10 @@ function Relay:take_messages()
   end
 end
 
--- Finds a field in the ends of a line. Programs write it before or after their large value.
----@param first string the part of the line in which its first match is the field
----@param last string otherwise its last match here is
+-- Finds a field in a line of which we have only the start and the end. Programs write such a field
+-- either before or after their large value.
+---@param first string text from the start of the line, in which the first match counts
+---@param last string the end of the line, in which the last match counts if `first` has none
 ---@param pattern string
 ---@return string?
 local function find_field(first, last, pattern)
@@ -254,7 +267,8 @@ local function find_field(first, last, pattern)
   return found
 end
 
--- Drops a line that is too long to keep. If it is a reply, its receiver gets an error.
+-- Drops a line of the program that is too long to buffer. If the line is a reply, its receiver gets
+-- an error instead.
 ---@param head string
 ---@param tail string
 ---@param length integer
@@ -273,9 +287,9 @@ function Relay:take_long_line(head, tail, length)
   end
 end
 
--- Handles a line before the program has answered init.
+-- Handles a line that the program writes before it has answered init, including that answer.
 ---@param line string
----@return string? why the program must end
+---@return string? why the reason to end the program, if there is one
 function Relay:take_early_line(line)
   local host = self.host
   local src, dest, body = live.envelope(line)
@@ -292,13 +306,15 @@ function Relay:take_early_line(line)
   return why
 end
 
--- Whether the program's message to a stranger calls an outside service, and so answers no client.
+-- Returns whether a message to a receiver outside the cluster is a request to an outside service,
+-- and not a reply to a client.
 ---@param body string
 ---@return boolean
 local function is_call(body)
   return not body:find('"in_reply_to"', 1, true) and has_field(body, "msg_id")
 end
 
+--- Sends a line that the program has written to its receiver.
 ---@param line string
 function Relay:take_line(line)
   local src, dest, body = live.envelope(line)
@@ -322,7 +338,7 @@ function Relay:take_line(line)
 end
 
 --- Handles the output of the running program.
----@return string? why it has ended, or must
+---@return string? why how the program has ended, or the reason to end it
 function Relay:take_output()
   local program = self.host.program
   local process = program.child.process

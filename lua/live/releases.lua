@@ -1,11 +1,12 @@
---- Which releases can run in one cluster: two consecutive ones, from 0.10.0 on, with any patches.
+--- Decides which releases can run together in one cluster. From 0.10.0 on, two consecutive minor
+-- versions can, whatever their patch numbers.
 -- @module live.releases
 
-local FIRST_MINOR = 10 -- of the major version 0
+local FIRST_MINOR = 10 -- the first 0.x release that can run with another release
 
 local releases = {}
 
----@param release any from a message
+---@param release any a version from another host's message
 ---@return number? major nil if this release can run only with itself
 ---@return number? minor
 local function numbers_of(release)
@@ -26,8 +27,8 @@ local function is_pair(a, b)
   return major_a ~= nil and major_a == major_b and math.abs(minor_a - minor_b) <= 1
 end
 
---- Whether each of these releases can run with each other one.
----@param list string[] such as "0.10.0"
+--- Returns whether every two of these releases can run together.
+---@param list string[] versions such as "0.10.0"
 ---@return boolean
 function releases.can_mix(list)
   for _, a in ipairs(list) do

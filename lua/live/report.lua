@@ -1,4 +1,4 @@
---- A host's answer to `live_status`.
+--- Builds a host's answer to `live_status`.
 -- @module live.report
 
 local live = require "live.core"
@@ -23,7 +23,8 @@ function report.state_of(host)
   return state == "ready" and host.relay.is_congested and "overloaded" or state
 end
 
--- The data beside which the node has started empty. The disk ids show whether a node uses it.
+-- Describes another node's data on this machine, if our node started empty beside it (see
+-- folders.passed_over). `status` compares the disk ids to see whether any node uses that data.
 ---@param folder live.Folder
 ---@return {id: string, disk: string?, own_disk: string?}?
 local function passed_over(folder)

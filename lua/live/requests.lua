@@ -1,13 +1,14 @@
---- The requests that wait for the services. JetStream serves one at a time, so without this queue
---- they would pile up in the server, where no client hears of it.
+--- The queue of requests for the services. The services process serves one request at a time, and
+-- waits for JetStream each time. Without this queue, a backlog would build up in NATS, where we
+-- could not refuse requests and clients would get no error.
 -- @module live.requests
 
 local machine = require "hearsay.machine"
 
-local MOST_BYTES = 16 << 20
-local REQUEST_BYTES = 256 -- what each costs beside its text
-local MOST_SECONDS = 4 -- that one may wait
-local MOST_READS = 100 -- of the socket, between two requests that are served
+local MOST_BYTES = 16 << 20 -- requests are refused while the queue is larger than this
+local REQUEST_BYTES = 256 -- the memory that we count for each request, besides its text
+local MOST_SECONDS = 4 -- a request that has waited longer than this is refused
+local MOST_READS = 100 -- the most reads of the socket between two requests that are served
 
 ---@class live.Request
 ---@field text string
@@ -33,7 +34,8 @@ function requests.new(connection)
     Requests)
 end
 
---- Queues what has come. Waits a moment if there is nothing to do.
+--- Queues the requests that have arrived. If the queue is empty, it waits up to a second for a
+--- request.
 ---@return boolean goes_on false when this program was asked to end
 function Requests:read()
   local connection = self.connection
@@ -56,7 +58,8 @@ end
 
 --- Takes the oldest request.
 ---@return live.Request?
----@return boolean? is_too_much whether to refuse it, since it has waited too long or too many wait
+---@return boolean? is_too_much true if the caller should refuse the request, because it has waited
+---   too long or the queue is too large
 function Requests:take()
   local request = self.items[self.first]
   if not request then

@@ -1,4 +1,5 @@
---- A short name for the script that a command runs, so that `status` can show a deployment.
+--- Computes a short hash of the script that a command runs. `status` compares these hashes to show
+-- that a deployment is under way.
 -- @module live.script_hash
 
 local script_hash = require "hearsay.internal.script_hash"

@@ -1,27 +1,31 @@
 --- Keeps a bucket below the limits at which NATS erases values.
 --
--- NATS 2.9 admits a message that slightly exceeds `max_bytes`, and then drops the oldest keys, even
--- with `discard new`. It checks an account's limit after it has replaced the old value, and then
--- removes the new one too. So where such a limit is set, we measure the space before each write.
--- That is not atomic: a reserve absorbs the concurrent writes of other processes.
+-- NATS can lose acknowledged values at two limits. NATS 2.9 accepts a message that slightly exceeds
+-- the stream's `max_bytes`, and then drops the oldest keys, even with `discard new`. And NATS
+-- checks an account's limit only after it has replaced the old value, and then removes the new
+-- value too.
+--
+-- So if such a limit is set, we measure the free space before each write. The measurement and the
+-- write are not atomic, so we keep a reserve that absorbs the concurrent writes of other processes.
 -- @module live.space
 
 local machine = require "hearsay.machine"
 
 local RESERVE_SHARE, MAX_RESERVE_BYTES = 0.1, 16 << 20
-local REFRESH = 10 -- seconds until we notice a new limit
-local DENIAL_WAIT = 0.2 -- seconds; a request without permission waits for its whole timeout
+local REFRESH = 10 -- seconds between two looks for a new limit, while none is known
+local DENIAL_WAIT = 0.2 -- seconds; short, since a denied request waits for its whole timeout
 
 ---@class live.Limit
----@field name string
----@field max_bytes number for one replica
+---@field name string the limit's name, for messages
+---@field max_bytes number the limit for one replica
 ---@field used_bytes number
 
 ---@class live.Space
 ---@field stream live.Stream
----@field limits live.Limit[] as last measured
----@field next_refresh number by machine.now
----@field is_account_hidden? boolean we have no permission to ask; nil before the first try
+---@field limits live.Limit[] the limits that are set, as last measured
+---@field next_refresh number when to look for new limits, on the clock of machine.now
+---@field is_account_hidden? boolean true if we have no permission to read the account's limits; nil
+---   before the first try
 local Space = {}
 Space.__index = Space
 
@@ -34,7 +38,7 @@ function spaces.of(stream)
 end
 
 --- Whether the server applies max_stream_bytes to the account's total, as NATS did before 2.12.5.
----@param config table of the stream, which has the server's version since NATS 2.11
+---@param config table the stream's settings, which include the server's version since NATS 2.11
 ---@return boolean
 local function limits_total_as_one_stream(config)
   local version = config.metadata and config.metadata["_nats.ver"] or ""
@@ -42,8 +46,9 @@ local function limits_total_as_one_stream(config)
   return not major or ("%03d.%03d.%03d"):format(major, minor, patch) < "002.012.005"
 end
 
+--- Returns the storage limits of the NATS account, converted to bytes for one replica.
 ---@param account table the answer to JetStream's INFO
----@param config table of the stream
+---@param config table the stream's settings
 ---@return live.Limit[]
 local function quotas_of(account, config)
   local replicas = config.num_replicas
@@ -66,8 +71,8 @@ local function quotas_of(account, config)
   return quotas
 end
 
---- Updates `limits`.
----@return string? why that failed
+--- Asks JetStream for the limits of the stream and the account, and stores them in `limits`.
+---@return string? why the error, if that failed
 function Space:measure()
   self.next_refresh = machine.now() + REFRESH
   local info, why = self.stream:info()
@@ -99,11 +104,11 @@ function Space:measure()
   return nil
 end
 
---- Finds a limit that does not allow the bucket to grow by `bytes`.
+--- Returns a limit that does not allow the bucket to grow by `bytes`, or nil if there is room.
 ---@param bytes integer
----@param reserves number how many times the reserve must stay free
+---@param reserves number how much space must stay free, as a multiple of the reserve
 ---@return live.Limit?
----@return string? why a known limit could not be measured
+---@return string? why the error, if a limit is known but the space could not be measured
 function Space:shortage(bytes, reserves)
   if self.limits[1] or machine.now() >= self.next_refresh then
     local why = self:measure()

@@ -1,23 +1,26 @@
---- Keeps a node that is still catching up out of `any`, as long as another node can serve.
+--- Keeps a node that is still catching up out of the queue group `any`, as long as another node can
+-- serve. Otherwise clients would wait for this node, although another node could answer at once.
 --
--- The host asks the other hosts for their status. If none of them serves, this node takes requests
--- all the same: it holds them until a leader is elected, or answers with an error that says why.
+-- While the node catches up, its host sends `live_status` to the other hosts four times a second.
+-- The node stands by during the first round, and for a second after each answer from a node that is
+-- up and has caught up. If no other node serves, this node takes requests after all. It then holds
+-- them until a leader is elected, or answers with an error that says why.
 -- @module live.standby
 
 local json = require "hearsay.json"
 local token = require "live.token"
 
-local INTERVAL = 0.25 -- seconds between two rounds of questions
-local TRUST = 1 -- seconds for which the answer of a serving node counts
+local INTERVAL = 0.25 -- seconds between two rounds of requests
+local TRUST = 1 -- seconds for which we assume that a node still serves after its answer
 local REQUEST = '{"type":"live_status"}'
 
 ---@class live.Standby
 ---@field cluster table see live.cluster
 ---@field peers string[]
----@field inbox string the subject of the answers
----@field is_asking boolean whether it is subscribed to that
+---@field inbox string the subject on which the answers arrive
+---@field is_asking boolean whether the host is subscribed to `inbox`
 ---@field ask_at number when the next round is due
----@field missing integer answers of the first round
+---@field missing integer how many answers of the first round are still awaited
 ---@field needless_until number until this time, clients do not need this node
 local Standby = {}
 Standby.__index = Standby
@@ -26,7 +29,7 @@ local standby = {}
 
 ---@param cluster table
 ---@param id string
----@param ids string[] of all nodes
+---@param ids string[] the ids of all nodes
 ---@return live.Standby
 function standby.new(cluster, id, ids)
   local peers = {}
@@ -39,10 +42,10 @@ function standby.new(cluster, id, ids)
     is_asking = false, ask_at = 0, missing = 0, needless_until = 0 }, Standby)
 end
 
---- Asks the other hosts when that is due.
+--- Asks the other hosts for their status when that is due, and decides whether to stand by.
 ---@param now number
 ---@param is_catching_up boolean
----@return boolean whether to leave the requests for `any` to the other nodes
+---@return boolean # true to leave the requests for `any` to the other nodes
 function Standby:update(now, is_catching_up)
   local connection = self.cluster.connection
   if not (is_catching_up and self.peers[1]) then
@@ -67,7 +70,7 @@ function Standby:update(now, is_catching_up)
   return now < self.needless_until
 end
 
---- Takes a message to the inbox.
+--- Handles another host's answer to `live_status`.
 ---@param now number
 ---@param text string
 function Standby:take_answer(now, text)

@@ -12,7 +12,7 @@ local streams = require "live.stream"
 local token = require "live.token"
 local views = require "live.status_views"
 
-local FIRST_ASKED = 100 -- nodes. Any of them names all the others
+local FIRST_ASKED = 100 -- we ask n0 to n99 at first; each answer lists the ids of all nodes
 local REQUEST = '{"type":"live_status"}'
 
 local status = {
@@ -33,26 +33,26 @@ local status = {
 }
 
 ---@class live.ClusterStatus
----@field cluster string its name
+---@field cluster string the cluster's name
 ---@field is_healthy boolean
 ---@field problems string[]
----@field upgrade? string which nodes run which release, if these differ and can mix
----@field deployment? string which nodes run which script, if these differ
+---@field upgrade? string which nodes run which release, if the releases differ but are compatible
+---@field deployment? string which nodes run which script, if the scripts differ
 ---@field nodes table[] see live.report
 
 ---@param text string
----@return table? answer nil unless it is a host's
+---@return table? answer nil unless the text is a host's answer to `live_status`
 local function read_answer(text)
   local answer = json.decode(text)
   return type(answer) == "table" and answer.type == "live_status_ok"
     and type(answer.node_id) == "string" and json.is_array(answer.node_ids) and answer or nil
 end
 
--- Asks all nodes at once. It needs no JetStream, and creates nothing.
+-- Asks all hosts for their status at once. This needs no JetStream, and creates nothing in NATS.
 ---@param cluster table see live.cluster
 ---@param seconds number
----@return table<string, table> answers by id
----@return integer count of the cluster's nodes
+---@return table<string, table> answers each host's answer, by node id
+---@return integer count the number of nodes in the cluster; 0 if no host has answered
 local function ask_all(cluster, seconds)
   local connection, inbox = cluster.connection, "_INBOX." .. token()
   local answers, answered, asked, count = {}, 0, 0, 0
@@ -75,11 +75,12 @@ local function ask_all(cluster, seconds)
   return answers, count
 end
 
--- Names the nodes for each value of a field, if they differ in it.
+-- Describes which nodes have which value of a field, as in "A on n0 n1; B on n2". The text is nil
+-- if all nodes agree.
 ---@param nodes table[]
 ---@param field string
 ---@return string?
----@return any[] values each once
+---@return any[] values the distinct values
 local function differences(nodes, field)
   local values, ids = {}, {}
   for _, node in ipairs(nodes) do
@@ -98,10 +99,11 @@ local function differences(nodes, field)
   return parts[2] and table.concat(parts, "; "), values
 end
 
--- Whether every node has started empty beside data that no node uses. If only some have, they may
--- be replacements on machines that had another id before.
+-- Detects that the machines were started with mixed-up ids: every node has started empty, beside
+-- data that no node uses. If only some nodes have, we report nothing, since they may be
+-- replacements on machines that had another id before.
 ---@param nodes table[]
----@param answers table<string, table> by id
+---@param answers table<string, table> each host's answer, by node id
 ---@return string?
 local function wrong_ids(nodes, answers)
   local parts = {}
@@ -117,8 +119,9 @@ local function wrong_ids(nodes, answers)
     .. "each machine; see hearsay help operations#wrong-ids"):format(table.concat(parts, ", "))
 end
 
--- Explains why the services fail, if they say so. A timestamp changes no value. Silence proves
--- nothing, since we may have access only to the nodes.
+-- Returns a problem if the services answer a request with an error. We ask lin-tso for a timestamp,
+-- since that changes no stored value. A missing answer is not reported, since this user may have
+-- access only to the nodes.
 ---@param cluster table
 ---@param seconds number
 ---@return string?
@@ -129,6 +132,7 @@ local function services_problem(cluster, seconds)
     and ("the services fail (%s): check JetStream in the hosts' account"):format(answer.text) or nil
 end
 
+--- Asks the hosts and JetStream, and lists everything that makes the cluster unhealthy.
 ---@param cluster table
 ---@param seconds number
 ---@return live.ClusterStatus
@@ -193,7 +197,7 @@ function status.main(opts)
   end
   local cluster, why = clusters.join(opts)
   if not cluster then
-    if opts.prometheus then -- an alert on 0 would not fire without the sample
+    if opts.prometheus then -- report 0, since an alert cannot fire on a missing sample
       io.stdout:write(views.prometheus({ cluster = opts.cluster, is_healthy = false, nodes = {},
         problems = { why } }))
     end

@@ -1,10 +1,10 @@
---- The status of a cluster as a table, and in Prometheus's text format.
+--- Renders the status of a cluster as a table, or in Prometheus's text format.
 -- @module live.status_views
 
 local layout = require "cli.layout"
 
-local STALE = 10 -- seconds after which the table gives a measure's age
-local WIDTH = 80 -- columns of a line, where its parts allow
+local STALE = 10 -- the table shows a measure's age if it is older than this many seconds
+local WIDTH = 80 -- lines are kept within this many columns where possible
 
 local views = {}
 
@@ -34,7 +34,7 @@ local COLUMNS = {
 }
 
 ---@param nodes table[]
----@param gap string between two columns
+---@param gap string the space between two columns
 ---@return string[] lines
 local function table_of(nodes, gap)
   local lines = {}
@@ -60,7 +60,8 @@ local function describe(measure)
     measure.age_seconds > STALE and (" (%s ago)"):format(duration(measure.age_seconds)) or "")
 end
 
--- Each line begins with the node, so that grep finds whose measure it is.
+-- Lists a node's measures. Each line begins with the node's id, so that it makes sense in the
+-- output of grep.
 ---@param node table
 ---@return string[] lines
 local function measures_of(node)
@@ -130,7 +131,8 @@ function views.screen(status)
   return table.concat(lines, "\n") .. "\n"
 end
 
--- The name after hearsay_, the field, and the help. A name that ends in _total is a counter.
+-- Each entry has the metric's name without "hearsay_", the field of the node's status, and the help
+-- text. A metric whose name ends in _total is a counter.
 local NODE_METRICS = {
   { "node_uptime_seconds", "uptime_seconds", "Time since the host started." },
   { "node_restarts_total", "restarts", "Restarts of the program." },
@@ -161,8 +163,9 @@ local function label(name, value)
   return (',%s="%s"'):format(name, text:gsub('[\\"]', "\\%0"))
 end
 
--- Two names may differ only in characters that a label leaves out, and a collector refuses a file
--- that has a series twice. So later ones get a number.
+-- Returns a distinct `name` label for each measure. Two names may differ only in characters that
+-- `label` removes, and a collector refuses a file that has the same series twice. So a repeated
+-- label gets a number.
 ---@param list table[] measures
 ---@return string[] labels
 local function name_labels(list)

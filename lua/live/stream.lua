@@ -1,7 +1,12 @@
 --- Finds, creates and checks the JetStream stream behind a cluster's bucket.
 --
--- It sends the requests of JetStream's API itself, since the key-value functions of libnats hide
--- the settings and the error codes.
+-- JetStream stores a key-value bucket as a stream with one subject for each key. The first host
+-- creates that stream, with three replicas if the servers allow it. An operator may also have
+-- created or changed it. So a starting host refuses settings that lose acknowledged writes, and
+-- warns of risky settings. live.stream_rules lists both.
+--
+-- This module sends the requests of JetStream's API itself, since the key-value functions of
+-- libnats hide the settings and the error codes.
 -- @module live.stream
 
 local json = require "hearsay.json"
@@ -9,9 +14,9 @@ local machine = require "hearsay.machine"
 local rules = require "live.stream_rules"
 local spaces = require "live.space"
 
-local TIMEOUT = 2 -- seconds for an answer
-local GATHERING = 10 -- seconds for a new cluster of NATS to find its third server
-local NEARLY_FULL = 2 -- reserves of live.space that are left
+local TIMEOUT = 2 -- seconds to wait for an answer
+local GATHERING = 10 -- seconds that we give a new NATS cluster to find its third server
+local NEARLY_FULL = 2 -- `status` reports a problem if fewer reserves of live.space are left
 local NOT_FOUND, NOT_CLUSTERED, NOT_IN_ACCOUNT = 10059, 10074, 10039
 local TRANSIENT = { [10008] = true, [10058] = true } -- no leader; another host has created it
 local NO_JETSTREAM = "the server keeps no values: start it with JetStream, as in nats-server -js, "
@@ -29,7 +34,7 @@ Stream.__index = Stream
 
 local streams = {}
 
----@param cluster table see live.cluster; its connection uses this stream from now on
+---@param cluster table see live.cluster. Its connection uses this stream's bucket from now on
 ---@return live.Stream
 function streams.of(cluster)
   local bucket = "hearsay-" .. cluster.name
@@ -40,13 +45,14 @@ function streams.of(cluster)
   return stream
 end
 
----@param request string
+--- Sends a request to JetStream's API, and waits for the answer.
+---@param request string the subject, without "$JS.API."
 ---@param body? table
----@param seconds? number to wait for the answer
+---@param seconds? number how long to wait for the answer
 ---@return table? answer
 ---@return string? why
----@return integer? code of JetStream's error
----@return boolean? is_denied
+---@return integer? code JetStream's error code
+---@return boolean? is_denied true if this user has no permission for the request
 function Stream:call(request, body, seconds)
   local text, why, is_nobody, is_denied = self.cluster.connection:ask("$JS.API." .. request,
     body and json.encode(body) or "", seconds or TIMEOUT)
@@ -61,7 +67,7 @@ function Stream:call(request, body, seconds)
   return answer
 end
 
---- Returns the stream's settings and state, as `call` does.
+--- Returns the stream's settings and state. The results are those of `call`.
 ---@return table? info
 ---@return string? why
 ---@return integer? code
@@ -70,7 +76,8 @@ function Stream:info()
   return self:call("STREAM.INFO." .. self.name)
 end
 
---- Whether the stream's index of subjects has a key. NATS 2.9.15 to 2.10.9 scan all keys for it.
+--- Returns whether the stream's index of subjects lists a key. This is slow in NATS 2.9.15 to
+--- 2.10.9, which scan all keys to answer it.
 ---@param key string
 ---@return boolean?
 ---@return string? why
@@ -92,8 +99,9 @@ function Stream:create_with(replicas)
     allow_rollup_hdrs = true, deny_delete = true, allow_direct = true })
 end
 
--- Servers need not advertise each other, so only a try shows whether there are three. If the user
--- has named three, we never settle for one replica.
+-- Creates the stream with three replicas, or with one if there are too few servers. Servers need
+-- not advertise each other, so we can only find out by trying. If --nats names three or more
+-- servers, we never fall back to one replica.
 ---@return table? info
 ---@return string? why
 function Stream:create()
@@ -124,7 +132,7 @@ function Stream:open()
   return info, why
 end
 
---- Explains why the cluster should not start on this stream.
+--- Explains why the cluster must not start on this stream. Returns nil if its settings are safe.
 ---@param info table
 ---@return string?
 function Stream:defect(info)
@@ -133,8 +141,9 @@ function Stream:defect(info)
     .. "--cluster"):format(self.bucket, defect, self.name)
 end
 
+--- Returns the warnings that a host logs at its start, about risky settings and storage limits.
 ---@param info table
----@return string[] sentences about the risks
+---@return string[] warnings
 function Stream:warnings(info)
   local warnings = {}
   for _, risk in ipairs(rules.risks(info)) do
@@ -153,7 +162,8 @@ function Stream:warnings(info)
   return warnings
 end
 
---- Explains why the stream has no leader, if so. Servers whose store is full elect none.
+--- Returns an explanation if the stream has no leader. Servers also elect no leader when their
+--- store is full.
 ---@param info table
 ---@return string?
 function Stream:outage(info)
@@ -164,18 +174,19 @@ function Stream:outage(info)
   return nil
 end
 
---- Writes a key that means nothing.
+--- Tests whether the bucket accepts writes, by writing the key `ready`, which nothing reads.
 ---@return integer? revision
 ---@return string? why
----@return boolean? is_full false if we have no permission
+---@return boolean? is_full true if the store is full; false if we have no permission to write
 function Stream:probe()
   return self.cluster.connection:put("ready", "")
 end
 
---- Explains why the bucket does not work, for `status`. Creates nothing. A user who may only watch
--- the nodes learns nothing about the bucket.
+--- Explains why the bucket does not work, for `status`. It never creates the stream. Returns nil if
+--- the bucket works or does not exist, or if this user has no permission to look at it.
 ---@return string?
----@return boolean? lacks_jetstream true if our account has none. The hosts may use another account
+---@return boolean? lacks_jetstream true if our NATS account has no JetStream. That need not be a
+---   problem, since the hosts may use another account
 function Stream:problem()
   local info, why, code, is_denied = self:info()
   if code == NOT_IN_ACCOUNT then

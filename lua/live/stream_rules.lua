@@ -1,19 +1,21 @@
---- What the cluster assumes about the JetStream stream behind its bucket. An operator may have
--- created or changed that stream. These are pure functions of the server's STREAM.INFO.
+--- Checks the settings of the JetStream stream behind a cluster's bucket, since an operator may
+-- have created or changed that stream. These are pure functions of the server's answer to
+-- STREAM.INFO.
 -- @module live.stream_rules
 
 local MIN_DUPLICATE_WINDOW_NS = 10e9 -- longer than any request; see values_put in core/live
 
 local rules = { REPLICAS = 3 }
 
----@param limit number? 0 and -1 mean that there is none
+---@param limit number? a limit of the stream, where 0 and -1 mean unlimited
 ---@return boolean
 local function is_set(limit)
   return limit ~= nil and limit > 0
 end
 
---- Names a setting with which the bucket loses acknowledged writes, or takes none.
----@param config table of the stream
+--- Describes a setting that makes the bucket unusable: it would lose acknowledged writes, refuse
+--- writes, or grow without bound. Returns nil if there is no such setting.
+---@param config table the stream's settings
 ---@return string?
 function rules.defect(config)
   if is_set(config.max_age) then
@@ -34,14 +36,15 @@ function rules.defect(config)
   return nil
 end
 
---- Whether the stream's leader is older than NATS 2.10, which added the time to its answer.
+--- Returns whether writes need message ids (see connection:put). They do if the stream's leader is
+--- older than NATS 2.10, which we recognise by the missing timestamp in its answer.
 ---@param info table
 ---@return boolean
 function rules.needs_message_ids(info)
   return info.ts == nil
 end
 
---- Names the settings that work until something else goes wrong.
+--- Describes the risky settings, with which the bucket works only until something else goes wrong.
 ---@param info table
 ---@return string[]
 function rules.risks(info)

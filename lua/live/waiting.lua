@@ -1,4 +1,5 @@
---- Waits at the start for what is not there yet, and says why.
+--- Waits at startup for NATS, JetStream or a node id to become available, and logs what it waits
+-- for.
 -- @module live.waiting
 
 local buckets = require "live.bucket"
@@ -6,12 +7,13 @@ local clusters = require "live.cluster"
 local machine = require "hearsay.machine"
 
 local PAUSE = 0.3 -- seconds between two tries
-local TLS_PAUSE = 4 -- the pause grows to this with TLS, where each try parses all authorities
+local TLS_PAUSE = 4 -- with TLS the pause grows to this, since each try parses all CA certificates
 local REMINDER = 60 -- seconds until the same reason is printed again
 
 local waiting = {}
 
--- Returns false if this program was asked to end. Messages that come meanwhile are dropped.
+-- Sleeps, and drops any messages that arrive meanwhile. Returns false if this program was asked to
+-- end.
 ---@param connection table?
 ---@param seconds number
 ---@return boolean
@@ -29,12 +31,12 @@ local function pause(connection, seconds)
   return false
 end
 
---- Calls a function until it succeeds, or fails for good.
+--- Calls a function until it succeeds, or fails with an error that a retry cannot fix.
 ---@generic T
----@param connection table? which reconnects meanwhile
+---@param connection table? a connection to poll during the pauses, so that it can reconnect
 ---@param say fun(text: string)
----@param try fun(): T?, string?, boolean? returns a result; or nil, why, and whether to try again
----@param longest_pause? number seconds, up to which the pause doubles
+---@param try fun(): T?, string?, boolean? returns a result; or nil, the error, and whether to retry
+---@param longest_pause? number the pause doubles after each try, up to this many seconds
 ---@return T? result
 ---@return string? why nil if this program was asked to end
 function waiting.retry(connection, say, try, longest_pause)
@@ -57,7 +59,7 @@ end
 ---@param say fun(text: string)
 ---@param say_later? fun(text: string) prints what happens to the bucket later
 ---@return live.Bucket?
----@return string? why as for `retry`
+---@return string? why the error; nil if this program was asked to end
 function waiting.for_bucket(opts, say, say_later)
   local has_tls = opts.ca or opts.nats:lower():find("tls://", 1, true)
   local cluster, reason = waiting.retry(nil, say, function()
