@@ -67,7 +67,11 @@ local function data_of(args)
   local data = {}
   for i, word in ipairs(args) do
     data.uses_ours = data.uses_ours or word:find("{data}", 1, true) ~= nil
-    data.own = data.own or word == "--data" and (args[i + 1] or "") or word:match("^%-%-data=(.*)")
+    if word == "--data" then
+      data.own = data.own or args[i + 1] or ""
+    else
+      data.own = data.own or word:match("^%-%-data=(.*)")
+    end
     data.is_script = data.is_script or word:find("%.lua$") ~= nil
   end
   return data

@@ -96,8 +96,11 @@ end
 function id_rules.own_order(all, keeps_data, machine)
   local claimed, filled, empty, replaced = {}, {}, {}, {}
   for _, facts in ipairs(all) do
-    if id_rules.is_own(facts) then
-      table.insert(facts.disk and claimed or facts.has_data and filled or empty, facts)
+    local is_own = id_rules.is_own(facts)
+    if is_own and facts.disk then
+      table.insert(claimed, facts)
+    elseif is_own then
+      table.insert(facts.has_data and filled or empty, facts)
     elseif keeps_data and facts.has_data then
       table.insert(replaced, facts)
     end

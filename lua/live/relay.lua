@@ -110,9 +110,14 @@ function Relay:refusal()
   if not host.lease.is_valid then
     return errors.new("timeout", NOT_CHECKED)
   end
-  local why = host.drain and host.id .. " is stopping"
-    or self.is_congested and "the server takes the messages of " .. host.id .. " too slowly"
-    or host.program:why_not(true)
+  local why
+  if host.drain then
+    why = host.id .. " is stopping"
+  elseif self.is_congested then
+    why = "the server takes the messages of " .. host.id .. " too slowly"
+  else
+    why = host.program:why_not(true)
+  end
   return why and errors.new("temporarily_unavailable", why) or nil
 end
 

@@ -29,8 +29,10 @@ end
 ---@return {id: string, disk: string?, own_disk: string?}?
 local function passed_over(folder)
   local other = folder.passed_over
-  return other and other:exists() and other:may_have_data()
-    and { id = other.id, disk = other.disk, own_disk = folder.disk } or nil
+  if other and other:exists() and other:may_have_data() then
+    return { id = other.id, disk = other.disk, own_disk = folder.disk }
+  end
+  return nil
 end
 
 ---@param host table

@@ -44,8 +44,11 @@ local status = {
 ---@return table? answer nil unless the text is a host's answer to `live_status`
 local function read_answer(text)
   local answer = json.decode(text)
-  return type(answer) == "table" and answer.type == "live_status_ok"
-    and type(answer.node_id) == "string" and json.is_array(answer.node_ids) and answer or nil
+  local is_status = type(answer) == "table" and answer.type == "live_status_ok"
+  if is_status and type(answer.node_id) == "string" and json.is_array(answer.node_ids) then
+    return answer
+  end
+  return nil
 end
 
 -- Asks all hosts for their status at once. This needs no JetStream, and creates nothing in NATS.
@@ -204,8 +207,13 @@ function status.main(opts)
     return nil, why
   end
   local found = collect(cluster, opts.timeout)
-  io.stdout:write(opts.json and json.encode(found, true) .. "\n"
-    or opts.prometheus and views.prometheus(found) or views.screen(found))
+  if opts.json then
+    io.stdout:write(json.encode(found, true) .. "\n")
+  elseif opts.prometheus then
+    io.stdout:write(views.prometheus(found))
+  else
+    io.stdout:write(views.screen(found))
+  end
   return found.is_healthy and 0 or 1
 end
 

@@ -126,8 +126,9 @@ function views.screen(status)
   if status.upgrade then
     lines[#lines + 1] = "\nan upgrade is under way: " .. status.upgrade
   end
-  lines[#lines + 1] = (lines[1] and "\n" or "") .. (status.is_healthy and "healthy"
-    or "not healthy:\n  " .. table.concat(status.problems, "\n  "))
+  local health = status.is_healthy and "healthy"
+    or "not healthy:\n  " .. table.concat(status.problems, "\n  ")
+  lines[#lines + 1] = (lines[1] and "\n" or "") .. health
   return table.concat(lines, "\n") .. "\n"
 end
 

@@ -72,7 +72,10 @@ function waiting.for_bucket(opts, say, say_later)
   local bucket = buckets.new(cluster, say_later)
   return waiting.retry(cluster.connection, say, function()
     local is_found, why, may_retry = bucket:find(2) -- another node may be creating it
-    return is_found ~= nil and bucket or nil, may_retry and "JetStream: " .. why or why, may_retry
+    if is_found ~= nil then
+      return bucket
+    end
+    return nil, may_retry and "JetStream: " .. why or why, may_retry
   end)
 end
 
