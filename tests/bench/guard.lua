@@ -4,7 +4,7 @@
 --
 -- Instructions are counted by callgrind, with a fixed seed, as the difference between a long input
 -- and a short one: the same each time on one system, however busy it is. A simulated run is
--- counted in the same way, by the second of its time. They depend on compiler,
+-- counted in the same way, per millisecond of its time. They depend on compiler,
 -- processor family, C library and Lua library, so the figures in instructions.json stand under a
 -- key of all of these. A figure may be TOLERANCE above the committed one; more is a failure. Less
 -- than that below is said, so that the gain is committed. Where there are no figures for a key,
@@ -43,8 +43,8 @@ local function key()
 end
 
 -- A user's run does not read its store back, as one under test does.
-local function instructions(command, variables)
-  local text = output("env -u HEARSAY_CHECK_STORE " .. (variables or "")
+local function instructions(command)
+  local text = output("env -u HEARSAY_CHECK_STORE LD_PRELOAD=" .. still_clock
     .. " valgrind --tool=callgrind "
     .. "--callgrind-out-file=/dev/null " .. command .. " 2>&1 >/dev/null")
   return tonumber(text:match("Collected : (%d+)")) or error("valgrind did not count: " .. text, 0)
@@ -54,14 +54,16 @@ local function per_message(item)
   local short = inputs.write(folder, item.input, SHORT, item.body, item.is_alone)
   local long = inputs.write(folder, item.input, LONG, item.body, item.is_alone)
   local node = "./node --seed 1 " .. item.script .. " <"
-  local clock = "LD_PRELOAD=" .. still_clock
-  return (instructions(node .. long, clock) - instructions(node .. short, clock)) / (LONG - SHORT)
+  return (instructions(node .. long) - instructions(node .. short)) / (LONG - SHORT)
 end
 
-local function per_second(options, seconds)
-  local run = ("./sim test %s --rate 100 --no-report --store %s/store --time-limit "):format(
-    options, folder)
-  return (instructions(run .. 2 * seconds) - instructions(run .. seconds)) / seconds
+local function per_millisecond(options, seconds)
+  local function count(time_limit)
+    output(("rm -rf %s/store"):format(folder)) -- earlier runs in the store would add work
+    return instructions(("./sim test %s --rate 100 --no-report --store %s/store --time-limit %d")
+      :format(options, folder, time_limit))
+  end
+  return (count(2 * seconds) - count(seconds)) / (1000 * seconds)
 end
 
 -- Returns the name and the instructions of each call of scripts/calls.lua.
@@ -70,9 +72,9 @@ local function per_call(policy)
   local input = inputs.write(folder, "go", 1, function() return '"type":"go"' end)
   local log = output(([[work=%s; rm -rf $work && mkdir $work && mkfifo $work/input &&
     exec <>$work/input && cat %s >$work/input &&
-    valgrind --tool=callgrind --dump-before=clock --callgrind-out-file=$work/count \
+    LD_PRELOAD=%s valgrind --tool=callgrind --dump-before=clock --callgrind-out-file=$work/count \
       ./node --seed 1 --data $work tests/bench/scripts/calls.lua %d %s 2>&1 >/dev/null]])
-    :format(work, input, REPEATS, policy))
+    :format(work, input, still_clock, REPEATS, policy))
   assert(log:find("all are counted"), log)
   local calls = {}
   local function count(round)
@@ -127,10 +129,10 @@ end
 take("a Raft write", "message", per_message({ input = "kv_write", body = inputs.kv_write,
   script = "challenges/lin_kv.lua window=0 election=1000 deadline=1000 retry=1000", is_alone = true,
 }))
-take("a run of 3e", "second",
-  per_second("-w broadcast --bin challenges/broadcast_3e.lua --node-count 25 --latency 100", 10))
-take("a run of Raft", "second",
-  per_second("-w lin-kv --bin challenges/lin_kv.lua --node-count 3", 2))
+take("a run of 3e", "millisecond", per_millisecond(
+  "-w broadcast --bin challenges/broadcast_3e.lua --node-count 25 --latency 100", 10))
+take("a run of Raft", "millisecond",
+  per_millisecond("-w lin-kv --bin challenges/lin_kv.lua --node-count 3", 2))
 for _, policy in ipairs({ "", "anti_entropy", "batch", "direct", "flood", "gossipsub", "hub",
   "plumtree", "push", "push_pull", "rumor" }) do
   for _, call in ipairs(per_call(policy)) do
