@@ -142,6 +142,26 @@ static size_t queued_bytes(const struct admission *a)
   return a->queue.length - a->first;
 }
 
+static void begin_period(struct admission *a, int64_t start_us, size_t max_count)
+{
+  a->period_end_us = start_us + ADMISSION_MAX_WAIT_US;
+  a->max_count = max_count;
+  a->taken = a->node->unfinished;
+}
+
+static size_t finished_in_period(const struct admission *a)
+{
+  const size_t unfinished = a->node->unfinished; /* which includes the peers' requests */
+  return a->taken > unfinished ? a->taken - unfinished : 0;
+}
+
+/* Whether `count` lines of `bytes` bytes fill the queue. Without the bound on the count, a lasting
+ * flood of small requests would get all its answers too late. */
+static int is_queue_full(const struct admission *a, size_t count, size_t bytes)
+{
+  return bytes >= ADMISSION_QUEUE_BYTES || count > a->max_count;
+}
+
 static void enqueue(struct admission *a, struct slice line)
 {
   const struct header h = {now_us(a), ++a->node->lines, line.length};
@@ -149,6 +169,8 @@ static void enqueue(struct admission *a, struct slice line)
     refuse(a, line, "the node is out of memory");
     return;
   }
+  if (a->count++ == 0)
+    begin_period(a, h.came_us, SIZE_MAX);
   (void)bytes_append(&a->queue, &h, sizeof h);
   (void)bytes_append_slice(&a->queue, line);
 }
@@ -162,6 +184,7 @@ static struct slice oldest(const struct admission *a, struct header *h)
 
 static void drop_oldest(struct admission *a, const struct header *h)
 {
+  a->count--;
   a->first += sizeof *h + h->length;
   if (a->first < a->queue.length / 4) /* so moving the rest takes amortised linear time */
     return;
@@ -190,7 +213,7 @@ static int must_read(const struct admission *a)
 
 static int may_queue(const struct admission *a)
 {
-  return must_read(a) || (a->node->count > 1 && queued_bytes(a) < ADMISSION_QUEUE_BYTES);
+  return must_read(a) || (a->node->count > 1 && !is_queue_full(a, a->count, queued_bytes(a)));
 }
 
 int admission_start_next(struct admission *a)
@@ -205,11 +228,14 @@ int admission_start_next(struct admission *a)
       n->lines = h.number - 1;
       node_receive(n, line);
       n->lines = lines;
+      a->taken++;
       drop_oldest(a, &h);
       check_slice(a);
       return 1;
     }
-    if (!is_too_old && !(must_read(a) && queued_bytes(a) - h.length >= ADMISSION_QUEUE_BYTES))
+    const int is_surplus =
+      must_read(a) && is_queue_full(a, a->count - 1, queued_bytes(a) - h.length);
+    if (!is_too_old && !is_surplus)
       break;
     refuse(a, line, disk_lags(n) ? "the disk lags" : "the node is overloaded");
     drop_oldest(a, &h);
@@ -296,6 +322,8 @@ void admission_begin_turn(struct admission *a)
     return;
   a->tick_end_us = now_us(a) + ADMISSION_TICK_US;
   begin_tick(a);
+  if (admission_has_queue(a) && now_us(a) >= a->period_end_us)
+    begin_period(a, now_us(a), finished_in_period(a));
   if (a->is_live)
     report_queue(a);
 }

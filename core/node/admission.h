@@ -7,9 +7,10 @@
  * starts while the disk lags, or after the turn has spent its slice on the input.
  *
  * A request that cannot start stays in the input, unless a reply or a peer's message may be behind
- * it. Then the node reads on, handles such messages at once, and queues the requests as text. When
- * the queue is full, the node stops reading if it can. Otherwise its oldest requests get error 11.
- * Under `hearsay live node`, whose clients time out, so do requests that have waited too long.
+ * it. Then the node reads on, handles such messages at once, and queues the requests as text. The
+ * queue is full at a number of bytes, or when it holds more requests than the node has finished
+ * during the longest useful wait. Then the node stops reading if it can. Otherwise its oldest
+ * requests get error 11. Under `hearsay live node`, so does each request that has waited that long.
  *
  * Peers may forward a flood too. So once an overloaded node has very many tasks, it answers their
  * requests with error 11, and queues their one-way messages. lua/docs/limits.md lists the floods
@@ -23,7 +24,7 @@
 enum {
   ADMISSION_TICK_US = 50000,
   ADMISSION_QUEUE_BYTES = 16 << 20,
-  ADMISSION_MAX_WAIT_US = 4 * 1000000, /* under a live host, as for the requests to its services */
+  ADMISSION_MAX_WAIT_US = 4 * 1000000, /* clients usually time out after 5 s */
   ADMISSION_DISK_LAG_BYTES = 4 << 20,  /* of input that starts during one sync */
   ADMISSION_PEER_TASKS = 32768,
 };
@@ -44,8 +45,14 @@ struct admission {
 
   struct bytes queue; /* lines, each behind a header */
   size_t first;       /* the offset of the oldest header */
+  size_t count;       /* of its lines */
   int hears_peers;    /* a peer's message has passed the queue since it was last empty */
   struct envelope envelope;
+
+  /* While the queue is not empty, its time is divided into periods of ADMISSION_MAX_WAIT_US. */
+  int64_t period_end_us;
+  size_t taken;     /* the requests that were unfinished when this period began, or started in it */
+  size_t max_count; /* the requests finished in the previous period, or SIZE_MAX in the first */
 
   uint64_t refused; /* requests that got error 11, and that the live host has not heard of */
   enum { ADMISSION_NORMAL, ADMISSION_QUEUEING, ADMISSION_REFUSING } reported; /* to the live host */

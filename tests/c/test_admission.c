@@ -370,6 +370,39 @@ TEST(a_node_that_hears_from_its_peers_reads_on_and_refuses)
   end();
 }
 
+TEST(a_lasting_flood_of_small_requests_gets_timely_answers)
+{
+  enum { ROUNDS = 200, PER_ROUND = 400 }; /* for 20 s, four times what the node can do */
+  begin(ALONE);
+  tell("c1", "\"type\":\"ask\"");
+  for (int round = 0; round < ROUNDS; round++) {
+    send_requests(PER_ROUND, "heavy");
+    pass(SECOND / 10);
+  }
+  const int waiting = t.sent - t.answered - t.refused;
+  assert_in_range(waiting, 9 * PER_ROUND, 11 * PER_ROUND); /* the requests of the last second */
+  assert_in_range(t.answered, 19500, 20500);
+  assert_int_equal(t.started, t.answered);
+  assert_logged(&t.f, "the node is overloaded");
+
+  pass(5 * SECOND);
+  const int refused = t.refused;
+  send_requests(7000, "heavy"); /* the bound of the flood has gone with its queue */
+  pass(8 * SECOND);
+  assert_int_equal(t.refused, refused);
+  assert_int_equal(t.answered + t.refused, t.sent);
+  end();
+}
+
+TEST(a_node_with_silent_peers_answers_a_lasting_flood_in_the_end)
+{
+  begin(WITH_PEERS);
+  send_requests(20000, "heavy");
+  pass(21 * SECOND);
+  assert_int_equal(t.answered, t.sent);
+  end();
+}
+
 TEST(a_flood_from_a_peer_is_bounded_too_and_keeps_its_order)
 {
   begin(WITH_PEERS);
