@@ -4,8 +4,8 @@
 
 enum {
   MAX_SPLIT_BITS = 6,
-  ROUND_TRIP_BYTES = 256, /* values of this size are cheaper than asking again */
-  DIFFERENCE_BYTES = 100, /* the summaries that finding one difference takes */
+  ROUND_TRIP_BYTES = 256, /* sending this many bytes of values is cheaper than another round */
+  DIFFERENCE_BYTES = 100, /* the bytes of summaries needed to find one difference */
   MIN_VALUE_BYTES = 32,   /* a short value still costs its receiver a look-up */
 };
 
@@ -21,7 +21,7 @@ static int has_bit(const struct bytes *bits, size_t index)
   return (byte_at(bits, index / 8) >> index % 8 & 1) != 0;
 }
 
-/* Sets the bits of `mask` in a byte, which may lie behind the end. */
+/* Sets the bits of `mask` in the byte at `place`, and grows the buffer if necessary. */
 static int set_bits(struct bytes *bits, size_t place, unsigned mask)
 {
   if (place >= bits->length) {
@@ -138,14 +138,15 @@ static int are_equal(const struct seen_summary *a, const struct seen_summary *b)
   return a->count == b->count && a->sum == b->sum && a->check == b->check;
 }
 
-/* Whether `more` has the values of `fewer`, and one besides. */
+/* Returns whether `more` summarises the same values as `fewer`, plus exactly one other value. */
 static int has_one_more(const struct seen_summary *more, struct seen_summary fewer)
 {
   seen_summary_add(&fewer, more->sum - fewer.sum);
   return are_equal(more, &fewer);
 }
 
-/* Whether sending `shared` needless values costs less than finding `differences` values. */
+/* Returns whether it is cheaper to send `shared` values that the peer may already have than to
+ * search for `differences` values. */
 static int is_cheaper_to_send(const struct seen *s, uint64_t shared, uint64_t differences)
 {
   const uint64_t size = seen_since(s, 0).length / seen_count(s);

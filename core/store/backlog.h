@@ -1,8 +1,8 @@
 /* backlog.h - the values of a seen-set that one peer may still lack.
  *
- * At first that is all values, also those that are added later. Values leave the backlog when the
- * caller drops them, or when a comparison finds that the peer has them. It takes one bit for each
- * value from the oldest missing one to the newest dropped one.
+ * At first the backlog holds all values, including those that are added later. A value leaves the
+ * backlog when the caller drops it, or when a comparison finds that the peer has it. The backlog
+ * needs one bit for each value from the oldest missing value to the newest dropped value.
  *
  * A comparison reconciles the sets by ranges of hashes (A. Meyer, Range-Based Set Reconciliation,
  * 2023). The peer keeps no state: it only returns the summaries of the ranges that it is asked for.
@@ -20,7 +20,8 @@
 
 #include "store/seen.h"
 
-/* All zeros is a new backlog. Versions and indexes are those of one set. */
+/* A zero-initialised struct is a new backlog. Always use a backlog with the same set, since it
+ * stores that set's versions and indexes. */
 struct backlog {
   size_t first;         /* all values below this index are dropped; a multiple of 8 */
   struct bytes dropped; /* a bit for each value from `first` on; absent bits are 0 */
@@ -36,25 +37,29 @@ size_t backlog_bytes(const struct backlog *b);
 /* Drops the values with indexes in [from, to). Returns 0, or -1 on out of memory. */
 int backlog_drop(struct backlog *b, size_t from, size_t to);
 
-/* The lowest index from `from` on that is not dropped; the set may not have that value yet. */
+/* Returns the first index at or after `from` that is not dropped. That index may be past the end of
+ * the set. */
 size_t backlog_next(const struct backlog *b, size_t from);
 
-/* Appends missing values from index `*index` on, in the form of seen_since: as many as fit
- * `max_bytes`, and at least one if there is any. Moves `*index` behind the last one, and writes
- * their number. Returns 0, or -1 on out of memory. */
+/* Appends the values that the peer may lack, from index `*index` on, in the format of seen_since.
+ * It takes as many as fit in `max_bytes`, but at least one if there is any. Advances `*index` past
+ * the last value, and stores the number of values in `count`. Returns 0, or -1 on out of memory. */
 int backlog_take(const struct backlog *b, const struct seen *s, size_t max_bytes, size_t *index,
                  struct bytes *out, size_t *count);
 
-/* Begins a comparison of the set's present values, and abandons an open one. */
+/* Begins a comparison of the values that the set has now. Abandons any comparison that is under
+ * way. */
 void backlog_begin(struct backlog *b, const struct seen *s);
 
-/* Compares one range with the peer's summary of it. Returns 0 if that settles the range, or -1 on
- * out of memory. Else it returns n, and the 2^n ranges from `range << n` on must be compared. */
+/* Compares one range with the peer's summary of it. Returns 0 if the range needs no more work, or
+ * -1 on out of memory. Otherwise it returns n > 0, and the caller must compare the 2^n sub-ranges
+ * that begin at `range << n`. */
 int backlog_compare(struct backlog *b, struct seen *s, uint64_t range,
                     const struct seen_summary *theirs);
 
-/* Drops the compared values that were not found missing. Call it only when settled ranges cover all
- * hashes. Returns 0, or -1 on out of memory. */
+/* Ends a comparison, and drops the compared values that the peer turned out to have. Call it only
+ * when backlog_compare has returned 0 for ranges that cover all hashes. Returns 0, or -1 on out of
+ * memory. */
 int backlog_finish(struct backlog *b);
 
 #endif

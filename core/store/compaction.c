@@ -1,10 +1,11 @@
 #include "store/compaction.h"
 
 enum {
-  SLACK_RECORDS = 1000,     /* so many obsolete records are tolerated however few are live */
-  BLOCK_BYTES = 4096,       /* a disk gives out room in such units */
+  SLACK_RECORDS = 1000,     /* this many obsolete records are always tolerated */
+  BLOCK_BYTES = 4096,       /* a disk allocates space in blocks of this size */
   MEASURE_BYTES = 32 << 10, /* the most bytes that are appended between two measurements of room */
-  SHARERS = 1024            /* other logs may fill the disk so many times as fast as this one */
+  /* We assume that other logs fill the disk up to this many times faster. */
+  SHARERS = 1024
 };
 
 /* --- deciding ------------------------------------------------------------------------- */
@@ -27,7 +28,7 @@ static uint64_t copy_bytes(uint64_t live)
   return live + BLOCK_BYTES;
 }
 
-/* Twice what the log can write before the room is measured again. */
+/* A safety margin: twice what the log can write before the free space is measured again. */
 static uint64_t margin_bytes(const struct compaction_facts *f)
 {
   return 2 * (f->largest_bytes + MEASURE_BYTES);
@@ -107,8 +108,8 @@ static uint64_t measure_room(struct compaction *c, const struct wal *w)
   return c->has_reserve ? UINT64_MAX : room;
 }
 
-/* Measuring the room costs a system call, so the last result is used while it is safe. Before the
- * first measurement, that result is 0. */
+/* Returns whether the free space must be measured again. That costs a system call, so we reuse the
+ * last result while that is safe. Before the first measurement, the stored result is 0. */
 static int is_room_stale(const struct compaction *c, const struct wal *w, uint64_t live)
 {
   const uint64_t end = wal_file_end(&w->current);
@@ -161,7 +162,8 @@ struct compaction_facts compaction_observe(struct compaction *c, const struct wa
 
 /* --- failures ------------------------------------------------------------------------- */
 
-/* The next try must come while its copy still fits. */
+/* Returns how much the file may grow before a failed compaction is retried. The retry must come
+ * while its copy still fits on the disk. */
 static uint64_t retry_bytes(const struct wal *w)
 {
   const uint64_t live = wal_live_bytes(w), room = room_of(w);

@@ -11,26 +11,28 @@
 
 #include "store/wal.h"
 
-/* So much garbage is tolerated however few bytes are live. */
+/* This much garbage is tolerated even if few bytes are live, unless the disk is nearly full or the
+ * garbage has many records. */
 enum { COMPACTION_SLACK_BYTES = 4 << 20 };
 
 enum compaction_need {
   COMPACTION_NOT_DUE,
-  COMPACTION_DUE,    /* start one in the background */
-  COMPACTION_URGENT, /* do one at once, in place of any that is under way */
-  COMPACTION_NO_ROOM /* one is due, but its copy does not fit on the disk */
+  COMPACTION_DUE,    /* start a compaction in the background */
+  COMPACTION_URGENT, /* compact now and block, replacing any background compaction */
+  COMPACTION_NO_ROOM /* a compaction is due, but its copy does not fit on the disk */
 };
 
-/* All zeroes is the state of a log that was just opened. Positions are those of the current file. */
+/* The history that the decision needs. Zero-initialise it when the log is opened. Positions refer
+ * to the current file. */
 struct compaction {
-  uint64_t seen_end;      /* at the last call of compaction_observe */
-  uint64_t largest_bytes; /* of a change. Each compaction halves this and the next */
+  uint64_t seen_end;      /* the file's end at the last call of compaction_observe */
+  uint64_t largest_bytes; /* the largest change; each compaction halves this and peak_bytes */
   uint64_t peak_bytes;    /* the most live bytes, so that one large trim does not cause blocking */
-  uint64_t room_bytes;    /* of the disk, when the file ended at `measured_end` */
+  uint64_t room_bytes;    /* the disk's free space when the file ended at `measured_end` */
   uint64_t measured_end;
-  uint64_t full_at; /* the written bytes when the disk began to report no room, or 0 */
-  int has_reserve;  /* the file has grown since */
-  uint64_t retry_end, retry_records; /* after a failure, the file must reach one of these */
+  uint64_t full_at; /* the file's size when the disk began to report no room, or 0 */
+  int has_reserve;  /* the file has grown although the disk reports no room */
+  uint64_t retry_end, retry_records; /* after a failure, retry at either of these */
 };
 
 /* Everything that the decision depends on. */
@@ -49,14 +51,15 @@ struct compaction_facts {
 /* Updates `c`, and returns the facts. It measures the room only if the decision can depend on it. */
 struct compaction_facts compaction_observe(struct compaction *c, const struct wal *w);
 
-/* A pure function. */
+/* Decides whether and how to compact. It is a pure function. */
 enum compaction_need compaction_decide(const struct compaction_facts *f);
 
 /* Call this when a compaction has ended, also if it has failed. */
 void compaction_ended(struct compaction *c, const struct wal *w);
 
-/* How many more free bytes the disk needs for the waiting changes, `other_bytes`, and a compaction or
- * conversion that is due, or that `has_failed`. Returns 0 if it has enough, or if its room is unknown. */
+/* Returns how many more free bytes the disk needs. That covers the pending changes, `other_bytes`,
+ * and the copy for a compaction or conversion, if one is due or `has_failed`. Returns 0 if the disk
+ * has enough room, or if its free space is unknown. */
 uint64_t compaction_missing_bytes(const struct wal *w, uint64_t other_bytes, int has_failed);
 
 #endif

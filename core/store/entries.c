@@ -6,7 +6,7 @@
 
 struct entry {
   int64_t offset;
-  size_t begin; /* of its text, which ends with a comma */
+  size_t begin; /* where its text begins; the text ends with a comma */
 };
 
 struct entries_block {
@@ -38,7 +38,8 @@ static size_t begin_of(const struct entries_block *b, size_t i)
   return i < b->count ? b->entries[i].begin : b->text.length;
 }
 
-/* The number of the first entry with this offset or a higher one; the count if there is none. */
+/* Returns the index of the first entry with this offset or a higher one, or `count` if there is
+ * none. */
 static size_t seek(const struct entries_block *b, int64_t offset)
 {
   size_t low = 0, high = b->count;
@@ -90,7 +91,7 @@ static int put(struct entries_block *b, int64_t offset, struct slice value)
   return 0;
 }
 
-/* Removes the first entries, but not all. */
+/* Removes the first `count` entries. At least one entry must remain. */
 static void drop_first(struct entries_block *b, size_t count)
 {
   const size_t length = begin_of(b, count);
@@ -108,7 +109,8 @@ static void drop_first(struct entries_block *b, size_t count)
 
 /* --- the list of blocks ------------------------------------------------------------- */
 
-/* The number of the first block with this offset or a higher one; the count if there is none. */
+/* Returns the index of the first block that contains this offset or a higher one, or `block_count`
+ * if there is none. */
 static size_t seek_block(const struct entries *e, int64_t offset)
 {
   size_t low = 0, high = e->block_count;
@@ -136,7 +138,7 @@ static int set_block_capacity(struct entries *e, size_t capacity)
   return 0;
 }
 
-/* Takes a block over, as number `at`. Returns 0, or -1 on out of memory. */
+/* Inserts a block at index `at`, and takes ownership of it. Returns 0, or -1 on out of memory. */
 static int add_block(struct entries *e, size_t at, const struct entries_block *b)
 {
   if (e->block_count == e->block_capacity && set_block_capacity(e, 2 * e->block_count + 1) != 0)
@@ -148,7 +150,8 @@ static int add_block(struct entries *e, size_t at, const struct entries_block *b
   return 0;
 }
 
-/* Moves the upper half of a full block into a new one behind it. Returns as add_block. */
+/* Moves the upper half of a full block into a new block after it. Returns 0, or -1 on out of
+ * memory. */
 static int split(struct entries *e, size_t at)
 {
   enum { HALF = ENTRIES_A_BLOCK / 2 };

@@ -1,7 +1,8 @@
 /* entries.h - the entries of one log, in the order of their offsets.
  *
- * They lie in blocks of up to ENTRIES_A_BLOCK. A block has their JSON text in one piece, so a read
- * only copies bytes, and an insert in the middle moves the entries of one block. */
+ * The entries are stored in blocks of up to ENTRIES_A_BLOCK. A block keeps their JSON text
+ * contiguous, so a read only copies bytes, and an insert in the middle moves only the entries of
+ * one block. */
 #ifndef HEARSAY_STORE_ENTRIES_H
 #define HEARSAY_STORE_ENTRIES_H
 
@@ -9,7 +10,7 @@
 
 enum { ENTRIES_A_BLOCK = 512 };
 
-/* All zeroes is empty. */
+/* A zero-initialised struct is empty. */
 struct entries {
   size_t count;
   size_t size_bytes; /* the memory in use */
@@ -24,8 +25,8 @@ void entries_free(struct entries *e);
 /* The highest offset. There must be an entry. */
 int64_t entries_last(const struct entries *e);
 
-/* Adds an entry and returns 1. If the offset has one, returns 0 with its value in `old`. Returns -1
- * on out of memory, and then the entries are the same. */
+/* Adds an entry and returns 1. If the offset already has an entry, returns 0 with that entry's
+ * value in `old`. Returns -1 on out of memory, and then the entries are unchanged. */
 int entries_insert(struct entries *e, int64_t offset, struct slice value, struct slice *old);
 
 /* Removes the entries below an offset, and frees their memory. */
@@ -42,11 +43,12 @@ struct entries_range {
  * text is valid until the entries change. O(log n). */
 struct entries_range entries_find(const struct entries *e, int64_t from, int64_t below, size_t max);
 
-/* The first entries of a range that entries_find returned for `from`, as many as fit `max_bytes`. */
+/* Shortens the range `all`, which entries_find has returned for `from`, to the entries that fit in
+ * `max_bytes`. */
 struct entries_range entries_fit(const struct entries *e, int64_t from, struct entries_range all,
                                  size_t max_bytes);
 
-/* The value in a range of one entry. */
+/* Returns the value of a range that has exactly one entry. */
 struct slice entries_value(struct entries_range one);
 
 #endif

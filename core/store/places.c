@@ -10,7 +10,7 @@ struct places_block {
   struct place all[];
 };
 
-/* The number of a block, and of a place in it. */
+/* The index of a block, and the index of a place within that block. */
 struct spot {
   size_t block, place;
 };

@@ -1,13 +1,15 @@
-/* places.h - the index of one log on disk: where each entry is in the file, in the order of the
- * offsets. An entry takes 24 bytes. An insert in the middle moves one block of them. */
+/* places.h - the in-memory index of one log on disk. It records the place of each entry in the
+ * file, sorted by offset, at 24 bytes an entry. The places are stored in blocks, so an insert in
+ * the middle moves only one block's places. */
 #ifndef HEARSAY_STORE_PLACES_H
 #define HEARSAY_STORE_PLACES_H
 
 #include <stddef.h>
 #include <stdint.h>
 
-/* A place has two positions of 48 bits, on sides 0 and 1. A compaction fills in the side that is not
- * in use, so that it can switch to the new file at once, or give up. */
+/* A place has two file positions of 48 bits, called sides 0 and 1. One side refers to the current
+ * file. A compaction fills in the other side for the new file, so it can switch all places at once,
+ * or give up without undoing anything. */
 struct place {
   int64_t offset;
   uint32_t value_bytes;
@@ -26,7 +28,7 @@ static inline void place_set_position(struct place *p, int side, uint64_t positi
   p->high[side] = (uint16_t)(position >> 32);
 }
 
-/* All zeroes is empty. Pointers to places are valid until the next change. */
+/* A zero-initialised struct is empty. Pointers to places are valid until the next change. */
 struct places {
   size_t count;
   size_t size_bytes; /* the memory in use */
@@ -45,8 +47,8 @@ struct place *places_add(struct places *p, int64_t offset);
 /* Removes the places below an offset. Returns the sum of their value_bytes. */
 uint64_t places_trim(struct places *p, int64_t start);
 
-/* Finds the first place with this offset or a higher one, or returns NULL. It begins an array of
- * `count` places; more may follow in other blocks. O(log n). */
+/* Returns the first place with this offset or a higher one, or NULL. The result points to an array
+ * of `count` places; more may follow in other blocks. O(log n). */
 struct place *places_from(const struct places *p, int64_t offset, size_t *count);
 
 /* The place of an offset, or NULL. */

@@ -10,8 +10,8 @@ enum { READER_WINDOW_BYTES = 128 << 10 };
 struct reader {
   struct file *file;
   uint64_t end;
-  size_t ahead_bytes; /* a read of the file takes at least so many, up to `end` */
-  struct error error; /* why a read has failed, or empty. Then all later ones fail too */
+  size_t ahead_bytes; /* each read of the file fetches at least this many bytes, up to `end` */
+  struct error error; /* why a read has failed, or empty; later reads of the file fail too */
 
   /* private */
   struct bytes window;
@@ -35,14 +35,16 @@ static inline int reader_has(const struct reader *r, uint64_t at, size_t count)
   return at >= r->window_at && at + count <= r->window_at + r->window.length;
 }
 
-/* Returns one or more bytes, which are valid until the next call. Returns NULL if they reach past
- * `end`, or on an error. */
+/* Returns `count` bytes from position `at`, which are valid until the next call. `count` must be at
+ * least 1. Returns NULL if they reach past `end`, or on an error. */
 const char *reader_get(struct reader *r, uint64_t at, size_t count);
 
-/* The first bytes of a range, at most a window. Empty at its end, or on an error. */
+/* Returns the first bytes of a range, at most one window. The result is empty if the range is
+ * empty, or on an error. */
 struct slice reader_piece(struct reader *r, uint64_t at, uint64_t end);
 
-/* Extends a CRC32C by a range. A damaged length costs no memory this way. */
+/* Extends a CRC32C over a range of the file. It reads one window at a time, so a damaged length
+ * field cannot cause a huge allocation. */
 uint32_t reader_checksum(struct reader *r, uint32_t crc, uint64_t at, uint64_t end);
 
 #endif

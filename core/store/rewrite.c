@@ -62,14 +62,16 @@ static int copy(struct wal *w, uint64_t end, enum selection selection, struct er
   return result == 0 ? wal_file_write(&w->rewrite.next, e) : -1;
 }
 
-/* The new file only counts once it is synced, so its header can say so beforehand. */
+/* Writes the new file's length into its header as the synced length. That is safe before the sync,
+ * since the file replaces the log only after it has been synced. */
 static int seal(struct wal *w, struct error *e)
 {
   return wal_file_note(&w->rewrite.next, w->rewrite.next.bytes, e);
 }
 
-/* Puts the synced file in place of the current one. It first gets all changes since that sync
- * began, also obsolete ones: a crash may lose the change that made them so. */
+/* Replaces the current file with the new file, which has been synced. First it copies all changes
+ * made since that sync began. That includes obsolete changes, since a crash may lose the later
+ * change that made them obsolete. */
 static int replace(struct wal *w, struct error *e)
 {
   struct file *file = w->rewrite.next.file;
@@ -87,8 +89,9 @@ static int replace(struct wal *w, struct error *e)
   return 0;
 }
 
-/* A step also covers a multiple of what the log has grown since the last one. So the file grows by
- * about a third at most until the rewrite has caught up. */
+/* Copies one piece of the log, and starts a sync of the new file. Besides its own piece, a step
+ * copies PACE times as much as the log has grown since the last step. So the log grows by at most
+ * about a third before the rewrite has caught up. */
 static int step(struct wal *w, struct error *e)
 {
   enum { PACE = 4 };

@@ -69,8 +69,9 @@ static struct bounds bounds_of(uint64_t range)
   return b;
 }
 
-/* hash_bytes can be run backwards, so anybody can make two texts with one hash. A second pass that
- * starts from the first one's result cannot. */
+/* Returns a value's fingerprint, which is its text hashed again with the first hash as the seed. A
+ * single hash_bytes is invertible, so anybody could construct two texts with the same hash. That
+ * trick does not work for both passes at once. */
 static uint64_t fingerprint_of(const struct seen *s, size_t index)
 {
   uint64_t known;
@@ -82,7 +83,8 @@ static uint64_t fingerprint_of(const struct seen *s, size_t index)
   return hash_bytes(text.data, text.length, s->entries[index].hash);
 }
 
-/* Out of memory only costs time. */
+/* Caches the fingerprints of new values. If memory runs out, they are computed on demand
+ * instead. */
 static void keep_fingerprints(struct seen *s)
 {
   for (size_t i = s->fingerprints.length / sizeof(uint64_t); i < s->count; i++) {
@@ -92,7 +94,8 @@ static void keep_fingerprints(struct seen *s)
   }
 }
 
-/* The values lie from the home of the first hash to the first empty slot behind that of the last. */
+/* With linear probing, a range's values lie between the home slot of its first hash and the first
+ * empty slot after the home slot of its last hash. */
 void seen_visit(const struct seen *s, uint64_t range,
                 void (*visit)(void *context, size_t index, uint64_t fingerprint), void *context)
 {

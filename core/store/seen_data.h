@@ -1,15 +1,4 @@
-/* seen_data.h - the inside of a set, for seen.c and seen_compare.c alone.
- *
- * The text of all values lies in one buffer, a comma after each, so that reading the whole set is
- * one copy. The entries say where each text starts, and keep its hash. The table finds an entry by
- * its hash, with linear probing:
- *
- *   slot:  63                            33  32     31                      0
- *          | upper 31 bits of the hash      |kind |  number of the entry + 1 |
- *
- * Zero is an empty slot. kind is 1 for integers. The top bits of a hash give its home slot, so
- * doubling the table is one sequential pass. Integers with equal hashes are equal, so only texts
- * need comparing. */
+/* seen_data.h - the internals of a seen-set, which only seen.c and seen_compare.c use. */
 #ifndef HEARSAY_STORE_SEEN_DATA_H
 #define HEARSAY_STORE_SEEN_DATA_H
 
@@ -24,7 +13,7 @@ enum { BUCKET_BITS = 8 };
 
 struct entry {
   uint64_t hash;
-  size_t start; /* of its text */
+  size_t start; /* the offset of its text in `text` */
 };
 
 struct seen {
@@ -35,7 +24,7 @@ struct seen {
   struct bytes text;
   uint64_t *sums; /* SEEN_BUCKETS of them; NULL in a small set, which adds them up on demand */
   struct seen_summary *summaries; /* of the buckets; NULL until a large set is summarized */
-  size_t summarized;              /* the version of `summaries` */
+  size_t summarized;              /* how many values `summaries` includes */
   struct bytes fingerprints;      /* a uint64_t for each of the first values; see fingerprint_of */
 };
 
@@ -44,7 +33,8 @@ static inline size_t seen_home(uint64_t slot_or_hash, unsigned bits)
   return (size_t)(slot_or_hash >> (64 - bits));
 }
 
-/* The bucket already encodes the top bit. Every term is odd, so a hash of 0 counts too. */
+/* Adds a hash to its bucket's sum. The top bit can be shifted out, since the bucket implies it.
+ * Every term is odd, so even a hash of 0 changes the sum. */
 static inline void seen_add_to_sum(uint64_t *sums, uint64_t hash)
 {
   sums[hash >> (64 - BUCKET_BITS)] += hash << 1 | 1;

@@ -19,9 +19,10 @@
  *    24   8  offset; in a seal, the number of the next segment
  *    32   k  key, and then the value. A seal's value is the first sequence of the next segment
  *
- * The log may end with a torn tail. The tail is damaged instead if a compaction wrote its segment,
- * or if a later record says that it was synced. The last sync has no such witness. So the tail also
- * counts as damaged whenever a valid record follows, unless it looks like a lost write. */
+ * The log may end with invalid bytes from a torn write. We treat them as damage instead if a
+ * compaction wrote their segment, or if a later record says that they were synced. No later record
+ * can vouch for the last sync. So we also treat them as damage whenever a valid record follows,
+ * unless they look like a lost write (wal_is_hole). */
 #include "store/segments.h"
 
 #include "base/crc32c.h"
@@ -36,12 +37,12 @@ struct record {
   struct log_record change;
   int is_seal;
   uint64_t sequence;
-  uint64_t synced; /* the sequence of the last record that was synced for sure, or 0 */
+  uint64_t synced; /* the sequence of the last record that is known to be synced, or 0 */
 };
 
 struct segment {
   struct reader from;
-  uint32_t salt; /* its checksum */
+  uint32_t salt; /* the checksum of the header's salt */
 };
 
 static int open_segment(struct segments *s, struct segment *data, struct error *e)
@@ -53,7 +54,7 @@ static int open_segment(struct segments *s, struct segment *data, struct error *
   return 0;
 }
 
-/* These return `result`; or -1 with `e` filled if a read has failed. */
+/* The next two functions return `result`; or -1 with `e` filled if a read has failed. */
 static int end_reading(struct segment *data, int result, struct error *e)
 {
   if (reader_has_failed(&data->from))
@@ -113,13 +114,14 @@ static size_t parse(struct segment *data, uint64_t position, struct record *r)
 
 /* --- the end of the log ------------------------------------------------------------ */
 
-/* The valid records behind the end of the log. */
+/* What we know about the valid records that follow the first invalid record. */
 struct later {
-  uint64_t sequence; /* of the last record of the log */
-  int has_witness;   /* one of them says that the record behind that was synced */
+  uint64_t sequence; /* the sequence of the log's last record */
+  int has_witness;   /* a later record says that the invalid record was synced */
 };
 
-/* Looks for them from a position on. Returns the position of the first, or the length. */
+/* Scans for valid records from position `from` on, and updates `l`. Returns the position of the
+ * first such record, or the file's length if there is none. */
 static uint64_t find_later(struct later *l, struct segment *data, uint64_t from)
 {
   struct record r;
@@ -134,7 +136,8 @@ static uint64_t find_later(struct later *l, struct segment *data, uint64_t from)
   return first;
 }
 
-/* Whether so many bytes are only the beginning of a record. */
+/* Returns whether `count` bytes are too few for a seal, so that they may be a record that was cut
+ * short. */
 static int ends_early(uint64_t count)
 {
   return count < RECORD_BYTES + SEAL_BYTES;
@@ -173,7 +176,7 @@ static int cut_later_segments(struct segments *s, struct later *l, struct error 
     s->number = s->numbers[i];
     if (open_segment(s, &data, e) != 0)
       return -1;
-    if (data.from.end > SEGMENTS_HEADER_BYTES) /* else it was only made ready */
+    if (data.from.end > SEGMENTS_HEADER_BYTES) /* otherwise it was created but never used */
       result = cut_segment(s, l, &data, e) == 0 ? 1 : -1;
     result = close_segment(&data, result, e);
   }
@@ -215,8 +218,8 @@ static int follow(struct segments *s, const struct record *seal, uint64_t *seque
   return 1;
 }
 
-/* Takes the records of segment s->number. `sequence` is that of the last record so far. Returns 1
- * if another segment follows, 0 if not, or -1 with `e` filled. */
+/* Passes the records of segment s->number to `take`. `sequence` holds the sequence number of the
+ * last record so far. Returns 1 if another segment follows, 0 if not, or -1 with `e` filled. */
 static int take_segment(struct segments *s, struct segment *data, uint64_t *sequence,
                         struct error *e)
 {

@@ -13,7 +13,7 @@
 enum { SEGMENTS_HEADER_BYTES = 40 };
 
 struct segments {
-  const uint64_t *numbers; /* of the segments that have a file, ascending */
+  const uint64_t *numbers; /* the numbers of the segment files, ascending */
   size_t count;
 
   /* Opens a segment. Returns NULL with `e` filled on failure. */

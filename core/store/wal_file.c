@@ -31,8 +31,9 @@ int wal_file_add(struct wal_file *f, const struct log_record *r, struct error *e
   return 0;
 }
 
-/* tar and rsync ask for the length of a file first, and then read so many bytes. Without padding, a
- * sync in between would give their copy a header that promises more than the copy has. */
+/* Extends the file with zeros beyond its data. tar and rsync first get the length of a file, and
+ * then read that many bytes. Without padding, a sync in between would give their copy a header
+ * whose synced length exceeds the copy's length. */
 static void pad(struct wal_file *f)
 {
   uint64_t room = f->bytes < MAX_PADDING ? f->bytes : MAX_PADDING;
@@ -44,7 +45,8 @@ static void pad(struct wal_file *f)
   }
 }
 
-/* No record may be pending. */
+/* Drops the oldest cached records if the cache is too large. Call it only when no record is
+ * pending. */
 static void shrink_cache(struct wal_file *f)
 {
   const size_t max = f->file->cache_bytes;

@@ -10,18 +10,18 @@
 struct wal_file {
   struct file *file; /* NULL: there is none */
   int version;
-  uint64_t bytes;        /* of the header and the written records */
-  uint64_t records;      /* including the pending ones */
+  uint64_t bytes;        /* the size of the header and the written records */
+  uint64_t records;      /* the number of records, including pending records */
   uint64_t noted;        /* the synced length in the header */
-  int spare_slot;        /* of the header, for the next one */
+  int spare_slot;        /* the header's slot that gets the next synced length */
   struct error obstacle; /* why nothing may be appended yet, or empty */
 
-  struct bytes tail; /* always in today's format */
+  struct bytes tail; /* the cached and pending records, always in the current format */
   uint64_t tail_at;
   uint64_t padded; /* the length with the zeros at the end */
 };
 
-/* Takes a file over, in any case, and resets it to a header. */
+/* Takes ownership of `file`, even on failure, and resets it to just a header. */
 int wal_file_create(struct wal_file *f, struct file *file, struct error *e);
 void wal_file_close(struct wal_file *f);
 
@@ -34,10 +34,10 @@ static inline uint64_t wal_file_end(const struct wal_file *f)
 /* Adds a pending record. */
 int wal_file_add(struct wal_file *f, const struct log_record *r, struct error *e);
 
-/* Hands the pending records to the file. */
+/* Writes the pending records to the file, without syncing it. */
 int wal_file_write(struct wal_file *f, struct error *e);
 
-/* Writes a synced length into the header, unless that has it already. */
+/* Writes a synced length into the header, unless the header already has at least that length. */
 int wal_file_note(struct wal_file *f, uint64_t synced, struct error *e);
 
 /* Reads the record at a position. It is valid until the file or the reader is used again. */

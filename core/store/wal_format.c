@@ -19,12 +19,13 @@
  * checksum is right. The synced length is the highest one in a valid slot. An invalid record
  * before that length is damaged, and a later one begins a torn tail.
  *
- *   - After each sync, and before anybody hears of it, the log overwrites the older slot. The other
- *     one stays valid, also for a program that copies the file just then.
+ *   - After each sync, and before the sync is reported, the log overwrites the older slot. The
+ *     other slot stays valid, even for a program that copies the file at that moment.
  *   - A file is synced before it gets the log's name. So no crash leaves a log without a header.
  *
- * Only the next sync makes a slot durable. If a power loss takes it, damage to the records of the
- * last sync looks like a torn tail. That is why the node keeps the bytes that it cuts off.
+ * A slot becomes durable only with the next sync. If a power failure loses the slot, damage to the
+ * records of the last sync looks like a torn tail. That is why the node keeps the bytes that it
+ * cuts off.
  *
  * Versions 3 and 4 have no slots. Instead each record has the synced length in 8 more bytes after
  * its own length. In version 4 a sync mark, a record of type 4, follows each sync. In version 3 an
@@ -188,7 +189,7 @@ int wal_is_entry(const char *record, size_t length, uint64_t position, struct sl
 
 int wal_is_hole(struct reader *from, uint64_t at, uint64_t end)
 {
-  enum { HOLE_BYTES = 32 }; /* the fields of a record never have so many zeroes in a row */
+  enum { HOLE_BYTES = 32 }; /* a record's fields never have this many zeros in a row */
   size_t zeroes = 0;
   for (const char *c; at < end && zeroes < HOLE_BYTES && (c = reader_get(from, at, 1)) != NULL;
        at++)
@@ -196,7 +197,7 @@ int wal_is_hole(struct reader *from, uint64_t at, uint64_t end)
   return zeroes == HOLE_BYTES;
 }
 
-/* The end of the file without its padding, but at least `at`. */
+/* Returns where the file's data ends, without the padding of zeros. The result is at least `at`. */
 static uint64_t end_of_data(struct reader *from, uint64_t at)
 {
   uint64_t end = at;
@@ -209,12 +210,12 @@ static uint64_t end_of_data(struct reader *from, uint64_t at)
   return end;
 }
 
-/* Before version 5, later records tell whether the tail was synced. Returns as check_end. */
+/* As check_end, for versions 3 and 4, in which later records show whether the tail was synced. */
 static int check_old_tail(struct reader *from, const struct wal_found *found, struct error *e)
 {
   struct wal_record r;
   uint64_t end = found->end, next = 0;
-  int is_appended = 0; /* so these records are not the copies of a rewrite */
+  int is_appended = 0; /* whether a later record was appended, and not copied by a rewrite */
   for (uint64_t at = end + 1; at < from->end; at++) {
     if (!wal_parse(from, found->version, at, &r))
       continue;
@@ -290,8 +291,8 @@ int wal_read(struct file *file, wal_take *take, void *ctx, struct wal_found *fou
 
 /* --- salvage ------------------------------------------------------------------------- */
 
-/* Tells the version from the first valid record; 3 and 4 have the same ones. Returns 0 if there is
- * none. */
+/* Guesses the version from the first valid record. Versions 3 and 4 have the same records, so both
+ * give 4. Returns 0 if there is no valid record. */
 static int guess_version(struct reader *from)
 {
   struct wal_record r;

@@ -1,5 +1,5 @@
-/* wal_format.h - the bytes of a write-ahead log (store/wal.h). The format is at the top of the
- * source. Nothing here changes a file. */
+/* wal_format.h - encodes and parses the file of a write-ahead log (store/wal.h). wal_format.c
+ * begins with a description of the format. Nothing here changes a file. */
 #ifndef HEARSAY_STORE_WAL_FORMAT_H
 #define HEARSAY_STORE_WAL_FORMAT_H
 
@@ -14,7 +14,7 @@ enum {
   WAL_SEGMENTED = 2, /* the version that store/segments.h reads */
   WAL_UNMARKED = 3,
   WAL_MARKED = 4,  /* the version with sync marks */
-  WAL_VERSION = 5, /* the one that we write */
+  WAL_VERSION = 5, /* the version that we write */
   WAL_SLOTS_AT = 16,
   WAL_SLOT_BYTES = 12,
   WAL_HEADER_BYTES = 40,
@@ -45,7 +45,7 @@ int wal_encode(struct bytes *to, const struct log_record *r, uint64_t position);
 struct wal_record {
   struct log_record change;
   size_t length;
-  int is_mark;     /* in version 4: it is no change */
+  int is_mark;     /* a sync mark of version 4, which holds no change */
   uint64_t synced; /* before version 5 */
 };
 
@@ -66,10 +66,10 @@ typedef int wal_take(void *ctx, const struct log_record *r, struct error *e);
 /* What a file holds. */
 struct wal_found {
   int version;       /* 0: the file has no whole header */
-  uint64_t synced;   /* the length that was durable for sure */
-  int spare_slot;    /* the one that does not hold that length */
-  uint64_t end;      /* of the last valid record; during `take`, the position of its record */
-  uint64_t tail_end; /* of the torn tail, which begins at `end` */
+  uint64_t synced;   /* the length that is known to be durable */
+  int spare_slot;    /* the header's slot that does not hold that length */
+  uint64_t end;      /* the end of the last valid record; during `take`, its record's start */
+  uint64_t tail_end; /* the end of the torn tail, which begins at `end` */
   uint64_t records;  /* without sync marks */
   int is_damaged;    /* synced bytes are wrong or missing, from `end` on */
 };
@@ -82,19 +82,20 @@ int wal_read(struct file *file, wal_take *take, void *ctx, struct wal_found *fou
 /* A pass over a damaged file. */
 struct wal_salvage {
   wal_take *take;                                     /* gets each valid record; may be NULL */
-  void (*drop)(void *ctx, uint64_t at, uint64_t end); /* hears of each lost range; may be NULL */
+  void (*drop)(void *ctx, uint64_t at, uint64_t end); /* gets each lost range; may be NULL */
   void *ctx;
-  uint64_t records;       /* that are valid */
-  uint64_t dropped_bytes; /* that are damaged or missing */
+  uint64_t records;       /* the valid records found */
+  uint64_t dropped_bytes; /* the bytes that are damaged or missing */
   int knows_end;          /* the header says how long the file was */
 };
 
-/* Finds all valid records, also behind damage and without a header. Their checksums include their
- * positions, so a copy of a record in a value does not count. Returns 0; or -1 with `e` filled if
- * the file is unreadable, not a log, or of another version than 3 to 5. O(its length). */
+/* Finds all valid records, even after damage or without a header. A record's checksum includes its
+ * position, so a copy of a record inside a value is not mistaken for a record. Returns 0; or -1
+ * with `e` filled if the file is unreadable, not a log, or not of version 3 to 5. O(its length). */
 int wal_salvage(struct file *file, struct wal_salvage *s, struct error *e);
 
-/* Whether invalid bytes look like a write that did not reach the disk, while a later one did. */
+/* Returns whether invalid bytes contain a run of zeros, as a write leaves that never reached the
+ * disk although a later write did. */
 int wal_is_hole(struct reader *from, uint64_t at, uint64_t end);
 
 /* Reads a little-endian integer of up to 8 bytes. */

@@ -12,8 +12,9 @@ struct walk {
   int is_in_string; /* bounds the recursion: strings in this text count as words */
 };
 
-/* The key with the lowest hash in the objects of an array: a sample that no order changes. Records
- * repeat it, and chunks of one table do not. */
+/* The lowest hash among the keys of an array's objects, and how often that key occurs. This sample
+ * does not depend on order. If the key repeats, the objects are records with the same fields. If it
+ * occurs once, we take them for chunks of one large table. */
 struct key_sample {
   uint64_t hash;
   size_t count;
@@ -31,7 +32,7 @@ static int is_separator(char c)
          c == ']' || c == '{' || c == '}' || c == ';' || c == '|' || c == '&' || c == '=';
 }
 
-/* The bytes of the separator at an offset: more than one for an escape of JSON. */
+/* Returns the length of the separator at an offset: 1, or more for a JSON escape. */
 static size_t separator_length(struct slice text, size_t at)
 {
   if (at + 1 >= text.length || text.data[at] != '\\')
@@ -82,7 +83,8 @@ static uint64_t of_number(struct number n)
 static const char *of_text(struct walk w, struct slice text, uint64_t path, uint64_t *out);
 static uint64_t of_value(struct walk *w, uint64_t path, struct key_sample *sample);
 
-/* A string at the root has a format of its own, in which a slash may separate fields. */
+/* Hashes a string. A string that is the whole value may have its own format, so a slash separates
+ * words there too. */
 static uint64_t of_string(const struct walk *w, struct slice text, uint64_t path)
 {
   if (path == ROOT && w->share == JSON_SHARE_ANY)
@@ -137,7 +139,8 @@ static uint64_t of_array(struct walk *w, uint64_t path)
   return w->share == JSON_SHARE_ANY || sample.count == 1 ? merged : apart;
 }
 
-/* Reads the next value. Only an item has a `sample`. After an error, the reader has it. */
+/* Reads the next value, and returns its hash. `sample` is NULL unless the value is an item of an
+ * array. Errors are recorded in the reader. */
 static uint64_t of_value(struct walk *w, uint64_t path, struct key_sample *sample)
 {
   struct json_reader *r = &w->reader;

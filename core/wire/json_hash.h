@@ -7,24 +7,26 @@
 
 #include <stdint.h>
 
-/* Hashes a text, whatever the order of its words. The punctuation of JSON separates them, as do its
- * escapes and the usual marks between fields. */
+/* Hashes a text so that the order of its words does not matter. Words are separated by whitespace,
+ * JSON's punctuation and escapes, and the characters ; | & =. */
 uint64_t json_hash_words(struct slice text);
 
-/* What a text is of the value that is compared. The hashes of a value's texts add up. */
+/* Says which part of a value a text holds. A large value may be split into several texts, whose
+ * hashes add up to the hash of the whole value. */
 enum json_share {
   JSON_SHARE_WHOLE,
-  JSON_SHARE_MEMBERS, /* some members of an object. Each counts, even if its value is empty */
-  /* Any of its scalars, each under its keys; or a string with any of its words. So it does not
-   * count which item of an array has which value. */
+  JSON_SHARE_MEMBERS, /* some members of an object; each counts, even if its value is empty */
+  /* Any of the value's scalars, each under its keys; or a string with any of the value's words. So
+   * the hash ignores which item of an array holds which scalar. */
   JSON_SHARE_ANY,
 };
 
-/* Hashes a JSON text. The order of keys, of items and of a string's words does not count, nor do
- * empty arrays and objects, nor the spelling of a number. A string that is the text of an array or
- * object is hashed as JSON too. An array's objects count as one if they have no key in common.
+/* Hashes a JSON text. The hash ignores the order of keys, of an array's items and of a string's
+ * words. It also ignores empty arrays and objects, and how a number is spelt. A string that
+ * contains a JSON array or object is hashed as JSON too. The objects of an array count as one
+ * object if they have no key in common.
  *
- * Returns NULL, or why it has failed. O(length). */
+ * Returns NULL, or an error message. O(length). */
 const char *json_hash(struct slice text, enum json_share share, uint64_t *out);
 
 #endif

@@ -23,8 +23,8 @@ const struct json_item *json_index_find(const struct json_index *index, struct s
   return item != NULL && slice_equal(item->name, name) ? item : NULL;
 }
 
-/* Reads the next item of a valid text without escapes, so its name lies in that text. Returns 1, 0
- * at the end, or -1 if a list has anything but a string. */
+/* Reads the next item. The text must be valid. The item's name points into that text unless it has
+ * escapes. Returns 1; 0 at the end; or -1 if a list has an item that is not a string. */
 static int read_item(struct json_reader *r, int is_list, struct json_item *item)
 {
   const int more = is_list ? json_next(r, ']') : json_next_key(r, &item->name);
@@ -38,7 +38,8 @@ static int read_item(struct json_reader *r, int is_list, struct json_item *item)
   return 1;
 }
 
-/* Counts the items of the index's text. Also stores them if there is room. Returns 0 or -1. */
+/* Counts the items of the index's text, and also stores them if `items` is allocated. Returns 0 or
+ * -1. */
 static int read_items(struct json_index *index, struct bytes *scratch)
 {
   struct json_reader r;
@@ -62,7 +63,8 @@ static int read_items(struct json_index *index, struct bytes *scratch)
   return more;
 }
 
-/* Indexes the next value of a copy of a reader. Returns 0 or -1. */
+/* Indexes the reader's next value. The reader is passed by value, so the caller's reader does not
+ * advance. Returns 0 or -1. */
 static int build(struct json_index *index, struct json_reader r)
 {
   const enum json_kind kind = json_peek(&r);
@@ -93,7 +95,7 @@ int json_skip_text(struct json_reader *r, struct slice text)
 {
   if (text.length > (size_t)(r->end - r->at) || memcmp(r->at, text.data, text.length) != 0)
     return 0;
-  r->at += text.length; /* a list or object ends with its bracket, so this is all of it */
+  r->at += text.length; /* the closing bracket has matched, so the value ends here */
   return 1;
 }
 

@@ -9,13 +9,13 @@
 struct json_item {
   size_t place; /* from 0 */
   struct slice name;
-  struct slice text; /* of a field's value */
+  struct slice text; /* the JSON text of the member's value, or of the list's string */
 };
 
-/* All zeroes is an empty index. */
+/* A zero-initialised struct is an empty index. */
 struct json_index {
   int is_list;
-  int has_reference; /* JSON_INDEX_REFERENCE stands for its text */
+  int has_reference; /* whether JSON_INDEX_REFERENCE is accepted in place of its text */
   size_t count;
   struct json_item *items;
 
@@ -28,16 +28,17 @@ void json_index_free(struct json_index *index);
 
 #define JSON_INDEX_REFERENCE "[\"(shared)\"]"
 
-/* Fills an empty index from a text, for which JSON_INDEX_REFERENCE then stands. Returns 0, or -1 if
- * the text cannot be indexed. */
+/* Fills an index from a text. From then on, json_index_skip accepts JSON_INDEX_REFERENCE in place
+ * of that text. Returns 0, or -1 if the text cannot be indexed. */
 int json_index_take(struct json_index *index, struct slice text);
 
 /* Skips the next value if it is exactly this list or object, and returns 1. Otherwise returns 0. */
 int json_skip_text(struct json_reader *r, struct slice text);
 
-/* Skips the next value if it has the text of the index or stands for it, and returns 1. An empty
- * index first takes that text. Returns 0 and leaves the reader alone if the text differs, or cannot
- * be indexed: it is invalid, has an escape or a name twice, or memory is out. */
+/* Skips the reader's next value and returns 1, if that value is the index's text or the reference
+ * to it. An empty index is first filled from that value. Returns 0, without advancing the reader,
+ * if the value differs or cannot be indexed. A value cannot be indexed if it is invalid, if a name
+ * has an escape or occurs twice, or if memory runs out. */
 int json_index_skip(struct json_index *index, struct json_reader *r);
 
 /* The item with a name, or NULL. */
