@@ -1,4 +1,4 @@
-/* console.h - the standard streams of a program, for what it tells a person. */
+/* console.h - writes messages for the user to a program's standard streams. */
 #ifndef HEARSAY_NODE_CONSOLE_H
 #define HEARSAY_NODE_CONSOLE_H
 
@@ -6,18 +6,21 @@
 
 #include <stdio.h>
 
-/* Occupies the standard descriptors that are closed, so that no file gets one of their numbers and
- * is then overwritten by output. Using them still fails. Call it first. */
+/* Opens /dev/null on each standard descriptor that is closed. Otherwise a data file could get that
+ * number, and be overwritten by output. Reading or writing such a descriptor still fails. Call it
+ * at the start of main. */
 void console_open(void);
 
-/* Prints text that a terminal shows and does not obey. Line feeds and tabs stay. Other control
- * characters, and those that reorder text, become \u001b and so on, and invalid UTF-8 becomes \xff. */
+/* Prints text so that it cannot control the terminal. Line feeds and tabs are kept. Other control
+ * characters, and characters that reorder text, are escaped as in \u001b. Invalid UTF-8 is escaped
+ * as in \xff. */
 void console_print(FILE *stream, struct slice text);
 
 /* Prints "hearsay: " and a line on standard error, as console_print does. */
 void console_complain(const char *text);
 
-/* Flushes standard output. Returns 0; or -1, after a complaint, if some of it was not written. */
+/* Flushes standard output. Returns 0; or, if some output was not written, prints an error and
+ * returns -1. */
 int console_finish(void);
 
 #endif

@@ -4,7 +4,8 @@
 
 enum { MIN_SHARE_US = 4000 };
 
-/* The share begins at the first call in a turn, so at least one task runs. */
+/* Returns whether this turn's share of time for queued tasks is used up. The share begins at the
+ * first call in a turn, so at least one task runs. */
 static int is_share_used(struct node *n)
 {
   const int64_t turn_us = node_turn_us(n);
@@ -13,8 +14,8 @@ static int is_share_used(struct node *n)
   return turn_us >= n->share_end_us;
 }
 
-/* Wakes the first task of a queue. If it is a request, `count` requests now wait only for the
- * processor. */
+/* Wakes the first task of a queue. If that task handles a request, it adds `count` to the node's
+ * `ready_requests` until it runs. */
 static struct task *release(struct heap *queue, uint32_t count)
 {
   struct task *t = task_wake_first(queue);
@@ -31,7 +32,8 @@ static void run_alone(struct waiter *self)
   task_resume(t, 0);
 }
 
-/* The number of successors is bounded too, since they may queue again and take no time. */
+/* Runs a task, and then each task to which the lock is handed over, until the share is used up. The
+ * number of tasks is limited too, since tasks may queue again and again while no time passes. */
 static void run_with_successors(struct waiter *self)
 {
   struct task *t = (struct task *)self;

@@ -7,9 +7,10 @@
 
 #define FUNCTIONS "hearsay.hooks" /* in the registry: coroutine -> function, with weak keys */
 
-enum { STEP = 1000 }; /* instructions between the watchdog's checks, if the script counts none */
+enum { STEP = 1000 }; /* instructions between the watchdog's checks, if the hook has no count */
 
-/* Replaces the coroutine at the top by its function. A new task has that of the main part. */
+/* Replaces the coroutine at the top of the stack by its hook function. A coroutine that has no hook
+ * function of its own, such as a new task, uses that of the main thread. */
 static void find_function(lua_State *L)
 {
   lua_getfield(L, LUA_REGISTRYINDEX, FUNCTIONS);
@@ -46,7 +47,7 @@ static void pass_all_but_counts(lua_State *L, lua_Debug *event)
     pass_all(L, event);
 }
 
-/* Whether the coroutine at `index` is the main part or a task. */
+/* Returns whether the coroutine at `index` belongs to the host: the main thread or a task. */
 static int is_hosts(lua_State *L, int index)
 {
   lua_rawgeti(L, LUA_REGISTRYINDEX, node_of(L)->tasks);
@@ -78,10 +79,10 @@ static void apply(lua_State *L, struct request r)
   else if (is_hosts(L, lua_gettop(L)))
     lua_sethook(co, NULL, 0, 0);
   else
-    watchdog_count(co); /* as from its creation */
+    watchdog_count(co); /* restores the hook that the coroutine was created with */
 }
 
-static const char letters[] = "crl"; /* by the number of the event */
+static const char letters[] = "crl"; /* indexed by Lua's event number */
 
 static int set_hook(lua_State *L)
 {

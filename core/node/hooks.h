@@ -1,8 +1,9 @@
 /* hooks.h - debug.sethook and debug.gethook for a node without a sandbox.
  *
- * Lua keeps a hook for each coroutine, and a script cannot know those of its tasks. So the main part
- * and all tasks share one hook. A call that names a coroutine, or comes from one that the script
- * made, is about that one alone. The watchdog runs inside each hook. */
+ * Lua keeps a separate hook for each coroutine, but a script cannot get at the coroutines that run
+ * its tasks. So the main thread and all tasks share one hook. A call that names a coroutine, or
+ * that is made from a coroutine that the script has created, affects only that coroutine. Our hooks
+ * also run the watchdog's check. */
 #ifndef HEARSAY_NODE_HOOKS_H
 #define HEARSAY_NODE_HOOKS_H
 

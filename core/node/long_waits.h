@@ -1,4 +1,4 @@
-/* long_waits.h - the lengths of a script's long timers, sleeps and time-outs. */
+/* long_waits.h - records how long a script's long timers, sleeps and time-outs are. */
 #ifndef HEARSAY_NODE_LONG_WAITS_H
 #define HEARSAY_NODE_LONG_WAITS_H
 
@@ -6,12 +6,13 @@
 
 enum { LONG_WAITS_MIN_US = 13000000, LONG_WAITS_GROUPS = 26 };
 
-/* Each group's range ends a quarter above that of the one before, and the last after an hour. */
+/* Durations are grouped into ranges. The first range begins at LONG_WAITS_MIN_US, each range ends
+ * 25% above its start, and the last ends after a little over an hour. */
 struct long_waits {
   uint16_t seconds[LONG_WAITS_GROUPS]; /* the longest of each group, rounded up; or 0 */
 };
 
-/* Ignores a wait that is outside all groups. */
+/* Records a wait. Ignores it if it is outside all ranges. */
 static inline void long_waits_note(struct long_waits *waits, int64_t duration_us)
 {
   int64_t from_us = LONG_WAITS_MIN_US;

@@ -8,10 +8,11 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 
-static _Thread_local sigjmp_buf *volatile escape; /* of the copy under way, or NULL */
+static _Thread_local sigjmp_buf *volatile escape; /* set during a copy from the map, else NULL */
 static struct sigaction earlier;
 
-/* It restores the signal mask itself. If sigsetjmp saved that, each read would make a system call. */
+/* Handles SIGBUS. The handler restores the signal mask itself, because saving the mask in sigsetjmp
+ * would cost a system call for each read. */
 static void on_bus_error(int number, siginfo_t *info, void *context)
 {
   (void)info;
@@ -45,7 +46,8 @@ void mapping_free(struct mapping *m)
   *m = (struct mapping){0};
 }
 
-/* Under `ulimit -v`, a map would take the addresses that the heap and the threads need. */
+/* Returns whether the address space is unlimited. Under `ulimit -v`, a map would use up addresses
+ * that the heap and the threads need. */
 static int has_free_addresses(void)
 {
   struct rlimit limit;
@@ -78,7 +80,8 @@ void mapping_prefetch(struct mapping *m, int fd, uint64_t at, size_t count)
   read_ahead_note(&m->ahead, at, count);
   const uint64_t end = at + (count < MAX_BYTES ? count : MAX_BYTES);
   for (at -= at % LINE_BYTES; at < end; at += LINE_BYTES)
-    __builtin_prefetch(m->data + at, 0, 2); /* the second cache takes more requests at once */
+    /* Into the L2 cache, which allows more parallel fetches. */
+    __builtin_prefetch(m->data + at, 0, 2);
 }
 
 int mapping_read(const struct mapping *m, uint64_t at, char *into, size_t count)

@@ -1,7 +1,8 @@
 /* mapping.h - reads a file through a memory map, which saves a system call for each read.
  *
- * Touching a page that was cut off, or that the disk cannot read, raises SIGBUS. A handler turns that
- * into a failed call. Any other SIGBUS goes to the handler that was there before. */
+ * Touching a page beyond the end of a truncated file, or a page that the disk cannot read, raises
+ * SIGBUS. Our handler turns that into a failed mapping_read. It passes any other SIGBUS to the
+ * previous handler. */
 #ifndef HEARSAY_NODE_MAPPING_H
 #define HEARSAY_NODE_MAPPING_H
 
@@ -10,15 +11,15 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* All zeroes maps nothing. */
+/* A zero-initialised mapping maps nothing. */
 struct mapping {
   char *data;
-  size_t length;  /* may exceed that of the file */
-  int is_refused; /* by the system, so there is no second try */
+  size_t length;  /* may exceed the file's length */
+  int is_refused; /* mapping has failed, and is not tried again */
   struct read_ahead ahead;
 };
 
-/* Maps the file up to these bytes if necessary, and asks the processor to fetch them. */
+/* Extends the map to cover these bytes if necessary, and asks the processor to prefetch them. */
 void mapping_prefetch(struct mapping *m, int fd, uint64_t at, size_t count);
 
 /* Copies bytes of the file. Returns 0, or -1 if they are not mapped or cannot be read. */

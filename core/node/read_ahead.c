@@ -7,18 +7,19 @@
 
 enum {
   REGION_BYTES = 256 << 10,
-  DENSE_READS = 8, /* so many small reads take longer than one of the whole region */
-  REGIONS = 4096,  /* that are remembered */
+  DENSE_READS = 8, /* this many small reads take longer than reading the whole region */
+  REGIONS = 4096,  /* how many regions we remember */
   MIN_READS_PER_LOOK = 32,
   MAX_READS_PER_LOOK = 1024,
 };
 
 struct read_ahead_region {
-  uint64_t last_at; /* of its last read */
+  uint64_t last_at; /* the offset of the last read in the region */
   unsigned reads;
 };
 
-/* Some systems count only the page faults. */
+/* Estimates the bytes that this process has read from disk. It includes major page faults, since
+ * some systems count nothing else. */
 static uint64_t count_disk_bytes(void)
 {
   enum { BLOCK_BYTES = 512 };
@@ -65,12 +66,13 @@ static void look(struct read_ahead *r)
   if (r->reads_per_look == MAX_READS_PER_LOOK || r->fetched_bytes > r->length)
     read_ahead_free(r);
   else if (fetched > 0 && r->regions == NULL)
-    r->regions = calloc(REGIONS, sizeof *r->regions); /* without them it stays off */
+    r->regions = calloc(REGIONS, sizeof *r->regions); /* if this fails, read-ahead stays off */
   turn(r, r->regions != NULL && r->dense_reads >= r->reads / 4);
   r->reads = r->dense_reads = 0;
 }
 
-/* It does not wait for the disk, which can then work on several reads at once. */
+/* Asks the system to fetch the pages of a read. This does not block, so the disk can work on
+ * several reads at once. */
 static void request_pages(const struct read_ahead *r, uint64_t at, size_t count)
 {
   const size_t before = (size_t)(at % (uint64_t)sysconf(_SC_PAGESIZE));

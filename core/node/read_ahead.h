@@ -15,21 +15,21 @@ struct read_ahead {
   void *map;
   size_t length;
   int is_on;
-  unsigned reads, dense_reads;       /* since the last look at the disk */
-  unsigned reads_per_look;           /* grows while the file is in the cache */
-  uint64_t disk_bytes;               /* that the process had read at the last look */
-  uint64_t fetched_bytes;            /* since the regions were made */
-  struct read_ahead_region *regions; /* NULL while the file is in the cache */
+  unsigned reads, dense_reads;       /* reads since the last look at disk usage */
+  unsigned reads_per_look;           /* grows while the file is in the page cache */
+  uint64_t disk_bytes;               /* the process's total at the last look */
+  uint64_t fetched_bytes;            /* read from disk since `regions` was allocated */
+  struct read_ahead_region *regions; /* NULL while the file is in the page cache */
 };
 
-/* Turns reading ahead off in a new map. */
+/* Initialises `r` for a new map, with read-ahead turned off. */
 void read_ahead_init(struct read_ahead *r, void *map, size_t length);
 
 /* Notes a read that will come soon, and starts to fetch its pages if the file is not in the cache.
  * O(1). While the file is in the cache, it makes a system call only now and then. */
 void read_ahead_note(struct read_ahead *r, uint64_t at, size_t count);
 
-/* Takes all zeroes too. */
+/* Also accepts a zero-initialised struct. */
 void read_ahead_free(struct read_ahead *r);
 
 #endif

@@ -16,9 +16,9 @@ struct recovery {
   struct wal *wal;
   struct recovered *found;
   struct wal_found loaded;
-  char end[END_BYTES]; /* of the name of the file that an error is about */
+  char end[END_BYTES]; /* the suffix of the file that an error is about */
 
-  /* The files that were there. */
+  /* The files that find_files has found. */
   int has_main, has_new, has_retire, has_salvage;
   uint64_t last_cut, last_damaged;
   uint64_t *segments; /* their numbers, ascending */
@@ -45,7 +45,7 @@ struct file *recovery_file(struct node *n, struct slice name, const char *end, s
   return n->platform.vtable->open(n->platform.ctx, bytes_slice(&n->id), join(room, name, end), e);
 }
 
-/* A file that stays does no harm, so a failure only goes to the node's log. */
+/* Removes a file. A leftover file does no harm, so a failure is only logged. */
 static int remove_file(struct recovery *r, const char *end)
 {
   char room[NAME_BYTES];
@@ -57,7 +57,8 @@ static int remove_file(struct recovery *r, const char *end)
   return result;
 }
 
-/* Syncs and closes a new file, or removes it if writing it has failed. Returns the result. */
+/* Syncs and closes a new file. Removes it if `result` says that writing it has failed, or if the
+ * sync fails. Returns 0 or -1. */
 static int end_file(struct recovery *r, const char *end, struct file *f, int result,
                     struct error *e)
 {
@@ -76,7 +77,8 @@ static int write_file(struct recovery *r, const char *end, struct slice content,
   return f == NULL ? -1 : end_file(r, end, f, f->vtable->append(f, content, e), e);
 }
 
-/* The number behind `word` in the end of a name, or 0 if the end has another form. */
+/* Returns the number that follows `word` in a file's suffix, or 0 if the suffix has another
+ * form. */
 static uint64_t number_in(const char *end, const char *word)
 {
   enum { MOST_DIGITS = 18 };
@@ -180,7 +182,7 @@ static void report_conversion(struct recovery *r, int version)
             r->name.data, version, WAL_VERSION);
 }
 
-/* Writes the loaded records to NAME, in today's format. */
+/* Rewrites the loaded records in the current format, and replaces NAME with the result. */
 static int rewrite(struct recovery *r, struct error *e)
 {
   struct file *f = recovery_file(r->node, r->name, "+new", e);
@@ -230,7 +232,8 @@ static int import_segments(struct recovery *r, struct file *mark, struct error *
   return 0;
 }
 
-/* NAME has no header. Segments beside it must be empty: those of a log that was about to be made. */
+/* Call it if NAME has no header. Fails if a segment beside it has records. Empty segments are
+ * harmless: they belong to a log whose creation was interrupted. */
 static int check_no_segments(struct recovery *r, struct error *e)
 {
   for (size_t i = 0; i < r->segment_count; i++) {
@@ -246,7 +249,8 @@ static int check_no_segments(struct recovery *r, struct error *e)
   return 0;
 }
 
-/* Turns `f`, which is NAME+new, into the log: an empty one, or that of format 2 with this mark. */
+/* Turns `f`, which is NAME+new, into the log. The log is empty if `mark` is NULL. Otherwise `mark`
+ * is the main file of a log of format 2, whose records are imported. */
 static int create(struct recovery *r, struct file *f, struct file *mark, struct error *e)
 {
   r->has_new = 0;
@@ -258,7 +262,8 @@ static int create(struct recovery *r, struct file *f, struct file *mark, struct 
   return -1;
 }
 
-/* Replaces the mark of format 2, or an empty file, by a log of today's format. */
+/* Replaces the main file of format 2 (its "mark"), or an empty file, by a log of the current
+ * format. */
 static int replace_mark(struct recovery *r, struct error *e)
 {
   struct file *mark = r->wal->current.file, *f = recovery_file(r->node, r->name, "+new", e);
@@ -337,7 +342,7 @@ static int salvage(struct recovery *r, struct file *damaged, struct error *e)
   r->has_new = 0;
   if (f != NULL && wal_file_create(&r->wal->current, f, e) == 0 &&
       wal_salvage(damaged, &s, e) == 0) {
-    report_salvage(r, &s); /* before it counts, so that no kill can hide the warning */
+    report_salvage(r, &s); /* warn before the rename, so that a kill cannot hide the warning */
     result = wal_publish(r->wal, e);
   }
   if (f != NULL && result != 0)
@@ -363,12 +368,12 @@ static void set_damaged_aside(struct recovery *r)
 
 /* --- opening ------------------------------------------------------------------------- */
 
-/* Removes what does not count any more. NAME is durable by now. */
+/* Removes obsolete files. Call it only once NAME is durable. */
 static void clean_up(struct recovery *r)
 {
   char end[END_BYTES];
   int result = 0;
-  if (r->has_new || r->wal->current.file->path != NULL) /* it may lie beside a link's target */
+  if (r->has_new || r->wal->current.file->path != NULL) /* +new may be beside a link's target */
     (void)remove_file(r, "+new");
   if (r->has_salvage)
     set_damaged_aside(r);
@@ -380,7 +385,8 @@ static void clean_up(struct recovery *r)
     (void)remove_file(r, "+retire");
 }
 
-/* Prepares the loaded file for appends. Returns 0, or -1 with its obstacle filled. */
+/* Prepares the loaded file for appends. Returns 0; or -1, and then the file's `obstacle` says why
+ * it is read-only. */
 static int make_writable(struct recovery *r)
 {
   struct wal_file *f = &r->wal->current;
@@ -417,7 +423,7 @@ static int recover(struct recovery *r, struct file *f, struct error *e)
   return 0;
 }
 
-/* The end of the name of the file to begin with. Its lock keeps other processes out. */
+/* Returns the suffix of the file to open first. The lock on that file keeps other processes out. */
 static const char *first_file(const struct recovery *r)
 {
   if (r->has_main)
@@ -434,7 +440,7 @@ static int open_files(struct recovery *r, struct error *e)
   struct file *f = recovery_file(r->node, r->name, first, e);
   if (f == NULL)
     return -1;
-  int result = find_files(r, &why); /* again, since only now no other process can change them */
+  int result = find_files(r, &why); /* list again, now that our lock keeps other processes out */
   if (result == 0 && strcmp(first, first_file(r)) != 0)
     result = error_set(&why, "another process has just made it");
   if (result != 0)

@@ -8,9 +8,9 @@
  *   NAME+1, ..     the segments of a log of format 2
  *   NAME+retire    says that the segments may go once NAME has today's format
  *
- * A log of an older format is converted: we write NAME+new, sync it, rename it, sync the name, and
- * only then remove the segments. The rename is the only change that counts, so a kill at any point
- * leaves either the old log or the new one. */
+ * To convert a log of an older format, we write NAME+new, sync it, rename it, sync the new name,
+ * and only then remove the segments. The rename is the commit point, so a kill at any moment leaves
+ * either the old log or the new log. */
 #ifndef HEARSAY_NODE_RECOVERY_H
 #define HEARSAY_NODE_RECOVERY_H
 
@@ -18,24 +18,25 @@
 #include "store/log.h"
 #include "store/wal.h"
 
-/* What opening has found. */
+/* What recovery_open has found. */
 struct recovered {
-  uint64_t records;       /* that were read back */
-  uint64_t cut_bytes;     /* of a torn tail */
-  uint64_t unsaved_bytes; /* of a torn tail that has no file of its own yet */
-  size_t damage_length;   /* if an error advises salvage: the length of its text before that */
+  uint64_t records;       /* the records that were read back */
+  uint64_t cut_bytes;     /* the size of the torn tail that was cut off */
+  uint64_t unsaved_bytes; /* the size of a torn tail that is not yet saved to NAME+cutN */
+  size_t damage_length;   /* the length of an error's text before its advice on salvage */
 };
 
-/* Loads or creates the file of `w`, which has none yet. Returns 0, or -1 with `e` filled. Damaged
- * files stay as they are. If there is no room to save a torn tail, or to convert format 3 or 4, the
- * log opens with an obstacle (store/wal_file.h). */
+/* Loads or creates the file of `w`, which must not have a file yet. Returns 0, or -1 with `e`
+ * filled. It never changes a damaged file. If the disk has no room to save a torn tail, or to
+ * convert format 3 or 4, the log opens read-only, and its `obstacle` says why
+ * (store/wal_file.h). */
 int recovery_open(struct node *n, struct wal *w, struct recovered *found, struct error *e);
 
-/* Tries again to remove the obstacle. This blocks. */
+/* Tries again to make a read-only log writable. This blocks. */
 void recovery_resume(struct node *n, struct wal *w, struct recovered *found);
 
-/* Opens or creates the node's file whose name is `name` and then `end`. Returns NULL with `e`
- * filled on failure. */
+/* Opens or creates the node's file whose name is `name` followed by the suffix `end`. Returns NULL
+ * with `e` filled on failure. */
 struct file *recovery_file(struct node *n, struct slice name, const char *end, struct error *e);
 
 #endif

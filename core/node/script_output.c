@@ -12,18 +12,18 @@
 enum { MAX_TEXT_BYTES = 4096, MAX_HELD_BYTES = 1 << 20 };
 
 static struct {
-  struct node *node; /* NULL: closed */
+  struct node *node; /* NULL while we do not intercept the output */
   struct posix *posix;
-  struct bytes line; /* that has no newline yet */
-  struct bytes held; /* text of the main part, until it is known whether the script serves */
-  uint64_t lines;    /* the node's, at the last write */
-  int64_t now_us;    /* the same */
+  struct bytes line; /* the current line, which has no newline yet */
+  struct bytes held; /* text written during loading, until we know whether the script serves */
+  uint64_t lines;    /* the node's count of lines at the last write */
+  int64_t now_us;    /* the node's time at the last write */
   int is_loading, has_handlers, has_warned;
 } output;
 
 static void send_now(struct slice text)
 {
-  struct error e; /* the loop meets the same error, and reports it */
+  struct error e; /* ignored: the event loop gets the same error, and reports it */
   if (bytes_append_slice(&output.posix->output, text) != 0)
     return;
   while (posix_flush(output.posix, &e) == POSIX_AGAIN && output.is_loading)
@@ -38,7 +38,8 @@ static void warn_once(void)
   output.has_warned = 1;
 }
 
-/* Empties a buffer of text that is no message. */
+/* Empties a buffer of text that is not a message. The text goes to the log if the script has
+ * handlers, and otherwise to standard output. */
 static void pass_text(struct bytes *text)
 {
   if (text->length == 0)
@@ -53,7 +54,8 @@ static void pass_text(struct bytes *text)
   text->length = 0;
 }
 
-/* A malformed message counts too: its receiver says what is wrong with it. */
+/* Returns whether a line names a receiver. So a malformed message counts too, and its receiver can
+ * report what is wrong with it. */
 static int is_message(struct slice line)
 {
   struct envelope m = {0};
@@ -83,13 +85,14 @@ static int is_plain_text(const struct bytes *line)
   return line->length > 0 && line->data[0] != '{' && line->data[0] != ' ';
 }
 
-/* Raises. */
+/* Takes text that the script writes to standard output, and passes on each finished line.
+ * Raises. */
 static void take(lua_State *L, struct slice text)
 {
   struct bytes *line = &output.line;
   const int is_new_turn =
     output.lines != output.node->lines || output.now_us != output.node->now_us;
-  if (is_new_turn && is_plain_text(line)) /* it must not swallow another handler's message */
+  if (is_new_turn && is_plain_text(line)) /* or another handler's message would join it */
     end_line();
   output.lines = output.node->lines;
   output.now_us = output.node->now_us;
@@ -157,8 +160,9 @@ static int is_pipe(int fd)
   return fstat(fd, &s) == 0 && (S_ISFIFO(s.st_mode) || S_ISSOCK(s.st_mode));
 }
 
-/* Passes on the text so far. Between two pipes a host may be reading messages, so there the text of
- * the main part stays held until it is known whether the script serves. */
+/* Passes on the text that was written so far. If both input and output are pipes, a host may be
+ * reading our messages. Then text written during loading is held back until we know whether the
+ * script serves. */
 static void flush_text(lua_State *L)
 {
   lua_rawgeti(L, LUA_REGISTRYINDEX, output.node->types);

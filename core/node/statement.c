@@ -34,8 +34,8 @@ int statement_holds(const struct statement *s)
          !slice_equal(s->value, SLICE("0"));
 }
 
-/* Takes the source line from a prefix that ends like "main.go:12: ". A time such as 12:30:59 has
- * no dot before its colon. */
+/* Reads the file and line from a log prefix that ends like "main.go:12: ". The file must contain a
+ * dot, so that a time such as 12:30:59 does not match. */
 static void read_place(struct statement *s, struct slice prefix)
 {
   enum { MAX_DIGITS = 9 };
@@ -68,7 +68,8 @@ static struct slice without_zero_fraction(struct slice s)
   return is_whole ? (struct slice){s.data, dot} : s;
 }
 
-/* Reads "KIND SUBJECT", `equals` and "VALUE". Returns whether the text has that form. */
+/* Parses "KIND SUBJECT", followed by the separator `equals` and "VALUE". Returns whether the text
+ * has that form. */
 static int read_parts(struct statement *s, struct slice text, struct slice equals)
 {
   const struct slice name = {text.data, slice_find(text, SLICE(" "))};

@@ -11,8 +11,8 @@
  *     hearsay: has topology = NAME       the node sends along this built-in graph
  *     hearsay: measure SUBJECT = 12.5    one more number of this measure
  *
- * A script in a process of its own has one pipe for its statements and its log, since that passes
- * through wrappers and engines. Control bytes keep the two apart:
+ * A script that runs as a process sends both its statements and its log through stderr, since only
+ * that pipe passes through wrappers and engines. Control bytes keep the two apart:
  *
  *     FILE:LINE: <RS>hearsay: KIND SUBJECT<US> = VALUE    a record: a statement, never in the log
  *     ..<US>hearsay: ..                                   text of the log, never a statement */
@@ -26,10 +26,11 @@
 /* The simulator sets this environment variable for the processes that it starts. */
 #define STATEMENT_VARIABLE "HEARSAY_FACTS"
 
-/* ./live sets this one. It reads only the measures and the readiness. */
+/* ./live sets this variable instead. It reads only the measures and the "serving" statements. */
 #define MEASURES_VARIABLE "HEARSAY_MEASURES"
 
-/* It also gets a "has" with this subject for each error that a script does not catch. */
+/* ./live also gets a "has" statement with this subject for each error that a script does not
+ * catch. */
 #define STATEMENT_SCRIPT_ERROR "a script error"
 
 enum statement_kind {
@@ -41,9 +42,10 @@ enum statement_kind {
   STATEMENT_MEASURE,
   /* The kinds from here on come only in records. */
   STATEMENT_SERVING, /* the subject is a part of the script */
-  STATEMENT_REPLICA, /* a claim of the value's first word. The rest is a note, in JSON */
-  STATEMENT_STORED,  /* this node's disk has the subject up to the number that is the value */
-  STATEMENT_COUNTED, /* the value is a number and a node, which has stated that much as stored */
+  STATEMENT_REPLICA, /* claims the value's first word; the rest is a note in JSON */
+  STATEMENT_STORED,  /* this node has stored the subject on disk, up to the value */
+  /* The value is a number and a node, which must have stated that it stored that much. */
+  STATEMENT_COUNTED,
   STATEMENT_KINDS
 };
 
@@ -52,9 +54,8 @@ extern const char *const statement_names[STATEMENT_KINDS];
 struct statement {
   enum statement_kind kind;
   struct slice subject;
-  struct slice
-    value;           /* of always, sometimes and serving: "true" or "false", and then any details */
-  struct slice file; /* of the source code; may be empty */
+  struct slice value; /* for always, sometimes and serving: "true" or "false", then details */
+  struct slice file;  /* the source file; may be empty */
   int line;
 };
 
@@ -65,11 +66,11 @@ int statement_holds(const struct statement *s);
  * none. */
 int statement_read(struct statement *s, struct slice line);
 
-/* A line of a process's diagnostics. It points into that line. */
+/* A parsed line of a process's stderr. Its slices point into that line. */
 struct diagnostic {
   int has_statement, has_text; /* a plain line may have both */
   struct statement statement;
-  struct slice text[2]; /* for the log: the line, without the byte that marks it as text */
+  struct slice text[2]; /* the two parts of the line around the byte that marks it as text */
 };
 
 struct diagnostic statement_receive(struct slice line);
@@ -77,8 +78,8 @@ struct diagnostic statement_receive(struct slice line);
 /* Appends the record of a statement, without newline. Returns 0, or -1 on out of memory. */
 int statement_write(const struct statement *s, struct bytes *to);
 
-/* Appends lines of a log so that statement_receive finds no statement in them. Returns 0, or -1 on
- * out of memory. */
+/* Appends lines of a log, escaped so that statement_receive finds no statement in them. Returns 0,
+ * or -1 on out of memory. */
 int statement_write_text(struct slice text, struct bytes *to);
 
 #endif

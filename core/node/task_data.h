@@ -14,19 +14,19 @@ struct task {
   struct waiter waiter; /* must be first */
   struct waiter alarm;  /* ends a wait in `queue` */
   struct heap *queue;
-  int has_timed_out; /* its last wait with a time-out */
+  int has_timed_out; /* whether its last wait with a time-out has expired */
   struct node *node;
   lua_State *co;
   enum task_kind kind;
-  uint8_t lacked_memory;        /* and a __close handler has waited since */
-  uint8_t is_retried;           /* the library repeats its work if it lacks memory */
-  uint8_t has_heir;             /* it has spawned a task that counts as its request */
-  int32_t request_left_us;      /* how much more of its time counts as a request's, not a job's */
-  uint32_t stands_for;          /* requests that wait for the processor with it: see handover.h */
+  uint8_t lacked_memory;        /* it ran out of memory, and then a __close handler waited */
+  uint8_t is_retried;           /* the library repeats its work if it runs out of memory */
+  uint8_t has_heir;             /* it has spawned a task that takes over its request */
+  int32_t request_left_us;      /* how much longer it counts as a request, and not as a job */
+  uint32_t stands_for;          /* its part of the node's `ready_requests`: see handover.h */
   int is_known;                 /* the script has seen its coroutine */
   int64_t rpc_id;               /* msg_id of the request whose reply it waits for */
   struct value_message message; /* the message that it handles */
-  struct figure *figure;        /* of that message's type; may be NULL */
+  struct figure *figure;        /* the statistics of that message's type; may be NULL */
   int64_t began_us;
   char spawned_in[LUA_IDSIZE]; /* the script's file */
   int spawned_at;              /* the line in that file; 0 unless the script has spawned it */

@@ -14,10 +14,12 @@
 #include <stdio.h>
 #include <string.h>
 
-/* A table may hold secrets, so everybody but the log gets this in place of its contents. */
+/* A table that is raised as an error may hold secrets. So only the log shows its contents, and
+ * everyone else gets this text. */
 static const char withheld[] = "the script's error is not a string; see the node's log";
 
-/* Where a task has lacked memory, before a colon: its line, or else its handler. `t` may be NULL. */
+/* Returns a prefix for messages that says where a task ran out of memory: the source line if it is
+ * known, and otherwise the task's handler or origin. `t` may be NULL. */
 static const char *place_of_shortage(const struct task *t, struct error *room)
 {
   const char *line = watchdog_shortage();
@@ -33,7 +35,8 @@ static const char *place_of_shortage(const struct task *t, struct error *room)
   return room->text;
 }
 
-/* Tells the log and the host, once in the life of a node. It needs no memory of Lua. */
+/* Reports to the log and the platform that the node's state may be incomplete. It does so only
+ * once, and allocates no memory in Lua. */
 static void report_incomplete(struct node *n)
 {
   static const char why[] = "a task ran out of memory halfway, so this node's state may be "
@@ -94,7 +97,8 @@ static void monitor_error(const struct node *n, const char *text)
                                                  .file = SLICE("")});
 }
 
-/* An error of hearsay.errors has no line in its text. */
+/* Records where the script has raised an error of hearsay.errors, since the text of such an error
+ * names no line. */
 static void note_raised_answer(lua_State *L)
 {
   struct node *n = node_of(L);
@@ -120,8 +124,8 @@ void task_report_unheard(struct node *n, const char *text, int was_raised)
     n->platform.vtable->task_died(n->platform.ctx, n->raised_at, text);
 }
 
-/* `return f()` leaves no frame of the handler on the stack. A look-up by name would allocate a
- * string in the state. */
+/* We need this because a tail call, `return f()`, leaves no frame of the handler on the stack. We
+ * iterate over the handlers, since a lookup by name would allocate a string in the Lua state. */
 int task_find_handler(lua_State *L, lua_Debug *handler)
 {
   const struct task *t = node_of(L)->current;
@@ -140,8 +144,9 @@ int task_find_handler(lua_State *L, lua_Debug *handler)
   return is_found;
 }
 
-/* Adds the line that has spawned the task, and quotes that of the error. An error that repeats is
- * quoted once, since that reads the file. */
+/* Logs a traceback, with an excerpt of the source line of the error, and the place where the task
+ * was spawned. If errors repeat at one place, only the first gets the excerpt, since that reads the
+ * file. */
 static void log_traceback(lua_State *L, const char *error, const char *traceback)
 {
   struct node *n = node_of(L);
@@ -202,7 +207,7 @@ int64_t task_error(lua_State *L, int status, struct slice *text)
   }
   if (is_crash)
     *text = slice_of(state_error_text(L, status));
-  if (is_crash && status == LUA_ERRMEM) { /* Lua has called no error handler, which would log it */
+  if (is_crash && status == LUA_ERRMEM) { /* Lua skips the error handler, so log it here */
     struct error room;
     node_logf(n, "%s%s", place_of_shortage(n->current, &room), text->data);
     monitor_error(n, text->data);

@@ -4,24 +4,25 @@
 
 #include "node/task_data.h"
 
-/* For lua_pcall: logs an error with its traceback and leaves its text; an error object of
- * hearsay.errors stays as it is. */
+/* The error handler for lua_pcall. It logs an error with its traceback, and returns the error's
+ * text. An error object of hearsay.errors is returned unchanged, and is not logged. */
 int task_handle_error(lua_State *L);
 
-/* The code and the text of the error at the top of the stack, after lua_pcall has returned
- * `status`; LUA_OK stands for an error that was returned. The stack keeps the text. If a lack of
- * memory has ended the task, it reports that. */
+/* Returns the code of the error at the top of the stack, and sets `text`, which the stack keeps
+ * alive. `status` is the result of lua_pcall; LUA_OK means that the handler has returned the error
+ * instead of raising it. If the task has run out of memory, this also reports that the node's state
+ * may be incomplete. */
 int64_t task_error(lua_State *L, int status, struct slice *text);
 
-/* Logs an error of the running task that no reply can carry. If it was raised, the line is named,
- * and the platform hears that the task has died. */
+/* Logs an error of the running task that cannot be sent as a reply. If the script has raised it,
+ * the log names the line, and the platform is told that the task has died. */
 void task_report_unheard(struct node *n, const char *text, int was_raised);
 
-/* Call it when code of the script has ended with an error that only the library has caught. If it
- * has lacked memory, the node reports that its state may be incomplete. */
+/* Call it when the library has caught an error from the script's code. If that code has run out of
+ * memory, the node reports that its state may be incomplete. */
 void task_note_failure(struct node *n);
 
-/* Call it when a task waits while it passes on a memory error. */
+/* Call it when a task waits in a __close handler while a memory error unwinds its stack. */
 void task_note_waiting_close(struct task *t);
 
 /* Finds the file and the first line of the running handler, as `short_src` and `currentline`.

@@ -1,6 +1,6 @@
-/* wait_observer.h - tells an outsider why each task of a node runs. The simulator shows with it
- * what a value waited for. A real node has no such observer. An observer runs no Lua code, and
- * leaves all stacks as they were. */
+/* wait_observer.h - reports why each task of a node runs. The simulator uses it to show what a
+ * value has waited for. A real node has no such observer. An observer must run no Lua code, and
+ * must leave all stacks as they were. */
 #ifndef HEARSAY_NODE_WAIT_OBSERVER_H
 #define HEARSAY_NODE_WAIT_OBSERVER_H
 

@@ -4,9 +4,10 @@
 
 #include <lua.h>
 
-/* If the value at `index` is a set, a log, or a table without __tostring, replaces it by its
- * contents: one bounded line, with sorted keys. A nested table with the script's __tostring appears
- * as the text that this returns. Returns whether it has replaced the value. Raises on out of memory. */
+/* If the value at `index` is a set, a log, or a table without __tostring, replaces it by a string
+ * that shows its contents on one line, with sorted keys and a limited length. A nested table that
+ * has a __tostring from the script is shown by calling that function. Returns whether the value was
+ * replaced. Raises on out of memory. */
 int contents_replace(lua_State *L, int index);
 
 #endif

@@ -35,7 +35,7 @@ static uint64_t weight_of(struct collection_size size)
 static void describe_memory(struct description *d)
 {
   const struct state_data *state = state_data(d->node->L);
-  struct collection_size largest[MAX_COLLECTIONS + 1]; /* the last place is for those left out */
+  struct collection_size largest[MAX_COLLECTIONS + 1]; /* the last slot is scratch space */
   uint64_t count = 0, total_bytes = 0;
   for (const struct collection *c = d->node->collections; c != NULL; c = c->next, count++) {
     const struct collection_size size = c->size(c);

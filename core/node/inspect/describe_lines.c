@@ -108,7 +108,7 @@ void groups_add(struct groups *g, struct description *d, size_t start, int64_t t
   }
 }
 
-/* The text decides a tie, since the order of the list depends on addresses. */
+/* Ties are broken by the text, since the order of the list depends on addresses. */
 static int is_before(const struct group *a, const struct group *b)
 {
   const struct slice a_text = {a->text, a->length}, b_text = {b->text, b->length};

@@ -1,4 +1,5 @@
-/* describe_lines.h - what the parts of a description share: its text, and groups of equal lines. */
+/* describe_lines.h - helpers for the sections of a node's description: they append text, and group
+ * equal lines. */
 #ifndef HEARSAY_NODE_INSPECT_DESCRIBE_LINES_H
 #define HEARSAY_NODE_INSPECT_DESCRIBE_LINES_H
 
@@ -13,47 +14,48 @@ struct description {
 
 __attribute__((format(printf, 2, 3))) void say(struct description *d, const char *format, ...);
 
-/* Says 1,200 and a noun, with an "s" unless the count is 1. The noun may be NULL. */
+/* Appends a count such as 1,200, and a noun with an "s" unless the count is 1. The noun may be
+ * NULL. */
 void say_count(struct description *d, uint64_t count, const char *noun);
 
-/* Says 12 bytes, 1.2 kB or 1,200.0 MB. */
+/* Appends a size such as 12 bytes, 1.2 kB or 1,200.0 MB. */
 void say_bytes(struct description *d, uint64_t bytes);
 
-/* Says 1.200 s. A negative time counts as 0. */
+/* Appends a duration such as 1.200 s. A negative duration counts as 0. */
 void say_seconds(struct description *d, int64_t us);
 
 void say_quoted(struct description *d, struct slice text);
 
-/* Cuts the last line, which must be ASCII, to the width of a terminal, and ends it. */
+/* Truncates the last line to 80 characters, and appends a newline. */
 void say_end_of_line(struct description *d);
 
 struct group {
   struct group *next;
   uint64_t count;
-  int64_t time_us;     /* the earliest of its members */
-  const void *example; /* that member */
+  int64_t time_us;     /* the earliest time among its members */
+  const void *example; /* the member with that time */
   size_t length;
   char text[];
 };
 
-/* All zeroes is empty. */
+/* A zero-initialised struct has no groups. */
 struct groups {
   struct group *first;
   struct map by_hash;
   uint64_t members;
 };
 
-/* Counts a member of the group that has the text from byte `start` of the description on, and
- * takes that text back. */
+/* Adds a member to a group. The caller has appended the group's text to the description, from byte
+ * `start` on. This function removes that text again, and uses it as the group's key. */
 void groups_add(struct groups *g, struct description *d, size_t start, int64_t time_us,
                 const void *member);
 
-/* Calls `say_group` for the `max` earliest groups, says how many members the others have, and frees
- * all. */
+/* Calls `say_group` for the `max` earliest groups, appends how many members the other groups have,
+ * and frees all groups. */
 void groups_say(struct groups *g, struct description *d, int max,
                 void (*say_group)(struct description *d, const struct group *group));
 
-/* The parts, in describe_waits.c. */
+/* The sections that describe_waits.c implements. */
 void describe_running(struct description *d, lua_State *running);
 void describe_waits(struct description *d);
 

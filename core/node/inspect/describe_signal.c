@@ -1,4 +1,5 @@
-/* The handler writes a byte into a pipe. Whoever reads it first describes the node. */
+/* The signal handler writes a byte into a pipe, and asks the watchdog for a hook. The event loop or
+ * that hook, whichever reads the byte first, describes the node. */
 #include "node/inspect/describe_signal.h"
 
 #include "base/system.h"
@@ -11,7 +12,7 @@
 #include <signal.h>
 #include <unistd.h>
 
-static struct node *node; /* NULL: closed */
+static struct node *node; /* NULL while we do not handle the signal */
 static pthread_t node_thread;
 static int ends[2];
 

@@ -1,7 +1,7 @@
-/* describe_signal.h - SIGUSR1 makes the one node of a process describe itself in its log.
+/* describe_signal.h - makes the node of this process write its description to its log on SIGUSR1.
  *
- * That happens in posix_wait, or from a hook if Lua code runs. So a long call of a C function
- * delays it. */
+ * The description is written in posix_wait, or from a hook if Lua code is running. So a long call
+ * of a C function delays it. */
 #ifndef HEARSAY_NODE_INSPECT_DESCRIBE_SIGNAL_H
 #define HEARSAY_NODE_INSPECT_DESCRIBE_SIGNAL_H
 

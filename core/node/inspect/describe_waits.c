@@ -45,7 +45,8 @@ static void say_type(struct description *d, const struct task *t)
   }
 }
 
-/* Says the field "type" of the table at the top. Looking it up by name could start a collection. */
+/* Appends the field "type" of the table at the top, and pops the table. It iterates over the
+ * fields, since a lookup by name could trigger garbage collection. */
 static void say_type_and_pop(struct description *d, lua_State *co)
 {
   const int body = lua_gettop(co);
@@ -61,7 +62,7 @@ static int waits_for_reply(const struct task *t)
   return map_get(&t->node->rpcs, (uint64_t)t->rpc_id) == t;
 }
 
-/* The function of the host in which a task waits, by the name under which it was called. */
+/* Returns the name of the host's function in which a task waits, as the caller has named it. */
 static const char *name_of_wait(const struct task *t)
 {
   lua_Debug frame;
@@ -127,7 +128,8 @@ static void add_timer(void *ctx, struct timer_view timer)
   groups_add(&w->timers, w->d, start, timer.due_us, NULL);
 }
 
-/* The first line of the group's text says what they wait in, and the others are the stack. */
+/* Appends a group of waiting tasks. The first line of the group's text says which call they wait
+ * in, and the other lines are their stack. */
 static void say_tasks(struct description *d, const struct group *group)
 {
   const char *end = group->text + group->length, *stack = memchr(group->text, '\n', group->length);

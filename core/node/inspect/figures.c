@@ -2,7 +2,8 @@
 
 #include <stdlib.h>
 
-/* Takes the figure of a name out of the list. Returns NULL if there is none. */
+/* Unlinks the figure with this name from the list, and returns it. Returns NULL if there is
+ * none. */
 static struct figure *take(struct figures *f, struct slice name)
 {
   for (struct figure **link = &f->first; *link != NULL; link = &(*link)->next) {

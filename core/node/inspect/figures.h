@@ -1,14 +1,15 @@
-/* figures.h - what a node keeps count of, so that it can describe itself (describe.h). None of it
- * is in the memory of Lua, and no script can see it. */
+/* figures.h - the statistics that a node keeps for its description (describe.h). They are stored
+ * outside Lua's memory, and scripts cannot see them. */
 #ifndef HEARSAY_NODE_INSPECT_FIGURES_H
 #define HEARSAY_NODE_INSPECT_FIGURES_H
 
 #include "base/bytes.h"
 
-/* Names come from messages and scripts. Longer ones are cut, and later ones share one figure. */
+/* Names come from messages and scripts, so we limit them. A longer name is truncated. Once there
+ * are FIGURES_MAX names, all further names share the figure "(others)". */
 enum { FIGURE_NAME_BYTES = 100, FIGURES_MAX = 64 };
 
-/* Of a type of message, or of a measure. */
+/* The statistics of one message type, or of one measure. */
 struct figure {
   struct figure *next;
   uint64_t count;
@@ -18,9 +19,9 @@ struct figure {
   char name[]; /* ends with a zero byte */
 };
 
-/* All zeroes is empty. */
+/* A list of figures. A zero-initialised list is empty. */
 struct figures {
-  struct figure *first; /* the latest one that was found */
+  struct figure *first; /* the most recently used figure */
   size_t count;
 };
 
@@ -41,33 +42,35 @@ void figures_measure(struct figures *f, struct slice name, double value);
 
 void figures_free(struct figures *f);
 
-/* The size of a set or of logs. */
+/* The size of a collection, which is a seen-set or a log object. */
 struct collection_size {
   const char *kind;  /* "set" or "log" */
   struct slice file; /* its name; empty if it is in memory only */
   uint64_t items, memory_bytes, file_bytes;
 };
 
-/* A value of a set, or the state of a key of logs. */
+/* One value of a set, or the state of one key of a log object. */
 struct collection_item {
-  uint64_t number; /* of the value, from 1 */
+  uint64_t number; /* the value's position, from 1 */
   struct slice key, text;
 };
 
 typedef void collection_visitor(void *ctx, struct collection_item item);
 
-/* A member of each set and each log. All zeroes is in no list. */
+/* Each set and each log object embeds this struct, so that the node can list them. A
+ * zero-initialised collection is in no list. */
 struct collection {
   struct collection *next, **link;
   struct collection_size (*size)(const struct collection *self);
-  /* Visits a set's newest values, or all keys of logs that have few. Reads no file. */
+  /* Visits a set's newest values, or all keys of a log object that has only a few. Reads no
+   * file. */
   void (*sample)(const struct collection *self, collection_visitor *visit, void *ctx);
 };
 
 /* Puts a collection at the front of a list. It must be removed before it is freed. */
 void collection_add(struct collection **list, struct collection *c);
 
-/* Does nothing if it is in no list. */
+/* Removes a collection from its list. Does nothing if it is in no list. */
 void collection_remove(struct collection *c);
 
 #endif

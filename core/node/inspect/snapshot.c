@@ -12,7 +12,8 @@
 enum { MAX_FIELDS = 1000, MAX_ENTRIES = 8000, MAX_TEXT_BYTES = 80, MAX_HASHED_BYTES = 4096 };
 enum { MAX_COUNTED = 20000000, LONG_TEXT_BYTES = 200 };
 
-/* The values of `classes`. That of a set or a log also says where its struct collection is. */
+/* The classes of objects, as cached in `classes`. The class of a set or a log is CLASS_COLLECTION
+ * plus the offset of its struct collection within the userdata. */
 enum { CLASS_DATA = 1, CLASS_CODE, CLASS_COLLECTION };
 
 struct copier {
@@ -86,7 +87,7 @@ int snapshot_has_no_data(const struct snapshot_context *c, lua_State *L)
   return lua_isfunction(L, -1) || map_get(&c->modules, address_of(L, -1)) != NULL;
 }
 
-/* These two have an object and its metatable at the top. */
+/* The next two functions expect an object and its metatable at the top of the stack. */
 static uintptr_t classify_table(lua_State *L)
 {
   lua_rawgeti(L, LUA_REGISTRYINDEX, state_data(L)->data_key);
@@ -110,7 +111,7 @@ static uintptr_t classify_userdata(lua_State *L, struct snapshot_context *contex
   return class != 0 ? class : CLASS_DATA;
 }
 
-/* Of the table or userdata at the top. */
+/* Returns the class of the table or userdata at the top of the stack. */
 static uintptr_t class_of(struct copier *c)
 {
   lua_State *L = c->L;
@@ -132,7 +133,8 @@ static int is_lazy(lua_State *L)
   return has_mark;
 }
 
-/* A script may hide fields with __tostring. Our own types, such as errors, hide none. */
+/* Returns whether the table at the top has a __tostring from the script, which may hide fields on
+ * purpose. Our own types, such as errors, hide nothing. */
 static int is_masked(lua_State *L)
 {
   if (!lua_getmetatable(L, -1))
@@ -250,7 +252,8 @@ static void copy_table(struct copier *c, struct snapshot_entry *e, int depth)
   }
 }
 
-/* Of an object of a protocol, only its own sets and logs are data. */
+/* Copies an object of the library, such as a protocol. Only the sets and logs in its fields count
+ * as data. */
 // NOLINTNEXTLINE(misc-no-recursion): SNAPSHOT_DEPTH ends it
 static void copy_library_object(struct copier *c, struct snapshot_entry *e, int depth)
 {
@@ -278,12 +281,12 @@ static void copy_lazy_list(struct copier *c, struct snapshot_entry *e)
     items.value.length = (uint16_t)whole;
   add_entry(c, &items);
   e->value.type = SNAPSHOT_TABLE;
-  e->value.bits = items.value.bits; /* so that it is not compared by field once it is filled */
+  e->value.bits = items.value.bits; /* so a filled list is not compared by field */
   e->count = 1;
 }
 
-/* Names the timer at the top by the line of its function. It keeps its address as its identity, so
- * firing does not count as a change of the variable that holds it. */
+/* Describes the timer at the top by the line on which its function is defined. Its address remains
+ * its identity, so firing does not count as a change of the variable that holds the timer. */
 static void copy_timer(struct copier *c, struct snapshot_entry *e)
 {
   static const char *const states[] = {
@@ -307,7 +310,8 @@ static int call_tostring(lua_State *L)
   return 1;
 }
 
-/* Returns the text of the __tostring of the table at the top. An error in it costs only that text. */
+/* Calls the __tostring of the table at the top, and returns the text. If that raises an error, it
+ * returns a placeholder. */
 static struct snapshot_atom own_text(struct copier *c)
 {
   struct slice text = SLICE("(error in __tostring)");
@@ -320,8 +324,9 @@ static struct snapshot_atom own_text(struct copier *c)
   return atom;
 }
 
-/* A __tostring may change a table that is being traversed, which would make lua_next raise. So the
- * table at the top, and the place of its entry, wait below the root until the traversal is over. */
+/* A __tostring may change a table that we are traversing, which would make lua_next raise. So we
+ * call it only after the traversal. Until then, the table at the top and the index of its entry are
+ * kept on the stack, below the root value. */
 static void postpone_text(struct copier *c, size_t place)
 {
   if (!lua_checkstack(c->L, SNAPSHOT_SLOTS + 2)) {
@@ -334,7 +339,8 @@ static void postpone_text(struct copier *c, size_t place)
   c->root += 2;
 }
 
-/* Fills in the texts that postpone_text has left from the stack index `first` on, and removes them. */
+/* Calls __tostring for the tables that postpone_text has left on the stack from index `first` on.
+ * Stores the texts in their entries, and removes the tables from the stack. */
 static void add_postponed_texts(struct copier *c, int first)
 {
   for (int at = first; at < c->root && c->result == 0; at += 2) {

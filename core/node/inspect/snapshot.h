@@ -2,8 +2,8 @@
  * a later one. Unless the context has `calls_tostring`, taking it calls no metamethod and allocates
  * nothing in the state.
  *
- * A table is data, unless it is one of our modules or its metatable has `__hearsay_data = false`.
- * The library's protocols declare that, and then only their sets and logs are copied. */
+ * A table counts as data unless it is one of our modules, or its metatable has `__hearsay_data =
+ * false`. The library's protocols set that field, so only their sets and logs are copied. */
 #ifndef HEARSAY_NODE_INSPECT_SNAPSHOT_H
 #define HEARSAY_NODE_INSPECT_SNAPSHOT_H
 
@@ -24,37 +24,38 @@ enum snapshot_type {
 
 struct snapshot_atom {
   uint64_t bits;  /* the number, the hash of the text, or the address */
-  uint32_t start; /* of its text in `texts` */
+  uint32_t start; /* the offset of its text in `texts` */
   uint16_t length;
-  uint8_t type, is_cut; /* a text or a table has more than the snapshot */
+  uint8_t type, is_cut; /* is_cut: the snapshot has only a part of the text or table */
 };
 
 struct snapshot_entry {
   struct snapshot_atom key, value;
-  uint32_t span;  /* entries from this one to its last descendant */
-  uint32_t count; /* of its fields or values. Of a table that is cut, at least so many */
+  uint32_t span;  /* the number of entries in its subtree, including itself */
+  uint32_t count; /* its number of fields or values; a lower bound if it is cut */
 };
 
-/* All zeroes is empty. */
+/* A zero-initialised snapshot is empty. */
 struct snapshot {
-  struct bytes entries; /* of struct snapshot_entry, each before its children */
+  struct bytes entries; /* an array of struct snapshot_entry, in pre-order */
   struct bytes texts;
   int is_partial; /* a table was too large or too deep */
 };
 
-/* What all snapshots of one node share. */
+/* The settings and caches that all snapshots of one node share. */
 struct snapshot_context {
   struct node *node;
   struct map modules;  /* addresses of the tables that count as code */
-  struct map classes;  /* by the address of a metatable: what its objects are */
+  struct map classes;  /* caches the class of userdata, by the metatable's address */
   uint64_t work;       /* entries visited so far */
-  int depth;           /* at most SNAPSHOT_DEPTH; each level less needs two slots less */
-  int opens_protocols; /* it treats their objects as data */
-  int calls_tostring;  /* a table with the script's __tostring is copied as the text it returns */
-  int is_thorough;     /* it counts the fields of large tables, and keeps more of strings */
+  int depth;           /* at most SNAPSHOT_DEPTH; each level needs two stack slots */
+  int opens_protocols; /* whether the objects of protocols are copied as data */
+  int calls_tostring;  /* whether a table with the script's __tostring is copied as its text */
+  int is_thorough;     /* whether to count all fields of large tables, and keep longer strings */
 };
 
-/* Both need SNAPSHOT_SLOTS free slots. They return 0, or -1 on out of memory. */
+/* The next two functions need SNAPSHOT_SLOTS free stack slots. They return 0, or -1 on out of
+ * memory. */
 int snapshot_context_init(struct snapshot_context *c, struct node *n, lua_State *L);
 
 /* Replaces `s` by a copy of the value at the top. */
@@ -63,14 +64,14 @@ int snapshot_take(struct snapshot *s, struct snapshot_context *c, lua_State *L);
 /* Whether the value at the top is a function or one of our modules, which never hold data. */
 int snapshot_has_no_data(const struct snapshot_context *c, lua_State *L);
 
-/* Whether a snapshot is of code, which is not worth showing: a value that can hold no data, an
- * object of the library, or a class or module of the script that has only functions so far. */
+/* Returns whether a snapshot shows only code, which is not worth printing: a function, an object of
+ * the library, or a script's class or module that has only functions so far. */
 int snapshot_is_code(const struct snapshot *s);
 
-/* Whether it has exactly the fields of the message that a handler gets. */
+/* Returns whether a snapshot has exactly the fields of a message: src, dest and body. */
 int snapshot_is_message(const struct snapshot *s);
 
-/* As lua_getfield on the table at the top, but raw, and it makes no string. */
+/* As lua_getfield on the table at the top, but it calls no metamethod and creates no string. */
 int snapshot_push_field(lua_State *L, const char *name);
 
 void snapshot_context_free(struct snapshot_context *c);
@@ -83,15 +84,16 @@ static inline const struct snapshot_entry *snapshot_root(const struct snapshot *
 
 /* --- snapshot_text.c. These append printable text, and return 0 or -1 ------------------------- */
 
-/* A value as Lua would write it, with sorted keys. Tables are cut after about `max_bytes`. */
+/* Appends a value in Lua's syntax, with sorted keys. Tables are truncated after about
+ * `max_bytes`. */
 int snapshot_print(const struct snapshot *s, const struct snapshot_entry *e, size_t max_bytes,
                    struct bytes *to);
 
-/* The same for the whole value, with up to `max_fields` of each table. */
+/* As snapshot_print, for the snapshot's root, with up to `max_fields` fields of each table. */
 int snapshot_print_root(const struct snapshot *s, size_t max_bytes, size_t max_fields,
                         struct bytes *to);
 
-/* The key of an entry as an index: .name, ["n1"] or [7]. */
+/* Appends the key of an entry as an index: .name, ["n1"] or [7]. */
 int snapshot_print_index(const struct snapshot *s, const struct snapshot_entry *e,
                          struct bytes *to);
 

@@ -7,12 +7,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { MAX_SHOWN = 10 }; /* fields of a table */
+enum { MAX_SHOWN = 10 }; /* the fields that we show of one table */
 
 struct printer {
   const struct snapshot *snapshot;
   struct bytes *to;
-  size_t full_at; /* the length of `to` from which tables are cut */
+  size_t full_at; /* tables are truncated once `to` has this length */
   size_t max_fields;
   int result;
 };
@@ -32,7 +32,8 @@ static struct slice text_of(const struct printer *p, struct snapshot_atom atom)
   return (struct slice){p->snapshot->texts.data + atom.start, atom.length};
 }
 
-/* As many as Lua prints, or more if that would be another number. */
+/* Returns how many digits to print: 14 as Lua does, or more if 14 would read back as a different
+ * number. */
 static int digits_of(double number)
 {
   char text[32];
@@ -116,7 +117,7 @@ static int by_key(const void *left, const void *right)
     return x.type - y.type;
   const int is_code = a->entry->value.type == SNAPSHOT_CODE;
   if (x.type == SNAPSHOT_STRING && is_code != (b->entry->value.type == SNAPSHOT_CODE))
-    return is_code ? 1 : -1; /* so that a cut keeps the data */
+    return is_code ? 1 : -1; /* code comes last, so truncation keeps the data */
   const int order = slice_compare(&a->key, &b->key);
   return order != 0 ? order
                     : ((int64_t)x.bits > (int64_t)y.bits) - ((int64_t)x.bits < (int64_t)y.bits);
@@ -138,7 +139,8 @@ static void put_size(struct printer *p, const struct snapshot_entry *e)
 
 static void put_value(struct printer *p, const struct snapshot_entry *e);
 
-/* A long list shows its end, where it usually changes. Returns whether it has left out any. */
+/* Prints the fields of a table. Of a long list it prints the end, where lists usually change.
+ * Returns whether it has left out any fields. */
 // NOLINTNEXTLINE(misc-no-recursion): SNAPSHOT_DEPTH ends it
 static int put_fields(struct printer *p, const struct snapshot_entry *e, const struct field *fields,
                       size_t count)
