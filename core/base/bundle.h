@@ -13,21 +13,23 @@ struct bundle_file {
   const char *path;   /* NULL ends a list */
   const char *packed; /* see lz.h */
   size_t size_bytes;  /* unpacked; never 0 */
-  /* A module may also have the bytecode that this build's Lua made of it, with its lines. */
+  /* A Lua module may also come precompiled by this build's Lua. The bytecode keeps its line
+   * numbers. */
   const char *packed_code; /* or NULL */
   size_t code_bytes;       /* unpacked */
 };
 
-/* Sets the files of this process, or none for NULL. Call it before there are threads. */
+/* Sets the bundle of this process; NULL means no bundle. Call it before starting any thread. */
 void bundle_use(const struct bundle_file *files);
 
-/* Returns the list, which may be empty. */
+/* Returns the list of bundled files, which may be empty. */
 const struct bundle_file *bundle_files(void);
 
 /* Returns the file with this path, or NULL. */
 const struct bundle_file *bundle_find(const char *path);
 
-/* Opens a file of the bundle, or else of the machine, for reading. Fails as fopen does. */
+/* Opens a file for reading: from the bundle if its path begins with BUNDLE_ROOT, and otherwise from
+ * the disk. Fails as fopen does. */
 FILE *bundle_open(const char *path);
 
 #endif

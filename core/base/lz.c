@@ -10,14 +10,15 @@ enum {
   MAX_MATCH = MIN_MATCH + 127,
   MAX_DISTANCE = 65535,
   SLOTS = 1 << 16,
-  TRIES = 64 /* earlier places that are compared with each new one */
+  TRIES = 64 /* the most earlier positions that we compare with each new position */
 };
 
 struct match {
   size_t length, distance;
 };
 
-/* Chains of the places at which the same MIN_MATCH bytes begin. Places count from 1; 0 is none. */
+/* Hash chains of the positions at which the same MIN_MATCH bytes begin. Positions are stored plus
+ * one, so that 0 can end a chain. */
 struct places {
   size_t newest[SLOTS];
   size_t previous[];

@@ -12,8 +12,8 @@
 /* Appends the packed form of `plain` to `out`. Returns 0, or -1 on out of memory. */
 int lz_pack(struct slice plain, struct bytes *out);
 
-/* Writes the `size_bytes` that lz_pack was given to `out`. It trusts `packed`, so use it only for
- * data that the build has made. */
+/* Unpacks data into `out`. `size_bytes` is the size of the original. It does not validate `packed`,
+ * so use it only for data that the build has made. */
 void lz_unpack(const char *packed, char *out, size_t size_bytes);
 
 #endif

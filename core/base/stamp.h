@@ -7,14 +7,16 @@
 
 #include <sys/stat.h>
 
-/* Changes when the file is replaced, or gets other permissions. Never 0. */
+/* Returns a number that changes when the file is replaced, or its owner or permissions change. It
+ * is never 0. */
 static inline int64_t stamp_of_identity(const struct stat *s)
 {
   const uint64_t fields[] = {(uint64_t)s->st_dev, s->st_ino, s->st_mode, s->st_uid, s->st_gid};
   return (int64_t)(hash_bytes(fields, sizeof fields, 0) | 1);
 }
 
-/* Also changes when a file is written, or a folder gains or loses a name. Never 0. */
+/* As stamp_of_identity, but the number also changes when a file is written, or when an entry is
+ * added to or removed from a folder. */
 static inline int64_t stamp_of_content(const struct stat *s)
 {
   const int64_t fields[] = {stamp_of_identity(s), s->st_size, s->st_ctim.tv_sec,

@@ -1,4 +1,4 @@
-/* tally.h - counts by name, in the order in which the names first came. */
+/* tally.h - counters with names, listed in the order in which the names were first seen. */
 #ifndef HEARSAY_BASE_TALLY_H
 #define HEARSAY_BASE_TALLY_H
 
@@ -13,7 +13,7 @@ struct tally_row {
   char name[]; /* ends with a zero byte */
 };
 
-/* All zeroes is empty. */
+/* A zero-initialised tally is empty. */
 struct tally {
   struct tally_row *first, *last;
   struct map rows;   /* by the hash of name and number */
@@ -23,7 +23,7 @@ struct tally {
 /* Adds to the count of a name and a number, such as a file and a line. O(length of the name). */
 void tally_add(struct tally *t, struct slice name, int number, uint64_t count);
 
-/* Leaves it empty. */
+/* Frees all rows, and leaves the tally empty and usable. */
 void tally_free(struct tally *t);
 
 #endif

@@ -1,7 +1,7 @@
 /* hearsay.backlog, the binding of store/backlog.h for hearsay.gossip.link. Scripts do not use it.
  *
- * In a message, summaries are one string. Each takes 25 digits of base 64, the lowest first: 6 for
- * its count, 11 for its sum and 8 for its check. */
+ * In a message, a list of summaries is one string. Each summary takes 25 base-64 digits: 6 for its
+ * count, 11 for its sum and 8 for its check. Each number has its lowest digit first. */
 #include "store/backlog.h"
 
 #include "bind/bind.h"
@@ -15,7 +15,7 @@ enum { COUNT_DIGITS = 6, SUM_DIGITS = 11, CHECK_DIGITS = 8, SUMMARY_DIGITS = 25 
 
 static const char DIGITS[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
-/* Its user value is the set. */
+/* The userdata of a backlog. Its user value is the seen-set that the backlog refers to. */
 struct box {
   struct backlog backlog;
   size_t charged;
@@ -27,7 +27,7 @@ static struct backlog *check(lua_State *L)
   return &box->backlog;
 }
 
-/* The set of the backlog that `check` has accepted. */
+/* Returns the seen-set of the backlog at index 1. Call `check` first. */
 static struct seen *set_of(lua_State *L)
 {
   lua_getiuservalue(L, 1, 1);
@@ -36,7 +36,8 @@ static struct seen *set_of(lua_State *L)
   return s;
 }
 
-/* Ends a change. Raises if it has failed, or has passed the limit of memory. */
+/* Finishes a change of the backlog by updating the state's memory count. Raises if `result` is
+ * negative, or if the memory limit is exceeded. */
 static void charge(lua_State *L, int result)
 {
   struct box *box = lua_touserdata(L, 1);
@@ -45,7 +46,7 @@ static void charge(lua_State *L, int result)
   state_charge(L, &box->charged, backlog_bytes(&box->backlog));
 }
 
-/* An argument as a version of the set; a peer may have sent any integer. */
+/* Reads an argument as a version of the set. Clamps it, since a peer may have sent any integer. */
 static size_t to_version(lua_State *L, int argument, const struct seen *s)
 {
   const lua_Integer version = luaL_checkinteger(L, argument);
@@ -54,7 +55,8 @@ static size_t to_version(lua_State *L, int argument, const struct seen *s)
   return (lua_Unsigned)version < seen_count(s) ? (size_t)version : seen_count(s);
 }
 
-/* drop(from, to): the peer has the values after version `from`, up to `to`. Returns next(0). */
+/* drop(from, to): records that the peer has the values after version `from`, up to version `to`.
+ * Returns next(0). */
 static int drop(lua_State *L)
 {
   struct backlog *b = check(L);
@@ -64,7 +66,8 @@ static int drop(lua_State *L)
   return 1;
 }
 
-/* next(version): the highest version that adds only dropped values to that one. */
+/* next(version): skips the dropped values that directly follow `version`, and returns the version
+ * that this reaches. */
 static int next(lua_State *L)
 {
   const struct backlog *b = check(L);
@@ -72,7 +75,8 @@ static int next(lua_State *L)
   return 1;
 }
 
-/* take(version, max_bytes): a list of missing values, the version of its last, and its bytes. */
+/* take(version, max_bytes): returns a list of the values after `version` that the peer lacks, the
+ * version that the list reaches, and the size of the list in bytes. */
 static int take(lua_State *L)
 {
   const struct backlog *b = check(L);
@@ -89,7 +93,8 @@ static int take(lua_State *L)
   return 3;
 }
 
-/* An item of the list of ranges, which is argument 2; or 0 if it is no range. */
+/* Returns an item of the list of ranges, which is argument 2. Returns 0 if the item is not a valid
+ * range. */
 static uint64_t range_at(lua_State *L, size_t index)
 {
   lua_rawgeti(L, 2, (lua_Integer)index + 1);
@@ -112,7 +117,8 @@ static uint64_t read_digits(const char *text, int count)
   return number;
 }
 
-/* backlog.summarize(set, ranges): their summaries; or nothing if the list has anything else. */
+/* backlog.summarize(set, ranges): returns the summaries of the ranges as one string. Returns
+ * nothing if the list has an invalid range. */
 static int summarize(lua_State *L)
 {
   luaL_Buffer out;
@@ -138,8 +144,9 @@ static int begin(lua_State *L)
   return 0;
 }
 
-/* compare(ranges, summaries, open): appends the ranges that are left to compare to the list `open`.
- * Returns true; or nothing if `summaries` is not a string of that many summaries. */
+/* compare(ranges, summaries, open): compares the peer's summaries with ours, and appends the
+ * sub-ranges that still need comparing to the list `open`. Returns true; or nothing if `summaries`
+ * is not a string with one summary for each range. */
 static int compare(lua_State *L)
 {
   struct backlog *b = check(L);

@@ -1,7 +1,8 @@
-/* With real clients, a script may print "hearsay: measure depth = 3" on purpose, or because a
- * client has sent that text. Its code tells the two apart: a line counts only if a function of the
- * script that is running has a pattern of it. That is a string that agrees with the line from
- * "hearsay:" up to its own end, or up to a "%". */
+/* Scripts of earlier releases record a measure by printing "hearsay: measure depth = 3". But with
+ * real clients, a script may also print such a line because a client has sent that text. We tell
+ * the two cases apart by looking at the script's code: the line counts as a statement only if a
+ * function on the call stack contains a pattern of it. A pattern is a string that matches the line
+ * from "hearsay:" up to the string's end, or up to a "%" in the string. */
 #include "bind/compat_print.h"
 
 #include "bind/bind.h"
@@ -9,9 +10,9 @@
 #include "script/slips.h"
 
 enum {
-  MAX_LEVELS = 20, /* of the stack */
-  MAX_DEPTH = 3,   /* of upvalues and fields */
-  MAX_FIELDS = 100 /* of one table */
+  MAX_LEVELS = 20, /* the stack levels that we search */
+  MAX_DEPTH = 3,   /* how deep we follow upvalues and fields */
+  MAX_FIELDS = 100 /* the fields that we search in one table */
 };
 
 #define FIRST_WORD SLICE("hearsay:")
@@ -19,14 +20,15 @@ enum {
 /* A printed line that has the form of a statement. */
 struct candidate {
   struct slice text; /* from the marker on */
-  size_t name_end;   /* in the text: the end of the subject's first word */
+  size_t name_end;   /* the offset in `text` at which the subject's first word ends */
   size_t value_start;
   char before; /* the last byte of what was printed before the marker, or 0 */
 };
 
-/* Whether the bytes have a pattern of the line that is at most `longest` bytes long. In compiled
- * code, the byte after a string is never printable ASCII. After other text, which may be a
- * client's, a pattern must have the end of that text or the statement's name. */
+/* Returns whether `bytes` contains a pattern of the line that is at most `longest` bytes long.
+ * `bytes` may be bytecode, where the byte after a string is never printable ASCII. If other text
+ * was printed before the marker, the line may be part of a client's text. A pattern must then also
+ * include the last byte of that text, or the statement's name. */
 static int has_pattern(struct slice bytes, const struct candidate *c, size_t longest)
 {
   for (size_t at = 0;; at++) {
@@ -50,10 +52,11 @@ static int append_code(lua_State *L, const void *data, size_t length, void *code
   return bytes_append(code, data, length);
 }
 
-/* Whether the value at the top leads to a pattern: a function of the script by its constants and
- * upvalues, a table by its list of strings and the fields that `user`, the code that refers to
- * it, names. A variable may hold a client's text, so its string is no pattern if it has the
- * value too. Pops it. */
+/* Returns whether a pattern can be reached from the value at the top of the stack, and pops that
+ * value. For a function of the script, we search its constants and upvalues. For a table, we search
+ * its list of strings, and the fields whose names occur in `user`, the bytecode that refers to the
+ * table. A string in a variable may be a client's text, so it does not count if it also contains
+ * the statement's value. */
 static int spells(lua_State *L, const struct candidate *c, struct slice user, int depth)
 {
   const int top = lua_gettop(L);
@@ -105,7 +108,8 @@ static int is_spelt_out(lua_State *L, struct candidate c)
   return 0;
 }
 
-/* A script may have meant such a line, and a missing measure must not go unnoticed. */
+/* Warns that a printed measure was ignored. The script may have meant it, and its author should
+ * notice that the measure is missing. */
 static void warn_once(lua_State *L)
 {
   struct node *n = node_of(L);

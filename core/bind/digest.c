@@ -8,7 +8,7 @@
 
 enum { BYTES_A_VALUE = 128 }; /* a long string counts as several values */
 
-/* bytes(text): an integer. */
+/* bytes(text): returns the hash of a string, as an integer. */
 static int of_bytes(lua_State *L)
 {
   const struct slice text = bind_check_slice(L, 1);
@@ -16,14 +16,14 @@ static int of_bytes(lua_State *L)
   return 1;
 }
 
-/* words(text): an integer that does not depend on the order of the text's words. */
+/* words(text): returns a hash that does not depend on the order of the text's words. */
 static int of_words(lua_State *L)
 {
   lua_pushinteger(L, (lua_Integer)json_hash_words(bind_check_slice(L, 1)));
   return 1;
 }
 
-/* unordered(text, share): an integer, see json_hash. Raises. */
+/* unordered(text, share): returns the hash of a JSON text; see json_hash. Raises. */
 static int of_unordered(lua_State *L)
 {
   static const char *const shares[] = {
@@ -37,8 +37,9 @@ static int of_unordered(lua_State *L)
   return 1;
 }
 
-/* Takes the size of the value at the top of the stack from `room`, and stops once that is negative.
- * So it also ends for a table that contains itself. Raises. */
+/* Subtracts the size of the value at the top of the stack from `room`, and returns the rest. It
+ * stops as soon as the rest is negative, so it also terminates for a table that contains itself.
+ * Raises. */
 static lua_Integer room_after(lua_State *L, lua_Integer room)
 {
   room--;
@@ -55,7 +56,7 @@ static lua_Integer room_after(lua_State *L, lua_Integer room)
   return room;
 }
 
-/* The hash of a JSON text in which [] is the same as {}. */
+/* Hashes a JSON text so that [] and {} are equal. */
 static uint64_t hash_of_json(struct slice text)
 {
   uint64_t hash = 0;
@@ -70,15 +71,16 @@ static uint64_t hash_of_json(struct slice text)
   return hash_bytes(text.data + start, text.length - start, hash);
 }
 
-/* json(text): an integer. An empty array counts as an empty object. */
+/* json(text): returns the hash of a JSON text. An empty array counts as an empty object. */
 static int of_json(lua_State *L)
 {
   lua_pushinteger(L, (lua_Integer)hash_of_json(bind_check_slice(L, 1)));
   return 1;
 }
 
-/* value(value, max_values): `json` of the value's text with sorted keys, and that text. Returns nil
- * and a description for a value that is not JSON, or that has more than `max_values` values. */
+/* value(value, max_values): encodes a value as JSON with sorted keys, and returns the hash of that
+ * text, as `json` does, and the text. Returns nil and a description if the value cannot be encoded,
+ * or contains more than `max_values` values. */
 static int of_value(lua_State *L)
 {
   struct error e;

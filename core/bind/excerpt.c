@@ -1,4 +1,5 @@
-/* hearsay.excerpt: a function that takes the text of an error. See excerpt_of_text. */
+/* hearsay.excerpt: the module is one function, which applies excerpt_of_text to the text of an
+ * error. */
 #include "script/excerpt.h"
 
 #include "bind/bind.h"

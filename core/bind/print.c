@@ -1,7 +1,9 @@
-/* print.c - a script's log, and the statements that it prints as other programs do.
+/* print.c - writes what a script prints to its log, and recognises printed statements such as
+ * "hearsay: measure depth = 3", which is how programs in other languages make them.
  *
- * In a simulation every such line counts, so that no broken fact goes unnoticed. With real clients
- * a line may be a client's text, so scripts call node.measure; see compat_print.h for older ones. */
+ * In a simulation, every line of that form counts, so that no violation goes unnoticed. With real
+ * clients, such a line may be a client's text. There, scripts should call node.measure;
+ * compat_print.h supports older scripts that do not. */
 #include "bind/bind.h"
 #include "bind/compat_print.h"
 #include "node/node.h"
@@ -14,8 +16,8 @@ static int has_words(struct slice text, struct slice words)
   return slice_find(text, words) < text.length;
 }
 
-/* Hands a statement to the platform, if that takes its kind. Returns whether it also belongs into
- * the log. */
+/* Passes a statement to the platform, if the platform accepts its kind. Returns whether the line
+ * should also be logged. */
 static int take(const struct platform *p, const struct statement *s)
 {
   if (p->vtable->state != NULL) {
@@ -28,7 +30,8 @@ static int take(const struct platform *p, const struct statement *s)
   return 0;
 }
 
-/* As statement_read, but also finds a statement after another marker. */
+/* As statement_read, but if the first marker in the line begins no statement, it tries the later
+ * markers. */
 static int read_anywhere(struct statement *s, struct slice line)
 {
   while (!statement_read(s, line)) {
@@ -60,7 +63,8 @@ void bind_print(lua_State *L, struct slice text)
   const int is_simulated = p->vtable->state != NULL;
   const struct slice plain =
     is_simulated && has_words(text, SLICE("\t")) ? push_without_tabs(L, text) : text;
-  int is_for_log = 0, may_be_bare = 1; /* a line after some text may be a part of that text */
+  /* A line that follows ordinary text may be part of that text. */
+  int is_for_log = 0, may_be_bare = 1;
   for (size_t at = 0; at < text.length;) {
     const struct slice rest = {plain.data + at, plain.length - at};
     const struct slice line = {rest.data, slice_find(rest, SLICE("\n"))};

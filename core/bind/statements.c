@@ -13,8 +13,8 @@ static int is_checked(lua_State *L)
   return node_of(L)->platform.vtable->state != NULL;
 }
 
-/* Pushes the text of arguments, with spaces between them. A table is JSON with sorted keys, and 2.0
- * is 2. Raises if one cannot be encoded. */
+/* Joins the arguments from `first` to `last` with spaces, and pushes the result. A table is written
+ * as JSON with sorted keys, and 2.0 as 2. Raises if an argument cannot be encoded. */
 static struct slice push_words(lua_State *L, int first, int last)
 {
   luaL_Buffer b;
@@ -56,7 +56,8 @@ static int is_monitored(lua_State *L)
   return is_checked(L) || node_of(L)->platform.vtable->monitor != NULL;
 }
 
-/* Hands a measure or the readiness to a platform that takes them. */
+/* Passes a measure or a "serving" statement to the simulator, or to the host's monitor. Call it
+ * only if is_monitored. */
 static int report(lua_State *L, enum statement_kind kind, struct slice subject, struct slice value)
 {
   if (is_checked(L))
@@ -87,7 +88,8 @@ static int claim(lua_State *L)
   return state(L, STATEMENT_CLAIM, subject, push_words(L, count, count));
 }
 
-/* A function in place of its result would always hold. */
+/* Checks the arguments of `always` and `sometimes`. Warns if the condition is a function, which is
+ * always true: the script has probably forgotten to call it. */
 static void check_condition(lua_State *L, const char *where)
 {
   if (lua_isfunction(L, 1))
@@ -148,15 +150,15 @@ static int measure(lua_State *L)
   return report(L, STATEMENT_MEASURE, bind_check_slice(L, 1), number);
 }
 
-/* report_serving(part, value): for node.set_serving. The value is "true", or "false" and why.
- * The library has more values: see lua/live/program.lua. */
+/* report_serving(part, value): implements node.set_serving. The value is "true", or "false"
+ * followed by the reason. The library uses more values: see lua/live/program.lua. */
 static int report_serving(lua_State *L)
 {
   const struct slice part = bind_check_slice(L, 1), value = bind_check_slice(L, 2);
   return is_monitored(L) ? report(L, STATEMENT_SERVING, part, value) : 0;
 }
 
-/* suggest(name, values): for node.worth_trying. The values have commas between them. */
+/* suggest(name, values): implements node.worth_trying. The values are separated by commas. */
 static int suggest(lua_State *L)
 {
   const struct slice name = bind_check_slice(L, 1), values = bind_check_slice(L, 2);
@@ -170,15 +172,16 @@ static int declare(lua_State *L)
   return is_checked(L) ? state(L, STATEMENT_HAS, subject, value) : 0;
 }
 
-/* Makes a statement whose value has all arguments after the subject. */
+/* Makes a statement whose subject is the first argument, and whose value is all other arguments,
+ * joined with spaces. */
 static int state_words(lua_State *L, enum statement_kind kind)
 {
   const struct slice subject = bind_check_slice(L, 1);
   return is_checked(L) ? state(L, kind, subject, push_words(L, 2, lua_gettop(L))) : 0;
 }
 
-/* replica(subject, hash, note), stored(subject, number) and counted(subject, number, id): those
- * statements, for the library. */
+/* replica(subject, hash, note), stored(subject, number) and counted(subject, number, id): make the
+ * statements of those names. Only the library calls them. */
 static int replica(lua_State *L)
 {
   return state_words(L, STATEMENT_REPLICA);

@@ -1,4 +1,5 @@
-/* connection.h - the userdata of a connection to NATS, for the files that have its methods. */
+/* connection.h - the userdata of a NATS connection. connection.c and values.c implement its
+ * methods, and connection.c explains its two halves, `requests` and `messages`. */
 #ifndef HEARSAY_LIVE_CONNECTION_H
 #define HEARSAY_LIVE_CONNECTION_H
 
@@ -18,7 +19,7 @@ struct subscription {
   int has_ended;
 };
 
-/* Its strings are in the table that is its user value. */
+/* The strings are kept alive by a table, which is the userdata's user value. */
 struct connection {
   struct servers servers;
 
@@ -29,12 +30,12 @@ struct connection {
   natsConnection *messages; /* NULL while there is no server */
   struct subscription subscriptions[SUBSCRIPTIONS_MAX];
   int subscription_count;
-  natsSock socket; /* of `messages`; -1 once it is closed */
+  natsSock socket; /* the socket of `messages`; -1 once it is closed */
   _Atomic int fd;  /* the socket while it is polled; -1: there is no server now */
   _Atomic int wants_to_write;
   _Atomic int is_detached; /* the library has closed `messages` */
 
-  int64_t openings; /* of both halves together */
+  int64_t openings; /* how often both halves have been opened */
   int64_t heard_us; /* when `messages` last had something to read */
   int failures;     /* tries to connect since the last pause */
   int64_t next_try_us;
@@ -46,11 +47,12 @@ struct connection {
  * values. */
 int connection_push_result(lua_State *L, const char *what, natsStatus status);
 
-/* The server's complaint if a request to this subject has failed for lack of permission, or NULL.
- * The request itself only times out. */
+/* Returns the server's error message if a request to this subject has failed for lack of
+ * permission, or else NULL. The request's own status is only a timeout. */
 const char *connection_denial(const struct connection *c, const char *subject, natsStatus status);
 
-/* Keeps the string at an index for as long as the connection at index 1 lives. NULL for nil. */
+/* Returns the string at a stack index, and keeps it alive for as long as the connection at index 1.
+ * Returns NULL for nil. */
 const char *connection_keep(lua_State *L, int index);
 
 /* The methods in values.c. */

@@ -1,4 +1,5 @@
-/*** What a host needs of its machine: signals, locks, names and its log.
+/*** The functions of the operating system that a host needs: signals, file locks, names and its
+ * log.
  * @module live.os */
 #include "base/system.h"
 #include "bind/bind.h"
@@ -127,7 +128,8 @@ static int write_log(lua_State *L)
   size_t done = 0;
   while (done < text.length && system_poll(&log, 1, patience_us) > 0) {
     const size_t rest = text.length - done;
-    unblock_at(system_clock_us(CLOCK_MONOTONIC) + patience_us, -1); /* others may take the room */
+    /* In case another writer fills the pipe first. */
+    unblock_at(system_clock_us(CLOCK_MONOTONIC) + patience_us, -1);
     const ssize_t count = write(log.fd, text.data + done, rest < PIPE_BUF ? rest : PIPE_BUF);
     unblock_never();
     if (count <= 0)

@@ -1,4 +1,4 @@
-/*** Programs that read and write lines.
+/*** Child processes that read and write lines.
  * @module live.processes */
 #include "bind/bind.h"
 #include "live/live.h"
@@ -7,12 +7,12 @@
 #include <signal.h>
 #include <unistd.h>
 
-enum { END_BYTES = 4096 }; /* what is kept of each end of a line that is too long */
+enum { END_BYTES = 4096 }; /* we keep this much of each end of a line that is too long */
 
 struct program {
   struct process process;
-  char head[END_BYTES]; /* of the line of output that is being skipped */
-  size_t skipped;       /* bytes of that line; 0: there is none */
+  char head[END_BYTES]; /* the start of the overlong line that is being skipped */
+  size_t skipped;       /* the bytes skipped of that line; 0 if there is no such line */
 };
 
 static struct process *new_process(lua_State *L)
@@ -43,11 +43,12 @@ static int start(lua_State *L)
   struct process *p = new_process(L);
   if (process_start(p, words, &e) != 0)
     return bind_push_result(L, -1, &e);
-  lines_init(&p->lines[PROCESS_OUT], SIZE_MAX); /* `out` bounds them */
+  lines_init(&p->lines[PROCESS_OUT], SIZE_MAX); /* `out` limits the length of a line */
   return 1;
 }
 
-/*** Our own standard input and output, as if the program that started this one were a process.
+/*** Wraps our own standard input and output as a process, so that we can talk to our parent as we
+ * do to a child.
  * @treturn process */
 static int parent(lua_State *L)
 {
@@ -119,7 +120,7 @@ static void skip_if_too_long(struct program *p)
   (void)lines_take(lines, rest.length - END_BYTES, &rest);
 }
 
-/*** The next line of its output.
+/*** Returns the next line of the program's standard output.
  * @treturn[1] string without newline; or nil when there is none now
  * @treturn[2] string the beginning of a line of more than 64 MiB
  * @treturn[2] string its end
@@ -144,7 +145,7 @@ static int out(lua_State *L)
   return 3;
 }
 
-/*** The next line of its diagnostics.
+/*** Returns the next line of the program's standard error.
  * @treturn string without newline; or nil when there is none now */
 static int err(lua_State *L)
 {
@@ -155,7 +156,7 @@ static int err(lua_State *L)
   return 1;
 }
 
-/*** Its process id.
+/*** Returns the program's process id.
  * @treturn integer 0 once it has ended */
 static int pid(lua_State *L)
 {
@@ -188,7 +189,7 @@ static int kill_process(lua_State *L)
   return 0;
 }
 
-/*** How it ended.
+/*** Returns how the program has ended.
  * @treturn string such as "exited with status 1"; or nil while its output is open */
 static int ended(lua_State *L)
 {

@@ -16,7 +16,7 @@ static const char *after_scheme(const char *url)
   return end != NULL ? end + strlen("://") : url;
 }
 
-/* The host and port of a URL, and what follows. */
+/* Returns the part of a URL from its host on, without the scheme and the login. */
 static const char *host_of(const char *url)
 {
   const char *at = strrchr(after_scheme(url), '@');
@@ -56,7 +56,8 @@ static const char *current_url(const struct servers *servers)
                                 : servers->given[servers->current];
 }
 
-/* Writes the current server's URL. If it has no login, it gets the first one that was given. */
+/* Writes the URL with which to connect to the current server. If that server's URL has no login, we
+ * use the first login among the given URLs. */
 static void write_url(const struct servers *servers, char *url, size_t size)
 {
   const char *server = current_url(servers);
@@ -67,8 +68,8 @@ static void write_url(const struct servers *servers, char *url, size_t size)
                  (int)(host_of(login) - after_scheme(login)), after_scheme(login), host_of(server));
 }
 
-/* Whether the server has closed the socket during the handshake. The library has only OpenSSL's
- * reason as text, and a reset has none. */
+/* Returns whether the server has closed the socket during the TLS handshake. The library reports
+ * only OpenSSL's reason, as text, and for a reset connection that reason is "(null)". */
 static int has_hung_up(void)
 {
   const char *why = nats_GetLastError(NULL);
@@ -89,7 +90,7 @@ static natsStatus connect_in_time(natsOptions *options, natsConnection **connect
   return has_hung_up() ? NATS_CONNECTION_CLOSED : s;
 }
 
-/* Requires a certificate for the host of a URL. */
+/* Makes the library require a certificate that names the host of a URL. */
 static natsStatus expect_host(natsOptions *options, const char *url)
 {
   char name[URL_BYTES];
@@ -128,7 +129,8 @@ natsStatus servers_connect(struct servers *servers, natsOptions *options,
   natsStatus s = configure(servers, options);
   if (s != NATS_OK)
     return s;
-  /* After a failed handshake the library would try the servers that this untrusted one names. */
+  /* With TLS, ignore the servers that this server advertises. Otherwise the library would try them
+   * after a failed handshake, although their names come from an untrusted server. */
   (void)natsOptions_SetIgnoreDiscoveredServers(options, servers_require_tls(servers));
   s = connect_in_time(options, connection);
   /* Servers advertise IP addresses, which certificates rarely list. So, like the library, we also

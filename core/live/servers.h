@@ -6,13 +6,14 @@
 
 enum { SERVERS_MAX = 64, URL_BYTES = 4096 };
 
-/* A ring of the given servers, and then the advertised ones. It owns only `advertised`. */
+/* The servers that we try in rotation: first those that the user has given, then those that the
+ * cluster has advertised. The struct owns only `advertised`. */
 struct servers {
   const char *given[SERVERS_MAX]; /* the user's URLs */
   int given_count;
   char **advertised; /* the URLs of the cluster's other servers */
   int advertised_count;
-  int current;                           /* a position in the ring */
+  int current;                           /* an index into the rotation */
   const char *credentials, *authorities; /* files, or NULL */
   const char
     *certified; /* the URL whose host the current server's certificate must name, or NULL */
@@ -25,7 +26,8 @@ void servers_advance(struct servers *servers);
 
 int servers_require_tls(const struct servers *servers);
 
-/* Adds TLS and the credentials to new options. TLS is slow here: it parses all authorities. */
+/* Adds TLS and the credentials to new options. With TLS this is slow, since it parses all CA
+ * certificates. */
 natsStatus servers_secure(const struct servers *servers, natsOptions *options);
 
 /* Connects to the current server within a few seconds. Sets its URL, login and host in the options.

@@ -1,4 +1,5 @@
-/* A thread polls the deadline, so that setting it costs no system call on the path of a message. */
+/* A separate thread polls the deadline. So setting a deadline needs no system call, which matters
+ * on the path of a message. */
 #include "live/unblock.h"
 
 #include "base/system.h"

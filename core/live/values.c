@@ -11,7 +11,7 @@ static struct connection *check(lua_State *L)
   return bind_check_self(L, CONNECTION_TYPE);
 }
 
-/* The subject of a key. It stays on the stack. */
+/* Pushes the subject of a key, and returns it. It is valid while it stays on the stack. */
 static const char *push_subject(lua_State *L, const char *key)
 {
   const struct connection *c = check(L);
@@ -29,7 +29,8 @@ int values_use_bucket(lua_State *L)
   return 0;
 }
 
-/* The limit that the last put has reached, or NULL. A stream's limits have no codes of their own. */
+/* Returns the name of the limit at which the last put has failed, or NULL. A stream's limits have
+ * no error codes of their own, so we match the error's text. */
 static const char *reached_limit(jsErrCode code)
 {
   const char *text = nats_GetLastError(NULL);
@@ -44,7 +45,8 @@ static const char *reached_limit(jsErrCode code)
   return strstr(text, "maximum messages exceeded") != NULL ? "the stream's max_msgs" : NULL;
 }
 
-/* Whether another put came first. NATS 2.11 adds codes for one that it is still replicating. */
+/* Returns whether a put has failed because another put came first. NATS 2.11 adds codes for an
+ * earlier put that is still being replicated. */
 static int is_conflict(int code)
 {
   enum { SAME_ID_IN_FLIGHT = 10158, SAME_KEY_IN_FLIGHT = 10164 };
@@ -77,7 +79,7 @@ static int push_put_error(lua_State *L, const char *subject, natsStatus status, 
  * @treturn[2] string what went wrong; nil: there is no value */
 int values_get(lua_State *L)
 {
-  natsMsg *message = NULL; /* the key's last one; its sequence number is the revision */
+  natsMsg *message = NULL; /* the key's last message; its sequence number is the revision */
   const struct connection *c = check(L);
   const char *subject = push_subject(L, luaL_checkstring(L, 2));
   jsErrCode code = 0;
@@ -95,12 +97,13 @@ int values_get(lua_State *L)
 
 /*** Puts a value.
  *
- * Replicated servers before 2.10 check the revision before consensus, so two puts at one revision
- * could both succeed. But they drop a second message with the same id. So the id contains the
- * revision. Later servers must get no id: they remember that of a failed put, which blocks the key.
+ * Before NATS 2.10, replicated servers check the revision before consensus, so two puts at the same
+ * revision could both succeed. But those servers drop a second message with the same message id, so
+ * we send an id that contains the revision. Later servers must get no id, since they remember the
+ * id of a failed put, and would then refuse every put at that revision.
  * @tparam string key
  * @tparam string value
- * @tparam[opt] integer revision which the key must have; 0: none
+ * @tparam[opt] integer revision the revision that the key must have; 0 if it must not exist
  * @tparam[opt] boolean needs_id whether a server may be older than 2.10
  * @treturn[1] integer the new revision
  * @treturn[2] boolean false the key has another revision

@@ -1,6 +1,7 @@
-/* A tool of the build: embed [--compile] FILE.. prints the C source of the files inside the
- * executable, see embedded.h. One more file, `id`, has a hash of them all. --compile adds the
- * bytecode of the modules, which fits only an executable with the same Lua as this tool. */
+/* A build tool. `embed [--compile] FILE..` prints C source that contains the files for the
+ * executable's bundle; see embedded.h. It adds a file called `id`, with a hash of all the others.
+ * --compile also adds the bytecode of the modules, which works only in an executable that has the
+ * same Lua as this tool. */
 #include "base/bundle.h"
 #include "base/hash.h"
 #include "base/lz.h"
@@ -75,8 +76,8 @@ static int append_code(lua_State *L, const void *data, size_t length, void *code
   return bytes_append(code, data, length);
 }
 
-/* Compiles a module under the name that it has in the executable. One with a syntax error gets no
- * code, so that `require` reports the error as it does in a clone. */
+/* Compiles a module under the name that it has in the executable. A module with a syntax error gets
+ * no bytecode, so that `require` reports the error as it does in a clone. */
 static int compile(const char *path, struct slice source, struct bytes *code)
 {
   lua_State *L = luaL_newstate();
@@ -97,7 +98,8 @@ static int embed_file(const char *path, int compiles, uint64_t *hash)
   struct slice source = {content.data, content.length};
   if (result == 0 && compiles && is_module(path))
     result = compile(path, source, &code);
-  if (result == 0 && source.length > 0) { /* some systems cannot open an empty one */
+  /* Skip empty files: some systems cannot open them from memory. */
+  if (result == 0 && source.length > 0) {
     result = print_entry(path, source, (struct slice){code.data, code.length});
     *hash = hash_bytes(source.data, source.length, hash_bytes(path, strlen(path), *hash));
   }

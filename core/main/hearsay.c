@@ -54,7 +54,8 @@ int main(int argc, char **argv)
   bundle_use(embedded_files);
   if (strcmp(command, "--supervise") == 0)
     return supervise(argc, argv);
-  if (strcmp(slash == NULL ? argv[0] : slash + 1, "node") == 0) /* by a link of that name */
+  /* Started through a link called node. */
+  if (strcmp(slash == NULL ? argv[0] : slash + 1, "node") == 0)
     return node_main(argc, argv, bind_all_modules);
   if (strcmp(command, "node") != 0 && strcmp(command, "live") != 0)
     return program_run("sim.main", argc, argv, bind_all_modules);

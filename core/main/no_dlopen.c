@@ -1,6 +1,6 @@
-/* For the statically linked executable, which has these in place of dlopen and dlerror (--wrap).
- * Those would load the machine's C library, which may be another version, and no module would find
- * Lua's symbols. */
+/* Replacements for dlopen and dlerror in the statically linked executable (the linker's --wrap).
+ * The real dlopen would load the machine's C library, which may be a different version, and a
+ * loaded module would not find Lua's symbols. */
 #include <stddef.h>
 
 #pragma GCC diagnostic ignored "-Wmissing-prototypes" /* only the linker knows the wrappers */

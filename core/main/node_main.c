@@ -22,7 +22,7 @@ static void print_type(void *ctx, struct slice type)
   console_print(stdout, type);
 }
 
-/* Calls the chunk at 2. */
+/* Runs the script's chunk, which is at stack index 2, with the script's arguments. */
 static int run_plain(lua_State *L)
 {
   const struct options *c = lua_touserdata(L, 1);
@@ -64,7 +64,7 @@ static int plain(const struct options *c, const struct state_options *state, str
 /* For --trace: lua/cli/trace.lua formats the messages, in a separate Lua state. */
 struct trace {
   struct node *node;
-  lua_State *L; /* has the formatter at 1; NULL: tracing is off */
+  lua_State *L; /* has the formatter at index 1; NULL if tracing is off */
 };
 
 static int make_function(lua_State *L)

@@ -1,4 +1,5 @@
-/* No files, for the ./live of a clone. The installed one has them inside it. */
+/* An empty bundle, for ./live in a clone. The installed executable is linked with the real bundle
+ * instead. */
 #include "main/embedded.h"
 
 const struct bundle_file embedded_files[] = {{0}};

@@ -1,9 +1,10 @@
-/* supervise.h - the supervisor inside the one executable. The Makefile compiles its main function
- * under this name. Linking it costs 70 kB; a static copy as a file inside would cost 900. */
+/* supervise.h - the supervisor as a part of the executable `hearsay`. The Makefile compiles its
+ * main function under the name below. Linking it in costs 70 kB, while bundling a static executable
+ * would cost 900 kB. */
 #ifndef HEARSAY_MAIN_SUPERVISE_H
 #define HEARSAY_MAIN_SUPERVISE_H
 
-/* Is NULL in a build without the supervisor. */
+/* A weak symbol, which is NULL in a build without the supervisor. */
 int supervisor_main(int count, char **words) __attribute__((weak));
 
 #endif
