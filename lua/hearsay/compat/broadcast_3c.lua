@@ -1,5 +1,5 @@
---- The old version of challenges/broadcast_3c.lua, which had the parameter `policy` up to release
---- f38f7161.
+--- The old version of challenges/broadcast_3c.lua. Up to release f38f7161, that script had a
+--- parameter `policy`.
 
 local node = require "hearsay"
 

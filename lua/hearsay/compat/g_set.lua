@@ -1,4 +1,5 @@
---- The methods that hearsay.crdt.g_set had in release 94863cd. They forward to hearsay.seen.
+--- The methods that hearsay.crdt.g_set had in release 94863cd. Each calls the method of the same
+--- name on the underlying hearsay.seen set.
 -- @module hearsay.compat.g_set
 
 local old = {}

@@ -44,8 +44,8 @@ for policy, names in pairs({
   end
 end
 
---- Starts `direct` with its old options. `backup` also runs anti_entropy on the same values, with
---- that many seconds as its window.
+--- Starts the policy `direct` with its old options. If the option `backup` is above 0, this also
+--- runs the policy anti_entropy on the same values, with a window of `backup` seconds.
 ---@param start fun(options: table): table
 ---@param options table
 ---@return table spread
@@ -58,8 +58,9 @@ function old.direct(start, options)
   return spread
 end
 
---- Starts `hub` with its old options. `patience` is `timeout`, counted in windows. The hub also
---- sends to any leaf to which it has sent nothing for `keepalive` seconds.
+--- Starts the policy `hub` with its old options. `patience` sets today's `timeout`, but is measured
+--- in windows instead of seconds. With `keepalive`, the hub sends a message to any leaf to which it
+--- has sent nothing for that many seconds.
 ---@param start fun(options: table): table
 ---@param options table
 ---@return table spread

@@ -1,12 +1,14 @@
 --- challenges/kafka_5c.lua with the parameters of release 94863cd, and with its files on disk.
 --
--- Offsets and watermark are those of today's script. `acks` says when a send is answered: "none",
--- at once; "majority", when that many nodes have it; "all", when polls at every node show it.
+-- Offsets and the watermark work as in today's script. `acks` says when a send is answered: at once
+-- ("none"), when a majority has the message ("majority"), or when every node's polls show it
+-- ("all").
 --
--- A node without a disk cannot know which offsets it gave out before a restart. So it accepts
--- messages only when all others have sent what they have, and then skips `leap` values of its
--- clock. With `durable` a node announces a message, and its clock, only after a sync. After a
--- restart it waits for nobody. With `keep` it drops committed messages below the watermark.
+-- A node without a disk cannot know which offsets it assigned before a restart. So it accepts
+-- messages only after all other nodes have sent it their messages, and then advances its clock by
+-- `leap`. With `durable`, a node announces a message and its clock only after a sync, so it need
+-- not wait for other nodes after a restart. With `keep`, a node drops old committed messages that
+-- are below the watermark.
 -- @module hearsay.compat.kafka_5c
 
 local kafka = require "hearsay.kafka"
@@ -17,18 +19,23 @@ local sorted = require "hearsay.sorted"
 
 local DEFAULTS = {
   window = 0.11, acks = "none", most = 200, durable = false, keep = math.huge, leap = 1 << 20,
-  segment = 0, -- a log is one file now
+  segment = 0, -- ignored, because a log is no longer split into segment files
 }
 
 local parameters, box, place
 local logs = log.new()
-local memo = log.new() -- its key "clock" has the clock at which this node began to serve
-local clock, settled, is_serving = 0, 0, false -- all messages up to `settled` are on disk
+-- A log that stores, under "clock", the logical clock at which this node began to accept sends.
+local memo = log.new()
+-- All of this node's messages up to the clock value `settled` are on disk.
+local clock, settled, is_serving = 0, 0, false
 local serving = node.condition()
 local given = {} -- {clock, entry} of the messages that wait for the disk, oldest first
-local clocks, shown = {}, {} -- by node id: its clock, and up to which clock its polls reach
-local committed, consumed = {}, {} -- keys with a commit in this window: here, and at any node
-local unanswered = {} -- {clock, offset, msg} of the sends that wait for all nodes, oldest first
+-- By node id: the node's logical clock, and the highest clock value that its polls show.
+local clocks, shown = {}, {}
+-- The keys whose offset was committed in the current window: at this node, and at any node.
+local committed, consumed = {}, {}
+-- {clock, offset, msg} of each send whose reply waits until all nodes show it, oldest first.
+local unanswered = {}
 
 ---@param by_id table<string, integer>
 ---@return integer
@@ -40,7 +47,7 @@ local function lowest(by_id)
   return low
 end
 
----@return integer # the clock that every node has passed
+---@return integer # the lowest logical clock among all nodes; polls show messages only up to it
 local function watermark()
   clocks[node.id] = is_serving and settled or -1
   return lowest(clocks)
@@ -93,7 +100,8 @@ local function take(entry)
   end
   clock = math.max(clock, offset // #node.ids)
   if logs:insert(key, offset, message) and offset % #node.ids == place then
-    box:add(entry) -- our own, from before a restart: some nodes may lack it
+    -- This node created the entry before a restart, so resend it: some nodes may lack it.
+    box:add(entry)
   end
 end
 
@@ -126,7 +134,9 @@ local function recover()
   for _, key in ipairs(logs:keys()) do
     clock = math.max(clock, (logs:last(key) or 0) // #node.ids)
   end
-  for i, entry in ipairs(all_entries(true)) do -- nobody knows which of them arrived before a kill
+  -- Resend all of our own entries, since we cannot know which reached the other nodes before the
+  -- restart.
+  for i, entry in ipairs(all_entries(true)) do
     given[i] = { clock = 0, entry = entry }
   end
 end

@@ -1,6 +1,6 @@
---- Supports links whose messages a script handles itself, without `link.on`. No `link_ack` arrives
---- for flow control, so each message carries all unconfirmed values that the transport can take,
---- and the link's repair does not run.
+--- Supports links whose messages a script handles itself, without `link.on`. The peer then sends no
+--- `link_ack`, which flow control and repair both need. So each message simply carries all
+--- unconfirmed values, up to the size limit of the transport.
 -- @module hearsay.compat.link
 
 local flow = require "hearsay.flow"
@@ -9,7 +9,8 @@ local senders = require "hearsay.gossip.link.sender"
 
 local old = {}
 
---- Sets `from` and `version` of the next message, and returns its values.
+--- Returns the values for the next message, and writes the range of set versions that they cover to
+--- `body.from` and `body.version`.
 ---@param sender hearsay.gossip.Sender
 ---@param body table
 ---@return any[] values senders.NO_VALUES if there are none

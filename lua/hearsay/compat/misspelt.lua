@@ -1,6 +1,6 @@
---- Handles scripts that write `neighbors` for `neighbours` where hearsay.internal.spelling cannot
---- make one an alias of the other: in a user's own policy, or after a script has stored an empty
---- table in `neighbors`.
+--- Handles scripts that write `neighbors` for `neighbours`. hearsay.internal.spelling normally
+--- makes the two fields aliases. This module covers the two cases where that is impossible: a
+--- gossip policy that the user wrote, and a script that has stored an empty table in `neighbors`.
 
 local dispatch = require "hearsay.dispatch"
 local graph = require "hearsay.gossip.graph"
@@ -23,8 +23,8 @@ local has_warned = false
 ---@param name string
 ---@return boolean
 local function mentions(object, name)
-  -- In bytecode a string follows its length, so a longer string that contains the name does not
-  -- match.
+  -- Bytecode stores each string after its length. We search for the length and the name together,
+  -- so that a longer string that contains the name does not match.
   local dumped = string.char(0x80 | (#name + 1)) .. name
   for _ = 0, MAX_CLASSES do
     if type(object) ~= "table" then
@@ -32,7 +32,7 @@ local function mentions(object, name)
     end
     for key, value in next, object do
       local is_lua, code = pcall(string.dump, value, true)
-      -- We add take_topology.
+      -- Skip take_topology, because the library adds that method; it is not the user's code.
       if is_lua and key ~= "take_topology" and code:find(dumped, 1, true) then
         return true
       end
@@ -97,10 +97,10 @@ local function search_files(policy)
   return has_american, false
 end
 
---- Returns a function that copies a spread's neighbours to the spelling that it lacks, and updates
---- that copy on each call. If a policy's code uses both spellings, they mean different things, so
---- nothing is copied. `neighbors` is set only if the searched code uses it, since another module
---- may own that field.
+--- Returns a function that keeps the fields `neighbours` and `neighbors` of a gossip object equal,
+--- by copying the field that was set to the other field. If the policy's code uses both spellings,
+--- they mean different things, so nothing is copied. `neighbors` is written only if the script or
+--- the policy mentions it, since another module may use that field for something else.
 ---@param spread table
 ---@param policy table a policy that the user wrote
 ---@return function
@@ -108,7 +108,7 @@ local function filler(spread, policy)
   local has_american = uses(spread, policy, "neighbors")
   local has_british = uses(spread, policy, "neighbours")
   local is_wanted, may_own = true, false
-  if not has_american then -- the methods may call local functions that use it
+  if not has_american then -- the policy's methods may call local functions that use `neighbors`
     is_wanted, may_own = search_files(policy)
   end
   if has_american and has_british or may_own and not has_british then
@@ -139,18 +139,20 @@ local function check(spread, policy)
   end
 end
 
---- After the running code has finished, warns if `neighbors` seems to be meant as `neighbours`.
+--- Schedules a check for when the current task has finished or waits. The check warns if the script
+--- seems to have written `neighbors` where it meant `neighbours`.
 ---@param object table
 ---@param policy? table the user's policy that created the object
 function misspelt.check_soon(object, policy)
-  pcall(node.after, 0, function() -- a hint must not raise, even at the memory limit
+  -- A failed warning must not raise an error, even at the memory limit.
+  pcall(node.after, 0, function()
     pcall(spelling.fill)
     pcall(check, object, policy)
   end)
 end
 
---- Keeps both spellings up to date in the spread of a user's own policy, whenever the graph
---- changes.
+--- Keeps `neighbours` and `neighbors` equal whenever the graph changes. `spread` is the object that
+--- the `start` function of a user-written policy returned.
 ---@param spread table
 ---@param policy table
 function misspelt.follow(spread, policy)

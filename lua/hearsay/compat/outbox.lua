@@ -7,13 +7,15 @@ local node = require "hearsay"
 local rename = require "hearsay.compat.rename"
 local take_options = require "hearsay.take_options"
 
-local EXTRA = "hearsay.outbox.extra" -- the only key of an entry that carries the result of `extra`
+-- The result of the `extra` callback travels as an outbox entry with this single key.
+local EXTRA = "hearsay.outbox.extra"
 
 local OPTIONS = { extra = { "function" }, limit = { "number", above = 0 } }
 
 local old = {}
 
---- Separates the script's own entries from the entries that carry a result of `extra`.
+--- Separates the script's own outbox entries from the special entries that carry a result of the
+--- sender's `extra` callback.
 ---@param entries any[]
 ---@return any[] # the entries of the script
 ---@return table? # the result of `extra`, if it is the last entry of the list
@@ -28,8 +30,9 @@ local function split(entries)
   return own, extra
 end
 
---- Starts an outbox that appends the result of `extra` to the entries of each window. Without the
---- option `snapshot`, it keeps all entries, so that it can resend them to a restarted peer.
+--- Starts an outbox that calls the option `extra` once per window, and sends its result after that
+--- window's entries. Without the option `snapshot`, the outbox keeps all entries, so that it can
+--- resend them to a restarted peer.
 ---@param start fun(options: table): table
 ---@param options table
 ---@return table outbox
@@ -63,7 +66,8 @@ function old.start(start, options)
   end
 
   box.limit = given.limit or box.limit
-  box.backlog = math.huge -- only a restarted peer may get an entry twice
+  -- Never replace a long queue by a snapshot, since only a restarted peer may get an entry twice.
+  box.backlog = math.huge
   function box:add(entry)
     local position = add(self, entry)
     if not options.snapshot then
@@ -72,7 +76,8 @@ function old.start(start, options)
     return position
   end
   function box:connect(peer, session)
-    self.options.snapshot = (peer.session or 0) > 0 and replay or nil -- only after a restart
+    -- Send a snapshot only to a peer that has restarted.
+    self.options.snapshot = (peer.session or 0) > 0 and replay or nil
     connect(self, peer, session)
   end
   function box:tick()
@@ -177,7 +182,8 @@ function old.is_ready(box)
     local peer = box.peers[id]
     if not peer.was_complete then
       is_ready = false
-      -- The message that said so may have been lost. Greet the peer, which always replies.
+      -- The peer's last message, which would show that we have caught up, may have been lost. Send
+      -- the peer an empty message, to which it always replies.
       if peer.session > 0 and node.now() - (peer.greeted_at or -math.huge) >= box.options.retry then
         peer.greeted_at = node.now()
         node.send(id, { type = box.options.name, session = box.session, of = 0, from = 0,
@@ -188,7 +194,8 @@ function old.is_ready(box)
   return is_ready
 end
 
---- Whether a peer has said that it knew an earlier session of this node.
+--- Whether this node has restarted. It learns this when a peer reports that it knew an earlier
+--- incarnation of this node.
 ---@param box table
 ---@return boolean
 function old.is_restarted(box)

@@ -14,21 +14,23 @@ local NAMES = {
   ["txn_root_pointer.lua"] = { linger = "window" },
 }
 
---- For each script, the parameters that select its old version, which is a module of
---- hearsay.compat.
+--- For each script, the parameters that only its old version understands. Passing any of them runs
+--- that old version, which is a module of hearsay.compat.
 local OLD_VERSIONS = {
   ["broadcast_3c.lua"] = { policy = true },
   ["kafka_5c.lua"] = { acks = true, durable = true, keep = true, leap = true, most = true,
     segment = true },
 }
 
---- For each script, the current replacement for its old parameters.
+--- For each script, what to run instead of passing the old parameters. The note in the log quotes
+--- this advice.
 local TODAY = {
   ["broadcast_3c.lua"] = "challenges/broadcast_3d.lua with policy= and topology=given",
   ["kafka_5c.lua"] = "challenges/variants/kafka_5c_durable.lua, on a new data folder",
 }
 
--- Reports that an old version runs, both in the log and to sim.diagnosis.old_programs.
+-- Reports that an old version of a script is running instead of the current one. The report goes to
+-- the node's log and to the simulator (sim.diagnosis.old_programs).
 ---@param script string the script's path
 ---@param file string
 ---@param name string the old parameter
@@ -41,8 +43,9 @@ local function announce(script, file, name)
     json.encode({ file = file, program = program, text = text }, true))
 end
 
---- Looks up a parameter that a script does not know. If it selects an old version, this raises a
---- function as an error, and the host runs that function instead of the rest of the script.
+--- Looks up a parameter that the current script does not have. If the parameter requires the
+--- script's old version, this raises an error whose value is a function. The runtime catches that
+--- error, and runs the function instead of the rest of the script.
 ---@param script string the script's path
 ---@param name string? a parameter that the script does not have
 ---@param ... string all arguments of the script

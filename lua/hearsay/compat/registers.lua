@@ -11,7 +11,8 @@ local PART = 100 -- writes per part
 
 local old = {}
 
---- Cuts a unit into parts, {writes, part, of}.
+--- Splits a list of writes into parts of at most 100 writes. Each part is a table with the fields
+--- `writes`, `part` (its number) and `of` (the number of parts). A single part has only `writes`.
 ---@param unit table[]
 ---@return table[]
 function old.parts(unit)
@@ -26,7 +27,8 @@ function old.parts(unit)
   return parts
 end
 
---- Receives the next part from a sender, and merges the whole unit when its last part arrives.
+--- Receives the next part of a sender's list of writes. When the last part arrives, merges all of
+--- the writes into the registers together.
 ---@param values table the registers
 ---@param src string
 ---@param part table
@@ -34,7 +36,8 @@ end
 function old.take(values, src, part)
   values.open_units = values.open_units or {}
   local number, count, open = part.part or 1, part.of or 1, values.open_units[src]
-  registers.new():merge(part.writes) -- raises if they are not writes
+  -- Validate the part by merging it into scratch registers, which raises an error for a bad write.
+  registers.new():merge(part.writes)
   if number ~= 1 and not (open and number == open.part + 1 and count == open.of) then
     error(errors.new("malformed_request",
       "expected the next part of a unit, or the first, got " .. brief(part)), 0)
