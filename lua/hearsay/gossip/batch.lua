@@ -42,7 +42,7 @@ local OPTIONS = {
 ---@field stop fun(self: hearsay.gossip.batch.Batch, on_batch: fun(id: string), on_add: function?)
 ---   stops sending, so that another policy can take over. `on_batch` is called with the sender of
 ---   each batch that still arrives, and `on_add` is called after each new value from a client
----@field wake_successor function|false the `on_add` that was passed to `stop`
+---@field wake_successor function|false after `stop`, called for each new value from a client
 local Batch = {}
 Batch.__index = Batch
 Batch.__hearsay_data = false

@@ -37,7 +37,8 @@ local own = require "hearsay.internal.own"
 local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
 
-local KEPT = 2 -- heartbeats for which a value stays cached after its last announcement
+-- Heartbeats for which a value stays cached after its last announcement, to answer late requests.
+local KEPT = 2
 local JITTER = 0.05
 
 local OPTIONS = {
@@ -106,7 +107,7 @@ local function outsiders(self, count)
 end
 
 ---@param self hearsay.gossip.gossipsub.Mesh
----@return string[] ids of the values that are still announced
+---@return string[] ids the ids of the values that are recent enough to be announced
 local function recent_ids(self)
   local ids, history = {}, self.history
   for age = 1, math.min(#history, self.options.windows) do
@@ -258,7 +259,7 @@ function Mesh:add(value)
   if self.values:has(value) then
     return false
   end
-  resize_mesh(self) -- the first heartbeat may not have come yet
+  resize_mesh(self) -- the mesh is still empty if the first heartbeat has not happened yet
   self.count = self.count + 1
   take(self, ("%s/%s/%d"):format(node.id, link.session(), self.count), value)
   return true

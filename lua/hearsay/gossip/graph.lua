@@ -16,7 +16,8 @@ local spelling = require "hearsay.internal.spelling"
 
 local graph = {}
 
-local CHECKED = 300 -- the first node checks a topology message in clusters up to this size
+-- In clusters up to this size, the first node checks the graph of a topology message for defects.
+local CHECKED = 300
 
 --- Validates the option `topology`. Returns the lower-case name of a built-in graph, and any other
 --- graph unchanged.
@@ -82,7 +83,8 @@ end
 
 ---@param spread table
 local function follow_given(spread)
-  -- Messages already handled, since the script may call take_topology too.
+  -- The topology messages that were already handled. Both the library and the script may call
+  -- take_topology with the same message.
   local taken = setmetatable({}, { __mode = "k" })
   function spread.take_topology(_, msg)
     local given = msg.body.topology
@@ -134,9 +136,10 @@ function graph.on_change(fn)
   end)
 end
 
---- Sets `spread.neighbours` once the graph is known. Then calls two methods, if the spread has
---- them: `set_hops` with the number of hops across the graph, and `set_centre` with the centre of a
---- star, or nil. Also adds the method `take_topology` to the spread.
+--- Sets `spread.neighbours` once the graph is known. `spread` is the object that a gossip policy's
+--- `start` returned. If it has a method `set_hops`, that is called with the graph's diameter in
+--- hops. If it has `set_centre`, that is called with the centre of a star, or nil for any other
+--- graph. This function also adds the method `take_topology` to `spread`.
 ---@param spread table
 ---@param wanted hearsay.internal.graph.Wanted? from graph.read
 function graph.follow(spread, wanted)

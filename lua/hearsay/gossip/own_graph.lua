@@ -35,7 +35,7 @@ local function is_file(wanted)
   return type(wanted) == "string" and not require("hearsay.internal.graph").name_of(wanted)
 end
 
---- Tells the simulator about the graph: see sim.graph.declared.
+--- Tells the simulator which graph the script has chosen; sim.graph.declared reads this.
 ---@param wanted hearsay.internal.graph.Wanted
 function own_graph.declare(wanted)
   dispatch.declare("own topology", "true")
@@ -49,7 +49,8 @@ function own_graph.declare(wanted)
   end
 end
 
--- Raises a failure if the graph cannot be built.
+-- Builds the graph, and returns what this node needs to know about it. Raises a failure (see
+-- hearsay.internal.failure) if the graph cannot be built.
 ---@param wanted hearsay.internal.graph.Wanted
 ---@param needs_hops boolean
 ---@return hearsay.gossip.graph.Part
@@ -57,7 +58,8 @@ local function build(wanted, needs_hops)
   local graphs, files = require "hearsay.internal.graph", require "hearsay.internal.script_files"
   local from = graphs.name_of(wanted) and node.id or node.ids[1]
   if is_file(wanted) then
-    if not pcall(io.output) then -- the sandbox refuses it
+    -- io.output raises an error in the sandbox, where a script cannot read files.
+    if not pcall(io.output) then
       return require("hearsay.internal.failure").need((dispatch.graphs or {})[wanted],
         "a sandboxed script has no files, and init did not bring this graph")
     end
@@ -69,9 +71,9 @@ local function build(wanted, needs_hops)
     centre = needs_hops and graphs.centre(built.neighbours, node.ids) or nil }
 end
 
--- Declares the graph that this node has built, so that sim.diagnosis.graphs can compare the nodes.
--- The simulator keeps only the first declaration of each subject, so the subject includes a hash of
--- the value.
+-- Reports the graph that this node has built to the simulator, so that sim.diagnosis.graphs can
+-- check that all nodes built the same graph. The simulator keeps only the first report with a given
+-- key, so the key includes a hash of the report.
 ---@param wanted hearsay.internal.graph.Wanted
 ---@param title string
 ---@param part hearsay.gossip.graph.Part
@@ -87,7 +89,8 @@ local function declare_part(wanted, title, part)
   dispatch.declare(("built graph %x"):format(hash), text)
 end
 
---- Builds the graph, and returns this node's part of it. Raises an error if it cannot be built.
+--- Builds the graph, and returns this node's view of it, such as its neighbours. Raises an error if
+--- the graph cannot be built.
 ---@param wanted hearsay.internal.graph.Wanted
 ---@param needs_hops boolean
 ---@return hearsay.gossip.graph.Part

@@ -51,8 +51,8 @@ local take_options = require "hearsay.take_options"
 local transfer = require "hearsay.internal.transfer"
 
 local JITTER = 0.25 -- as a fraction of the window
-local FIRST_GRAFT = 1024 -- max bytes of ids in the first graft to a neighbour
-local GROWTH = 8 -- factor by which that limit grows after each complete answer
+local FIRST_GRAFT = 1024 -- max bytes of value ids in the first request (graft) for missing values
+local GROWTH = 8 -- factor by which the size limit of a graft grows after a full graft is answered
 
 local OPTIONS = {
   policy = { "string" },
@@ -74,18 +74,20 @@ local OPTIONS = {
 ---@class hearsay.gossip.plumtree.Plumtree: hearsay.gossip.spread
 ---@field options hearsay.gossip.plumtree.start.options
 ---@field ids hearsay.seen.seen the ids of the values, which this node announces
----@field entries table<string, any[]> by id: {id, value, root}. The root is the node that got the
----   value from a client
+---@field entries table<string, any[]> maps each value's id to {id, value, root}. The root is the
+---   node that got the value from a client
 ---@field senders table<string, string?> by id: the neighbour that sent the value first
----@field trees table<string, { parent: string?, is_pruned: table<string, true?> }> by root
+---@field trees table<string, { parent: string?, is_pruned: table<string, true?> }> this node's
+---   links in each spanning tree, by the id of the tree's root
 ---@field missing hearsay.gossip.plumtree.Missing[] announced values that we wait for, oldest first
 ---@field missed table<string, hearsay.gossip.plumtree.Missing?> the items of `missing`, by id
 ---@field links table
----@field repairs hearsay.internal.transfer.Transfers sends and receives the answers to grafts
----@field repaired_at number when a part of an answer to a graft last arrived
----@field has_more table<string, true?> the neighbours from which we want more values than fitted in
----   our last graft
----@field graft_bytes integer how many bytes of ids the next graft may carry
+---@field repairs hearsay.internal.transfer.Transfers carries the missing values that a node has
+---   requested with `plum_graft`
+---@field repaired_at number when values that we requested with `plum_graft` last arrived
+---@field has_more table<string, true?> the neighbours from which we want more values than our last
+---   `plum_graft` had room to request
+---@field graft_bytes integer how many bytes of ids the next `plum_graft` may carry
 ---@field is_waiting boolean whether a timer is set to check the missing values
 local Plumtree = {}
 Plumtree.__index = Plumtree
@@ -143,8 +145,9 @@ function Plumtree:is_neighbour(id)
   return false
 end
 
--- Returns this node's part of the tree for a root's values, and creates it on first use. `parent`
--- is the neighbour from which this node expects these values.
+-- Returns this node's links in the spanning tree for the values that originate at `root`, and
+-- creates the record on first use. `parent` is the neighbour from which this node expects these
+-- values.
 ---@param root string
 ---@return { parent: string?, is_pruned: table<string, true?> }
 function Plumtree:tree(root)
@@ -152,7 +155,8 @@ function Plumtree:tree(root)
   return self.trees[root]
 end
 
--- Stores an entry and, if it is new, forwards it over the eager links of its root's tree.
+-- Stores an entry {id, value, root}. If it is new, forwards it to the neighbours that have not
+-- pruned their link from the root's tree, except the sender.
 ---@param entry any[]
 ---@param from? string
 ---@return boolean # whether it is new
@@ -172,9 +176,10 @@ function Plumtree:keep(entry, from)
   return true
 end
 
--- Stores the entries from a neighbour, and prunes a link for each duplicate. If two neighbours send
--- the same value, we keep the link to the parent. Always pruning the later sender could prune every
--- link while several values are in flight.
+-- Stores the entries from a neighbour. A duplicate means that two neighbours send us the same
+-- values, so we prune the link to one of them, and keep the link to our parent in the tree. If we
+-- always pruned the later sender, then values that race along different paths could prune every
+-- link.
 ---@param from string
 ---@param list any[]
 ---@param is_graft? boolean
@@ -249,8 +254,9 @@ function Plumtree:next_holder(missing)
   end
 end
 
--- Sends grafts for the values that were announced more than `timeout` ago and are still missing.
--- Forgets the values that have arrived, and those that no neighbour holds any more.
+-- Sends `plum_graft` requests for the values that were announced at least `timeout` seconds ago and
+-- are still missing. Stops tracking the values that have arrived, or that no neighbour holds any
+-- more.
 function Plumtree:graft()
   local holders, wanted, still = {}, {}, {}
   local bytes, max_bytes = {}, math.min(self.graft_bytes, flow.limit()) -- by holder
@@ -280,7 +286,8 @@ function Plumtree:graft()
   self.missing = still
 end
 
--- Answers a graft: sends the requested values, and makes the link eager again for their roots.
+-- Answers `plum_graft`: sends the requested values, and resumes forwarding to that neighbour all
+-- values that originate at the same nodes.
 ---@param to string
 ---@param list any[] ids
 function Plumtree:give(to, list)

@@ -59,9 +59,10 @@ function policies.foreign_options(name, given)
   return found
 end
 
---- Returns the given options that the chosen built-in policy lacks, but that the script's default
---- policy lists in its `OPTIONS`. gossip.start drops these options, so that an argument can replace
---- the user's policy with a built-in policy.
+--- Finds options that were meant for a script's own policy, when an argument has replaced that
+--- policy with a built-in one. Returns the given options that the script's default policy lists in
+--- its `OPTIONS`, but that the built-in policy lacks. gossip.start drops them instead of raising an
+--- error.
 ---@param name string? the chosen built-in policy; if nil, the result is empty
 ---@param given table
 ---@param default any the default of the script's parameter `policy`
@@ -103,7 +104,8 @@ local function can_require(name)
   return false
 end
 
--- Loads a user's policy from a file or a module, only once, as require does. Its errors propagate.
+-- Loads a user's policy from a file or a module. Like require, it loads each name only once. Errors
+-- in the policy's code propagate to the caller.
 ---@param name string
 ---@return any # nil if there is no such file or module
 local function load_own(name)

@@ -4,7 +4,7 @@
 local flow = require "hearsay.flow"
 
 local SUMMARY_BYTES = 25
--- Ranges per request: the lower limit, and the initial number.
+-- How many hash ranges one request asks about: at least, and at first.
 local MIN_RANGES, FIRST_RANGES = 16, 256
 local TRIES = 4
 
@@ -27,11 +27,11 @@ function reconcile.ranges(count)
   return ranges
 end
 
---- Asks a peer for summaries until all ranges are settled, and then drops the values that the peer
---- has from the backlog. Blocks the calling task. The number of ranges in a request doubles after
---- an answer, and shrinks after a failure.
+--- Compares our set with a peer's, by asking the peer for summaries of hash ranges until no range
+--- is in doubt. Then drops the values that the peer has from the backlog. Blocks the calling task.
+--- The number of ranges in a request doubles after an answer, and shrinks after a failure.
 ---@param backlog hearsay.Backlog a backlog on which `begin` has been called
----@param open integer[] the ranges that are not settled yet
+---@param open integer[] the hash ranges that still have to be compared
 ---@param ask fun(ranges: integer[]): string? returns the peer's summaries, or nil without an answer
 ---@return boolean # false if the peer does not answer; the backlog is then unchanged
 function reconcile.run(backlog, open, ask)

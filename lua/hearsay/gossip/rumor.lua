@@ -36,11 +36,13 @@ local OPTIONS = {
 }
 
 ---@class hearsay.gossip.rumor.start.options
----@field k? number (default 3) useless pushes after which a node stops; the mean without `counter`
+---@field k? number (default 3) a node stops after this many useless pushes; if `counter` is false,
+---   this is only the average
 ---@field period? number (default 1) seconds between pushes; must exceed a round trip
----@field feedback? boolean (default true) whether the receiver replies that it knew the value or
----   not
----@field counter? boolean (default true) true counts the useless pushes; false stops at random
+---@field feedback? boolean (default true) whether the receiver replies to say if it already knew
+---   the value
+---@field counter? boolean (default true) if true, a node stops after `k` useless pushes in a row;
+---   if false, it stops with probability 1/`k` after each useless push
 ---@field grace? number (default 0) seconds after a value first arrives during which further copies
 ---   still count as useful
 

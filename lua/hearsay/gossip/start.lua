@@ -59,7 +59,8 @@ return function(options)
   local name, durable, guess = policies.name_of(options.policy), own.durable, nil
   own.policy, own.topology, own.durable = nil, nil, nil
   if durable ~= nil and policy.stores_values ~= nil then
-    setmetatable(own, { __index = { durable = durable } }) -- so take_options does not refuse it
+    -- Let the policy read `durable`, but hide it from `pairs`, or take_options would reject it.
+    setmetatable(own, { __index = { durable = durable } })
   elseif durable ~= nil and not name then
     guess = require("hearsay.compat.durable_option")(own, durable)
   end
@@ -67,7 +68,8 @@ return function(options)
   drop_options(own, policies.options_of_default(name, own, (dispatch.defaults or {}).policy), name)
   local start = wanted and wanted ~= "star" and policy.start_without_star or policy.start
   local has_started, spread = pcall(start, own)
-  if not has_started then -- an error about an option should point to the script's line
+  -- Re-raise an error about an option so that it names the script's call of gossip.start.
+  if not has_started then
     local text = tostring(spread):match("gossip%.start: .*")
     if text then
       error(with_own_options(text), 2)

@@ -5,9 +5,10 @@ local node = require "hearsay"
 
 local storage = {}
 
---- Returns a wrapper of a spread whose `add` writes the value to disk first. Values loaded from the
---- disk are normally added and spread like new values. If the policy has `repairs` set, its links
---- compare sets with their peers instead.
+--- Wraps the object that a policy's `start` returned, so that `add` writes each value to disk
+--- first. Values loaded from the disk are normally added and gossiped like new values. If the
+--- policy has `repairs` set, its links first compare sets with their peers, and send only what is
+--- missing.
 ---@param spread table
 ---@param policy table
 ---@return table
@@ -20,14 +21,17 @@ function storage.wrap(spread, policy)
   local store = require("hearsay.durable").set("gossip.log", spread.values,
     function(value) return spread:add(value) end, policy.repairs and on_load or nil)
   local function add(_, value)
-    local is_new, err = store:add(value) -- a tail call would hide a missing colon from the host
+    -- Not a tail call, which would remove the stack frame that the runtime needs to explain a call
+    -- without a colon.
+    local is_new, err = store:add(value)
     return is_new, err
   end
   return setmetatable({ add = add }, { __index = spread, __newindex = spread })
 end
 
 --- Checks a policy that is expected to store its values itself. Warns after init if the node has
---- opened no log, unless the policy declares `stores_values` and hearsay.kv is loaded.
+--- not opened a log file. There is no warning if the policy declares `stores_values` and hearsay.kv
+--- is loaded, since the values may then be in a key-value store.
 ---@param policy table
 function storage.check(policy)
   local function check()

@@ -41,7 +41,8 @@ function failover.is_lost(self, peer)
 end
 
 --- Makes the peer this node's hub, and forgets the previous hub's schedule. The peer may be this
---- node itself. Any other new hub gets an up in the next round, even if there are no new values.
+--- node itself. Otherwise this node sends the new hub a `hub_up` message in the next round, even if
+--- there are no new values.
 ---@param self hearsay.gossip.hub.Rounds
 ---@param peer table a link
 function failover.follow(self, peer)
@@ -52,7 +53,8 @@ function failover.follow(self, peer)
   peer:greet()
 end
 
---- Follows the next node in rank if the current hub is lost. Called at the start of each round.
+--- Switches to the next node in rank if the current hub seems unreachable. Called at the start of
+--- each round.
 ---@param self hearsay.gossip.hub.Rounds
 function failover.on_tick(self)
   if failover.is_lost(self, self.hub) then
@@ -61,7 +63,8 @@ function failover.on_tick(self)
   end
 end
 
---- Follows the sender of a message if it ranks before the current hub and does not count as lost.
+--- Makes the sender of a message this node's hub, if the sender ranks before the current hub and
+--- does not seem unreachable.
 ---@param self hearsay.gossip.hub.Rounds
 ---@param peer table a link
 function failover.on_message(self, peer)

@@ -1,15 +1,19 @@
---- Hurrying: shorter windows while nodes are late.
+--- Shortens the hub's window while messages or timers are late.
 --
--- On a busy machine an up can miss its tick, and its values would then wait for another window. To
--- detect this, an up names the tick that it is meant for, in its field `aim`. When an up or the
--- hub's own tick is late, the hub *hurries*: it divides its window by the option `hurry`, until
--- nothing has been late for ten full windows. Its downs announce the shorter window to the leaves.
+-- The hub sends values to its leaves once per window, at its *tick*. On a busy machine, a leaf's
+-- `hub_up` message can arrive after the tick that it was meant for, and its values would then wait
+-- for another window. To detect this, the message names that tick in its field `aim`. When a
+-- `hub_up` or the hub's own tick is late, the hub *hurries*: it divides its window by the option
+-- `hurry`, until nothing has been late for ten full windows. The hub announces the shorter window
+-- in its `hub_down` messages.
 
 local node = require "hearsay"
 local timing = require "hearsay.gossip.hub.timing"
 
-local TICK_ERROR = 1e-4 -- seconds: timers count whole microseconds, so times are rounded
-local HURRY_WINDOWS = 10 -- windows without anything late, after which the hub stops hurrying
+-- Tolerance in seconds for comparing tick times, which are rounded to whole microseconds.
+local TICK_ERROR = 1e-4
+-- The hub returns to its full window after this many windows in which nothing was late.
+local HURRY_WINDOWS = 10
 
 local hurry = {}
 
@@ -18,8 +22,8 @@ local function note_lateness(self)
   self.hurry_until = node.now() + HURRY_WINDOWS * self.options.window
 end
 
---- Chooses the length of the next window. The hub calls this at each tick. A tick counts as late if
---- it is delayed by more than the margin.
+--- Chooses the length of the next window. The hub calls this each time its timer fires. If the
+--- timer was more than `margin` seconds late, the hub uses a shorter window for a while.
 ---@param self hearsay.gossip.hub.Rounds
 ---@param late number seconds by which this tick is late
 function hurry.on_tick(self, late)
@@ -29,9 +33,10 @@ function hurry.on_tick(self, late)
   self.window = self.options.window / (node.now() < self.hurry_until and self.options.hurry or 1)
 end
 
---- Makes the hub hurry if an up has missed its tick. If the leaf still uses the full window, the
---- hub also moves its next tick forward, to at most `margin` seconds from now. If the leaf already
---- uses the shorter window, its values wait for the next regular tick.
+--- Shortens the hub's window if a leaf's `hub_up` message has arrived after the hub's tick (its
+--- periodic send) that the message was meant for. If the leaf still uses the full window, the hub
+--- also moves its next tick forward, to at most `margin` seconds from now. If the leaf already uses
+--- the shorter window, its values wait for the next regular tick.
 ---@param self hearsay.gossip.hub.Rounds
 ---@param body table
 function hurry.on_up(self, body)

@@ -1,4 +1,4 @@
---- Setup: the options, the state, and the start of the rounds.
+--- Sets up the hub policy: checks its options, creates its state, and starts its periodic rounds.
 --
 -- Only a star has a hub. On any other graph, and until the graph is known, hearsay.gossip.batch
 -- spreads the values.
@@ -10,7 +10,7 @@ local seen = require "hearsay.seen"
 local take_options = require "hearsay.take_options"
 local timing = require "hearsay.gossip.hub.timing"
 
-local QUIET = 1 -- seconds until a leaf's first tick, at which it greets its hub
+local QUIET = 1 -- seconds until a leaf's timer first fires, and the leaf first contacts its hub
 local FIELDS = { next = "number", time = "number", echo = "number?", window = "seconds?",
   aim = "number?", centre = "string?" }
 
@@ -24,13 +24,15 @@ local OPTIONS = {
 }
 
 ---@class hearsay.gossip.hub.Rounds
----@field here table the link that stands for this node; nil until the rounds begin
+---@field here table this node's own entry in `links`; nil until the rounds begin
 ---@field hub table the link to the current hub; equal to `here` if this node is the hub
 ---@field centre? string the id of the star's centre; nil if the centre is the first node
----@field window number the current seconds between ticks; less than the option while hurrying
+---@field window number the current seconds between rounds; less than the option `window` while the
+---   hub is making up for late messages
 ---@field delay number the estimated one-way delay between this node and the hub, in seconds
 ---@field deviation number the smoothed mean deviation of the delay samples, in seconds
----@field aim? number the time, on the hub's clock, of the tick that the next up is meant for
+---@field aim? number the time, on the hub's clock, of the hub's round that this leaf's next
+---   `hub_up` message should arrive in time for
 ---@field times table<string, number> the field `time` of the last message from each node
 ---@field [string] any
 
@@ -43,12 +45,13 @@ function setup.options(options)
   return take_options("gossip.start", OPTIONS, options)
 end
 
--- Creates the state of the rounds, and registers the handlers of ups and downs.
+-- Creates the state of the hub policy, and registers the handlers of `hub_up` (leaf to hub) and
+-- `hub_down` (hub to leaf) messages.
 ---@param class table the metatable with the methods of hearsay.gossip.hub
 ---@param options table
 ---@param values table a set of hearsay.seen
----@param on_star? fun(centre: string) called with the star's centre when an up or a down arrives
----   before this node has begun its rounds
+---@param on_star? fun(centre: string) called with the star's centre when a `hub_up` or `hub_down`
+---   arrives before this node has begun its rounds
 ---@return hearsay.gossip.hub.Rounds
 local function new(class, options, values, on_star)
   local self = setmetatable({ options = options, values = values, delay = 0, deviation = 0,

@@ -1,21 +1,24 @@
---- Timing: makes a leaf's up arrive just before the hub's tick.
+--- Times a leaf's `hub_up` message so that it arrives just before the hub's tick, the moment in
+--- each window at which the hub sends.
 --
--- Each down says when the next tick is. The leaf estimates the delay from the round trip, as TCP
--- does (RFC 6298, section 2), and sends that much earlier. Nodes need no shared clock.
+-- Each `hub_down` message says when the hub's next tick is. The leaf estimates the network delay
+-- from the round trip, as TCP does (RFC 6298, section 2), and sends that much earlier. Nodes need
+-- no shared clock.
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
 local timing = {}
 
--- Rounds to microseconds, which are shorter in a message and faster to encode.
+-- Rounds a time to whole microseconds, so that its JSON is shorter and faster to encode.
 ---@param seconds number
 ---@return number
 local function rounded(seconds)
   return (seconds * 1e6 + 0.5) // 1 / 1e6
 end
 
---- Returns the fields that an up or a down carries in addition to those of the link:
+--- Returns the timing fields of a `hub_up` or `hub_down` message. A node's *tick* is its periodic
+--- send.
 ---
 ---     next     the seconds until the sender's next tick
 ---     time     the sender's clock
@@ -37,8 +40,9 @@ function timing.fields(self, peer)
   }
 end
 
---- Schedules the next tick, and cancels the previous timer. Each tick calls this function. The
---- timer repeats, so the rounds continue even if an error ends a tick before that call.
+--- Schedules this node's next tick (its periodic send), and cancels the previous timer. Each tick
+--- calls this function to schedule the following one. The timer is a repeating one, so that the
+--- ticks continue even if an error aborts a tick before it gets here.
 ---@param self hearsay.gossip.hub.Rounds
 ---@param wait number seconds until the tick
 function timing.plan(self, wait)
@@ -50,8 +54,8 @@ function timing.plan(self, wait)
   end
 end
 
---- Updates a leaf's estimate of the one-way delay. The sample is half of the round-trip time that
---- the `echo` of a down shows.
+--- Updates a leaf's estimate of the one-way delay to the hub. The sample is half of the round-trip
+--- time, which the leaf computes from the field `echo` of a `hub_down` message.
 ---@param self hearsay.gossip.hub.Rounds
 ---@param body table
 function timing.measure(self, body)
@@ -61,9 +65,10 @@ function timing.measure(self, body)
   self.delay, self.is_in_step = 0.875 * before + 0.125 * sample, true
 end
 
---- Reschedules a leaf's tick after a down, so that its next up arrives just before a tick of the
---- hub. The leaf subtracts two delays: the down has taken one, and the up will take another. If the
---- new schedule would postpone a pending up by more than half a window, the leaf sends it at once.
+--- Reschedules a leaf's timer when a `hub_down` message arrives, so that the leaf's next `hub_up`
+--- reaches the hub just before the hub sends again. The leaf subtracts the one-way delay twice:
+--- once for the `hub_down`, and once for the `hub_up`. If the new schedule would postpone a pending
+--- `hub_up` by more than half a window, the leaf sends it at once.
 ---@param self hearsay.gossip.hub.Rounds
 ---@param body table
 function timing.align(self, body)

@@ -6,26 +6,29 @@ local node = require "hearsay"
 local own = require "hearsay.internal.own"
 
 ---@class hearsay.gossip.Group
----@field mode "one_set"|"two_sets"|"no_repair" see hearsay.gossip.link
----@field set hearsay.seen.seen the set whose new values are sent as news
----@field into hearsay.seen.seen the set to which incoming news is added
----@field whole hearsay.seen.seen the set that repairs compare and fill
+---@field mode "one_set"|"two_sets"|"no_repair" whether repairs use the same set as ordinary
+---   messages, use another set, or are disabled; see hearsay.gossip.link
+---@field set hearsay.seen.seen the set whose new values the links send in ordinary messages
+---@field into hearsay.seen.seen the set that receives the values of incoming ordinary messages
+---@field whole hearsay.seen.seen the set that a repair compares with the peer's, to fill in missing
+---   values
 ---@field links table<string, hearsay.gossip.Link?> by node id; indexing creates a missing link
 ---@field list hearsay.gossip.Link[] the links that have been created so far
 ---@field recovered integer the last version of `whole` that came from the disk or from a repair
----@field old integer the values of `set` up to this version count as old
+---@field old integer the values of `set` up to this version are old enough to be sent by a repair
 ---@field next_old integer the value that `old` will get at its next update
 ---@field aged_at number when `old` was last replaced
 ---@field first_versions integer[] by the peer's place in node.ids: the version of `set` when the
 ---   link was created, or when it last noticed that the peer had restarted
 
---- Tracks which versions of a peer's news have arrived. The news skips the values that the peer's
---- repair sends, so `parts` tracks those values separately.
+--- Tracks which of a peer's values have arrived in ordinary messages. Those messages skip any
+--- values that the peer sends in a repair (a bulk catch-up), so `parts` tracks such values
+--- separately.
 ---@class hearsay.gossip.Inbox: hearsay.internal.arrivals.Arrivals
----@field complete_to integer the highest version that the peer has sent in a message without
----   `link_owes`, that is, while it had no repair outstanding
----@field parts? { attempt: integer, arrivals: hearsay.internal.arrivals.Arrivals } tracks the
----   parts that have arrived from the latest attempt of the peer's repair
+---@field complete_to integer the highest version that the peer has sent while it had no unfinished
+---   repair for us. Such messages lack the field `link_owes`
+---@field parts? { attempt: integer, arrivals: hearsay.internal.arrivals.Arrivals } tracks which
+---   messages of the peer's latest repair attempt have arrived
 
 --- The fields of a link, whose methods are in link.lua. link.all documents the first five fields.
 ---@class hearsay.gossip.Link
@@ -35,17 +38,18 @@ local own = require "hearsay.internal.own"
 ---@field confirmed integer
 ---@field sent_at number
 ---@field group hearsay.gossip.Group
----@field kind? string the policy's name for its last message; nil until it has sent one
----@field type string the type of that message on the wire, which may have the prefix "hearsay."
----@field sender hearsay.gossip.Sender sends the news; created on first use, as is the inbox
+---@field kind? string the message type that the policy last sent on this link; nil before the first
+---@field type string `kind` as it appears on the wire, where it may have the prefix "hearsay."
+---@field sender hearsay.gossip.Sender chooses the values of ordinary messages; created on first use
 ---@field repair? hearsay.gossip.Repair
 ---@field ["hearsay.inbox"] hearsay.gossip.Inbox
 ---@field ["hearsay.delivery"] "paced"|"unpaced"
----@field told integer the latest ack that we have sent in a message of the policy
----@field answered integer the highest ack that the peer has sent in a message of its policy
----@field waits_since? number since when our values have been unconfirmed; see Link:silence
+---@field told integer the version of the peer's set that we last acknowledged in a policy message
+---@field answered integer the highest version of our set that the peer has acknowledged in a policy
+---   message, as opposed to a `link_ack`
+---@field waits_since? number when we began to wait for the peer to confirm values; see Link:silence
 ---@field lags_since? number when the link first noticed that old values were still unsent
----@field has_restarted? boolean whether the peer has had an earlier session
+---@field has_restarted? boolean whether this node has seen the peer restart
 ---@field is_compared? boolean whether the policy compares the sets before it sends
 ---@field new_body fun(self: hearsay.gossip.Link): table
 ---@field publish fun(self: hearsay.gossip.Link)
@@ -70,7 +74,7 @@ end
 ---@param link hearsay.gossip.Link
 ---@param body table the body of the message to acknowledge
 ---@param got integer the version to acknowledge
----@param attempt? integer the number of the attempt, if the message is a part of a repair
+---@param attempt? integer if the message belongs to a repair, the number of that repair attempt
 ---@param must_stop? boolean tells the peer to stop its repair and wait for another turn
 function groups.send_ack(link, body, got, attempt, must_stop)
   local stamp = body.link_stamp

@@ -1,4 +1,5 @@
---- Decides which values of a link are no longer news, and hands them over to its repair.
+--- Decides when a link stops sending values in ordinary messages (*news*), and hands them over to
+--- its *repair*, which compares the two nodes' sets and sends only the difference.
 ---
 --- Sending news costs no round trip, but each neighbour sends its own copy. That is acceptable for
 --- fresh values, and too costly for many old ones.
@@ -7,15 +8,18 @@ local channel = require "hearsay.internal.channel"
 local node = require "hearsay"
 
 local WORTH_REPAIRING = 4096 -- a repair is worthwhile if more bytes than this are unsent
-local WORTH_COMPARING_AGAIN = 32 << 10 -- bytes; applies instead if the policy compares the sets
-local OLD = 2 -- seconds between updates of `group.old`; a value becomes old at its second update
+-- The threshold in bytes that replaces WORTH_REPAIRING if the policy compares the sets itself.
+local WORTH_COMPARING_AGAIN = 32 << 10
+-- Seconds between updates of `group.old`; a value counts as old from the second update after it was
+-- added.
+local OLD = 2
 local SILENT = 4 -- seconds without an ack after which the peer counts as silent
 local SLOW = 10 -- seconds that old values may wait on a congested link before a repair
 
 local handover = {}
 
--- Asks the link's repair to send the versions (from, to] of the whole set. Creates the repair if
--- the link has none.
+-- Asks the link's repair to send the peer the values of `group.whole` with the versions (from, to].
+-- Creates the repair if the link has none.
 ---@param link hearsay.gossip.Link
 ---@param from integer
 ---@param to integer
@@ -25,8 +29,9 @@ local function want(link, from, to, needs_turn)
   link.repair:want(from, to, needs_turn)
 end
 
--- Moves the unconfirmed news up to `version` from the link's sender to its repair. In the mode
--- two_sets, the versions of the two sets are unrelated, so the repair covers the whole set.
+-- Makes the link's repair responsible for the unconfirmed values up to `version`, so that ordinary
+-- messages no longer carry them. In the mode two_sets, the repair works on another set, whose
+-- versions are unrelated to `version`, so the repair must cover all of that set.
 ---@param link hearsay.gossip.Link
 ---@param version integer
 ---@param needs_turn boolean
@@ -46,7 +51,7 @@ end
 ---@param to integer
 ---@param bytes integer
 ---@return boolean exceeds
----@return boolean are_several whether they exceed the limit and there is more than one value
+---@return boolean are_several whether the range exceeds `bytes` and holds more than one value
 local function exceeds(link, from, to, bytes)
   local backlog = link.sender.backlog
   if backlog:next(from) >= to then
@@ -69,8 +74,9 @@ function handover.if_many(link, version, needs_turn)
   end
 end
 
---- Called for each new link. In the mode two_sets, values that were recovered before the link
---- existed are not in the set of news, so a repair must send them.
+--- Called for each new link. In the mode two_sets, values loaded from the disk or received in a
+--- repair are not in the set that ordinary messages send. If there are such values already, this
+--- requests a repair to send them.
 ---@param link hearsay.gossip.Link
 function handover.after_creation(link)
   if link.group.mode == "two_sets" and link.group.recovered > 0 then
@@ -78,7 +84,8 @@ function handover.after_creation(link)
   end
 end
 
---- Called when the peer's session changes. Requests a repair of the whole set in two cases:
+--- Called when the peer's session id changes, which normally means that the peer has restarted.
+--- Requests a repair of the whole set in two cases:
 ---
 --- * In the mode two_sets, the news alone cannot refill a restarted peer.
 --- * A repair was unfinished. The change may be only a late message from an earlier session. The
@@ -93,16 +100,18 @@ function handover.after_restart(link, was_repairing)
   end
 end
 
---- Called when the whole set's values after version `before` came from the disk, or from another
---- link's repair. The peer may have them already, so they go to this link's repair. With one set,
---- a link that has not sent yet, or whose policy compares the sets itself, decides that later.
+--- Called when this node has gained the values after version `before` from its disk, or from
+--- another peer's repair. This link's peer may have them already, so a repair should compare the
+--- sets first. In the mode one_set, the decision is postponed if the link has not sent a message
+--- yet, or if its policy compares the sets itself.
 ---@param link hearsay.gossip.Link
 ---@param before integer
 function handover.after_recovery(link, before)
   local version = #link.group.whole
   if link.group.mode == "two_sets" then
     want(link, before, version, true)
-  -- Otherwise the first message or the policy decides.
+  -- In the mode one_set, skip a link that has not sent yet, since before_first_message will decide
+  -- for it. Also skip a link whose policy compares the sets itself.
   elseif link.kind and not link.is_compared then
     want(link, before, version, true)
     link.sender:drop(before, version)
@@ -110,9 +119,11 @@ function handover.after_recovery(link, before)
   end
 end
 
--- Decides on a repair before the link's first message to this session of the peer. All values from
--- before the link met that session count as old. A single large value justifies a repair only after
--- a restart or a recovery: otherwise it may be a new cluster's first value, which no peer has yet.
+-- Decides whether to start a repair, just before the link's first message to a new or restarted
+-- peer. Every value that this node had before it learned of that peer counts as old. A single large
+-- value justifies a repair only if the peer has restarted or this node has recovered values.
+-- Otherwise it may be a new cluster's first value, which no peer has yet, so comparing would save
+-- nothing.
 ---@param link hearsay.gossip.Link
 local function before_first_message(link)
   local group = link.group
@@ -126,9 +137,10 @@ local function before_first_message(link)
   end
 end
 
--- Decides on a repair while old values are still unsent. If the link is idle or its peer is silent,
--- other nodes may be about to send the peer the same values, so the repair needs a turn. A link
--- that is only congested first gets SLOW seconds to grow its window, and its repair needs no turn.
+-- Decides whether to start a repair when the link still has old values to send. If the link is idle
+-- or the peer is not acking, other nodes may be about to send the peer the same values, so the
+-- repair must wait for the peer to give it a turn. A link that is only congested first gets SLOW
+-- seconds to grow its window, and its repair then starts without waiting for a turn.
 ---@param link hearsay.gossip.Link
 ---@param now number
 local function while_lagging(link, now)
@@ -142,7 +154,7 @@ local function while_lagging(link, now)
 end
 
 --- Updates which values count as old, and hands them over to the repair if that is worthwhile. The
---- link calls this before each paced message of the policy.
+--- link calls this before each flow-controlled message of the policy.
 ---@param link hearsay.gossip.Link
 function handover.before_send(link)
   local group, now = link.group, node.now()

@@ -1,4 +1,5 @@
---- The receiving side of a link's repair: answers comparisons, and merges the parts that arrive.
+--- The receiving side of a link's repair, in which a peer sends this node the values that it lacks.
+--- Answers the peer's requests to compare sets, and merges the values that arrive.
 
 local arrivals = require "hearsay.internal.arrivals"
 local backlog = require "hearsay.backlog"
@@ -9,9 +10,10 @@ local MAX_WAIT = 10 -- seconds that a request may wait for a turn
 
 local receiver = {}
 
---- Answers `link_compare` with the size of our set and summaries of the requested ranges. If the
---- request has `patience`, the peer needs a turn first. We wait up to that many seconds for a free
---- turn, and reply `is_busy` if there is none.
+--- Answers `link_compare` with the size of our set and summaries of the requested hash ranges. If
+--- the request has the field `patience`, the peer also asks for a turn, that is, for permission to
+--- repair our set. We wait up to `patience` seconds for a free turn, and reply `is_busy` if there
+--- is none.
 ---@param src string
 ---@param body table
 ---@return table reply
@@ -31,7 +33,8 @@ function receiver.answer_comparison(src, body)
   return reply
 end
 
---- Handles `link_done`, which ends the sender's turn.
+--- Handles `link_done`, by which a peer says that it has finished repairing our set. This frees the
+--- peer's turn for another peer.
 ---@param src string
 ---@param body table
 function receiver.end_turn(src, body)
@@ -41,7 +44,7 @@ function receiver.end_turn(src, body)
   end
 end
 
--- Adds the values of a part to the whole set. Returns how many were new.
+-- Adds the values of a repair message to the set under repair. Returns how many were new.
 ---@param link hearsay.gossip.Link
 ---@param values any[]
 ---@param has_turn boolean
@@ -52,14 +55,17 @@ local function merge(link, values, has_turn)
   if is_one_set then
     link:skip(before)
   end
-  -- A slow link's repair has no turn, and its values count as news.
+  -- A repair without a turn only means that the link is slow, not that this node was out of date.
+  -- Our other peers may lack its values too, so with one set we forward them as ordinary new
+  -- values.
   if has_turn or not is_one_set then
     groups.note_recovered(whole, before, link.id)
   end
   return count
 end
 
---- Merges the values of a part. Acks the part, unless a later attempt has begun.
+--- Merges the values of one message (a *part*) of the peer's repair. Acknowledges the message,
+--- unless the peer has since begun a newer repair attempt.
 ---@param link hearsay.gossip.Link
 ---@param body table the part; its field `link_repair` is {attempt, from, version, has_turn}
 ---@param is_for_us boolean false if the part was meant for an earlier session of this node

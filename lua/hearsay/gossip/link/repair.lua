@@ -27,14 +27,17 @@ local scope = require "hearsay.scope"
 local senders = require "hearsay.gossip.link.sender"
 local turns = require "hearsay.gossip.link.turns"
 
-local ALL = { 1 } -- the range that covers all hashes
+local ALL = { 1 } -- a list with the single hash range that covers the entire set
 local DIFFERENCE_BYTES = 75 -- the estimated bytes of summaries needed to find one difference
 local SAMPLE_BYTES = 4096 -- how many bytes of values we sample to estimate their mean size
-local FIRST_WAIT, MAX_WAIT = 1, 4 -- seconds that one request waits for a turn
--- Seconds without new values after which a peer's repair of our set counts as over.
+-- Seconds that the peer may hold our request while other nodes are repairing it: at first, and at
+-- most.
+local FIRST_WAIT, MAX_WAIT = 1, 4
+-- We assume that other nodes have finished repairing our own set once they have added no value to
+-- it for this many seconds.
 local FILL_GAP = 2
 
---- A range of versions of the whole set.
+--- A range of consecutive values, by version, in the set that a repair sends.
 ---@class hearsay.gossip.Span
 ---@field from integer the span begins after this version
 ---@field to integer the last version in the span
@@ -42,13 +45,14 @@ local FILL_GAP = 2
 
 ---@class hearsay.gossip.Repair
 ---@field link hearsay.gossip.Link
----@field set hearsay.seen.seen the whole set
+---@field set hearsay.seen.seen the set whose values the repair sends
 ---@field state "idle"|"wanted"|"offered"|"waiting"|"comparing"|"sending"|"closed"
 ---@field wanted? hearsay.gossip.Span the values for the next attempt
 ---@field taken? hearsay.gossip.Span the values that the current attempt is comparing or sending
 ---@field attempt? integer the number of the latest attempt that reached the state "sending"
 ---@field flow? hearsay.flow.Flow the flow control of the latest attempt
----@field sender? hearsay.gossip.Sender sends the parts; set when the state becomes "sending"
+---@field sender? hearsay.gossip.Sender sends the missing values; set when the state becomes
+---   "sending"
 local Repair = {}
 Repair.__index = Repair
 
@@ -62,7 +66,7 @@ function repair.new(link)
   return setmetatable({ link = link, set = link.group.whole, state = "idle" }, Repair)
 end
 
---- Widens the span of the next attempt to include the versions (from, to].
+--- Adds the versions (from, to] to the range of values that the next repair attempt will cover.
 ---@param from integer
 ---@param to integer
 ---@param needs_turn boolean
@@ -75,21 +79,22 @@ function Repair:want(from, to, needs_turn)
   end
 end
 
----@return boolean # whether the repair is waiting for a message of the policy, or for its ack
+---@return boolean # whether the repair is waiting to start. It starts when the policy has sent a
+---   message and the peer has acked it
 function Repair:is_pending()
   return self.state == "wanted" or self.state == "offered"
 end
 
---- The link calls this for each message with news. While the repair is pending, that message must
---- ask for an ack, because the ack starts the attempt.
+--- Records that the link is sending an ordinary message, whose ack will start a repair attempt. The
+--- link calls this for each such message, and must ask for an immediate ack while `is_pending`.
 function Repair:offer()
   if self.state == "wanted" then
     self.state = "offered"
   end
 end
 
---- Starts an attempt in a new task if the state is "offered". The link calls this for each
---- `link_ack` of news.
+--- Starts a repair attempt in a new task, if the repair was waiting for an ack. The link calls this
+--- whenever the peer answers an ordinary message with a `link_ack`.
 ---@param size integer the number of values in the peer's set
 function Repair:begin(size)
   if self.state == "offered" then
@@ -109,7 +114,8 @@ end
 -- Sends `link_compare`, and waits for the reply. Returns nil if the request fails, the repair is
 -- closed, or the reply comes from another session of the peer.
 ---@param ranges integer[]
----@param wait? number seconds that the request may wait for a turn; nil if it asks for none
+---@param wait? number seconds that the peer may wait for other nodes' repairs to finish before it
+---   replies; nil if this request does not ask for a turn
 ---@return table?
 function Repair:ask(ranges, wait)
   local link = self.link
@@ -122,9 +128,10 @@ function Repair:ask(ranges, wait)
   return reply
 end
 
--- Waits until our set is as large as the peer's, or no repair has added to it for FILL_GAP seconds.
--- A peer with a larger set may be about to repair ours, and comparing before that would cost a
--- summary for each value that we lack.
+-- Waits while other nodes may still be repairing our own set. Returns when our set is as large as
+-- the peer's, or when no repair has added to it for FILL_GAP seconds. Comparing the sets earlier
+-- would be wasteful, since each value that we lack is a difference that takes extra summaries to
+-- locate.
 ---@param size integer the number of values in the peer's set
 function Repair:wait_until_filled(size)
   local ours, began_at = turns.of(self.set), node.now()
@@ -133,7 +140,8 @@ function Repair:wait_until_filled(size)
   end
 end
 
---- Asks the peer for a turn, if the span needs one, and repeats the request while the peer is busy.
+--- Sends the first `link_compare`. If other nodes may be repairing the same peer, the request also
+--- asks for a turn (permission to send), and is repeated while the peer replies that it is busy.
 ---@return table? reply has the size and the summary of the peer's set; nil if the request failed
 function Repair:wait_for_turn()
   local wait = self.wanted.needs_turn and FIRST_WAIT or nil
@@ -145,8 +153,9 @@ function Repair:wait_for_turn()
   return reply and math.type(reply.size) == "integer" and reply or nil
 end
 
--- Whether comparing the sets is likely to cost fewer bytes than sending the whole span. At best a
--- comparison saves the values that the peer may have. It costs summaries for each of the others.
+-- Whether comparing the sets is likely to cost fewer bytes than just sending all values in `span`.
+-- At best, a comparison saves sending the values that the peer already has. But it costs about
+-- DIFFERENCE_BYTES of hash summaries to locate each value that the peer lacks.
 ---@param backlog hearsay.Backlog
 ---@param span hearsay.gossip.Span
 ---@param unknown integer how many values the peer has besides those that it has confirmed to us
@@ -175,8 +184,9 @@ function Repair:compare(backlog, summary)
   end)
 end
 
--- If an attempt has ended before it could send, returns its span to `wanted`. The ack of the
--- policy's next probe starts another attempt.
+-- Cleans up after a repair attempt that ended before it sent any values. Puts the attempt's range
+-- of values back into `wanted`. A new attempt starts when the peer next answers an ordinary message
+-- with a `link_ack`.
 function Repair:retry_later()
   if self.state == "waiting" or self.state == "comparing" then
     if self.taken then
@@ -186,8 +196,8 @@ function Repair:retry_later()
   end
 end
 
--- Runs an attempt as a task. The state leaves "offered" here and not in `begin`, because a limit of
--- the node may end the task before it starts.
+-- Runs one repair attempt, as a task of its own. The state changes here and not in `begin`, because
+-- a resource limit may kill the task before it starts. The repair would then be stuck in "waiting".
 ---@param size integer
 ---@param known integer
 function Repair:run(size, known)
@@ -199,8 +209,9 @@ function Repair:run(size, known)
   end
 end
 
--- Waits for a turn if the span needs one, compares the sets if that is worthwhile, and sends the
--- first parts. Returns early if the peer does not answer.
+-- Performs a repair attempt: waits for the peer's permission if that is needed, compares the sets
+-- if that is worthwhile, and starts sending the missing values. Returns early if the peer does not
+-- answer.
 ---@param size integer the number of values in the peer's set
 ---@param known integer how many of our values the peer has confirmed
 function Repair:try(size, known)
@@ -214,7 +225,9 @@ function Repair:try(size, known)
   self.state, self.taken, self.wanted = "comparing", span, nil
   local flow, previous = self.link.sender.flow, self.flow
   if previous and previous.window.bytes > flow.window.bytes then
-    flow = previous -- the previous attempt has grown a larger window than the news has
+    -- The previous attempt reached a larger congestion window than the link's ordinary messages
+    -- did, so start from that window.
+    flow = previous
   end
   self.flow = flow:fork()
   local sender = senders.new(self.set, self, self.transmit, self.flow)
@@ -236,7 +249,7 @@ function Repair:end_attempt(sender)
   self.link:publish()
 end
 
--- Sends more parts, or ends the attempt when the peer has confirmed the whole span.
+-- Sends more of the missing values, or ends the repair attempt if the peer has confirmed them all.
 ---@param sender hearsay.gossip.Sender
 function Repair:proceed(sender)
   channel.fill(sender)
@@ -248,8 +261,9 @@ function Repair:proceed(sender)
   end
 end
 
---- Sends the next part, or a probe. The message's `from` and `version` are equal, since a part
---- carries no news.
+--- Sends the repair's next batch of values, or a probe without values. The fields `from` and
+--- `version` describe only a link's ordinary values, so here they give an empty range. The repair's
+--- own range is in `link_repair`.
 ---@param is_probe? boolean
 function Repair:transmit(is_probe)
   local link, sender = self.link, assert(self.sender)
@@ -258,7 +272,8 @@ function Repair:transmit(is_probe)
   if is_probe then
     values, stamp = senders.NO_VALUES, sender.flow:stamp()
   else
-    sender:drop(sender.goal, #self.set) -- later values are news
+    -- Values after the goal travel in the link's ordinary messages.
+    sender:drop(sender.goal, #self.set)
     values, stamp = sender:take()
   end
   local body, position = link:new_body(), link.sender.flow.confirmed
@@ -268,8 +283,9 @@ function Repair:transmit(is_probe)
   node.send(link.id, body)
 end
 
---- Handles the `link_ack` of a part. `must_stop` means that another node is sending the peer the
---- same values. The attempt then ends, and its unconfirmed values wait for another turn.
+--- Handles the `link_ack` of a repair message. `must_stop` in the ack means that another node is
+--- sending the peer the same values. This attempt then ends, and a later attempt takes over its
+--- unconfirmed values.
 ---@param ack table
 function Repair:take_ack(ack)
   local sender = self.sender

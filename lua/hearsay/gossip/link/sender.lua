@@ -1,12 +1,13 @@
---- A sender chooses the values of a link's next message. A link has one sender for its news, and a
---- second sender while its repair is sending. Three versions divide the set:
+--- A sender chooses the values of a link's next message. A link has one sender for its ordinary
+--- messages, and a second sender while its repair is sending. Three versions divide the set:
 ---
 ---     0 ........ confirmed ........ sent ........ goal ........ the set's version
 ---        arrived        in flight      waits for room    waits for the policy
 ---
---- A value leaves the backlog when the peer has it, when a repair takes it over, or if it is too
---- large for any message. `confirmed` and `sent` follow the flow's fields of the same names, but
---- skip such values.
+--- The *backlog* holds the values that the peer may lack. A value leaves it when the peer has the
+--- value, when a repair takes the value over, or if it is too large for any message. `confirmed`
+--- and `sent` follow the flow's fields of the same names, but skip the values that have left the
+--- backlog.
 
 local backlog = require "hearsay.backlog"
 local flow = require "hearsay.flow"
@@ -58,7 +59,7 @@ end
 
 --- Handles an ack: passes it to the flow, and removes the confirmed values from the backlog.
 ---@param got integer the version that the peer has acknowledged
----@param stamp? number as for Flow:confirm
+---@param stamp? number the timestamp that the ack echoes, if any; see Flow:confirm
 function Sender:confirm(got, stamp)
   local its_flow = self.flow
   its_flow:confirm(math.min(got, #self.set), stamp)
@@ -83,7 +84,7 @@ function Sender:take()
   return NO_VALUES, its_flow:stamp()
 end
 
----@return boolean # whether the peer has all values up to the goal
+---@return boolean # whether the peer has confirmed all values that this sender was asked to send
 function Sender:is_done()
   return self.confirmed >= self.goal
 end

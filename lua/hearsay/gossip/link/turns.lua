@@ -12,23 +12,28 @@
 
 local node = require "hearsay"
 
-local LEASE = 4 -- seconds without values or a comparison, after which a turn expires
+-- A peer loses its turn after this many seconds without sending values or a comparison request.
+local LEASE = 4
 local MAX_TURNS = 16
--- The seconds until an extra peer is admitted, and the factor by which that delay grows each time.
+-- If a peer's turn lasts long, a second peer may repair at the same time. FIRST_DELAY is the
+-- seconds until that happens, and the delay grows by the factor BACKOFF for each further peer.
 local FIRST_DELAY, BACKOFF = 2, 3
-local GRACE = 1 -- seconds that a newly admitted peer gets to speed up before peers are compared
+-- Seconds that a peer with a new turn gets to speed up, before we compare its rate with the other
+-- peers' rates.
+local GRACE = 1
 local POLL = 0.5 -- seconds between checks for a free turn
 
 ---@class hearsay.gossip.Turn
----@field active_at number when the turn's lease was last renewed
----@field parts integer how many parts have brought new values in this turn
+---@field active_at number when the peer was last active; the turn expires LEASE seconds later
+---@field parts integer how many of the peer's messages in this turn contained new values
 
 ---@class hearsay.gossip.Turns
----@field held table<string, hearsay.gossip.Turn?> by peer
+---@field held table<string, hearsay.gossip.Turn?> the current turns, by the id of the peer
 ---@field received table<string, integer?> how many values each peer has sent since `given_at`
 ---@field allowed integer how many turns may be held at once
 ---@field given_at number when a turn was last given
----@field delay number seconds after `given_at` until a peer is admitted beyond `allowed`
+---@field delay number seconds after `given_at` until another peer gets a turn even though `allowed`
+---   turns are held
 ---@field waiting integer how many peers are waiting for a turn
 ---@field filled_at number when a repair last brought new values
 ---@field ended table a condition variable that `leave` notifies
@@ -39,7 +44,8 @@ local by_set = setmetatable({}, { __mode = "k" })
 
 local turns = {}
 
---- Returns the turns of a set, and creates them on first use. All links of the set share them.
+--- Returns the object that decides which peers may currently repair a set, and creates it on first
+--- use. All links of the set share that object.
 ---@param set hearsay.seen.seen
 ---@return hearsay.gossip.Turns
 function turns.of(set)
@@ -48,7 +54,7 @@ function turns.of(set)
   return by_set[set]
 end
 
--- Ends the turns whose lease has expired, and counts the others.
+-- Ends the turns of peers that have been inactive for LEASE seconds. Returns how many turns remain.
 ---@return integer
 function Turns:count_held()
   local count = 0
@@ -94,7 +100,8 @@ function Turns:enter(id, timeout)
   return has_turn
 end
 
---- Renews the lease of a peer, if it has a turn.
+--- Records that a peer is still active, so that its turn does not expire. Does nothing if the peer
+--- has no turn.
 ---@param id string
 function Turns:renew(id)
   if self.held[id] then
@@ -102,8 +109,9 @@ function Turns:renew(id)
   end
 end
 
--- Whether another peer with a turn has sent at least half as many values as this peer, since a turn
--- was last given. Always false during the first GRACE seconds of that period.
+-- Whether another peer is repairing the set at a comparable rate: it has sent at least half as many
+-- values as the peer `id`. The counts restart whenever a peer gets a turn, and the result is always
+-- false for the first GRACE seconds after that.
 ---@param id string
 ---@return boolean
 function Turns:has_contender(id)
@@ -118,7 +126,8 @@ function Turns:has_contender(id)
   return false
 end
 
---- Records that a part with values has arrived from a peer, and renews that peer's lease.
+--- Records that a repair message with values has arrived from a peer, and keeps that peer's turn
+--- from expiring.
 ---@param id string
 ---@param count integer the number of values in the part
 ---@param new integer how many of these values the set lacked
