@@ -10,8 +10,8 @@ local MAX_EARLY = 128 -- max buffered messages; the peer resends any that are dr
 local Arrivals = {}
 Arrivals.__index = Arrivals
 
---- Is called, in order, for each message that has new items. The message's first `known` items were
---- already delivered.
+--- A callback that is called, in order, for each message that has new items. The message's first
+--- `known` items were already delivered.
 ---@alias hearsay.internal.arrivals.Deliver fun(message: any, known: integer)
 
 local arrivals = {}

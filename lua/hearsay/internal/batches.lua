@@ -1,6 +1,6 @@
 -- Implements tasks.group_commit. One task of each batch, its leader, queues for the lock and
--- flushes the batch. The other tasks wait for the leader, and then resume in order. If one of the
--- node's limits ends the leader before the flush, the next task becomes the leader.
+-- flushes the batch. The other tasks wait for the leader, and then resume in order. If a resource
+-- limit kills the leader before the flush, the next task becomes the leader.
 
 local dispatch = require "hearsay.dispatch"
 local errors = require "hearsay.errors"
@@ -14,7 +14,7 @@ local MAX_WAITING = 64 -- max batches that may wait for their flush
 ---@field number integer
 ---@field items any[]
 ---@field bytes integer the size of the items as a JSON array; counted only with `max_bytes`
----@field due number when the batch's window ends
+---@field due number the earliest time at which the batch may be flushed
 ---@field has_leader boolean
 ---@field released hearsay.condition signalled when the leader has finished or failed
 ---@field results? any[]
@@ -80,7 +80,8 @@ function Batches:flush_once(batch)
       .. type(results)), 0)
   end
   batch.results, batch.err = results, err
-  release(batch) -- before the lock is released, so these tasks resume before the next flush
+  -- Wake the batch's tasks while we still hold the lock, so that they resume before the next flush.
+  release(batch)
   if results and results[count] == nil and not self.has_warned then
     pcall(self.warn_of_short_list, self, count) -- a failed warning must not fail the call
   end

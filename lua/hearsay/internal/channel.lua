@@ -12,8 +12,8 @@ local MIN_PROBE = 0.25 -- min seconds from a send to the first probe
 ---@field has_more fun(self: hearsay.internal.channel.Source): boolean whether an item is unsent
 ---@field send_next fun(self: hearsay.internal.channel.Source) sends one message, and
 ---   records it in the flow
----@field probe? fun(self: hearsay.internal.channel.Source) sends a stamp without items; nil if the
----   source's owner sends probes from its own timer
+---@field probe? fun(self: hearsay.internal.channel.Source) sends a message without items that asks
+---   for an ack; nil if the source's owner sends such probes from its own timer
 ---@field is_persistent? boolean whether to keep probing until all items are confirmed. Otherwise
 ---   the channel probes once, and only if unsent items are waiting for room in the window
 ---@field timer? table the probe timer, which only this module sets
@@ -68,7 +68,7 @@ function channel.is_idle(flow)
   return flow["hearsay.in_flight"] == 0
 end
 
---- Whether the latest RTT sample showed a queue.
+--- Whether the flow's latest round-trip time was long enough to indicate a queue in the network.
 ---@param flow hearsay.flow.Flow
 ---@return boolean
 function channel.is_congested(flow)

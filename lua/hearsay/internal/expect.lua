@@ -1,6 +1,7 @@
---- Checks for arguments that a function would ignore or misinterpret. Earlier releases accepted
---- such calls, and some of them worked, so a check only warns, once for each line of the script.
---- Finding that line is slow, so only the first few calls with the same mistake are examined.
+--- Warns about arguments that a library function would ignore or misinterpret. These are warnings
+--- and not errors, because earlier releases accepted such calls, and some of them worked. Each line
+--- of the script gets at most one warning. Finding the calling line is slow, so only the first few
+--- calls with the same mistake are examined.
 
 local json = require "hearsay.json"
 
@@ -52,9 +53,9 @@ function expect.is_list(value)
   return json.is_array(value) or type(value) == "table" and (value[1] ~= nil or next(value) == nil)
 end
 
---- Warns if a method was called without its object, as with a dot instead of a colon. That mistake
---- shifts the arguments, so use this in methods that would otherwise just return an error about a
---- missing argument.
+--- Warns if a method was called with a dot instead of a colon. That mistake shifts the arguments by
+--- one. Use this check in methods that would otherwise return a confusing error about a missing
+--- argument.
 ---@param self any
 ---@param method string
 function expect.object(self, method)

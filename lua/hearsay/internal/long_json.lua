@@ -6,8 +6,8 @@ local sorted = require "hearsay.sorted"
 
 local MAX_DEPTH = 16 -- tables that are nested deeper are not split up
 
--- Returns a non-string key of a table, to name in an error. Prefers a key outside the table's array
--- part.
+-- Returns a key that prevents a table from being a JSON object, for use in an error message.
+-- Prefers a key outside the table's array part.
 ---@param value table
 ---@return any
 local function stray_key(value)

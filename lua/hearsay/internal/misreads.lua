@@ -1,6 +1,7 @@
---- Detects misspelt field names, and reports them to sim.diagnosis.misreads. A read is reported if
---- the field is nil but the table has a field with nearly the same name, or if code reads `msg.x`
---- where it means `msg.body.x`. hearsay.dispatch chooses which tables are watched.
+--- Detects misspelt field names, and reports them to the simulator (sim.diagnosis.misreads). A read
+--- of a missing field is reported if the table has a field with nearly the same name, or if the
+--- code reads `msg.x` where it means `msg.body.x`. hearsay.dispatch chooses which tables are
+--- watched.
 
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
@@ -8,7 +9,9 @@ local json = require "hearsay.json"
 local MAX_NAMES = 200 -- max names that a node examines, since a script may generate names
 local MAX_FIELDS = 100 -- max fields of a table to compare a name with
 
-local READER = 4 -- the stack level of the code that reads: above this module, pcall and `__index`
+-- The stack level of the code that read the field; the levels below it are this module, pcall and
+-- `__index`.
+local READER = 4
 
 local getinfo = package.loaded.debug.getinfo -- a script may have a global `debug` of its own
 local is_examined, count = {}, 0
@@ -40,7 +43,7 @@ local function near_field(fields, name)
   for key in next, fields do
     compared = compared + 1
     if compared > MAX_FIELDS then
-      return nil -- so large a table is a map of data, not a record
+      return nil -- a table this large holds data, so its keys are not field names
     end
     local is_name = type(key) == "string" and key:find("^%a[%a_]+$")
     if is_name and is_near(name, key) and not (found and found < key) then

@@ -1,4 +1,4 @@
---- Makes errors about a wrong call of the library point to the line in the user's script.
+--- Helps the library report a wrong call with the file and line of that call in the user's script.
 
 local getinfo = package.loaded.debug.getinfo -- a script may have a global `debug` of its own
 
@@ -28,9 +28,10 @@ function misuse.caller(fallback)
   end
 end
 
---- Raises an error at the caller's line.
+--- Raises an error whose message begins with the file and line from which the user's script called
+--- the library.
 ---@param text string
----@param fallback string? see misuse.caller
+---@param fallback string? the file and line to use if a tail call has hidden the caller
 function misuse.raise(text, fallback)
   local place = misuse.caller(fallback)
   error(place and place .. ": " .. text or text, 0)

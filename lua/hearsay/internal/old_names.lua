@@ -1,6 +1,6 @@
---- Connects a module to its adapter in lua/hearsay/compat, which keeps the names of earlier
--- releases working. The adapter loads when a script first uses one of them. A module needs one line
--- at its end:
+--- Connects a module to its adapter in lua/hearsay/compat, which keeps the function and option
+--- names of earlier releases working. The adapter loads when a script first uses an old name. A
+--- module needs one line at its end:
 --
 --     old_names.fields(GSet, "g_set", { "version", "since" })
 --     old_names.options(direct, "gossip", "direct", { "resend", "backup" })
@@ -34,7 +34,9 @@ end
 function old_names.options(module, adapter, entry, names)
   local start = module.start
   function module.start(options)
-    for i = 1, #names do -- ipairs would prevent the tail call, and errors would name this file
+    -- Not ipairs: a generic `for` prevents the tail call below, so errors would name this file
+    -- instead of the script.
+    for i = 1, #names do
       if type(options) == "table" and options[names[i]] ~= nil then
         return require("hearsay.compat." .. adapter)[entry](start, options)
       end

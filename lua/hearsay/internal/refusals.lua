@@ -1,4 +1,5 @@
---- Reports a message that the node has refused to the simulator: see sim.diagnosis.refusals.
+--- Tells the simulator (sim.diagnosis.refusals) that this node has refused a message, because the
+--- message has no handler or has an invalid field.
 
 local dispatch = require "hearsay.dispatch"
 local json = require "hearsay.json"
@@ -21,8 +22,8 @@ local function listed(names)
   return kept
 end
 
---- Reports a refusal, unless the message is a late reply, or is a client's request, whose error
---- reply the simulator sees anyway.
+--- Reports a refused message. Late replies are not reported. Neither are clients' requests, since
+--- the simulator sees their error replies anyway.
 ---@param msg table
 ---@param field {name: string, kind: string}? the field that is missing or has the wrong type; nil
 ---   if the message has no handler

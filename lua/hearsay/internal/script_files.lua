@@ -5,7 +5,7 @@ local parameters = require "hearsay.internal.parameters"
 
 local script_files = {}
 
---- Reads a file outside the sandbox.
+--- Reads a whole file with io.open, so this works only outside the sandbox.
 ---@param path string
 ---@return string? text
 ---@return string? why

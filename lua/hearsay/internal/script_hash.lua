@@ -24,7 +24,8 @@ function script_hash.of(source, arguments, read, names)
   for _, name in ipairs(names or {}) do
     add(name)
   end
-  for _, text in ipairs(texts) do -- the list grows
+  -- `add` appends to the list, so the loop also visits indirectly required modules.
+  for _, text in ipairs(texts) do
     for name in text:gmatch("require[%s(]*[\"']([%w_./-]+)") do
       add((name:gsub("/", ".")))
     end

@@ -5,11 +5,12 @@ local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
 local spelling = {
-  fills = {}, ---@type function[] compat.misspelt adds one for each policy that the user wrote
+  -- For each user-written policy, a function that copies between `neighbours` and `neighbors`.
+  fills = {}, ---@type function[]
 }
 
---- Copies the neighbours of users' policies to the other spelling. Call it whenever the neighbours
---- of a policy may have changed.
+--- Makes the fields `neighbours` and `neighbors` equal again in each user-written gossip policy.
+--- Call it whenever the neighbours of a policy may have changed.
 function spelling.fill()
   for _, fill in ipairs(spelling.fills) do
     fill()
@@ -63,7 +64,8 @@ function spelling.alias(object, is_settable, watcher)
       if is_alias and spelling.is_list_of_nodes(value) then
         object.neighbours = value
         return
-      elseif is_alias then -- the script may go on to fill an empty table with nodes
+      -- The script may store an empty table now and add nodes later, so check the field again soon.
+      elseif is_alias then
         pcall(function() require("hearsay.compat.misspelt").check_soon(object) end)
       end
       is_own = is_own or key == "neighbors"

@@ -12,8 +12,8 @@ local function end_line()
   pieces = {}
 end
 
--- Logs an unfinished line once the running code yields, because a real standard error is
--- unbuffered.
+-- Schedules an unfinished line to be logged when the current task ends or waits. A real standard
+-- error is unbuffered, so it would show the text without waiting for a newline.
 local function flush_soon()
   if is_flush_due then
     return

@@ -33,7 +33,8 @@ function text_parts.at(text, offset, limit)
   if excess <= 0 then
     return part
   end
-  return cut(math.max(#part - excess, (limit - 2) // 2)) -- an escape at most doubles a byte of JSON
+  -- Escaping at most doubles the size of JSON text, so half of the limit always fits.
+  return cut(math.max(#part - excess, (limit - 2) // 2))
 end
 
 --- Like table.concat, but collects garbage and retries if it fails. table.concat does not collect

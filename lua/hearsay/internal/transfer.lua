@@ -25,9 +25,9 @@ Sending.__index = Sending
 ---@field transfer integer
 ---@field arrivals hearsay.internal.arrivals.Arrivals
 
---- Is called with the next items of a list. `from` is the number of items before them, and
---- `is_last` is true if they complete the list. `at` is the sender's clock when it sent the message
---- that has just arrived.
+--- A callback that receives the next items of a list. `from` is the number of items before them,
+--- and `is_last` is true if they complete the list. `at` is the sender's clock when it sent the
+--- message that has just arrived.
 ---@alias hearsay.internal.transfer.Receive
 ---| fun(src: string, items: any[], from: integer, is_last: boolean, at: number)
 
@@ -106,8 +106,8 @@ end
 
 --- Registers the handlers. Call it in the script's main part.
 ---@param name string the type of the messages
----@param receive hearsay.internal.transfer.Receive is called with the items. A late duplicate of a
----   message can make it receive a list from the start again
+---@param receive hearsay.internal.transfer.Receive called with the items as they arrive. After a
+---   late duplicate message, it may be given the same list again from the start
 ---@return hearsay.internal.transfer.Transfers
 function transfer.start(name, receive)
   local self = setmetatable({ name = name, flows = {}, sending = {}, receiving = {} }, Transfers)

@@ -116,7 +116,7 @@ end
 ---@param both hearsay.internal.graph.Neighbours a graph that lists each link at both ends
 ---@param ids string[]
 ---@return string[][] parts
----@return table<string, string[]> part_of the part of each id
+---@return table<string, string[]> part_of maps each id to its component
 function checks.parts(both, ids)
   local parts, part_of = {}, {}
   for _, id in ipairs(ids) do
@@ -146,8 +146,8 @@ function checks.why_parted(both, ids)
     :format(#parts, parts[1][1], listed(others, NAMED))
 end
 
---- Returns a message that names nodes between which there is no path, where a one-way link can be
---- used only in its own direction.
+--- Checks that every node can reach every other node, when one-way links are followed only in their
+--- own direction. If not, returns a message that names nodes with no path between them.
 ---@param neighbours hearsay.internal.graph.Neighbours
 ---@param ids string[]
 ---@return string? # nil if the graph is connected

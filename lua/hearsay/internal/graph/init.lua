@@ -14,7 +14,7 @@ local topology_names = require "hearsay.topology.names"
 
 ---@class hearsay.internal.graph.Graph
 ---@field neighbours hearsay.internal.graph.Neighbours
----@field latencies sim.graph.Edge[] the links that have a latency of their own
+---@field latencies sim.graph.Edge[] the links for which the graph's file gives a latency
 ---@field notes? string[] notes for the user on how the graph's file was interpreted
 ---@field warning? string a warning about a line of the file that may have been misread
 
@@ -22,8 +22,8 @@ local topology_names = require "hearsay.topology.names"
 ---@field read fun(path: string): string?, string? returns a file's text, or nil and an error
 ---@field run fun(path: string): any runs a Lua file, like dofile
 ---@field describe_error? fun(err: any): string the message handler for errors of the user's code
----@field seed? integer the seed of a random graph; the default is 1, so all nodes build the same
----   one
+---@field seed? integer the seed for random graphs. The default is 1, so that all nodes build the
+---   same graph
 ---@field regions? table<string, string> the region of each node
 
 local graph = {}
@@ -47,7 +47,8 @@ local function of_table(made, ids)
     latencies = {} }
 end
 
--- Calls the user's code, and raises its error as a failure.
+-- Calls a function that the user wrote. If it raises an error, re-raises that as a failure (see
+-- hearsay.internal.failure), which is shown without the library's traceback.
 ---@param host hearsay.internal.graph.Host
 ---@param fn function
 ---@param ... any its arguments

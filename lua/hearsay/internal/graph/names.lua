@@ -17,8 +17,8 @@ local function in_order(set)
   return list
 end
 
---- Returns the names in a list of neighbours. Skips nil and false, so that a user can write `{
---- parent, left, right }` even if some of these are missing.
+--- Returns the names in a list of neighbours. Skips nil and false, so that a user can write
+--- `{ parent, left, right }` even if some of these are missing.
 ---@param list table
 ---@return any[]
 function names.of_list(list)
@@ -76,9 +76,10 @@ function names.of_file(found)
   return in_order(set)
 end
 
---- Maps names to node ids. If no name is an id or looks like one, the first name gets the first id,
---- and so on, and a failure is raised if there are too few ids. Otherwise only real ids are mapped,
---- each to itself, so that the caller notices a mistyped id.
+--- Maps the node names of a graph to the cluster's ids. If the graph uses only names of its own,
+--- such as cities, the first name gets the first id, and so on. Too few ids then raise a failure.
+--- If any name is an id or looks like one, each real id maps to itself and other names stay
+--- unmapped, so that the caller notices a mistyped id.
 ---@param list string[] the names, in natural order
 ---@param ids string[]
 ---@return table<string, string> ids the id of each name

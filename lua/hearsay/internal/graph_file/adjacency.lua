@@ -14,7 +14,8 @@ local NOTE = "read as an adjacency list: a node and its neighbours on each line"
 
 local adjacency = {}
 
--- The node and the neighbours of a line such as "a: b, c", or nil if it has no colon.
+-- Parses a line such as "a: b, c" into a list of the node and its neighbours. Returns nil if the
+-- line does not have that form.
 ---@param row sim.graph.Row
 ---@return string[]?
 local function after_colon(row)
@@ -28,9 +29,10 @@ local function after_colon(row)
   return lists.append({ node }, lists.matches(rest, "[^%s,;%[%]]+"))
 end
 
--- Whether rows without colons are an adjacency list. Each node must have exactly one row, and
--- something must rule out an edge list: a row with one cell or more than three, a third cell that
--- is not a number, or rows of three cells where every link is listed at both ends.
+-- Whether rows without colons are an adjacency list. Each node must begin exactly one row. In
+-- addition, the rows must be unlikely to be an edge list. Any of these signs is enough: a row has
+-- one cell or more than three; a third cell is not a number; or some rows have three cells, and
+-- every link is listed at both of its ends.
 ---@param rows sim.graph.Row[]
 ---@return boolean
 local function lists_neighbours(rows)
@@ -41,7 +43,8 @@ local function lists_neighbours(rows)
     end
     neighbours[row.cells[1]] = {}
     for i = 2, #row.cells do
-      if neighbours[row.cells[1]][row.cells[i]] then -- a repeated cell suggests a matrix
+      -- A node would not list a neighbour twice, so this is probably a matrix.
+      if neighbours[row.cells[1]][row.cells[i]] then
         return false
       end
       neighbours[row.cells[1]][row.cells[i]] = true

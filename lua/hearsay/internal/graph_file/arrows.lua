@@ -10,8 +10,9 @@ local ARROWS = { "<?[-=]+>", "<%-+", "<>", "%s%-+%s", "%s–%s", "%s—%s", "→
 
 local arrows = {}
 
--- Puts spaces around a dash that links two nodes. Names can contain dashes too, so this changes
--- only unambiguous lines: ids with an optional latency, or a single word with one dash.
+-- Puts spaces around a dash that links two nodes, as in "n0-n1". Names can contain dashes too, so
+-- this changes only two unambiguous kinds of line: numbered nodes joined by dashes, with an
+-- optional latency, and exactly two words joined by dashes.
 ---@param text string
 ---@return string
 local function with_spaced_dashes(text)
@@ -24,7 +25,7 @@ local function with_spaced_dashes(text)
   return from and from .. " - " .. to or text
 end
 
--- The words before, between and after the arrows of a line.
+-- Splits a line at its arrows, and returns the list of words in each piece.
 ---@param text string
 ---@return string[][]
 local function groups_of(text)
@@ -37,8 +38,8 @@ local function groups_of(text)
   end)
 end
 
--- Removes a latency from the end of a line's last group, and returns it. In "0 -> 1, 2" the last
--- number is a node, not a latency.
+-- Removes a latency from the words after a line's last arrow, and returns it. In "0 -> 1, 2" the
+-- last number is a node, not a latency.
 ---@param groups string[][]
 ---@param text string
 ---@return string?

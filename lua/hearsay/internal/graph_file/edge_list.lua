@@ -15,10 +15,11 @@ local edge_list = {}
 ---@field to integer the column with the second end
 ---@field names string[] the headings of all columns
 ---@field first integer the first row with an edge
----@field is_sure? boolean whether known headings name both ends. A row of other words could also be
----   the node names above a matrix
+---@field is_sure? boolean whether we recognized the headings of both node columns, such as "source"
+---   and "target". Otherwise the row could also be the node names above a matrix
 
--- Maps each known heading, or first word of a heading, to the end of a link that it names.
+-- Maps each known column heading, or first word of a heading, to "from" or "to": the end of a link
+-- that such a column holds.
 local ROLES = {}
 for role, words in pairs({
   from = "source src from start origin sender u node node1 nodea head left fromnodeid",
@@ -30,8 +31,8 @@ for role, words in pairs({
   end
 end
 
--- Reads cells as a header that names both ends of a link. Returns nil if they are not such a
--- header.
+-- Parses a row as a header with a column for each end of a link, such as "source, target". Returns
+-- nil if the row is not such a header.
 ---@param cells string[]
 ---@param first integer
 ---@param is_node fun(name: string): boolean
@@ -58,7 +59,8 @@ function edge_list.names_both_ends(cells)
   return named_header(cells, 2, function() return false end) ~= nil
 end
 
--- Whether the first row looks like a header, although we do not know its headings.
+-- Whether the first row looks like a header even though we do not recognize its words, for example
+-- because it has text where the next row has a number.
 ---@param cells string[]
 ---@param below string[] the cells of the next row
 ---@return boolean
@@ -157,8 +159,8 @@ local function edge_of(row, header)
   return { from = from, to = to, line = row.number, attributes = row.attributes }
 end
 
--- Graphs from programming exercises often begin with a line that counts the nodes and links. Such a
--- line is also a valid link, so we read it as a link, and return a warning.
+-- Returns a warning if the first line may be a count of the nodes and links, as is common in
+-- programming exercises. Such a line is also a valid link, so we still read it as a link.
 ---@param edges sim.graph.Edge[]
 ---@return string?
 local function warning_of_counts(edges)

@@ -24,7 +24,8 @@ local titles = require "hearsay.internal.graph_file.titles"
 ---@field nodes { name: string, line: integer }[] the nodes that have a line of their own
 ---@field edges sim.graph.Edge[]
 ---@field notes string[]
----@field names_ends? boolean whether a header says that both columns hold nodes
+---@field names_ends? boolean whether the file has a header that names the columns of both ends of a
+---   link, such as "source" and "target"
 ---@field warning? string a warning about a line that may have been misread
 
 local NO_LINKS = "it has no links; expected lines such as: n0 n1"

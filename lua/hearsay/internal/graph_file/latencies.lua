@@ -117,8 +117,8 @@ local function is_ambiguous(text, has_commas)
   return mark == "," or mark == "." and has_commas
 end
 
--- Returns the end of a note that names the first link without a latency, or "" if all links have
--- one.
+-- Returns text to append to the note about latencies, which names the first line without a latency.
+-- Returns "" if every link has a latency.
 ---@param edges sim.graph.Edge[]
 ---@return string
 local function gaps(edges)

@@ -17,7 +17,7 @@ local NO_LINK = { [""] = true, ["-"] = true, inf = true, infinity = true, nan = 
 ---@class sim.graph.Matrix
 ---@field names string[] the node of each column
 ---@field rows { name: string, line: integer, cells: string[] }[] in the order of the file
----@field corner string the text above the names of the rows
+---@field corner string the top left cell, above the row names; it may give a unit, such as "ms"
 
 local matrix = {}
 
@@ -51,7 +51,8 @@ local function with_names(rows, top)
   end
   local found = { names = table.move(heading, #heading - count + 1, #heading, 1, {}), rows = {},
     corner = #heading > count and heading[1] or "" }
-  local open, is_taken = {}, {} -- columns by name; the columns whose row was found
+  -- `open` maps a node's name to its column; `is_taken` marks the columns whose row was found.
+  local open, is_taken = {}, {}
   for place, name in ipairs(found.names) do
     open[tonumber(name) or name:lower()] = place
   end
@@ -68,7 +69,10 @@ local function with_names(rows, top)
     found.rows[i] = { name = cells[1], line = rows[top + i].number,
       cells = table.move(cells, 2, #cells, 1, {}) }
   end
-  -- An edge list of numbers may fit by chance, as "0 1 5", "1 2 3", "5 2 4" does.
+  -- An edge list with numbered nodes can pass the checks above by accident: in the rows "0 1 5", "1
+  -- 2 3" and "5 2 4", the first row looks like a header for the other two. So we also require that
+  -- the top left cell is not a number, and that the header or the first row has a matrix's full
+  -- width.
   local is_marked = not tonumber(found.corner)
     and (#heading > count or #found.rows[1].cells == count)
   local numeric = lists.filter(found.rows, function(row)
@@ -77,8 +81,8 @@ local function with_names(rows, top)
   return is_marked and numeric[1] and found or nil
 end
 
--- Whether a square of numbers looks like a matrix. It could also be an edge list, especially if it
--- has three rows.
+-- Whether a square block of numbers looks like a matrix. The block could also be an edge list,
+-- especially if it is 3 by 3, since an edge list with latencies has three columns.
 ---@param found sim.graph.Matrix
 ---@return boolean
 local function looks_like_one(found)
@@ -102,7 +106,8 @@ local function looks_like_one(found)
   return is_binary or is_even or is_mirrored
 end
 
--- Reads rows of numbers. The row above them may name the nodes.
+-- Reads a matrix whose rows contain only numbers, starting at the row `first`. The row before that
+-- may name the nodes.
 ---@param rows sim.graph.Row[]
 ---@param first integer
 ---@return sim.graph.Matrix?
@@ -117,7 +122,8 @@ local function without_names(rows, first)
     found.names[i] = #above == count and above[i] or tostring(i - 1)
     found.rows[i] = { name = found.names[i], line = row.number, cells = row.cells }
   end
-  -- The header ",0,1,2" of a named matrix.
+  -- Detect a first row such as ",0,1,2". It looks numeric, but is the header of a matrix with
+  -- numbered rows and columns.
   local has_corner = count > 2 and rows[first].cells[1] == ""
     and rows[first].cells[3] == "1" and rows[first + 2].cells[1] == "1"
   if count > 1 and not has_corner and looks_like_one(found) then
@@ -164,8 +170,9 @@ function matrix.find_bare(rows)
   return nil
 end
 
--- Finds the column with the names of a matrix's rows, if that is not the first column. In every
--- row, it must hold one of the headings, and all other cells must be numbers.
+-- Detects a matrix whose row names are in some column other than the first, and returns that
+-- column. In every row, that column must hold one of the headings, and all other cells must be
+-- numbers.
 ---@param rows sim.graph.Row[]
 ---@return integer?
 local function later_column_of_names(rows)

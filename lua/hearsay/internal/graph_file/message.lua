@@ -32,7 +32,8 @@ end
 ---@param text string
 ---@return sim.graph.File?
 function message.read(text)
-  text = ("\n" .. text):gsub("\n *[#/`][^\n]*", "\n"):sub(2) -- comments, and a code fence
+  -- Remove comments and Markdown code fences.
+  text = ("\n" .. text):gsub("\n *[#/`][^\n]*", "\n"):sub(2)
   if not text:find('^%s*{%s*"') then
     return nil
   end

@@ -19,7 +19,8 @@ local misreads = {}
 ---@return string?
 local function why_no_name(name, is_node)
   local words = lists.matches(name, "[^%s,;|%[%]()'\"]+")
-  local joins_ids = name:gsub("–", "-"):find("^n%d+[-/.]+n%d+") -- "1-2" may be a child of "1"
+  -- Only ids count here, since a name such as "1-2" may be one node, a child of the node "1".
+  local joins_ids = name:gsub("–", "-"):find("^n%d+[-/.]+n%d+")
   local weighted = name:match("^(.-)%([%d.]+%a*%)$") or name:match("^(.-)=[%d.]+%a*$")
   if joins_ids or words[2] and #lists.filter(words, is_node) == #words then
     return 'seems to be several nodes; write one link on each line, or neighbours as "a: b c d"'
@@ -34,7 +35,8 @@ end
 -- Raises a failure for a placeholder such as "none" in place of a neighbour. "NA" may also mean
 -- North America, so it only gets a warning.
 ---@param edges sim.graph.Edge[]
----@param has_line table<string, true> the names that begin a link or a row, and so are nodes
+---@param has_line table<string, true> the names that begin a link or a row; these are real nodes,
+---   even if they look like placeholders
 ---@return string? warning
 local function check_placeholders(edges, has_line)
   local warning
@@ -49,10 +51,10 @@ local function check_placeholders(edges, has_line)
   return warning
 end
 
--- Detects a link with a latency, such as "A-B 5", that was read as the two nodes "A-B" and "5".
--- Real names such as us-east have dashes too, so this only warns, unless the supposed links form a
--- chain, as A-B and B-C do. A name that appears with two different numbers must be a node, since a
--- link has only one latency.
+-- Detects a link with a latency, such as "A-B 5", that was misread as the two nodes "A-B" and "5".
+-- Real names such as us-east have dashes too, so normally this only returns a warning. It raises a
+-- failure if the suspected links form a chain, as A-B and B-C do. If a name appears with two
+-- different numbers, there is no warning: a link has only one latency, so that name must be a node.
 ---@param edges sim.graph.Edge[]
 ---@param is_source table<string, true>
 ---@param is_target table<string, true>
@@ -81,9 +83,10 @@ local function check_dashes(edges, is_source, is_target)
   return text
 end
 
---- Raises a failure for the first name that shows that the file was misread. A name made of plain
---- words may be intended, so it only gets a warning. Examples are "db backup" when db and backup
---- are also nodes, and "Paris, TX" as the first end of a link, where nobody would list neighbours.
+--- Raises a failure for the first node name which shows that the file was misread, such as "n1,n2".
+--- A name made of plain words may be intended, so it only gets a warning. One example is "db
+--- backup" when db and backup are also nodes. Another is "Paris, TX" at the start of a link, where
+--- a list of neighbours would make no sense.
 ---@param file sim.graph.File
 ---@return string? warning
 function misreads.check(file)
@@ -93,8 +96,8 @@ function misreads.check(file)
     is_source[edge.from], is_target[edge.to] = true, true
   end
   for name in pairs(is_source) do
-    -- A name with spaces that appears as both a source and a target, such as "north east", is
-    -- intended.
+    -- If a name with spaces, such as "north east", appears as both a source and a target, it is a
+    -- real node and needs no check.
     is_checked[name] = is_target[name] and name:find("^%w+ [%w ]+$") ~= nil
   end
   local function is_node(word)

@@ -42,7 +42,7 @@ local function find_header(rows)
       end
     end
     local is_edge_list = edge_list.names_both_ends(rows[row].cells) and not neighbours[2]
-      -- A latency column implies one link per row.
+      -- A table with a latency column has one link per row, so it is an edge list too.
       or lists.filter(rows[row].cells, latencies.meaning)[1] ~= nil
     if node and not is_edge_list and (has_list or neighbours[2]) then
       return { row = row, width = #rows[row].cells, node = node, neighbours = neighbours }
@@ -88,7 +88,8 @@ local function has_bare_latencies(rows, header, has_row)
   return has_latency and header.width == 2
 end
 
--- Refuses a row that has a number among named neighbours, since that is probably a latency.
+-- Raises a failure if a row has a number among neighbours with non-numeric names, since that number
+-- is probably a latency.
 ---@param names string[] the row's node and its neighbours
 ---@param line integer
 ---@param has_row table<string, true>
@@ -102,8 +103,9 @@ local function refuse_latency(names, line, has_row)
   end
 end
 
--- Numeric node names look like latencies. Returns a warning if every row ends with a number in a
--- third column without a heading, and that number has no row of its own.
+-- Returns a warning if a third column that we read as neighbours may really hold latencies. That is
+-- the case if the column has no heading, and every row has a number in it that is not listed as a
+-- node.
 ---@param rows sim.graph.Row[]
 ---@param header sim.graph.NeighbourHeader
 ---@param has_row table<string, true>

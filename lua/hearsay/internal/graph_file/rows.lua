@@ -11,7 +11,8 @@ local layout = require "cli.layout"
 ---@field comment? string[] the cells of a comment directly above the row, which may be a header
 
 local SPREADSHEET_ERROR = "^#%u[%u/0]+[!?A][,;\t]" -- such as #N/A, which is not a comment
-local MARKDOWN_RULE = "^%s*|[%s:]*%-%-[%s:|-]*$" -- below the header of a table
+-- A line such as |---|---|, below the header of a Markdown table.
+local MARKDOWN_RULE = "^%s*|[%s:]*%-%-[%s:|-]*$"
 
 local rows = {}
 
@@ -75,7 +76,7 @@ end
 
 ---@param bare string a line without its quoted cells
 ---@param is_csv boolean whether a header has shown that commas separate the columns
----@return string separator as `split` takes it
+---@return string separator the character between the cells; a space stands for any white space
 local function separator_of(bare, is_csv)
   local has_comma = bare:find(",") ~= nil
   if is_csv and has_comma then

@@ -1,5 +1,6 @@
---- Detects a title that would be read as a link, such as "Table 1" or "My ring". A title cannot be
---- recognized by its own words, but only by the header or the adjacency list that follows it.
+--- Detects a title line that would be misread as a link, such as "Table 1" or "My ring". Such a
+--- line looks just like two node names, so we recognize it by the header or adjacency list that
+--- follows.
 
 local edge_list = require "hearsay.internal.graph_file.edge_list"
 local failure = require "hearsay.internal.failure"
@@ -10,8 +11,8 @@ local MAX_ROWS = 4 -- the max rows of a title
 
 local titles = {}
 
--- Whether a row is a header. Words such as "start" and "end" may also be nodes, but then at least
--- one of them appears in another row.
+-- Whether a row is a header. Headings such as "start" and "end" could also be node names, so the
+-- row counts as a header only if its first two cells appear in no other row.
 ---@param rows sim.graph.Row[]
 ---@param place integer
 ---@return boolean
