@@ -24,7 +24,8 @@ local replicas = require "hearsay.crdt.replica"
 local KEY = "data"
 local PERIOD = 0.25 -- seconds between background writes
 local ENTRY_BYTES = 64 << 10 -- max bytes of values in one entry of a set's log
--- Max values per call of on_load, which runs under the instruction limit.
+-- Max values per call of the `on_load` callback, so that a call stays within the node's limit on
+-- Lua instructions.
 local VALUES_AT_ONCE = 100000
 local IN_MAIN_PART = "a call in the script's main part, since a later one opens no file"
 
@@ -39,7 +40,8 @@ local Set = {}
 Set.__index = Set
 Set.__hearsay_data = false
 
--- Appends the values that are in the set but not yet in the log, which came from other nodes.
+-- Appends the values that are in the set but not yet in the log. These values came from other
+-- nodes, since `add` logs a client's value first.
 ---@param self hearsay.durable.Set
 local function append_news(self)
   while self.saved < self.values:version() do
@@ -90,8 +92,9 @@ end
 ---@param values hearsay.seen.seen
 ---@param insert? fun(value: any): boolean adds a value to the set, in place of `values:add`. It
 ---   must not wait
----@param on_load? fun(before: integer) if given, values from the disk bypass `insert`. It is called
----   after each batch of them is added, with the set's version before that batch
+---@param on_load? fun(before: integer) if given, values loaded from the disk bypass `insert`.
+---   `on_load` is called after each batch of loaded values, with the set's version before that
+---   batch
 ---@return hearsay.durable.Set
 function durable.set(file, values, insert, on_load)
   expect.that("durable.set", not node.id, IN_MAIN_PART, file)
@@ -128,9 +131,9 @@ function Set:add(value)
   return insert_stored(self, value, self.insert)
 end
 
--- The key of a Replica's private record of progress. In it, `appends` counts the states appended to
--- the log, `synced` is the latest state known to be on disk, and `synced_appends` is the value of
--- `appends` for that state.
+-- The key of a private table in each Replica, which tracks how much has reached the disk. In that
+-- table, `appends` counts the states appended to the log, `synced` is the latest state known to be
+-- on disk, and `synced_appends` is the value of `appends` for that state.
 local PROGRESS <const> = "hearsay.progress"
 
 ---@class hearsay.durable.Replica

@@ -70,12 +70,13 @@ local windows = require "hearsay.flow.window"
 local DEFAULT_LIMIT = 64 << 10
 local DEFAULT_LINE = 64 << 20 -- the longest line that a node accepts
 local ENVELOPE = 512 -- bytes reserved for the fields of a message other than its items
-local SAMPLE_GAP = 1 -- seconds between RTT samples while more than 4 KiB are in flight
+-- Max seconds between round-trip measurements while more than 4 KiB are in flight.
+local SAMPLE_GAP = 1
 local TICK = 1e-6 -- seconds added to a stamp to keep it unique if the clock has not advanced
 
 -- Keys of a flow's private fields. The prefix keeps them apart from fields that a script adds.
 local MESSAGES <const> = "hearsay.messages" -- each hearsay.flow.Message in flight, oldest first
-local IN_FLIGHT <const> = "hearsay.in_flight" -- the sum of their bytes
+local IN_FLIGHT <const> = "hearsay.in_flight" -- the total bytes of the messages in flight
 local RTT <const> = "hearsay.rtt" -- a hearsay.flow.Rtt
 
 ---@class hearsay.flow.Message
@@ -87,8 +88,8 @@ local RTT <const> = "hearsay.rtt" -- a hearsay.flow.Rtt
 ---@class hearsay.flow.Flow
 ---@field sent integer the position up to which items were sent, and are not known to be lost
 ---@field confirmed integer the position up to which the peer has all items
----@field confirmed_at number when `confirmed` last advanced, as a stamp
----@field last_stamp number the latest stamp that this flow has issued
+---@field confirmed_at number the time at which `confirmed` last advanced
+---@field last_stamp number the latest timestamp that this flow has issued for a message
 ---@field window hearsay.flow.Window
 local Flow = {}
 Flow.__index = Flow
@@ -219,8 +220,10 @@ function Flow:room()
   return math.min(limit, math.floor(free))
 end
 
---- Returns whether the next message should ask for an immediate ack. The flow needs one while it
---- drains, and when more than 4 KiB are in flight and the latest RTT sample is over a second old.
+--- Returns whether the next message should ask for an immediate ack, which measures the round-trip
+--- time (RTT). The flow needs such an ack while it is draining its queue to measure the minimum
+--- RTT. It also needs one if more than 4 KiB are in flight and the latest RTT sample is over a
+--- second old.
 ---@return boolean
 function Flow:needs_answer()
   local now, sampled_at = node.now(), self[RTT].sampled_at or -math.huge
@@ -228,7 +231,8 @@ function Flow:needs_answer()
     or self[IN_FLIGHT] > windows.INITIAL and now - sampled_at > SAMPLE_GAP
 end
 
---- Returns a stamp for a probe: the current time, raised if needed to exceed all earlier stamps.
+--- Returns a timestamp for a probe (a message without items that asks for an ack). It is the
+--- current time, raised if needed to exceed all earlier timestamps of this flow.
 ---@return number
 function Flow:stamp()
   local now, next_stamp = node.now(), self.last_stamp + TICK

@@ -50,11 +50,17 @@ local own = require "hearsay.internal.own"
 local spelling = require "hearsay.internal.spelling"
 local take_options = require "hearsay.take_options"
 
-local WALK, PASSIVE_AT = 6, 3 -- hops of a walk; hops left when a joining id enters a passive view
-local SHUFFLED_ACTIVE, SHUFFLED_PASSIVE = 3, 4 -- ids from each view in a shuffle
-local REFUSALS = 3 -- refused requests for a link after which `fill` gives up until its next call
-local JOINS = 8 -- attempts to join, after which a node links to any node that answers
-local CONNECTED = 3 -- the degree from which a random graph is almost surely connected
+-- WALK is the length of a random walk in hops. The node that gets a walk with PASSIVE_AT hops left
+-- adds the joining node to its passive view.
+local WALK, PASSIVE_AT = 6, 3
+-- How many ids from the active and the passive view a shuffle message carries.
+local SHUFFLED_ACTIVE, SHUFFLED_PASSIVE = 3, 4
+-- `fill` stops asking nodes to become neighbours after this many refusals, until its next call.
+local REFUSALS = 3
+-- After this many failed attempts to join through a contact, a node links to any node that answers.
+local JOINS = 8
+-- A random graph in which each node has at least this many neighbours is almost surely connected.
+local CONNECTED = 3
 local UNAVAILABLE = 11
 local START_POLL = 0.1 -- seconds between checks of whether all nodes have started
 local JITTER = 0.1
@@ -74,7 +80,8 @@ local OPTIONS = {
 ---@field period? number (default 1) seconds between heartbeats; must exceed a round trip
 ---@field timeout? number (default 3.5) seconds of silence after which a neighbour counts as failed
 ---@field shuffle? number (default 5) seconds between shuffles
----@field stagger? number (default 0.5) seconds in which the number of joined nodes doubles
+---@field stagger? number (default 0.5) seconds between waves of joining nodes; each wave doubles
+---   the number of nodes that have joined
 
 ---@class hearsay.membership.View
 ---@field neighbours string[]
@@ -84,7 +91,7 @@ local OPTIONS = {
 ---@field lost string[] former neighbours that timed out, the oldest first
 ---@field listeners fun(id: string, is_up: boolean)[]
 ---@field has_joined boolean
----@field is_filling boolean whether a task is running `fill`
+---@field is_filling boolean whether a task is currently asking other nodes to become neighbours
 local View = {}
 View.__index = View
 View.__hearsay_data = false
@@ -263,9 +270,9 @@ local function shuffle(self)
   end
 end
 
--- Joins the graph at init. Nodes join in waves that double in size, `stagger` seconds apart. A node
--- picks its contact from the first half of the nodes up to itself, which have usually joined
--- already. A contact that has not joined refuses, because the two would form a separate graph.
+-- Joins the graph at init. Nodes join in waves that double in size, `stagger` seconds apart. The
+-- k-th node picks its contact among the first k/2 nodes, which have usually joined already. A
+-- contact that has not joined yet refuses, because the two nodes would form a separate graph.
 ---@param self hearsay.membership.View
 local function join(self)
   local place, options = dispatch.place_of(node.id), self.options

@@ -65,11 +65,12 @@ local own = require "hearsay.internal.own"
 local sorted = require "hearsay.sorted"
 local take_options = require "hearsay.take_options"
 
--- Within an incarnation, the higher rank wins.
+-- Orders the states. Of two updates about a node with the same incarnation number, the update whose
+-- state has the higher rank wins.
 local RANK = { alive = 1, suspect = 2, dead = 3, left = 4 }
 local MAX_METADATA = 256 -- bytes of JSON
 local LEAVE_TIMEOUT = 5 -- seconds
-local NEWS = 6 -- max items of news that are gossiped in one message
+local NEWS = 6 -- max state updates that are piggybacked on one message
 local REVISIT = 0.2 -- the probability, in each period, of pinging a dead node
 
 local OPTIONS = {
@@ -85,7 +86,7 @@ local OPTIONS = {
 ---@field timeout? number (default 0.3) seconds until helpers are asked; must be less than `period`
 ---@field helpers? integer (default 3) how many nodes are asked to ping a peer that has not acked
 ---@field suspicion? number (default 5) seconds that a suspect has to refute the suspicion
----@field repeats? number (default 3) a node forwards each item of news `repeats` * log2(n) times
+---@field repeats? number (default 3) a node forwards each state change `repeats` * log2(n) times
 
 --- The state of one node, as it is gossiped. `metadata` is JSON text. Only the node itself changes
 --- its metadata, and it raises its incarnation when it does.
@@ -94,14 +95,14 @@ local OPTIONS = {
 ---@class hearsay.swim.Detector
 ---@field sent integer how many messages the detector has sent
 ---@field options hearsay.swim.start.options
----@field known table<string, hearsay.swim.News?> the latest news about each node; nil means alive
----   in incarnation 0
----@field told table<string, integer?> how often the news about each node has been forwarded; nil
----   once it has been forwarded often enough
+---@field known table<string, hearsay.swim.News?> the latest known state of each node; nil means
+---   alive with incarnation number 0
+---@field told table<string, integer?> how often this node has forwarded the latest update about
+---   each node; nil once that update has been forwarded often enough
 ---@field has_joined boolean whether this node has received another node's full state
 ---@field listeners fun(id: string, state: string)[]
----@field walk {at: integer, stride: integer, left: integer} the current round of pings; see
----   new_walk
+---@field walk {at: integer, stride: integer, left: integer} the position in the random order in
+---   which this node pings its peers; see new_walk
 local Detector = {}
 Detector.__index = Detector
 Detector.__hearsay_data = false
@@ -112,7 +113,8 @@ local swim = {}
 -- collide with fields that a script stores there.
 local has_left = false
 local own_metadata ---@type string?
--- The nodes that have sent stale news about themselves. Our next message to each corrects it.
+-- The nodes that have sent us an outdated state of their own, as after a restart. Our next message
+-- to such a node includes the newer state that we know, so that the node can refute it.
 local outdated = {} ---@type table<string, true?>
 local metadata_listeners = {} ---@type fun(id: string, metadata: any)[]
 
@@ -125,7 +127,7 @@ local function news_of(self, id)
   return self.known[id] or { id = id, state = "alive", incarnation = 0 }
 end
 
--- Returns a copy of the news with another state.
+-- Returns a copy of an update about a node, with its state replaced.
 ---@param news hearsay.swim.News
 ---@param state string
 ---@return hearsay.swim.News
@@ -133,9 +135,9 @@ local function in_state(news, state)
   return { id = news.id, state = state, incarnation = news.incarnation, metadata = news.metadata }
 end
 
--- Whether `news` supersedes `old`. A restarted node may reuse an incarnation number with different
--- metadata. Comparing the metadata makes all nodes pick the same version, so the node itself hears
--- of that version and refutes it if it is wrong.
+-- Whether the update `news` supersedes `old`. A restarted node may reuse an incarnation number with
+-- different metadata. Breaking that tie by the metadata makes all nodes pick the same update. The
+-- restarted node then hears of that update, and refutes it if it is wrong.
 ---@param news hearsay.swim.News
 ---@param old hearsay.swim.News
 ---@return boolean
@@ -148,7 +150,7 @@ local function is_newer(news, old)
   return (news.metadata or "") > (old.metadata or "")
 end
 
--- Returns this node's actual state and metadata as news.
+-- Returns an update with this node's actual state and metadata.
 ---@param incarnation integer
 ---@return hearsay.swim.News
 local function own_news(incarnation)
@@ -156,15 +158,17 @@ local function own_news(incarnation)
     metadata = own_metadata }
 end
 
--- Records news if it is newer than what this node knows, and notifies the listeners. False news
--- about this node itself is refuted with a higher incarnation.
+-- Records an update about a node if it is newer than what we know, and notifies the listeners. If
+-- the update is about this node and is wrong, this node refutes it with a higher incarnation
+-- number.
 ---@param self hearsay.swim.Detector
 ---@param news hearsay.swim.News
 local function learn(self, news)
   local id, old = news.id, news_of(self, news.id)
   if not is_newer(news, old) then
     if old.state == "left" and news.state == "suspect" then
-      self.told[id] = 0 -- some node has missed that it left, so spread that again
+      -- Someone suspects a node that has left, so gossip again that the node has left.
+      self.told[id] = 0
     end
     return
   elseif id == node.id then
@@ -206,7 +210,8 @@ local function is_news(news)
   return news.metadata == nil or type(news.metadata) == "string" and #news.metadata <= MAX_METADATA
 end
 
--- Records the news in a message. A reported death counts only as a suspicion: see the header.
+-- Records the state updates that a message carries. A report that a node is dead only makes that
+-- node suspect here, because the reporter may have been cut off from the cluster itself.
 ---@param self hearsay.swim.Detector
 ---@param from string
 ---@param list any the unchecked `news` field of the message
@@ -237,8 +242,8 @@ local function fitting(list)
   return kept
 end
 
--- Returns all news that this node knows. If that is too much for one message, it returns `first`
--- followed by as much as fits, starting from a random position.
+-- Returns the latest update about every node for which we have one. If these do not fit in one
+-- message, returns `first` followed by as many updates as fit, starting from a random position.
 ---@param self hearsay.swim.Detector
 ---@param first hearsay.swim.News[] the items that a partial list must include
 ---@return hearsay.swim.News[]
@@ -255,9 +260,10 @@ local function all_news(self, first)
   return fitting(table.move(all, 1, start - 1, #first + 1, first))
 end
 
--- Piggybacks on a message the news that has been forwarded least often. The message always includes
--- this node's latest news about itself, and the news about the receiver if that is not alive or is
--- `outdated`. A message with `all` gets all news that this node knows.
+-- Piggybacks on a message the state updates that have been forwarded least often. The message
+-- always includes this node's latest update about itself. It also includes our update about the
+-- receiver, if we do not consider the receiver alive or if the receiver's own view is outdated. If
+-- `body.all` is set, the message gets all updates that this node knows.
 ---@param self hearsay.swim.Detector
 ---@param to string
 ---@param body table
@@ -286,8 +292,8 @@ local function with_news(self, to, body)
   return body
 end
 
--- Sends a request with news, and records the news in the reply. Returns whether a reply came in
--- time.
+-- Sends a request with piggybacked state updates, and records the updates in the reply. Returns
+-- whether a reply came in time.
 ---@param self hearsay.swim.Detector
 ---@param to string
 ---@param body table
@@ -314,8 +320,9 @@ function declare_dead_later(self, news)
   learn(self, in_state(news, "dead"))
 end
 
--- Returns a random walk that visits each of `count` positions once, because its stride is coprime
--- to `count`. A shuffled list would cost each node of a large cluster megabytes.
+-- Returns a random order in which to visit `count` positions, as a start and a stride. The stride
+-- is coprime to `count`, so each position is visited exactly once. A shuffled list would cost each
+-- node of a large cluster megabytes.
 ---@param count integer
 ---@return {at: integer, stride: integer, left: integer}
 local function new_walk(count)
@@ -331,8 +338,9 @@ local function new_walk(count)
   end
 end
 
--- Advances a walk, and returns its next `count` peers, skipping `but` and those that are dead or
--- have left. Returns fewer if the walk ends.
+-- Returns the next `count` peers in the random order `walk`, and advances `walk`. Skips the peer
+-- `but`, and peers that are dead or have left. Returns fewer peers if it reaches the end of the
+-- order.
 ---@param self hearsay.swim.Detector
 ---@param walk {at: integer, stride: integer, left: integer}
 ---@param count integer
@@ -405,18 +413,21 @@ local function confirm_leaving(self, peers, deadline)
     if timeout <= 0 or confirmed >= math.max(1, self.options.helpers) then
       break
     elseif not ask(self, id, { type = own.types.swim_ping }, timeout) then
-      -- An error reply may come before the timeout.
+      -- An error reply can arrive before the timeout. Wait out the rest, so that we do not retry in
+      -- a tight loop.
       node.sleep(math.max(0, began + timeout - node.now()))
-    elseif self.known[node.id] == news then -- otherwise the peer knew a higher incarnation
+    -- If our record changed, the peer knew a higher incarnation of this node and ignored our
+    -- update.
+    elseif self.known[node.id] == news then
       confirmed = confirmed + 1
     end
   end
   return confirmed
 end
 
--- Sends this node's news directly to each peer, since gossip may not reach a peer before that peer
--- next pings this node. No task waits for the acks: with msg_id 0, they are dropped as late
--- replies.
+-- Tells each peer directly that this node has left. With gossip alone, a peer might ping this node
+-- and suspect it before the update arrives. The pings have msg_id 0, which no task waits for, so
+-- their acks are dropped as late replies.
 ---@param self hearsay.swim.Detector
 ---@param peers string[]
 local function notify_all(self, peers)

@@ -35,10 +35,10 @@ local synced_log = {}
 ---@field logs hearsay.log.log the underlying logs, which include the unsynced changes
 ---@field keep number
 ---@field made_at? string the file and line at which the script created the logs, for errors
----@field ends table<string, integer> for each key that was appended to, the offset below which its
----   entries are synced
----@field commits table<string, integer> for each key that was committed, its synced committed
----   offset, or -1
+---@field ends table<string, integer> for each key that was appended to: all of its entries below
+---   this offset are on disk
+---@field commits table<string, integer> for each key that was committed: the latest committed
+---   offset that is on disk, or -1 if there is none
 local Logs = { __name = "hearsay.synced_log" }
 Logs.__index = Logs
 
@@ -108,7 +108,8 @@ function Logs:commit(key, offset)
   end
   self.commits[key] = self.commits[key] or self.logs:committed(key) or -1
   self.logs:commit(key, offset)
-  kafka.retain(self.logs, key, self.keep) -- before the sync, which may need the freed space
+  -- Drop old entries before the sync, which may need the disk space that this frees.
+  kafka.retain(self.logs, key, self.keep)
   sync_commit(self, key)
 end
 
@@ -123,9 +124,9 @@ function Logs:committed(key)
   return offset ~= -1 and offset or nil
 end
 
---- Reads the synced entries of a key. It normally does not wait. But if an unsynced commit has
---- dropped some of the requested entries, it first syncs that commit, and raises an error if the
---- disk fails.
+--- Reads the entries of a key that are on disk. This normally does not wait. The exception is when
+--- a commit that is not yet on disk has dropped some of the requested entries. The read then syncs
+--- that commit before it returns, and raises an error if the disk fails.
 ---@param key string
 ---@param from? integer the lowest offset; default 0
 ---@param max? integer the max number of entries

@@ -41,11 +41,12 @@ local node = require "hearsay"
 local tasks = {}
 
 ---@class hearsay.tasks.Lock
----@field last? table the turn (queue entry) of the last task in the queue; nil if the lock is free
+---@field last? table the queue entry of the last task that holds or waits for the lock; nil if the
+---   lock is free
 ---@field holder? lightuserdata the coroutine that holds the lock
 ---@field made_at? string the file and line at which the script created the lock, for errors
----@field spawned? integer set while a task from `spawn` has yet to start: the value of
----   dispatch.shortages() when it was spawned
+---@field spawned? integer reserves the lock for a task from Lock:spawn that has not started yet. It
+---   holds the count of resource limit errors (dispatch.shortages) at the time of the spawn
 local Lock = { __name = "hearsay.lock" }
 Lock.__index = Lock
 Lock.__hearsay_data = false
@@ -56,8 +57,9 @@ function tasks.lock()
   return setmetatable({ made_at = misuse.caller() }, Lock)
 end
 
--- Ends a task's turn, and wakes the next task. The queue is a chain of turns, in which each task
--- waits for the turn before its own to end. Ending a turn twice is harmless.
+-- Removes a task from the lock's queue, and wakes the next task. The queue is a linked list of
+-- entries (turns), in which each task waits for the entry before its own to end. Calling this twice
+-- for the same entry is harmless.
 ---@param turn table
 ---@param ... any
 ---@return any ... the extra arguments, unchanged
@@ -91,7 +93,7 @@ local function check(method, self, fn)
 end
 
 --- Waits until the lock is free, and holds it while a function runs. Tasks get the lock in the
---- order of their calls. The lock is also released if an error or one of the node's limits ends the
+--- order of their calls. The lock is also released if an error or a resource limit aborts the
 --- function. Raises an error if this task already holds the lock.
 ---@param fn function the function to run, which may wait
 ---@param ... any the arguments of `fn`
@@ -112,7 +114,7 @@ function Lock:run(fn, ...)
     turn.before = nil
   end
   self.holder = task
-  return end_turn(turn, fn(...)) -- if a limit interrupts end_turn, `__close` runs it again
+  return end_turn(turn, fn(...)) -- if a resource limit interrupts end_turn, `__close` runs it again
 end
 
 ---@param self hearsay.tasks.Lock
@@ -130,13 +132,14 @@ function Lock:spawn(fn, ...)
   check("spawn", self, fn)
   if not self:is_held() then
     node.spawn(run_spawned, self, fn, ...)
-    -- A limit of the node may end the task before it starts. That changes the count of shortages,
-    -- so the lock does not stay reserved forever.
+    -- Reserve the lock until the new task starts. A resource limit may kill the task before then.
+    -- In that case dispatch.shortages(), which counts such errors, changes, and the reservation
+    -- lapses.
     self.spawned = dispatch.shortages()
   end
 end
 
---- Whether a task holds the lock, or is about to.
+--- Whether a task holds the lock, or Lock:spawn has reserved it for a task that has yet to start.
 ---@return boolean
 function Lock:is_held()
   return self.last ~= nil or self.spawned == dispatch.shortages()

@@ -1,11 +1,13 @@
---- Coordinates the drains of hearsay.flow, in which flows send very little so that they can measure
---- the minimum RTT again. A node's flows may share one queue, which empties only if all of them
---- slow down together. So a node has one drain at a time, and its flows join that drain.
+--- Coordinates the drains of hearsay.flow. During a *drain*, flows send very little, so that the
+--- network queue empties and they can measure the minimum round-trip time (RTT) again. A node's
+--- flows may share one queue, which empties only if all of them slow down together. So a node has
+--- one drain at a time, and its flows join that drain.
 
 local rtts = require "hearsay.flow.rtt"
 
 local PERIOD = 10 -- min seconds between the starts of two drains
-local PERIOD_IN_LENGTHS = 4 -- the same minimum, as a multiple of the previous drain's length
+-- The starts of two drains are also at least this many times the first drain's duration apart.
+local PERIOD_IN_LENGTHS = 4
 
 ---@class hearsay.flow.Drain
 ---@field began_at number
@@ -48,7 +50,8 @@ function Drain:join(rtt, now)
 end
 
 ---@param stamp number
----@return boolean # whether the message with that stamp was sent while the queue was empty
+---@return boolean # whether the message with this timestamp was sent during the drain, after the
+---   network queue was expected to be empty
 function Drain:was_empty(stamp)
   return stamp >= self.empty_at and stamp < self.ends_at
 end

@@ -1,15 +1,18 @@
 --- The RTT estimator of hearsay.flow. All times are seconds.
 
-local MIN_TIMEOUT, MAX_TIMEOUT = 1, 4 -- an early timeout only costs a probe
+-- The bounds of the ack timeout, in seconds. The timeout can be short, since it triggers only a
+-- probe and not a retransmission.
+local MIN_TIMEOUT, MAX_TIMEOUT = 1, 4
 local EXPIRY = 30 -- seconds without a sample after which the estimates are discarded
-local HALF_LIFE = 10 -- seconds after which `reordering` is halved, unless it is seen again
+-- Seconds after which the estimate of reordering is halved, unless messages are reordered again.
+local HALF_LIFE = 10
 
 ---@class hearsay.flow.Rtt
 ---@field latest number the latest sample; 0 if there is none
 ---@field sampled_at? number when the latest sample was taken
 ---@field smoothed? number the moving average of the samples
 ---@field deviation number the mean deviation of the samples
----@field min number the lowest sample since the latest drain
+---@field min number the lowest sample since the flow last drained its queue to measure the minimum
 ---@field drained? number the moving average of the minimum RTTs that drains have measured
 ---@field newest_stamp number the highest stamp that an ack has echoed
 ---@field reordering number by how many seconds messages have recently overtaken each other. A queue
@@ -67,7 +70,8 @@ function Rtt:sample(stamp, now)
   self.newest_stamp = math.max(self.newest_stamp, stamp)
 end
 
---- Makes the latest sample the new minimum RTT. Call it if that sample's message was not queued.
+--- Makes the latest sample the new minimum RTT. Call this only if the sampled message did not wait
+--- in a queue.
 function Rtt:replace_min()
   self.min, self.drained = self.latest, (self.latest + (self.drained or self.latest)) / 2
 end
@@ -80,8 +84,9 @@ function Rtt:timeout(min)
   return math.max(min or MIN_TIMEOUT, math.min(estimate, MAX_TIMEOUT))
 end
 
---- Returns the threshold for detecting loss: an unacked message is lost if a message that was sent
---- this much later has arrived. Call it only after a sample.
+--- Returns the threshold, in seconds, for detecting loss. An unacked message counts as lost once
+--- the peer acks a message that was sent more than this much later. Requires at least one RTT
+--- sample.
 ---@return number
 function Rtt:reordering_window()
   local by_rtt = math.min(math.max(self.smoothed / 4, 2 * self.deviation), MIN_TIMEOUT)

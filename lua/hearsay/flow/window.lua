@@ -1,18 +1,20 @@
---- The window controller of hearsay.flow, whose header explains the states.
+--- Controls the congestion window of hearsay.flow: how many bytes may be in flight. The header of
+--- hearsay.flow explains the states slow_start, steady and congested.
 
 local MIN, INITIAL = 512, 4096 -- bytes
 local MAX_MESSAGES = 32 -- the largest window, in full messages
 local MAX_GROWTH = 8 -- factor by which the window may grow in an RTT
 local TARGET_DELAY = 0.5 -- the queueing delay to aim for, in seconds
-local MAX_TARGET_DELAY = 2 -- the highest target, for routes whose latency is long or varies
+-- The upper bound on the target delay, which is raised for routes whose latency is long or varies.
+local MAX_TARGET_DELAY = 2
 local CONGESTED_DELAY = TARGET_DELAY / 2 -- a longer delay counts as congestion
 local DRAIN_AFTER = 2 -- seconds of congestion after which a flow may begin a drain
 
 ---@class hearsay.flow.Window
 ---@field state "slow_start"|"steady"|"congested"
 ---@field bytes number
----@field uncongested_at? number the time of the latest sample that showed no queue, or of the first
----   sample if all showed one
+---@field uncongested_at? number when an RTT sample last showed no congestion. If every sample so
+---   far has shown congestion, this is the time of the first sample
 ---@field drain? hearsay.flow.Drain the latest drain that this flow has joined
 ---@field awaits_min? boolean whether the flow still waits for that drain to measure the minimum RTT
 local Window = {}
@@ -35,8 +37,9 @@ function Window:is_draining(now)
   return self.drain ~= nil and now < self.drain.ends_at
 end
 
---- Returns how many bytes may be in flight. A flow with a long RTT first joins the node's current
---- drain, or may begin a drain if it has been congested for DRAIN_AFTER seconds.
+--- Returns how many bytes may be in flight. As a side effect, a flow with a long RTT joins the
+--- node's current drain, a period of minimal sending that lets the network queue empty. A flow that
+--- has been congested for DRAIN_AFTER seconds may also begin a new drain.
 ---@param rtt hearsay.flow.Rtt
 ---@param limit integer the bytes of a full message
 ---@param now number
@@ -53,15 +56,17 @@ function Window:allowance(rtt, limit, now)
   return self:is_draining(now) and MIN or math.min(self.bytes, MAX_MESSAGES * limit)
 end
 
---- Call it after each RTT sample. During a drain, the first sample whose message was sent into an
---- empty queue becomes the new minimum RTT.
+--- Updates the minimum RTT during a drain; the flow calls this after each RTT sample. The first
+--- sample whose message was sent after the network queue had emptied becomes the new minimum.
 ---@param rtt hearsay.flow.Rtt
 ---@param stamp number the stamp that the ack has echoed
 function Window:on_sample(rtt, stamp)
   if self.awaits_min and self.drain:was_empty(stamp) then
     self.awaits_min = false
     rtt:replace_min()
-    self.drain:end_by(rtt.sampled_at + rtt.latest / 4) -- the other flows need time to send
+    -- End the drain soon, but leave the node's other flows time to send a message into the empty
+    -- queue.
+    self.drain:end_by(rtt.sampled_at + rtt.latest / 4)
   end
 end
 

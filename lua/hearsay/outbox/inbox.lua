@@ -1,10 +1,11 @@
 -- The receiving side of an outbox, for one peer: puts its messages in order, joins the parts of
 -- long entries, and hands the entries to the script.
 --
--- A limit of the node, such as its memory limit, can interrupt this work at any point. So `got`
--- counts an item only after the item has been stored. If a limit interrupts the script's `receive`
--- and `may_repeat` is set, the entries return to `news`, so `receive` may see them twice. After any
--- such interruption the inbox pauses, and the peer keeps the items that are not acknowledged yet.
+-- A resource limit of the node, such as its memory limit, can interrupt this work at any point. So
+-- `got` counts an item only after the item has been stored. If a limit interrupts the script's
+-- `receive` callback and `may_repeat` is set, the entries are queued again, so `receive` may see
+-- them twice. After any such interruption the inbox pauses, and the peer keeps the items that are
+-- not acknowledged yet.
 
 local arrivals = require "hearsay.internal.arrivals"
 local dispatch = require "hearsay.dispatch"
@@ -14,10 +15,13 @@ local retries = require "hearsay.outbox.retries"
 local text_parts = require "hearsay.internal.text_parts"
 
 local FIRST_PAUSE, MAX_PAUSE = 1, 60 -- seconds
-local FEW = 100 -- `receive` gets the larger (bulk) time slice for more entries, or for a long one
+-- The `receive` callback gets a longer time slice if it is given more entries than this, or an
+-- entry that arrived in parts.
+local FEW = 100
 
---- Guards one call of `take` or `deliver` as a `<close>` value, and calls `recover` if that call
---- raises an error. Only an attempt of `deliver` has `entries`.
+--- A `<close>` guard for one call of Inbox:take or Inbox:deliver. If that call raises an error, the
+--- guard calls Inbox:recover. `entries` is set only for `deliver`, and holds the entries that are
+--- being passed to the script.
 ---@alias outbox.Attempt { inbox: outbox.Inbox, shortages: integer, entries: any[]? }
 local Attempt = {}
 
@@ -31,12 +35,13 @@ end
 
 ---@class outbox.Inbox
 ---@field got integer how many items have arrived without a gap
----@field has_more? boolean whether the peer had more items when it sent the last item in `got`
+---@field has_more? boolean whether the peer said that it had more items to send, in the latest
+---   message that we have processed in order
 ---@field arrivals hearsay.internal.arrivals.Arrivals
----@field texts string[] the parts of the current entry
+---@field texts string[] the pieces received so far of an entry that was split over several messages
 ---@field before_parts integer the value of `got` before the current entry's first part
 ---@field news any[] the entries that are waiting to be passed to `receive`
----@field count integer how many entries of `news` are counted in `got`
+---@field count integer how many entries of `news` are completely stored, and so included in `got`
 ---@field has_joined boolean whether an entry of `news` arrived in parts
 ---@field name string describes this inbox in the node's log and status
 ---@field pause number how many seconds the inbox will pause after the next failure
@@ -58,7 +63,8 @@ function inbox.new(receive, may_repeat, name)
     has_joined = false, name = name, pause = FIRST_PAUSE }, Inbox)
 end
 
---- Restarts the count of items at 0, for a new pair of sessions.
+--- Restarts the count of received items at 0. The outbox calls this when it first meets the peer,
+--- and after either node has restarted.
 ---@param on_items fun(count: integer, last: any) called for the new items of each message
 function Inbox:begin(on_items)
   self.got, self.arrivals, self.on_items, self.has_more = 0, arrivals.new(), on_items, nil
@@ -78,9 +84,10 @@ function Inbox:put_back(entries)
   self.news, self.count = entries, #entries
 end
 
---- Cleans up after an attempt has raised an error. If a limit of the node caused the error, pauses
---- the inbox and undoes the attempt; a delivery is undone only if `may_repeat` is set. After any
---- other error, the items count as received.
+--- Cleans up after `take` or `deliver` has raised an error. If a resource limit, such as the memory
+--- limit, caused the error, this pauses the inbox and rolls the call back so that it can be
+--- retried. `deliver` is rolled back only if `may_repeat` is set. After any other error, the items
+--- count as received.
 ---@param attempt outbox.Attempt
 function Inbox:recover(attempt)
   if attempt.shortages >= dispatch.shortages() then
@@ -104,8 +111,9 @@ function Inbox:is_paused()
   return self.paused_until ~= nil and node.now() < self.paused_until
 end
 
---- Stores a part of a long entry, and appends the entry to `news` after its last part. The sender
---- may abandon an entry to send a snapshot instead, so a first part discards any earlier parts.
+--- Stores one part of an entry that was split over several messages. After the last part, queues
+--- the entry for delivery. The sender may abandon an entry halfway to send a snapshot instead, so a
+--- part at offset 0 discards any earlier parts.
 ---@param part { offset: integer, total: integer, text: string }
 function Inbox:join(part)
   if part.offset == 0 then
@@ -120,7 +128,8 @@ function Inbox:join(part)
   end
 end
 
---- Handles a message with items, and appends the entries that are next in order to `news`.
+--- Handles a message with items. Entries that are next in order are queued for delivery to the
+--- script.
 ---@param message table the body of the message
 function Inbox:take(message)
   local _ <close> = self:new_attempt()
@@ -137,7 +146,7 @@ function Inbox:take(message)
   end)
 end
 
---- Hands the new entries to the script, which may wait.
+--- Passes the queued entries to the script's `receive` callback, which may block.
 function Inbox:deliver()
   if self.count == 0 then
     return

@@ -7,9 +7,9 @@ local text_parts = require "hearsay.internal.text_parts"
 
 ---@class outbox.Item
 ---@field text string JSON of an entry, or of a part: {offset, total, text}
----@field parts? outbox.Item[] for a part, all parts of its entry
----@field position? integer a position that the outbox's `add` returned. A peer that has this item
----   has all entries up to that position
+---@field parts? outbox.Item[] if this item is one part of a long entry, the list of all its parts
+---@field position? integer the entry's position, as the outbox's `add` returned it. A peer that has
+---   this item has all entries up to that position
 
 ---@class outbox.Queue
 ---@field items table<integer, outbox.Item>
@@ -49,14 +49,15 @@ end
 
 ---@param items outbox.Item[]
 function Queue:push(items)
-  table.move(items, 1, #items, self.last + 1, self.items) -- first, since it may run out of memory
+  -- Grow the table before updating the counters, since growing may run out of memory.
+  table.move(items, 1, #items, self.last + 1, self.items)
   for i = 1, #items do
     self.last, self.bytes = self.last + 1, self.bytes + #items[i].text
   end
 end
 
---- Returns a queue with the same entries, numbered from 1. An entry in parts gets all its parts
---- back, including the parts that were already dropped.
+--- Returns a new queue with the same entries, numbered from 1. If a long entry was only partly
+--- acknowledged, the new queue has all of its parts again.
 ---@return outbox.Queue
 function Queue:renumbered()
   local new = queue.new()

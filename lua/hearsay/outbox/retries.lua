@@ -11,8 +11,8 @@ local is_failing = {} ---@type table<string, boolean?>
 
 local retries = {}
 
---- Reports that a limit has interrupted the work, and that the work will be retried. Call this
---- while the error is still unwinding the task.
+--- Reports that a resource limit has interrupted some work of an outbox, and that the work will be
+--- retried. Call this while the error is still propagating, as in a `__close` handler.
 ---@param work string a description of the work, such as "outbox log: receiving from n1"
 function retries.note_failure(work)
   if not is_failing[work] then
@@ -33,7 +33,7 @@ function retries.note_success(work)
 end
 
 --- Returns a guard for a `<close>` variable. The guard reports a success if its block ends without
---- an error, and a failure if a limit of the node has ended the block.
+--- an error, and a failure if a resource limit, such as the memory limit, has aborted the block.
 ---@param work string
 ---@return table
 function retries.watch(work)

@@ -7,7 +7,7 @@ local random_graphs = {}
 
 local SWAPS = 5 -- attempted swaps per edge, enough to make a regular graph look random
 
----@alias hearsay.topology.random_graphs.Edge integer[] two positions
+---@alias hearsay.topology.random_graphs.Edge integer[] the indexes of the two nodes that it links
 
 --- A random number generator that depends only on its seed. It can be called like math.random, and
 --- it has the same methods as the simulator's streams.
@@ -17,7 +17,7 @@ local SWAPS = 5 -- attempted swaps per edge, enough to make a regular graph look
 local Stream = {}
 Stream.__index = Stream
 
---- A float in [0, 1), by SplitMix64 (Steele, Lea and Flood, 2014).
+--- Returns a random float in [0, 1), using SplitMix64 (Steele, Lea and Flood, 2014).
 ---@return number
 function Stream:unit()
   self.state = self.state + 0x9e3779b97f4a7c15
@@ -27,7 +27,7 @@ function Stream:unit()
   return ((z ~ z >> 31) >> 11) * 2.0 ^ -53
 end
 
---- An integer from 1 to n.
+--- Returns a random integer from 1 to n.
 ---@param n integer
 ---@return integer
 function Stream:upto(n)
@@ -247,9 +247,9 @@ function random_graphs.scale_free(n, random, count)
   return edges.list
 end
 
---- Assigns the nodes to `count` clusters round-robin, in the same way as to regions. Each cluster
---- is a regular graph. The first node of a cluster is its hub, and is also linked to all other
---- hubs.
+--- Assigns the nodes to `count` clusters round-robin, as the simulator assigns nodes to regions.
+--- Each cluster is a regular graph. The first node of a cluster is its hub, and is also linked to
+--- all other hubs.
 ---@param n integer
 ---@param random hearsay.topology.random_graphs.Stream
 ---@param count integer the number of clusters, at least 1

@@ -22,7 +22,8 @@ local function reaches(rows, from, to)
   return false
 end
 
---- A ring in which each node is linked to its nearest nodes, and for an odd degree to its opposite.
+--- Returns the edges of a ring in which each node is linked to its nearest nodes. If the degree is
+--- odd, each node is also linked to the node opposite it.
 ---@param n integer
 ---@param degree integer
 ---@return integer[][] edges

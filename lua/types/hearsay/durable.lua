@@ -22,7 +22,7 @@ local durable = {}
 ---@param file string the name of the log file
 ---@param values hearsay.seen.seen
 ---@param insert? fun(value: any): boolean adds a value to the set, in place of `values:add`. It must not wait
----@param on_load? fun(before: integer) if given, values from the disk bypass `insert`. It is called after each batch of them is added, with the set's version before that batch
+---@param on_load? fun(before: integer) if given, values loaded from the disk bypass `insert`. `on_load` is called after each batch of loaded values, with the set's version before that batch
 ---@return hearsay.durable.Set
 function durable.set(file, values, insert, on_load) end
 

@@ -115,12 +115,15 @@ function a_flow:is_silent(min) end
 ---@return integer
 function a_flow:room() end
 
----Returns whether the next message should ask for an immediate ack. The flow needs one while it
----drains, and when more than 4 KiB are in flight and the latest RTT sample is over a second old.
+---Returns whether the next message should ask for an immediate ack, which measures the round-trip
+---time (RTT). The flow needs such an ack while it is draining its queue to measure the minimum
+---RTT. It also needs one if more than 4 KiB are in flight and the latest RTT sample is over a
+---second old.
 ---@return boolean
 function a_flow:needs_answer() end
 
----Returns a stamp for a probe: the current time, raised if needed to exceed all earlier stamps.
+---Returns a timestamp for a probe (a message without items that asks for an ack). It is the
+---current time, raised if needed to exceed all earlier timestamps of this flow.
 ---@return number
 function a_flow:stamp() end
 

@@ -53,7 +53,7 @@ local membership = {}
 ---@field period? number (default 1) seconds between heartbeats; must exceed a round trip
 ---@field timeout? number (default 3.5) seconds of silence after which a neighbour counts as failed
 ---@field shuffle? number (default 5) seconds between shuffles
----@field stagger? number (default 0.5) seconds in which the number of joined nodes doubles
+---@field stagger? number (default 0.5) seconds between waves of joining nodes; each wave doubles the number of nodes that have joined
 
 ---Starts the protocol. Call it once, in the script's main part. `view.neighbours` is the active
 ---view and `view.passive` is the passive view. Both lists change in place, and a script must not

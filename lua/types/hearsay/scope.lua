@@ -1,7 +1,7 @@
 ---@meta hearsay.scope
 -- Written by `make docs`.
 
----Runs a function when a block exits, even if an error or one of the node's limits ends the block.
+---Runs a function when a block exits, even if an error or a resource limit aborts the block.
 ---
 ---    local _ <close> = scope.on_exit(function() is_busy = false end)
 ---    is_busy = true

@@ -64,7 +64,7 @@ local swim = {}
 ---@field timeout? number (default 0.3) seconds until helpers are asked; must be less than `period`
 ---@field helpers? integer (default 3) how many nodes are asked to ping a peer that has not acked
 ---@field suspicion? number (default 5) seconds that a suspect has to refute the suspicion
----@field repeats? number (default 3) a node forwards each item of news `repeats` * log2(n) times
+---@field repeats? number (default 3) a node forwards each state change `repeats` * log2(n) times
 
 ---Starts the detector. Call once, in the script's main part. `detector.sent` counts its messages.
 ---@param options? hearsay.swim.start.options

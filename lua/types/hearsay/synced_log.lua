@@ -46,9 +46,9 @@ function a_logs:commit(key, offset) end
 ---@return integer? # nil if there is none
 function a_logs:committed(key) end
 
----Reads the synced entries of a key. It normally does not wait. But if an unsynced commit has
----dropped some of the requested entries, it first syncs that commit, and raises an error if the
----disk fails.
+---Reads the entries of a key that are on disk. This normally does not wait. The exception is when
+---a commit that is not yet on disk has dropped some of the requested entries. The read then syncs
+---that commit before it returns, and raises an error if the disk fails.
 ---@param key string
 ---@param from? integer the lowest offset; default 0
 ---@param max? integer the max number of entries

@@ -58,7 +58,7 @@ function tasks.group_commit(options) end
 local a_lock = {}
 
 ---Waits until the lock is free, and holds it while a function runs. Tasks get the lock in the
----order of their calls. The lock is also released if an error or one of the node's limits ends the
+---order of their calls. The lock is also released if an error or a resource limit aborts the
 ---function. Raises an error if this task already holds the lock.
 ---@param fn function the function to run, which may wait
 ---@param ... any the arguments of `fn`
@@ -71,7 +71,7 @@ function a_lock:run(fn, ...) end
 ---@param ... any the arguments of `fn`
 function a_lock:spawn(fn, ...) end
 
----Whether a task holds the lock, or is about to.
+---Whether a task holds the lock, or Lock:spawn has reserved it for a task that has yet to start.
 ---@return boolean
 function a_lock:is_held() end
 
