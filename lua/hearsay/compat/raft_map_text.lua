@@ -32,9 +32,10 @@ function Text:fill(bytes)
   return self.position < self.snapshot.size
 end
 
---- Removes the first members from `text`, and returns them as a JSON object, or nil if it finds no
---- split point. It tries the commas from position `from` on. The text before a comma decodes as an
---- object only if that comma separates two top-level members.
+--- Splits the leading key-value pairs off `text`, and returns them as a JSON object. It tries to
+--- split at the first few commas from position `from` on, and returns nil if none of them works. A
+--- comma works if the text before it decodes as an object, which proves that the comma is not
+--- inside a string or a nested value.
 ---@param from integer
 ---@return string?
 function Text:cut(from)

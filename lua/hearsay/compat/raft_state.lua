@@ -52,7 +52,7 @@ end
 
 --- Replays the version 1 records, and returns the resulting state.
 ---@param records any[][]
----@param count integer how many records at the front are of version 1
+---@param count integer the number of version 1 records at the start of the list
 ---@return table state has `term`, `vote`, the last `snapshot` record, the `entries` by index, and
 ---  their `first` and `last` index
 local function replay(records, count)

@@ -2,8 +2,9 @@
 --
 -- A request's duration, and the bytes that were in flight when it started, show how fast the queue
 -- drains. The bound is the number of bytes that drain at that speed within a fraction of the
--- request timeout (Little's law). Light traffic forms no queue, so it can neither lower nor raise
--- the bound. Therefore the bound is removed after some time without overload.
+-- request timeout (Little's law). Light traffic forms no queue, so it gives no measurement of that
+-- speed. A low bound from a past overload could then stay forever, and refuse a later burst that
+-- the group could handle. To prevent this, the bound is removed after some time without overload.
 
 local node = require "hearsay"
 
@@ -17,7 +18,7 @@ local BOUND_LIFETIME = 30 -- seconds without a slow or refused request until the
 ---@field bound number No request is admitted while `in_flight` is at or above this bound.
 ---@field overloaded_at number The time when a request was last slow or refused.
 ---@field in_flight integer The bytes of the requests that were admitted and have not ended.
----@field count integer The number of those requests.
+---@field count integer The number of requests that were admitted and have not ended.
 local Admission = {}
 Admission.__index = Admission
 
@@ -47,7 +48,8 @@ function Admission:has_room(bytes)
   return true
 end
 
---- Admits a request. Call it after any step that may raise, or its bytes are never released.
+--- Admits a request, and counts its bytes as in flight. Call it only after all steps that may raise
+--- an error. An error after this call would skip `leave`, and the bytes would stay counted forever.
 ---@param bytes integer
 ---@return integer in_flight the bytes in flight, including this request
 function Admission:enter(bytes)

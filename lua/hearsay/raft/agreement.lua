@@ -23,12 +23,19 @@ local node = require "hearsay"
 local shortage = require "hearsay.raft.shortage"
 local text_parts = require "hearsay.internal.text_parts"
 
-local BYTES_AN_ENTRY = 32 -- state bytes that comparisons may encode per entry, on average
-local EARLY, MAX_PERIOD = 16, 32 -- see the end of compare_state for how these set the period
+-- Comparisons are spaced out so that, on average, they encode at most this many bytes of state for
+-- each log entry.
+local BYTES_AN_ENTRY = 32
+-- States are compared less often as a run goes on. After n entries, the number of entries between
+-- two comparisons is a power of two near sqrt(n / EARLY), but at most MAX_PERIOD. A large state can
+-- lengthen the period further.
+local EARLY, MAX_PERIOD = 16, 32
 local MAX_STATE = 4 << 20 -- bytes; a larger state is not compared
-local LAST_RELOAD = 256 -- reload after the 1st, 2nd, 4th, .. entry with changes, up to this one
+-- We test `save` and `load` after the 1st, 2nd, 4th, 8th, .. entry that holds changes, until this
+-- many such entries have been applied.
+local LAST_RELOAD = 256
 local MAX_RESULT = 500 -- a result with more values than this is not compared
-local MAX_MISSING = 5 -- the maximum number of missing fields that a reload reports
+local MAX_MISSING = 5 -- the maximum number of missing fields that a test of `load` reports
 local SHOWN = 400 -- a report shows this many bytes of an operation, a result or a state
 
 -- The functions whose results differ from node to node, as { table, key, description }.
@@ -43,7 +50,8 @@ local SOURCES = {
 ---@field entries integer The number of calls of `compare_state` so far.
 ---@field period number The state is compared at indexes that are multiples of this power of two.
 ---  It is math.huge once the comparisons have been given up.
----@field tried integer The index of the last reload that a real snapshot must follow, or 0.
+---@field tried integer The log index at which `save` and `load` were last tested, or 0. The machine
+---  follows such a test with a real snapshot.
 ---@field note table The details that go with each hash, so that the simulator can explain a
 ---  difference.
 ---@field caller "apply"|"save"|"load" The script's function that was called last.
@@ -118,7 +126,7 @@ function agreement.new(state, apply)
       local caller = debug.getinfo(2, "Sl")
       if caller and caller.currentline > 0 and not caller.source:find("hearsay/raft/") then
         note_input(self, source[3], place_of(caller, caller.currentline))
-      elseif debug.getinfo(1, "t").istailcall then -- Lua keeps no line of `return node.now()`
+      elseif debug.getinfo(1, "t").istailcall then -- a tail call has no line number
         note_input(self, source[3], "a `return`")
       end
       return original(...)
@@ -194,9 +202,10 @@ local function shown(lines)
   return (cut(lines[1] or "nothing"):gsub("\n", ""))
 end
 
--- Loads the state that was just saved, and checks that saving it again gives the same hash. If the
--- reload loses data, this replica will also diverge from the group's first node, which serves as
--- the reference and does not reload. A node without peers does reload.
+-- Tests the script's `save` and `load` with a "reload": it loads the state that was just saved, and
+-- checks that saving it again gives the same hash. The group's first node does not reload, unless
+-- it has no peers. So if a reload loses data, the simulator also sees this replica diverge from the
+-- first node.
 ---@param self raft.Agreement
 ---@param index integer
 ---@param lines string[]
@@ -225,16 +234,18 @@ local function reload(self, index, lines)
   end
 end
 
--- Whether this node takes part in reloads. The first node of a group is the reference for the
--- others, so it reloads only if it has no peers.
+-- Whether this node tests `save` and `load` by reloading its state. The first node of a group keeps
+-- its state untouched, so that the others can be compared with it. It reloads only if it has no
+-- peers.
 ---@return boolean
 local function may_reload()
   return (node.id ~= node.ids[1] or not node.peers[1]) and not dispatch.skips_reloads
 end
 
---- Reports the hash of the state after an entry with changes, if a comparison is due, and reloads
---- the state if a reload is due. Do not call it while a snapshot is reading the state. Raises if a
---- reload runs out of resources, because the state may then be incomplete.
+--- Call this after applying an entry that holds changes, but not while a snapshot is reading the
+--- state. If a comparison is due, it reports the state's hash to the simulator. If a test of `save`
+--- and `load` is due, it also reloads the state. It raises if that reload runs out of resources,
+--- because the state may then be incomplete.
 ---@param index integer
 function Agreement:compare_state(index)
   self.entries = self.entries + 1
@@ -280,7 +291,9 @@ end
 local function digest_of(result, err)
   local hash, text = digest.value(err and ("error %s"):format(err.code) or result, MAX_RESULT)
   if hash and (type(result) == "table" or type(result) == "userdata") and not err then
-    hash = hashes.exact(text) -- a json.raw here may be a decoded value at another replica
+    -- Hash the JSON text, because the same value may be a json.raw at this replica and a decoded
+    -- table at another.
+    hash = hashes.exact(text)
   end
   return hash or 0, err and text:sub(2, -2) or text
 end

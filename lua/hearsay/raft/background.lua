@@ -26,7 +26,8 @@ function background.rpc(id, body, timeout)
 end
 
 --- Whether the node has no task or timer besides the caller, the server's permanent ones and its
---- RPCs. A follower's other tasks are mistaken for the script's work, but they end soon.
+--- RPCs. Any other task that Raft runs on a follower is wrongly counted as the script's work. That
+--- only causes a short delay, because such tasks end soon.
 ---@return boolean
 function background.is_idle()
   return dispatch.pending() <= 1 + PERMANENT + rpcs

@@ -55,7 +55,8 @@ function codec.change_entry(term, time_us, origin, sender, number, operation)
   return { term, { origin, number, sender.floor, operation, sender.session }, time_us }
 end
 
---- Encodes an entry without a command.
+--- Encodes an entry that holds no client's change. A leader writes such entries to begin its term,
+--- to advance the group's time, or to change a setting.
 ---@param term integer
 ---@param time_us integer
 ---@param ties? raft.Ties

@@ -17,7 +17,9 @@ local MIN_INTERVAL = 20 -- the minimum seconds between two comparisons
 local BYTES_A_SECOND = 100000 -- the average rate of hashing, which takes at most about 1% of a core
 local IDLE_FACTOR = 10 -- the interval is this much longer while the log is idle and all agree
 local STEP_BYTES = 512 << 10 -- bytes to hash between two pauses, the same as for a snapshot
-local LARGE_PART = 2 << 20 -- bytes; a smaller part of a map is not the cause of a long pause
+-- A long pause is blamed on the encoding of a raft.map only if the encoded part has more bytes than
+-- this.
+local LARGE_PART = 2 << 20
 local PAUSE = 0.001 -- seconds between two steps
 
 ---@class raft.ComparisonName
@@ -31,8 +33,8 @@ local PAUSE = 0.001 -- seconds between two steps
 ---@field name raft.ComparisonName The newest comparison that this server has heard of.
 ---@field began number The time when this server first heard of that comparison.
 ---@field hashes table<string, integer?> The hashes received for that comparison, by server.
----@field index integer|false The machine pauses after applying this entry, until `run` starts. It
----  is false if no hash is pending.
+---@field index integer|false The index of the entry after which this server must hash its state, or
+---  false if no hash is pending. The state machine pauses after that entry until `run` starts.
 ---@field bytes integer The size in bytes of the state at the last comparison.
 ---@field disputed table<string, true> The servers that took part while a difference was reported.
 ---  The report ends only when all of them agree in one comparison.
@@ -95,7 +97,8 @@ local function encode_unsorted(part)
 end
 
 -- If encoding blocked the server long enough to risk an election, suspends comparisons until the
--- next snapshot. Such pauses are then no more frequent than the pauses that snapshots cause anyway.
+-- next snapshot. Comparisons then block the server at most once per snapshot, and writing a
+-- snapshot causes a similar pause anyway.
 ---@param self raft.Comparison
 ---@param bytes integer the size of the part that was encoded
 ---@param seconds number how long the step took
@@ -140,8 +143,8 @@ local function hash_state(self)
   return sum
 end
 
---- Resumes the machine, which has paused at the comparison's index, then hashes the state and sends
---- the hash to the other servers. Call it in a new task, because it sleeps.
+--- Resumes the state machine, which has paused at the comparison's index, then hashes the state and
+--- sends the hash to the other servers. Call it in a new task, because it sleeps.
 function Comparison:run()
   dispatch.will_retry()
   local machine, name = self.server.machine, self.name

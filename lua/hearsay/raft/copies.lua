@@ -26,10 +26,11 @@ local function drop(file, key)
   file:retain(key, (file:last(key) or -1) + 1)
 end
 
--- Drops incomplete and surplus copies of the same kind as `new`. It keeps the latest copies, and
--- also the first, because the later copies may all lack the same data.
+-- Drops incomplete and surplus backups of the same kind ("snapshot" or "upgrade") as the backup
+-- `new`. It keeps the latest backups. It also keeps the oldest, because a faulty script may have
+-- lost data before all the later backups were made.
 ---@param file hearsay.log.log
----@param new string the key of a copy that must stay
+---@param new string the key of the backup that was just written, which is never dropped
 local function drop_others(file, new)
   local kind, indexes = new:match("^%a+ "), {}
   for _, key in ipairs(file:keys()) do
@@ -46,8 +47,8 @@ local function drop_others(file, new)
   end
 end
 
---- Writes a copy, unless a complete copy with this key exists, and syncs the file. On failure, it
---- frees the copy's space and raises.
+--- Writes a backup, unless a complete backup with this key exists, and syncs the file. On failure,
+--- it frees the backup's disk space and raises an error.
 ---@param key string
 ---@param next_piece fun(): string?
 function copies.write(key, next_piece)

@@ -29,9 +29,10 @@ function facts.survives()
   dispatch.declare("recovery from low memory", "true")
 end
 
---- Reports the last entry that this server has synced. Call it only for a server whose acks count.
---- Once the server has recovered (see hearsay.raft.rejoin), this also declares its log file
---- replaceable. The fault `new-disk` picks no node until every server has declared that.
+--- Tells the simulator the last entry that this server has synced to disk. Call it only if this
+--- server's acks count toward a majority. Once the server has all its data (see
+--- hearsay.raft.rejoin), this also tells the simulator that it may replace the server's log file.
+--- The simulator injects the fault `new-disk` only after every server has allowed that.
 ---@param server raft.Server
 ---@param term integer
 ---@param index integer
@@ -57,7 +58,8 @@ function facts.counted(server, id, index)
   end
 end
 
---- Checks that a majority has the entries up to `last`, and claims that this leader commits them.
+--- Checks that a majority has the entries up to `last`, and tells the simulator that this leader
+--- commits them. The run fails if a later leader lacks one of these entries.
 ---@param replication raft.Replication
 ---@param last integer
 function facts.commits(replication, last)
@@ -75,8 +77,9 @@ function facts.commits(replication, last)
   end
 end
 
---- Checks Leader Completeness. A new leader claims that no earlier leader commits an entry that is
---- missing from its log, either before this election or after it.
+--- Checks Leader Completeness: a new leader must have every committed entry. The new leader tells
+--- the simulator which entries it lacks. The run fails if an earlier leader commits one of those
+--- entries, either before this election or after it.
 ---@param server raft.Server
 function facts.elected(server)
   local last = server.log:last()

@@ -19,7 +19,8 @@ local own = require "hearsay.internal.own"
 
 local POLL = 0.002 -- seconds between two checks while waiting
 local RETRY = 4 -- election timeouts until a leader with a failing disk asks its followers again
--- These modules may hold writes that no other node has yet.
+-- These modules replicate data in the background. If the script uses one of them, a stopping node
+-- may still have writes that it has not sent to any other node.
 local SENDERS = { "hearsay.gossip", "hearsay.gossip.link", "hearsay.crdt.gossip", "hearsay.outbox" }
 
 local handover = {}
@@ -41,8 +42,8 @@ local function await(replication, seconds, find)
   end
 end
 
--- Returns a follower that could take over: it supports handovers, has not been tried yet, is not
--- silent, and has acknowledged at least this log index and this round.
+-- Returns a follower that could take over: it supports handovers, has not been asked yet, is
+-- responsive, and has acknowledged at least this log index and this round of heartbeats.
 ---@param replication raft.Replication
 ---@param index integer
 ---@param round integer
@@ -56,9 +57,9 @@ local function successor(replication, index, round)
   end
 end
 
--- Makes one attempt to hand over, and holds back new requests meanwhile. Each step may take half an
--- election timeout: a follower catches up, it answers raft_take_over, and its election deposes this
--- leader.
+-- Makes one attempt to hand over, and holds back new requests meanwhile. The attempt has three
+-- steps, and waits up to half an election timeout for each: a follower catches up with the log,
+-- that follower answers raft_take_over, and its election deposes this leader.
 ---@param replication raft.Replication
 ---@param likely raft.Peer the expected successor. If no follower catches up in time, this peer is
 ---  marked as tried, so that the caller does not retry it forever
@@ -97,7 +98,8 @@ local function leave(server)
   end
 end
 
--- Whether the followers could elect a leader without this server, which cannot store its vote.
+-- Whether the followers could elect a leader without this server's vote. This server cannot vote
+-- while its disk is failing, because it cannot store the vote.
 ---@param replication raft.Replication
 ---@return boolean
 local function can_be_replaced(replication)
@@ -110,8 +112,9 @@ local function can_be_replaced(replication)
   return count >= replication.server.quorum
 end
 
--- Tries to hand over for as long as the disk fails and the followers could elect a leader. After
--- trying each eligible follower once, it waits RETRY election timeouts before it tries them again.
+-- Keeps trying to transfer the leadership while this leader's disk is failing and the followers
+-- could elect another leader. After asking each eligible follower once, it waits RETRY election
+-- timeouts before it asks them again.
 ---@param replication raft.Replication
 local function give_up_lead(replication)
   dispatch.will_retry()
@@ -157,8 +160,8 @@ local function has_other_senders()
   return false
 end
 
---- Registers the handlers for raft_take_over from the leader and for live_stop from the host. The
---- second is left out if the server has no peers, or live_stop already has a handler.
+--- Registers the handlers for raft_take_over from the leader and for live_stop from the host. It
+--- skips the live_stop handler if the server has no peers, or if live_stop already has a handler.
 ---@param server raft.Server
 function handover.start(server)
   local is_stopping = false
@@ -177,7 +180,9 @@ function handover.start(server)
   end
   function dispatch.handlers.live_stop(msg) -- the host lets no client send this type
     is_stopping = true
-    node.after(0, function() -- a handler that waits would delay the end of the process
+    -- Wait in a timer and not in the handler, because a waiting handler would delay the exit of the
+    -- process.
+    node.after(0, function()
       dispatch.will_retry()
       leave(server)
       node.reply(msg, { type = "live_stop_ok", needs_drain = has_other_senders() })

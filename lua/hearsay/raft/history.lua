@@ -25,11 +25,13 @@ local script_hash = require "hearsay.internal.script_hash"
 local KEY, SCRIPTS = "applied", "scripts"
 
 ---@class raft.Scripts
----@field current? string The hash of the last script that got through all the applied entries.
+---@field current? string The hash of the most recent script that has applied (or replayed) every
+---  entry that the journal records as applied.
 ---@field earlier table<string, integer> For the hash of each earlier script, the last index that
 ---  the script applied.
----@field shift integer Added to the applied index to give the committed offset. That offset cannot
----  decrease, so `rewind` increases the shift instead.
+---@field shift integer The journal stores the index of the last applied entry, plus this number, as
+---  a committed offset. A committed offset cannot decrease, so `rewind` lowers the applied index by
+---  increasing this number instead.
 
 ---@class raft.History
 ---@field journal hearsay.log.log
@@ -41,7 +43,8 @@ local KEY, SCRIPTS = "applied", "scripts"
 ---  applied the entries up to this index.
 ---@field script string The hash of the running script.
 ---@field scripts raft.Scripts
----@field has_fixed? boolean The running script has got past an error that earlier scripts raised.
+---@field has_fixed? boolean The running script has replayed an entry with fewer errors than an
+---  earlier script raised for that entry.
 ---@field refusal? string The reason why the server must not continue with this script.
 ---@field doubt? string A warning about a new error that may have lost a change.
 local History = {}
@@ -96,9 +99,10 @@ function History:is_new_to_script(index)
     and index > (scripts.earlier[self.script] or 0)
 end
 
---- Records how many changes of an entry raised. The machine calls this for an entry that raises, or
---- that raised when it was applied before. If an applied entry raises more errors than before, this
---- sets `refusal` or `doubt`, or logs a warning.
+--- Records how many of an entry's changes raised a Lua error. The state machine calls this for an
+--- entry that raises now, or that raised when it was applied before. More errors than before mean
+--- that an acknowledged change may be lost. Depending on the likely cause, this then refuses the
+--- script (`refusal`), marks the node as unhealthy (`doubt`), or only logs a warning.
 ---@param index integer
 ---@param count integer? how many of the entry's changes raised; nil if none did
 ---@param why string? the message of the last error
@@ -162,8 +166,8 @@ function History:save(applied)
   self.applied = self.journal:commit(KEY, applied + scripts.shift) - scripts.shift
 end
 
---- Forgets that the entries after an index were applied. Call it before the leader's entries or
---- snapshot replace them.
+--- Forgets that the entries after an index were applied. Call it before those entries are
+--- overwritten by the leader's entries or snapshot.
 ---@param index integer
 function History:rewind(index)
   if index < self.applied then

@@ -21,7 +21,8 @@ local ENTRY_BYTES = 64 -- the approximate size of an entry without its origin an
 ---@field origin string The server whose client sent the read.
 ---@field name integer[] The read's session and number, from codec.encode_read.
 ---@field expires number The time when the origin gives up on the read.
----@field round integer The read is confirmed once a majority has acked this round.
+---@field round integer The read may be answered once a majority has acked this round of heartbeats,
+---  which proves that this server was still the leader.
 
 ---@class raft.Appended
 ---@field bytes integer The approximate size of the entry.
@@ -35,7 +36,8 @@ local ENTRY_BYTES = 64 -- the approximate size of an entry without its origin an
 ---  (false).
 ---@field changes raft.Admission Limits the bytes of uncommitted entries.
 ---@field appended table<integer, raft.Appended> The uncommitted entries, by index.
----@field reads table<integer, raft.Read> The queue of the reads that wait for a round.
+---@field reads table<integer, raft.Read> The queue of the reads that wait for a majority to confirm
+---  this server's leadership.
 ---@field first_read integer The position of the oldest read in that queue.
 ---@field last_read integer The position of the newest read in that queue.
 local Intake = {}
@@ -80,7 +82,9 @@ function Intake:take_change(origin, sender, request)
   local bytes = (request.bytes or #json.encode(operation)) + #origin + ENTRY_BYTES
   local is_taken = now <= request.deadline and self.changes:has_room(bytes)
   if session then
-    session:mark(number, is_taken) -- mark first: if the append raises, a retry is not refused
+    -- Record the decision before appending. If the append raises, the entry may still be in the
+    -- log, so a retry must not be refused.
+    session:mark(number, is_taken)
   end
   if is_taken then
     local appended = { bytes = bytes, in_flight = 0, at = now }
@@ -105,8 +109,8 @@ function Intake:committed(index)
   end
 end
 
---- Queues a read until a round confirms it. Refuses the read if it has expired, or the queue is
---- full.
+--- Queues a read until a majority has acked a round of heartbeats, which confirms that this server
+--- still leads. Refuses the read if it has expired, or the queue is full.
 ---@param read raft.Read
 ---@return boolean is_taken false if it is refused
 function Intake:take_read(read)
@@ -119,8 +123,8 @@ function Intake:take_read(read)
   return true
 end
 
---- Removes and returns the oldest read, if its round has been acked. Unconfirmed reads at the front
---- of the queue are dropped once they have expired.
+--- Removes and returns the oldest read, if a majority has acked the round of heartbeats that the
+--- read waits for. Unconfirmed reads at the front of the queue are dropped once they have expired.
 ---@param round integer the last round that a majority has acked
 ---@return raft.Read?
 function Intake:next_read(round)

@@ -31,11 +31,15 @@ local TABLES <const> = "hearsay.shards" -- the list of shards; its length is 1 o
 local UNDOS <const> = "hearsay.undos" -- each shard's Undo, kept only while an iterator needs it
 local MASK <const> = "hearsay.mask" -- selects the bits of a key's hash that choose its shard
 local ROOM <const> = "hearsay.room" -- how many more keys can be added before the split
-local CHECKSUM <const> = "hearsay.checksum" -- for the simulator; Raft removes it on a real node
+-- The checksum with which the simulator compares replicas. Outside the simulator, Raft removes this
+-- field.
+local CHECKSUM <const> = "hearsay.checksum"
 
---- The old values of a shard's changed keys, from which an iterator of `parts` rebuilds the shard
---- as it was. `latest` covers the changes since the last call of `parts`. `earlier` has, for each
---- iterator that has not read the shard yet, the changes between its start and that call.
+--- An undo log for one shard. It holds the old values of the keys that have changed, so that an
+--- iterator from `parts` can still read the shard as it was when the iterator was created. `latest`
+--- has the values that were overwritten since the most recent call of `parts`. `earlier` has one
+--- table for each iterator that has not read the shard yet, with the values that were overwritten
+--- between that iterator's creation and the most recent call.
 ---@alias hearsay.raft.map.Undo { latest: table<string, any>, earlier: table<table, any> }
 
 ---@class hearsay.raft.map.Map

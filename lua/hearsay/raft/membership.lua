@@ -22,18 +22,23 @@ local KEY = "group"
 
 ---@class raft.GroupRecord
 ---@field ids string[]
----@field left_in? integer The server's term when it began to run apart.
----@field owner? string The id of the server that ran apart.
----@field was_joining? boolean That server was joining when it began to run apart.
+---@field left_in? integer The term that the server was in when it was first started without a
+---  majority of its group's ids.
+---@field owner? string The id of the server that was started without a majority of its group, and
+---  wrote this record.
+---@field was_joining? boolean When that server was started without a majority of its group, it had
+---  an empty or restored disk and could not vote yet (see hearsay.raft.rejoin).
 
 ---@class raft.Membership
 ---@field log raft.Log
 ---@field stored? raft.GroupRecord The group as known at startup; nil if neither the disk nor the
 ---  host knows it.
----@field left_in integer|false The term in which this server began to run apart, or false if it is
----  with its group.
----@field warning? string The warning for the operator, if this server runs apart.
----@field has_diverged boolean While apart, this server has written entries that it cannot drop.
+---@field left_in integer|false The term in which this server was first started without a majority
+---  of its group's ids, or false if the ids in init include such a majority.
+---@field warning? string The warning for the operator, if this server was started without a
+---  majority of its group.
+---@field has_diverged boolean While running without a majority of its group, this server has
+---  written entries that it cannot drop, so it can no longer return to the group.
 local Membership = {}
 Membership.__index = Membership
 
@@ -77,8 +82,9 @@ local function group_from_host()
   end
 end
 
---- Compares the ids of init with the stored ids, without writing anything. Raises if this server
---- accepted changes while it ran apart, and is now started with its group.
+--- Compares the node ids in the init message with the stored ids of the group, without writing
+--- anything. Raises if this server is back with its group, but accepted clients' changes during an
+--- earlier run without a majority of the group.
 ---@param log raft.Log
 ---@return raft.Membership
 function membership.read(log)
@@ -101,8 +107,9 @@ function membership.read(log)
   return self
 end
 
---- Stores the group's ids. If the server returns from running apart, it also drops the entries from
---- that time. Call it before the server votes or accepts entries.
+--- Stores the group's ids. If the server last ran without a majority of its group and is now back
+--- with the group, this also drops the entries that it wrote in the meantime. Call it before the
+--- server votes or accepts entries.
 function Membership:save()
   local log, stored = self.log, self.stored or {}
   local record = { ids = table.move(node.ids, 1, #node.ids, 1, {}) }
@@ -123,8 +130,9 @@ function Membership:save()
   end
 end
 
---- Whether this server runs apart and could still return to its group. If so, its committed entries
---- may yet be dropped, so it must neither take a snapshot nor record them as applied.
+--- Whether this server is running without a majority of its group, but could still return to the
+--- group. On its return, it would drop the entries that it has committed in the meantime. So it
+--- must neither include those entries in a snapshot nor record them as applied.
 ---@return boolean
 function Membership:may_return()
   if not self.left_in then

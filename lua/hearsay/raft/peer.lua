@@ -30,22 +30,26 @@ local text_parts = require "hearsay.internal.text_parts"
 ---@field id string The follower's id.
 ---@field replication raft.Replication The leader's state for the current term.
 ---@field server raft.Server The leader.
----@field flow hearsay.flow.Flow Limits the bytes in flight, and provides the stamps.
+---@field flow hearsay.flow.Flow Limits the bytes in flight, and provides a strictly increasing
+---  timestamp ("stamp") for each append.
 ---@field snapshot? raft.Snapshot The snapshot being sent. A newer snapshot does not replace it.
----@field rewound_at number The stamp of the flow's last rewind. Acks of older appends do not move
----  the flow.
+---@field rewound_at number The timestamp at which the leader last reset its send position for this
+---  follower. Acks of appends that were sent before then do not change the position.
 ---@field sent_at number The time when the last append was sent.
 ---@field active_at number The time when the last ack or request arrived from the follower.
----@field voter_active_at number Like `active_at`, but not updated while the follower is joining.
----@field echo? number The stamp of the newest append that the follower has acked.
----@field stored integer The last index that the follower has acked, even while joining.
----@field match integer The last acked index that counts toward a majority. It is 0 while the
----  follower is joining.
----@field acked_round integer The highest round that the follower has acked while not joining.
+---@field voter_active_at number Like `active_at`, but not updated while the follower cannot vote
+---  because it has a new disk.
+---@field echo? number The timestamp of the newest append that the follower has acked.
+---@field stored integer The last index that the follower has acked, even if its acks do not count
+---  toward a majority yet.
+---@field match integer The last acked index that counts toward a majority. It is 0 while
+---  `is_joining` is true.
+---@field acked_round integer The latest round of heartbeats that the follower has acked. Acks with
+---  `is_joining` do not count.
 ---@field is_joining boolean The follower has a new disk, so its acks do not count toward a
 ---  majority: see hearsay.raft.rejoin.
----@field joining_at number The stamp at which the last ack with `is_joining` arrived. Acks of older
----  appends may describe the follower's old disk.
+---@field joining_at number The timestamp at which the last ack with `is_joining` arrived. Acks of
+---  older appends may describe the follower's old disk.
 ---@field script_version integer The version of the follower's script, from its newest ack.
 ---@field knows_handover? boolean The follower supports raft_take_over (release 0.13.0 and later).
 ---@field was_tried? boolean The leader has already tried to hand over to this follower.
@@ -71,8 +75,8 @@ function peer.new(replication, id)
   return self
 end
 
---- Whether the follower has been inactive for longer than both the election timeout and the flow's
---- timeout. A silent follower gets only heartbeats.
+--- Whether the follower has been inactive for longer than both the election timeout and the
+--- retransmission timeout of hearsay.flow. A silent follower gets only heartbeats.
 ---@return boolean
 function Peer:is_silent()
   return node.now() - self.active_at
@@ -99,7 +103,7 @@ end
 
 -- Updates the follower's position from an ack: see the table at the top of this file.
 ---@param self raft.Peer
----@param stamp number the stamp of the append that was acked
+---@param stamp number the timestamp of the append that was acked
 ---@param reply table
 local function note_progress(self, stamp, reply)
   local log = self.server.log
@@ -208,7 +212,9 @@ local function send(self, room)
     body.time_us = log.clock:now_us()
   end
   if self.is_stopped then
-    body.verdict = "split" -- a stopped 0.10.0 follower would otherwise wait forever
+    -- A follower of release 0.10.0 stops when its state differs from a leader's, and waits for a
+    -- verdict. Without this field it would wait forever.
+    body.verdict = "split"
   end
   body.stamp = room > 0 and self.flow:record(last, bytes) or self.flow:stamp()
   self.sent_at = node.now()
@@ -239,8 +245,9 @@ function Peer:run_round(heartbeat)
   end
 end
 
---- Returns how much of the log the leader should keep for this follower when it compacts. Nothing
---- is kept for a silent follower: any transfer to it is abandoned, and it gets the new snapshot.
+--- Returns how much of the log the leader should keep for this follower when it compacts. The
+--- leader keeps nothing for a follower that has stopped answering. It abandons any snapshot
+--- transfer to that follower, and later sends it the new snapshot.
 ---@return integer? index the follower needs the entries after this index; nil if it is silent
 function Peer:needs()
   if not self:is_silent() then

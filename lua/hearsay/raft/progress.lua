@@ -12,10 +12,10 @@ local STUCK = 6 -- a server is stuck if it lags without progress for this many e
 
 ---@class raft.Progress
 ---@field server raft.Server
----@field has_data boolean The server has applied an entry of a current leader's term, and has
----  reached `target`.
----@field is_current? boolean Since it got the data, the server has reached the group's commit index
----  at least once.
+---@field has_data boolean The server has caught up after its start: it has applied an entry of the
+---  current leader's term, and all entries up to `target`.
+---@field is_current? boolean Since `has_data` became true, the server has reached the group's
+---  commit index at least once.
 ---@field target? integer The first commit index that the server heard from a leader.
 ---@field position integer A progress counter: the applied index plus the snapshot pieces stored.
 ---@field moved_at number The last time when the server made progress, or was not behind.

@@ -58,7 +58,8 @@ local QUIET = 2 -- seconds before the node logs why it cannot join yet
 
 ---@class raft.Rejoin
 ---@field server raft.Server
----@field is_asking boolean A survey is under way.
+---@field is_asking boolean The server is asking its peers for their terms and last entries (a
+---  "survey").
 ---@field has_warned boolean The warning that a majority has lost its data has been logged.
 ---@field is_unannounced? boolean The server has joined, but has not logged that yet. It does so
 ---  once it also has the group's data.
@@ -77,8 +78,9 @@ local function is_before(a, b)
   return a.term < b.term or a.term == b.term and a.index < b.index
 end
 
---- Registers the handler that answers other servers' surveys. A joining server begins its own
---- survey when it gets a survey, a vote request or an append, or at its first election timeout.
+--- Registers the handler for raft_survey, with which a server that has an empty disk asks for our
+--- term and last entry. If this server's own disk is empty, it starts to ask its peers when it
+--- first gets raft_survey, a vote request or an append, or at its first election timeout.
 ---@param server raft.Server
 ---@return raft.Rejoin
 function rejoin.start(server)
@@ -98,8 +100,9 @@ function rejoin.start(server)
   return self
 end
 
---- Whether a log whose last entry has this term and index reaches the vote barrier. Always false
---- while this server is joining.
+--- Whether this server may vote for a candidate whose log ends at this term and index. The log must
+--- reach the vote barrier: the latest log position that any peer reported when this server joined
+--- with an empty disk. Always false until the server has joined.
 ---@param term integer
 ---@param index integer
 ---@return boolean
@@ -108,7 +111,8 @@ function Rejoin:may_elect(term, index)
   return barrier and not is_before({ term = term, index = index }, barrier)
 end
 
---- Whether this server's own log reaches the vote barrier.
+--- Whether this server has recovered from an empty disk, or never lost data. Its log must be at
+--- least as up to date as the logs that its peers reported when it joined (the vote barrier).
 ---@return boolean
 function Rejoin:has_recovered()
   local log = self.server.log
@@ -164,8 +168,8 @@ end
 ---  This server is always among them.
 ---@field best? string The peer with the most up-to-date log, among those that are not incomplete.
 
--- Runs one survey and summarizes the replies. It also records the lowest script version, which a
--- new group starts with (see hearsay.raft.versions).
+-- Asks every peer for its term and last entry, and summarizes the replies. It also records the
+-- lowest script version, which a new group starts with (see hearsay.raft.versions).
 ---@param server raft.Server
 ---@return raft.Survey
 local function survey(server)
@@ -187,8 +191,10 @@ local function survey(server)
   return found
 end
 
--- Surveys the peers until it is safe to join, and then stores the term and the vote barrier. Does
--- nothing if another task is surveying, or the server has already joined.
+-- Asks the peers for their terms and last entries until this server can safely vote again. Then it
+-- stores the highest term, and the latest log position as the vote barrier, which a candidate's log
+-- must reach to get this server's vote. Does nothing if another task is already asking, or the
+-- server has already joined.
 ---@param self raft.Rejoin
 local function join(self)
   if self.is_asking or self.server.log.vote_barrier then
@@ -226,15 +232,17 @@ local function join(self)
   server.status:try_sync()
 end
 
---- Begins the survey, if this server is joining.
+--- If this server cannot vote yet because its disk is new, starts a task that asks the peers for
+--- their terms and last entries.
 function Rejoin:begin()
   if not self.server.log.vote_barrier and not self.is_asking then
     node.spawn(join, self)
   end
 end
 
---- If this server is joining, begins the survey and waits briefly for it to finish. In a new group
---- the survey takes only one round trip.
+--- If this server cannot vote yet because its disk is new, starts to ask the peers for their terms
+--- and last entries, and waits briefly for the result. In a new group, this takes only one round
+--- trip.
 function Rejoin:wait()
   if not self.server.log.vote_barrier then
     self:begin()
@@ -242,9 +250,10 @@ function Rejoin:wait()
   end
 end
 
---- Detects a disk that was restored from a backup; the follower calls this for the leader's
---- appends. If the log ends before an entry that this server has acknowledged, the server drops its
---- vote barrier and joins again, as with an empty disk. A joining server begins its survey here.
+--- Detects a disk that was restored from a backup. The follower calls this for the leader's
+--- appends. If the log ends before an entry that this server has acknowledged, the server has lost
+--- data. It then stops voting and rejoins the group, as it would with an empty disk. For any server
+--- that has yet to join, this call also starts the survey of its peers.
 ---@param leader string
 ---@param stored integer the last index that this server has acknowledged, according to the leader
 function Rejoin:check(leader, stored)

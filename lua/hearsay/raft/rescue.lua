@@ -18,12 +18,14 @@ local snapshot_text = require "hearsay.raft.snapshot_text"
 local sorted = require "hearsay.sorted"
 
 local KEY = "checked"
-local MAX_DECODED = 1 << 20 -- bytes; for a larger snapshot, the warning names no field
+-- For a snapshot with more bytes than this, the warning does not name the field that has changed,
+-- because that requires decoding the snapshot.
+local MAX_DECODED = 1 << 20
 
 ---@class raft.Change
 ---@field index integer The log index of the snapshot whose data a script has altered.
----@field is_problem boolean The change makes the node unhealthy, because the script declares a
----  `version`, and so should alter data only in `upgrade`.
+---@field is_problem boolean Whether the altered data makes the node unhealthy. That is the case if
+---  the script declares a `version`, because such a script should alter data only in `upgrade`.
 ---@field field? string The first field of the state that differs, quoted.
 ---@field failure? string The error that prevented the backup, if there was one.
 
@@ -69,8 +71,9 @@ function Rescue:warning()
   return change and describe(change), change and change.is_problem
 end
 
--- Backs up the snapshot if a change was found, and stores the outcome of the check. It yields only
--- after it has read the whole snapshot, so no newer snapshot can replace it halfway.
+-- Backs up the snapshot if the script has altered its data, and stores the outcome of the check.
+-- This function does not yield until it has read the whole snapshot, so a newer snapshot cannot
+-- replace the old one in the middle of the backup.
 ---@param self raft.Rescue
 local function save(self)
   local log, checked, found = self.log, self.checked, self.found
@@ -83,7 +86,8 @@ local function save(self)
     local ok, why = pcall(copies.write, "snapshot " .. found.index,
       log.snapshots:pieces_of(log.snapshot))
     if not ok then
-      found.failure, checked.script = tostring(why), nil -- so the next start tries again
+      -- Clearing `script` makes the next start repeat the check and the backup.
+      found.failure, checked.script = tostring(why), nil
     end
     node.log("hearsay: warning raft: %s", describe(found))
   end
@@ -108,7 +112,8 @@ function Rescue:start(report)
   save(self)
 end
 
--- Whether the state, saved again, differs from the snapshot that it has just loaded.
+-- Whether loading the snapshot has altered its data. Call it right after the script has loaded the
+-- log's snapshot. It saves the script's state again, and compares the result with the snapshot.
 ---@param log raft.Log
 ---@param state raft.State
 ---@param goes_on? fun(): boolean
@@ -119,12 +124,13 @@ local function differs(log, state, goes_on)
   for line in snapshot_text.in_steps(next_line, goes_on) do
     difference, lost_bytes = difference + state:hash(line), lost_bytes + #line
   end
-  collectgarbage() -- free the garbage of `load` before `save` makes as much again
+  collectgarbage() -- free the garbage from `load` first, since `save` allocates as much again
   for line in snapshot_text.in_steps(state:lines(), goes_on) do
     difference, lost_bytes = difference - state:hash(line), lost_bytes - #line
   end
-  -- The hash ignores empty tables, so also check whether the text has shrunk. That works only for a
-  -- state of one part: the total size of several parts depends on how they are split.
+  -- The hash ignores empty tables, so also check whether the text has shrunk. We can compare sizes
+  -- only if the state is saved as a single part. With several parts, the total size also depends on
+  -- how the state is split.
   return difference ~= 0 or state.has_one_part and lost_bytes > 0
 end
 

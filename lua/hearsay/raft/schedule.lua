@@ -65,7 +65,8 @@ function Schedule:lines()
   end
 end
 
---- Takes a new serial number. The machine calls this before each call of `apply`.
+--- Advances the serial number, which orders operations that are due at the same time. The state
+--- machine calls this before each call of `apply`.
 function Schedule:begin_change()
   self.serial = self.serial + 1
 end

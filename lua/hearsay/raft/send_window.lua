@@ -1,6 +1,7 @@
 -- Limits the bytes of changes that a server has sent to the leader and that are not finished yet. A
 -- change cannot be withdrawn once it is sent, so a burst on a slow link would stall the group long
--- after the clients have given up. Changes that do not fit wait here, in order.
+-- after the clients have given up. Changes that would exceed the limit (the window) wait in a
+-- queue.
 --
 -- As in TCP's slow start, the window grows whenever a change completes in time while other changes
 -- are waiting. It halves, down to its initial size, when a sent change misses its deadline.
@@ -18,7 +19,8 @@ local GROWTH = 3 -- the window grows by this many bytes for each byte of a compl
 ---@field is_dropped boolean The change was dropped or has ended, so it must not be released.
 
 ---@class raft.SendWindow
----@field bytes number The size of the window. The last released change may exceed it.
+---@field bytes number The limit on the bytes in flight. A change is sent whenever `in_flight` is
+---  below this limit, so the last change may take the total above it.
 ---@field in_flight integer The bytes of the changes that were released and have not ended.
 ---@field waiting table<integer, raft.Sendable> The queue of changes that wait to be released.
 ---@field first integer The position of the oldest change in that queue.
@@ -80,7 +82,9 @@ function Window:leave(change, is_done)
   end
   local now = node.now()
   self.in_flight = self.in_flight - change.bytes
-  if now >= change.deadline then -- the waiting changes would be just as slow
+  -- This change missed its deadline, and the waiting changes would be just as slow. So shrink the
+  -- window, and drop the changes that have too little time left.
+  if now >= change.deadline then
     self.bytes = math.max(FIRST_BYTES, self.bytes / 2)
     let_pass(self, now + (now - change.sent_at) / 2)
   elseif self.first <= self.last then

@@ -163,8 +163,9 @@ Server.__hearsay_data = false
 
 local has_group = false
 
--- Starts the components that react to timers and to other servers. They may write to the disk, so a
--- replay that could still refuse the script should run first.
+-- Starts the components that react to timers and to other servers. These components may write to
+-- the disk. So if the script has changed, call this only after the replay of the log, which may
+-- still refuse the new script.
 ---@param self raft.Server
 local function take_part(self)
   if self.log.membership then
@@ -185,9 +186,9 @@ local function take_part(self)
 end
 
 --- Reads the log, and starts the server. Call it when the node handles init.
----@return function? finish is returned if the script has changed and must first replay the entries
----  that an earlier script applied. It runs the replay and then finishes the start, or raises if
----  the replay would lose a change
+---@return function? finish nil, unless the script has changed and must first replay the entries
+---  that an earlier script applied. In that case the caller must call this function, which runs the
+---  replay and completes the start. It raises if the replay would lose a change
 function Server:open()
   if has_group then
     error("raft.start was called twice, but a node can have only one group. Keep both states in "
@@ -334,7 +335,7 @@ function Server:restore(snapshot)
   node.log("raft: installs a snapshot of %d bytes, up to entry %d", snapshot.size, snapshot.index)
   local _ <close> = setmetatable({}, { __close = function()
     if self.log.snapshot.offset == snapshot.offset
-      and self.log.snapshot.index == snapshot.index then -- even if `compact` raised later on
+      and self.log.snapshot.index == snapshot.index then -- even if `compact` raised midway
       self.commit = snapshot.index
       self.machine:begin_load()
     end

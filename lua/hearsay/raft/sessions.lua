@@ -11,14 +11,17 @@
 local json = require "hearsay.json"
 local sorted = require "hearsay.sorted"
 
-local MIN_SWEEP = 16 -- the minimum number of new marks between two sweeps of the stale marks
+-- A session records at least this many requests between two cleanups, which drop the records of the
+-- requests that have ended.
+local MIN_SWEEP = 16
 
 ---@class raft.Session
 ---@field term integer The term of the session's last entry.
 ---@field floor integer All requests with a lower number have ended.
----@field marks table<integer, boolean> Whether each request was accepted, by number. Marks below
----  the floor are stale.
----@field until_sweep integer How many more marks are added before the stale marks are dropped.
+---@field marks table<integer, boolean> Whether each request was accepted, by number. The entries
+---  for numbers below `floor` are no longer needed.
+---@field until_sweep integer How many more requests are recorded before the entries below `floor`
+---  are dropped from `marks`.
 local Session = {}
 Session.__index = Session
 
@@ -45,7 +48,8 @@ function sessions.new(saved)
   return self
 end
 
---- Returns a session, which it creates if necessary, and raises the session's floor to `floor`.
+--- Returns a session (one incarnation of the server `origin`), and creates it if necessary. Also
+--- records that all of the session's requests with a number below `floor` have ended.
 ---@param origin string
 ---@param name integer
 ---@param floor integer
@@ -63,7 +67,8 @@ function Sessions:get(origin, name, floor)
   return session
 end
 
---- Records whether a request was accepted, and occasionally drops the marks below the floor.
+--- Records whether a request was accepted, and occasionally drops the records of the requests that
+--- have ended.
 ---@param number integer
 ---@param mark boolean
 function Session:mark(number, mark)

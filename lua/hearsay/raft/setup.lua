@@ -29,7 +29,8 @@ local PATIENCE = 10 -- seconds after startup for which we wait for setup work th
 
 ---@class raft.Setup
 ---@field server raft.Server
----@field deadline number The time when the PATIENCE seconds end.
+---@field deadline number The time, PATIENCE seconds after startup, when we stop waiting for setup
+---  work that may never end.
 ---@field began_empty boolean The server started in term 0, with no data from an earlier
 ---  incarnation.
 ---@field askers table<thread, boolean> The on_init tasks that have sent a request to the group.
@@ -47,7 +48,8 @@ function setup.new(server)
 end
 
 -- Whether this server has been running since the group's first entry. In that case no other server
--- has had more time for its setup.
+-- has had more time to run its on_init functions, so an error in an entry is not caused by a late
+-- start of this server.
 ---@param self raft.Setup
 ---@return boolean
 local function is_founder(self)
@@ -55,8 +57,8 @@ local function is_founder(self)
   return self.began_empty and (server.status.progress.target or server.follower.leader_commit) <= 1
 end
 
---- Whether the script's unfinished setup could explain an error in this entry, so that the entry
---- should be retried later.
+--- Whether an error in this entry may have occurred only because the script is still initializing,
+--- for example in an on_init function. If so, the entry should be retried later.
 ---@param index integer
 ---@return boolean
 function Setup:may_explain(index)
@@ -73,8 +75,8 @@ function Setup:may_explain(index)
   return false
 end
 
---- Stops the machine if an entry raised more errors than before, and the unfinished setup could
---- explain them.
+--- Stops the state machine if an entry raised more errors than before, and the cause may be that
+--- the script has not finished initializing. The entry is then retried later.
 ---@param index integer
 ---@param count integer how many of the entry's changes raised
 ---@param why string the message of the last error
@@ -99,9 +101,10 @@ local function is_holding(self)
   return machine.failure and self.index > 0 and machine.failed_at == self.index
 end
 
---- Whether the machine is still held at an entry that only other scripts have applied. The server
---- may yet have to refuse this script because of that entry, so the follower must not install a
---- snapshot that would hide it.
+--- Whether the state machine is waiting to retry an entry that raised during the script's
+--- initialization, and that only earlier scripts have applied. If the entry raises again, the
+--- server must refuse the running script. So the follower must not install a snapshot meanwhile,
+--- because that would skip the entry.
 ---@return boolean?
 function Setup:delays_replay()
   local machine, history = self.server.machine, self.server.log.history
@@ -118,9 +121,10 @@ local function retry(self)
   end
 end
 
---- Called for each request to the group. If the caller is an on_init function, the machine must not
---- wait for that function to return, or the two would deadlock. So this records the caller, and
---- restarts a machine that is held for the setup.
+--- Called for each request to the group. An on_init function that sends a request waits for the
+--- state machine. If the machine also waited for that function to return, the two would deadlock.
+--- So this records that the calling function must not be waited for, and restarts the machine if it
+--- has stopped to wait for the script's initialization.
 ---@return boolean may_wait whether the request should wait for the stopped machine instead of
 ---  failing
 function Setup:note_request()
@@ -148,7 +152,9 @@ function Setup:ready_version()
   return self.server.options.version
 end
 
---- Restarts a held machine once the setup can no longer explain the error. Call it periodically.
+--- Restarts the state machine if it stopped at a failing entry to wait for the script's
+--- initialization, and that wait is over: the initialization has finished or timed out. Call it
+--- periodically.
 function Setup:poll()
   if is_holding(self) and not self:may_explain(self.index) then
     retry(self)

@@ -87,9 +87,9 @@ function snapshot_text.write(server, draft, head, state)
   return true
 end
 
--- Whether a snapshot may be in the format of version 2. The version of our own log does not tell
--- us, because the snapshot may come from another server. But the keys are sorted, so a version 2
--- snapshot begins with "origins", a key that no later header has.
+-- Whether a snapshot may be in version 2 of the disk format. The version of our own log does not
+-- tell us, because the snapshot may come from another server. But the keys are sorted, so a version
+-- 2 snapshot begins with "origins", a key that no later header has.
 ---@param snapshots raft.Snapshots
 ---@param snapshot raft.Snapshot
 ---@return boolean

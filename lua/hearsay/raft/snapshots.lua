@@ -30,7 +30,8 @@ function snapshots.new(journal)
   return setmetatable({ journal = journal, pieces = 0 }, Snapshots)
 end
 
---- Begins an empty draft, and abandons the previous draft if there is one.
+--- Starts to write a new snapshot (the draft), and abandons any earlier snapshot that is still
+--- unfinished.
 ---@param index integer
 ---@param term integer
 ---@param time_us integer
@@ -41,7 +42,7 @@ function Snapshots:begin(index, term, time_us)
   return self.draft
 end
 
---- Adds a piece to the draft.
+--- Appends a piece of text to the snapshot that is being written.
 ---@param text string must not be empty
 function Snapshots:add(text)
   local draft = assert(self.draft)
@@ -96,7 +97,7 @@ function Snapshots:lines(snapshot)
   end
 end
 
---- Drops all snapshots and drafts that began before this one.
+--- Drops all snapshots, finished or not, that were begun before the given snapshot.
 ---@param snapshot raft.Snapshot
 function Snapshots:drop_before(snapshot)
   self.journal:retain(KEY, snapshot.offset + 1)

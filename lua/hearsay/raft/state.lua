@@ -9,7 +9,9 @@ local long_json = require "hearsay.internal.long_json"
 local map = require "hearsay.raft.map"
 local shortage = require "hearsay.raft.shortage"
 
-local ONE_PART = 64 << 10 -- bytes; a smaller map is always one part, whatever its key order
+-- A raft.map with fewer bytes than this is always saved as a single part, whatever the order of its
+-- keys.
+local ONE_PART = 64 << 10
 local MAX_DEPTH = 3 -- how deep `shared_tables` searches in the result of `save`
 
 ---@class raft.State
@@ -22,8 +24,9 @@ State.__index = State
 
 local state = {}
 
--- Calls a function of the script with a fresh watchdog allowance, since it may traverse the whole
--- state. Raises if the node ran out of memory, coroutines or timers during the call.
+-- Calls a function of the script. It first resets the watchdog's time limit, because the function
+-- may traverse the whole state. Raises if the node ran out of memory, coroutines or timers during
+-- the call.
 ---@param fn function
 ---@param ... any
 ---@return any its first result
@@ -89,9 +92,10 @@ function State:hash(line)
   return digest.unordered(line, self.has_one_part and "whole" or self.is_map and "members" or "any")
 end
 
--- Finds the tables that appear, by identity, at the same path in two results of `save`. These
--- belong to the live state and were not built for saving. Returns two sums of hashes: one over
--- their paths, and one over their contents.
+-- Compares the results of two calls of `save`, and finds the tables that are the same object at the
+-- same path in both. Such tables belong to the script's live state, because `save` did not build
+-- them anew. Returns two sums of hashes: one over the paths of these tables, and one over their
+-- contents.
 ---@param a any
 ---@param b any
 ---@param path string

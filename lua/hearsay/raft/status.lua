@@ -22,7 +22,8 @@ local LARGE_PART = 16 << 20 -- bytes; encoding this much takes about one heartbe
 ---@field expired integer The number of requests that timed out since the last summary.
 ---@field summed_at number The time when the last summary was logged.
 ---@field logged_timeout number The election timeout that was last logged.
----@field is_too_slow boolean The RTT is too long even for the adapted timeouts.
+---@field is_too_slow boolean The round-trip time is too long for the timeouts, even after they were
+---  raised automatically.
 ---@field has_large_part boolean The warning about a large part of the state has been logged.
 ---@field led_at number The last time when this server knew a leader.
 ---@field problem string The health problems last reported to the host, or "" for none.
@@ -145,9 +146,9 @@ local function sum_up(self)
   self.refused, self.expired, self.summed_at = 0, 0, node.now()
 end
 
---- Syncs the server's log, and returns false instead of raising if the disk fails. It is meant for
---- work that repeats, such as rounds and acks: check_service reports the failure once, so that the
---- node's log is not flooded.
+--- Syncs the server's log, and returns false instead of raising if the disk fails. Use it for work
+--- that repeats, such as heartbeats and acks, where an error for each attempt would flood the
+--- node's log. check_service reports the disk failure once instead.
 ---@return boolean is_synced
 function Status:try_sync()
   local is_synced, why = pcall(self.server.sync, self.server)

@@ -9,9 +9,13 @@
 
 local node = require "hearsay"
 
-local ELECTION_RTTS, DEADLINE_RTTS = 4, 6 -- in RTTs; a request at a follower needs two RTTs
-local MAX_TIMEOUT = 10 -- seconds; the RTT raises the election and request timeouts at most to this
-local SAMPLES = 5 -- we use the median of this many samples, so one pause has no effect
+-- The minimum election timeout and request timeout, as multiples of the round-trip time (RTT). A
+-- request that arrives at a follower needs two round trips.
+local ELECTION_RTTS, DEADLINE_RTTS = 4, 6
+local MAX_TIMEOUT = 10 -- seconds; a long round-trip time never raises a timeout beyond this
+-- The round-trip time is the median of this many samples, so that a single slow reply has no
+-- effect.
+local SAMPLES = 5
 local SPACING, LIFETIME = 0.05, 10 -- seconds: the minimum gap between samples, and their lifetime
 
 ---@class raft.Samples
@@ -23,7 +27,7 @@ local SPACING, LIFETIME = 0.05, 10 -- seconds: the minimum gap between samples, 
 ---@field server raft.Server
 ---@field election_timeout number Seconds without a leader before an election may begin.
 ---@field request_timeout number Seconds before the server gives up on a client's request.
----@field heartbeat number Seconds between the rounds of an idle leader.
+---@field heartbeat number Seconds between the heartbeats of an idle leader.
 ---@field quorum_rtt number Seconds until a majority has acked.
 ---@field rtt number The larger of `quorum_rtt` and the duration of this server's syncs.
 ---@field peak_rtt number The longest recent RTT. The request timeout is based on it, to allow for

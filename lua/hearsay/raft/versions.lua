@@ -62,9 +62,10 @@ local function version_of(peer)
   return peer:is_silent() and 0 or peer.script_version
 end
 
---- Returns the version to which the leader should upgrade the group in this round, or nil. A server
---- may have been stopped for a rollback since its last ack. So after the last server has reported
---- the new version, every follower must ack one more round.
+--- Returns the version to which the leader should upgrade the group in this round, or nil. A
+--- follower's last ack may be out of date, because the operator may have stopped that follower
+--- since then to roll its script back. So once all servers have reported the new version, the
+--- leader waits until every follower has acked one more round of heartbeats.
 ---@param replication raft.Replication
 ---@return integer?
 function Versions:due(replication)

@@ -1,4 +1,5 @@
--- The functions that the script has given to `on_leader`. A node has only one group.
+-- The functions that the script has given to `on_leader`. They are kept in one module-level list,
+-- because a node has only one Raft group.
 
 local node = require "hearsay"
 
