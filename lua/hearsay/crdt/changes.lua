@@ -9,14 +9,16 @@
 local MAX_EXACT, MAX_BYTES = 1000, 1 << 20
 local POLL = 0.05 -- seconds between checks of a hearsay.seen set for new values
 
---- `old` and `new` are comparable with ==, and nil stands for no value.
+--- A queued change of one key from the value `old` to the value `new`. Both values can be compared
+--- with ==, and nil means that the key has no value.
 ---@alias hearsay.crdt.changes.Change
 ---| { key: string, old: any, new: any, place: integer, bytes_before: integer }
 
 ---@class hearsay.crdt.changes.Changes
 ---@field arguments fun(key: string, new: any, old: any): ... builds a callback's arguments
 ---@field callbacks function[]
----@field queue table<integer, hearsay.crdt.changes.Change?> from `first` to `last`, with holes
+---@field queue table<integer, hearsay.crdt.changes.Change?> the changes that wait for delivery, at
+---  the indexes `first` to `last`. A change that a later change has undone leaves a hole
 ---@field first integer
 ---@field last integer
 ---@field noted_bytes integer the total size of the new values of all changes queued so far
@@ -38,8 +40,9 @@ local function check_function(fn)
   end
 end
 
--- Calls a callback, in a fresh watchdog time slice if `is_own_slice`. Changes that a callback made
--- get no fresh slice, so that the watchdog stops a callback that triggers itself forever.
+-- Calls a callback. If `is_own_slice` is true, it first resets the watchdog's time limit. Callers
+-- pass false for a change that was itself made by a callback, so that the watchdog can stop a
+-- callback that triggers itself forever.
 ---@param is_own_slice boolean
 ---@param fn function
 ---@param ... any
@@ -56,7 +59,8 @@ local function call(is_own_slice, fn, ...)
 end
 
 --- Adds a callback.
----@param self hearsay.crdt.changes.Changes? the object's earlier result of `listen`, if any
+---@param self hearsay.crdt.changes.Changes? the value that `listen` returned for the same CRDT
+---  before, or nil for the CRDT's first callback
 ---@param fn function
 ---@param arguments fun(key: string, new: any, old: any): ...
 ---@return hearsay.crdt.changes.Changes
@@ -68,7 +72,8 @@ function changes.listen(self, fn, arguments)
   return self
 end
 
---- The `arguments` function for an object with a single value: its callbacks get no key.
+--- Builds the callback arguments for a CRDT that holds a single value: the new and the old value,
+--- without a key. Pass this function to `listen` as `arguments`.
 ---@param _ string
 ---@param new any
 ---@param old any
@@ -77,7 +82,8 @@ function changes.new_and_old(_, new, old)
   return new, old
 end
 
---- Queues a change, unless the values are equal. Call `deliver` once the object is consistent.
+--- Queues a change for the callbacks, unless the new value equals the old value. Call `deliver`
+--- after the CRDT has finished its update, so that no callback sees a partial update.
 ---@param key string
 ---@param new any
 ---@param old any
@@ -99,7 +105,8 @@ function Changes:note(key, new, old)
   self.queue[change.place], self.latest[key], self.last = change, change, change.place
 end
 
--- Runs the callbacks for the backlog, and then for each queued change until the queue is empty.
+-- Runs the callbacks for the entries that were loaded from disk (`backlog`), and then for each
+-- queued change until the queue is empty.
 ---@param self hearsay.crdt.changes.Changes
 local function drain(self)
   self.is_running, self.planned_at = true, nil
@@ -152,7 +159,8 @@ function Changes:deliver()
     run_alone(self, drain)
   elseif self.planned_at ~= node.now() then
     self.planned_at = node.now()
-    pcall(node.spawn, run_alone, self, drain) -- without a free task, a later change tries again
+    -- If no task can be spawned now, a later change retries the delivery.
+    pcall(node.spawn, run_alone, self, drain)
   end
 end
 
@@ -168,8 +176,8 @@ end
 --- list itself serves as the queue. A node polls the list, because any code may add to it.
 ---@param get_values fun(): any
 ---@param fn function
----@return function look in plain Lua, which has no timers, call this to deliver the new values. In
----  a node it does nothing
+---@return function look delivers the new values when called. Plain Lua needs this function because
+---  it has no timers. In a node, the function does nothing
 function changes.follow(get_values, fn)
   check_function(fn)
   local done, state = #get_values(), {}

@@ -6,8 +6,10 @@
 
 local json = require "hearsay.json"
 
-local PIECE = "()([^,]*,?)" -- texts are compared from comma to comma
-local MIN_COPY = 24 -- bytes; for a shorter match, a range saves nothing over the literal text
+local PIECE = "()([^,]*,?)" -- texts are split at commas, and compared piece by piece
+-- The minimum length in bytes of a match that is encoded as a range of the old text. For a shorter
+-- match, the range would save nothing over the literal text.
+local MIN_COPY = 24
 
 local delta = {}
 

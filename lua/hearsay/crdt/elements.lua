@@ -2,7 +2,9 @@
 
 local link = require "hearsay.gossip.link"
 
-local RETRY = 1.5 -- windows before a retry, which leaves the peer a whole window to answer
+-- The retry timeout, in gossip windows (the interval between two sends). It leaves the peer a whole
+-- window to answer.
+local RETRY = 1.5
 
 ---@class hearsay.crdt.elements.Elements
 ---@field links table the hearsay.gossip.link to each peer, by node id
@@ -24,12 +26,13 @@ function elements.start(set, name, window)
   return setmetatable({ links = links, name = name, retry = RETRY * window }, Elements)
 end
 
---- Does nothing: unlike hearsay.crdt.states, this sender has nothing to prepare for a window.
+--- hearsay.crdt.gossip calls this before each round of sending. It does nothing, because this
+--- module, unlike hearsay.crdt.states, has nothing to prepare.
 function Elements.begin_window() end
 
---- Whether this node should send a message to the peer now. A peer with `is_link` gets our new
---- elements, and is greeted until we hear from it, so that it notices if this node has restarted.
---- Any other peer only gets answers to its own messages, and retries.
+--- Whether this node should send a message to the peer now. A gossip neighbour (`is_link`) gets our
+--- new elements. We also keep sending a neighbour greetings until it answers, so that it notices if
+--- this node has restarted. Any other peer gets only retries and the answers to its own messages.
 ---@param peer { id: string, is_link: boolean }
 ---@return boolean
 function Elements:is_due(peer)

@@ -28,7 +28,9 @@ Register.__index = Register
 
 local lww_register = {}
 
-local TEXT <const> = "hearsay.text" -- the field with the value as JSON, if there are callbacks
+-- The name of the field that caches the register's value as JSON. The field is set only if the
+-- register has callbacks.
+local TEXT <const> = "hearsay.text"
 
 --- Makes a register without a value.
 ---@param ... nil no arguments are allowed; pass an initial state to `merge`
@@ -43,8 +45,8 @@ end
 ---@return boolean # whether the stamp is later than ours, so that the value has replaced ours
 function Register:take(value, stamp)
   local order = self.stamp and lamport.compare(stamp, self.stamp) or 1
-  -- Stamps are equal only if two replicas had the same name. Comparing the values then keeps all
-  -- replicas in agreement.
+  -- Two different writes have equal stamps only if two replicas used the same name. In that case we
+  -- break the tie by comparing the values, so that all replicas choose the same value.
   local is_later = order > 0
     or order == 0 and json.encode(value, true) > json.encode(self.content, true)
   if is_later then

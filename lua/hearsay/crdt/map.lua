@@ -37,15 +37,18 @@
 -- node lasts longer by the delay of its message. Many expiries at once take a lot of CPU time.
 --
 -- A durable node that restarts subtracts its downtime, which it measures by its wall clock. Once it
--- hears from its peers, it corrects that by the median of all wall clocks:
+-- hears from its peers, it corrects this estimate using the median of all wall clocks:
 --
 --   - If it has subtracted too much, entries get the time back, up to what they had on disk.
---   - If it has subtracted too little, it corrects that only if its clock went back by a minute.
---   - With an even number of nodes there are two medians. It takes the one that keeps entries.
---   - Writes that it stored before it heard any peer carry its uncorrected time. If its clock was
---     behind, they expire that much earlier after the next restart. But if the clock had stepped
---     back by 10 s or more, no downtime is subtracted from them.
---   - After 16 MiB of writes without a peer, entries that have expired no longer come back.
+--   - If it has subtracted too little, it subtracts the rest only if its clock went back by more
+--     than a minute.
+--   - With an even number of nodes there are two medians. The node uses the median that keeps
+--     entries longer.
+--   - Writes that the node stored before it heard from any peer are dated by its uncorrected clock.
+--     If that clock was behind, they expire early by the same amount after the next restart. But if
+--     the clock had stepped back by 10 s or more, the node subtracts no downtime from these writes.
+--   - If the node writes 16 MiB before it hears from a peer, the correction no longer restores
+--     entries that have expired.
 --
 -- **Messages.** Each node sends its changes to every other node, so the map suits tens of nodes.
 -- Nodes also compare a hash every 5 s. If it differs, a node sends its version vector to one peer
@@ -56,8 +59,8 @@
 --   - the latest removals: at most 256, plus one for every two values, shares or elements
 --   - a counter's share for each incarnation that has changed it, until the key is removed
 --   - a value that has lost against a concurrent one, until the next write to its key
---   - a marker for each expired write, for about as long as the write had lived; after a restart,
---     for up to the longest time to live in the map
+--   - a tombstone for each expired write, for about as long as the write had lived; after a
+--     restart, for up to the longest time to live in the map
 --   - a name and a count for each incarnation that has writes in the map. Other incarnations are
 --     forgotten once all nodes have been up and in contact for about a minute.
 --
@@ -113,9 +116,10 @@ local MAX_WARNINGS = 10
 ---@field node? table the hearsay module; nil in plain Lua
 ---@field _replica? string the writer's name, if the script has chosen one
 ---@field changes? hearsay.crdt.changes.Changes
----@field touched string[] the slots that the current change has touched (see
----  hearsay.crdt.map.slots); empty unless there are callbacks
----@field olds table<string, string|false> the text of each touched slot before the change
+---@field touched string[] the keys and set elements ("slots", see hearsay.crdt.map.slots) that the
+---  current change has modified; empty unless there are callbacks
+---@field olds table<string, string|false> the JSON text that each item of `touched` had before the
+---  change, or false if it had no value
 ---@field timer? table the periodic timer that deletes expired entries
 ---@field pending? hearsay.crdt.map.Pending
 ---@field disk? hearsay.crdt.map.disk.Disk
@@ -146,8 +150,9 @@ function map.new(options)
     olds = {} }, Map)
 end
 
--- Checks `self` and the key at the start of a public method, and brings the map up to date. Like
--- the checks below, it reports errors at the script's line.
+-- Every public method calls this first. It validates `self` and the key, completes any interrupted
+-- change, and deletes expired entries. Its errors point to the line of the script that called the
+-- method.
 ---@param self hearsay.crdt.map.Map
 ---@param method string
 ---@param key any
@@ -209,8 +214,9 @@ local function writer(self, method)
   return self._replica or replica.life()
 end
 
--- Raises if the key holds another kind. That need not be a bug in the script, since another node
--- may have chosen the kind. So it raises a protocol error, which a handler returns to its client.
+-- Raises if the key already holds a different kind of entry (value, counter or set). That need not
+-- be a bug in the script, since another node may have written the key first. So the error is a
+-- Maelstrom protocol error, which a handler returns to its client.
 ---@param self hearsay.crdt.map.Map
 ---@param method string
 ---@param key string
@@ -258,8 +264,8 @@ end
 
 --- Writes a value, which replaces the key's values that this node has seen. The map stores a copy.
 ---
---- Like the other writes, it raises error 22 (precondition-failed) if the key holds another kind.
---- In a handler, that error becomes the reply.
+--- Like the other writes, it raises error 22 (precondition-failed) if the key holds a different
+--- kind of entry, here a counter or a set. In a handler, that error becomes the reply.
 ---@param key string
 ---@param value any any JSON value, including json.null
 ---@param options? { ttl: number? } `ttl` is the seconds until the value expires; by default it
@@ -274,11 +280,13 @@ function Map:put(key, value, options)
     { kind = VALUE, texts = { text }, ms = ms, time = time })
 end
 
---- Adds to a counter, which begins at 0. Its value is the sum of one share for each incarnation.
---- Raises error 14 (abort) if the counter would leave the range of ±2^53.
+--- Adds to a counter, which begins at 0. Each incarnation of a node adds to its own subtotal,
+--- called its share, and the counter's value is the sum of all shares. Raises error 14 (abort) if
+--- the counter would leave the range of ±2^53.
 ---@param key string
 ---@param amount? integer (default 1) may be negative
----@param options? { ttl: number? } `ttl` is the seconds until this incarnation's share expires
+---@param options? { ttl: number? } `ttl` is the seconds until the total that this node has added
+---  since its start expires
 ---@return integer # the new value
 function Map:increment(key, amount, options)
   begin(self, "increment", key)
@@ -345,9 +353,9 @@ function Map:remove(key, ...)
   return kind ~= nil
 end
 
---- Gives an entry a new time to live: its value, all elements of its set, or this node's share of
---- its counter. The shares from before a restart are not renewed. This is a write, so it wins over
---- a concurrent remove.
+--- Gives an entry a new time to live: its value, all elements of its set, or the amount that this
+--- node has added to its counter. Amounts that the node added before a restart are not renewed.
+--- This is a write, so it wins over a concurrent remove.
 ---@param key string
 ---@param ttl number seconds from now
 ---@return boolean # false if there is nothing to renew, for example because the entry has expired
@@ -357,7 +365,8 @@ function Map:renew(key, ttl)
   local store = self.store
   local kind, own = store:kind_of(key), own_share(self, name, key)
   if kind == VALUE then
-    local cell = store:winner(key) -- it keeps its time, so that a concurrent put still wins
+    -- The renewed value keeps its original timestamp, so that a concurrent put still wins.
+    local cell = store:winner(key)
     change(self, name, key, store:collect({}, key, VALUE),
       { kind = VALUE, texts = { cell.text }, ms = ms, time = cell.time })
   elseif kind == SET then

@@ -126,7 +126,7 @@ function ORSet:value()
   return list
 end
 
---- Returns the elements with their dots.
+--- Returns the set's state for `merge`: the elements, each with the ids of its adds (dots).
 ---@return table # `seen`, the state of a version vector, and `entries`, an array of
 ---   [element, {replica: number}]
 function ORSet:state()
@@ -176,8 +176,8 @@ local function read_entries(state)
   return entries
 end
 
--- Copies into `into` those dots of one side that survive a merge: the other side either has them
--- too, or has never seen them.
+-- Copies into `into` the dots (ids of adds) that survive a merge. A dot in `dots` survives if the
+-- other replica has it too, or has never seen it and so cannot have removed it.
 ---@param dots table<string, integer>
 ---@param others table<string, integer>
 ---@param seen_by_others table<string, integer>

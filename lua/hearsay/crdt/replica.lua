@@ -30,7 +30,7 @@ end
 function replica.life()
   if not life then
     local node = package.loaded.hearsay
-    -- The clock is mixed in, since `--seed` repeats the random numbers.
+    -- Mix in the clock, because with `--seed` a restarted node draws the same random numbers again.
     local bits = node.random(1 << NAME_BITS) ~ math.floor(node.now() * 1e6)
     life = ("%s@%x"):format(node.id, bits & (1 << NAME_BITS) - 1)
   end
@@ -55,9 +55,10 @@ function replica.is_node_id(name)
   return name ~= nil and name == node_id()
 end
 
---- Works out the replica name and the value for a method call whose second argument is nil. After
---- init, a node may omit the name, so a single argument is the value. Otherwise the first argument
---- is the name, and the value is nil.
+--- Interprets the arguments of a method such as `set:add([name,] value)`, when its second argument
+--- is nil. After init, a node may omit the replica name, so a single argument is the value, and the
+--- name is that of this incarnation. In all other cases the first argument is the name, and the
+--- value is nil.
 ---@param object any the method's `self`
 ---@param count integer the number of arguments, without `self`
 ---@param first any
@@ -70,9 +71,10 @@ function replica.arguments(object, count, first)
   return first, nil
 end
 
---- Warns if a script uses the node's id as its replica name, but has loaded neither hearsay.log nor
---- hearsay.kv, and so cannot restore its count after a restart. The library cannot substitute a
---- safe name, because scripts see the name as a key in the state.
+--- Warns if a script uses node.id as its replica name without storing its state. Such a script
+--- would count from 0 again after a restart, and reuse numbers that its peers have already seen. We
+--- assume that a script stores its state if it has loaded hearsay.log or hearsay.kv. The library
+--- cannot substitute a safe name, because scripts see the name as a key in the state.
 ---@param where string the method's name, for the warning
 ---@param name any
 ---@param expected string
@@ -81,7 +83,8 @@ function replica.check_name(where, name, expected)
   expect.that(where, may_store or not replica.is_node_id(name), expected, name)
 end
 
---- Raises at the script's line if hearsay.durable has not opened its log, which it does at init.
+--- Raises an error if hearsay.durable has not opened its log file yet, which it does at init. The
+--- error points to the line of the script that called the method named by `where`.
 ---@param where string the method's name, for the error message
 ---@param logs hearsay.log.log?
 function replica.check_open(where, logs)

@@ -27,7 +27,8 @@ local EMPTY = { name = 0, text = "" }
 ---@field known? string the last state that we received from the peer
 ---@field is_owed? boolean whether the peer is waiting for our answer
 ---@field sent? string the last state that we sent to the peer
----@field sent_in? integer the number of the window in which we sent that state
+---@field sent_in? integer the number of the gossip window in which we last sent our state to the
+---  peer
 ---@field our_base? { name: integer, text: string } the last large state that we sent to the peer
 ---@field its_base? { name: integer, text: string } the last large state received from the peer
 ---@field items? any[] the items received so far in the peer's unfinished transfer
@@ -35,8 +36,8 @@ local EMPTY = { name = 0, text = "" }
 ---@class hearsay.crdt.states.States
 ---@field replica table
 ---@field name string the type of the messages
----@field text string our state in this window
----@field windows integer the number of this window
+---@field text string our state as JSON, captured at the start of the current gossip window
+---@field windows integer the sequence number of the current gossip window
 ---@field transfers hearsay.internal.transfer.Transfers
 local States = {}
 States.__index = States
@@ -113,8 +114,9 @@ function states.start(replica, name, peers)
   return self
 end
 
---- Captures the state to send in this window. A durable replica sends only the state that is synced
---- to disk. Otherwise, after a restart, it could reuse numbers that its peers have already seen.
+--- Captures the state to send in this gossip window (one round of sending). A durable replica sends
+--- only the state that is synced to disk. Otherwise, after a restart, it could reuse numbers that
+--- its peers have already seen.
 function States:begin_window()
   local synced = synced_text[self.replica]
   self.text = synced and synced() or json.encode(self.replica:state(), true)
@@ -150,7 +152,9 @@ function States:send(peer)
   for _, item in ipairs(delta.make(base.text, text, max_bytes)) do
     texts[#texts + 1] = json.encode(item)
   end
-  peer.our_base = { name = name, text = text } -- the next transfer waits for this one
+  -- The next delta can build on this state, because the next transfer starts only after this
+  -- transfer has ended.
+  peer.our_base = { name = name, text = text }
   self.transfers:send(peer.id, texts)
 end
 

@@ -7,16 +7,20 @@
 
 local node = require "hearsay"
 
-local PATIENCE = 1.5 -- seconds to wait for the other peers after the first peer's offer
--- A delayed offer, such as one that waited during a pause, looks like a clock that has gone back.
--- So a peer's offset drops by more than MAX_FALL only if an offer confirms the drop PATIENCE later.
+local PATIENCE = 1.5 -- seconds to wait for the other peers' clocks after the first one arrives
+-- Peers send their wall-clock time in periodic messages (offers). A delayed offer, such as one that
+-- was queued while this node was paused, makes the peer's clock appear to have jumped back. So we
+-- accept a backward jump of more than MAX_FALL only if another offer confirms it at least PATIENCE
+-- seconds later.
 local MAX_FALL = 2 -- seconds
 
---- An offset is a node's wall clock minus our node.now().
+--- The wall clocks of the peers. Each is stored as an offset: the peer's wall clock minus our
+--- node.now().
 ---@class hearsay.crdt.map.clocks.Clocks
 ---@field first_heard_at number
 ---@field votes table<string, number|false?> each peer's offset; false if its offers carry no time
----@field fell_at table<string, number?> when each peer's unconfirmed drop was first seen
+---@field fell_at table<string, number?> by peer, the time when its clock first appeared to jump
+---  back, until that jump is confirmed or disproved
 ---@field early? number the lower median of the offsets, once enough peers were heard
 ---@field late? number the upper median
 local Clocks = {}
@@ -45,8 +49,9 @@ function Clocks:note(id, wall_ms)
   self.votes[id], self.fell_at[id] = vote, nil
 end
 
---- Recomputes the medians. While some peers have not been heard and PATIENCE has not run out, it
---- does so only if a majority of the clocks agree with this node's clock.
+--- Recomputes the two medians of the clock offsets. It waits up to PATIENCE seconds for peers that
+--- have not reported their clocks yet. It skips that wait if a majority of the clocks already agree
+--- with this node's clock.
 function Clocks:update()
   local votes = { node.wall_time() - node.now() }
   local agreeing, is_waiting = 1, false
@@ -67,8 +72,8 @@ function Clocks:update()
   self.early, self.late = votes[(#votes + 1) // 2], votes[#votes // 2 + 1]
 end
 
---- Returns how far this node's wall clock is behind the upper median, in whole seconds, or nil if
---- the median is not known yet.
+--- Returns how far this node's wall clock is behind the upper median of the cluster's clocks, in
+--- whole seconds, or nil if the median is not known yet.
 ---@return integer?
 function Clocks:lag()
   return self.late and math.floor(node.now() + self.late - node.wall_time() + 0.5)

@@ -79,7 +79,8 @@ function Deadlines:note_deletion()
   end
 end
 
---- Returns the longest `grace` of any cell in the heap, rounded up to whole seconds.
+--- Returns the longest time for which any cell in the heap will keep a tombstone after it expires
+--- (its `grace`), rounded up to whole seconds.
 ---@return integer
 function Deadlines:max_grace()
   local grace = 0

@@ -1,6 +1,7 @@
 --- Builds, validates and applies deltas. A delta holds the changes that a map's store has beyond a
---- given version vector. hearsay.crdt.map.store defines lives, cells, dots and markers. Messages,
---- the log on disk and `state()` all use this format:
+--- given version vector. A life is one incarnation of a node, a cell is one stored write, a dot is
+--- the id of a write, and a marker is the tombstone of an expired cell (see
+--- hearsay.crdt.map.store). Messages, the log on disk and `state()` all use this format:
 ---
 ---     [is_full, [name, from, to, cells, rest], ..]      one list for each life
 ---
@@ -28,7 +29,9 @@ local sorted = require "hearsay.sorted"
 
 local CELL = 6 -- the number of list items that encode one cell
 local LONG_AGO = -(1 << 42) -- milliseconds
-local MIN_GRACE = 5 -- seconds by which a message may have delayed another node's copy of a cell
+-- The minimum number of seconds for which an expired write keeps its tombstone. Another node's copy
+-- of the write may expire this much later, because of message delay.
+local MIN_GRACE = 5
 local CHUNK_BYTES, CELL_BYTES = 64 << 10, 32 -- CELL_BYTES excludes the cell's key and text
 local MANY_BYTES = 4 * CHUNK_BYTES -- a delta with more bytes of keys and texts needs chunks
 local math_type = math.type
@@ -38,8 +41,9 @@ local math_type = math.type
 
 local map_delta = { MANY_EVENTS = 1000 } -- a delta with more events needs chunks
 
--- Returns, in ascending order, the numbers of a life's cells and markers after `from` and up to
--- `to`. It scans either that range or all the life's cells, whichever is cheaper.
+-- Returns, in ascending order, the event numbers after `from` and up to `to` for which a replica
+-- (`life`) still has a cell or a tombstone. It scans either that range or all the replica's cells,
+-- whichever is cheaper.
 ---@param life hearsay.crdt.map.store.Life
 ---@param from integer
 ---@param to integer
@@ -63,7 +67,8 @@ local function numbers_in(life, from, to)
   return numbers
 end
 
--- Appends the cell or the marker of a dot, if it still has one.
+-- Encodes the write with this event number, and appends it to `list`. An expired write is encoded
+-- as a tombstone. Appends nothing if the store has neither the write nor its tombstone.
 ---@param list any[]
 ---@param life hearsay.crdt.map.store.Life
 ---@param number integer
@@ -95,7 +100,8 @@ local function removals_after(life, from)
   return table.move(removals, first, #removals, 1, json.array())
 end
 
--- Run-length encodes the numbers of a life's cells and markers, for the `rest` of a full delta.
+-- Run-length encodes the event numbers for which a replica (`life`) still has a cell or a
+-- tombstone. A full delta carries this list, so that the receiver can delete the other cells.
 ---@param life hearsay.crdt.map.store.Life
 ---@return integer[]
 local function live_runs(life)
@@ -112,8 +118,9 @@ local function live_runs(life)
   return runs
 end
 
---- Counts the store's events that a vector lacks, and checks whether the delta for that vector must
---- be full. O(lives).
+--- Counts the store's events that a version vector lacks. Also returns whether the delta for that
+--- vector must be a full delta, which is the case if the store has already discarded removals that
+--- the vector lacks. O(replicas).
 ---@param store hearsay.crdt.map.store.Store
 ---@param vector table<string, integer>
 ---@return integer events
@@ -156,7 +163,8 @@ end
 ---@param vector table<string, integer> a lower bound of the receiver's version vector
 ---@param origin number the time on this node's clock to which the delta's deadlines are relative
 ---@param is_full? boolean true forces a full delta
----@param chunked? table<string, integer> the result of map_delta.chunk, whose cells are left out
+---@param chunked? table<string, integer> the result of map_delta.chunk. The delta omits the cells
+---  that those chunks already contain
 ---@return any[] delta
 function map_delta.make(store, vector, origin, is_full, chunked)
   is_full = is_full or select(2, map_delta.measure(store, vector))
@@ -182,7 +190,7 @@ end
 ---@param vector table<string, integer> as for map_delta.make
 ---@param origin number as for map_delta.make
 ---@param emit fun(text: string) is called with each chunk as JSON, and may yield
----@return table<string, integer> chunked for each life, the last event that the chunks cover
+---@return table<string, integer> chunked for each replica, the last event that the chunks cover
 function map_delta.chunk(store, vector, origin, emit)
   local chunked, lives = store:vector(), {}
   for i, name in ipairs(sorted.keys(chunked)) do
@@ -387,8 +395,9 @@ local function take_removals(store, life, removals)
   end
 end
 
--- Handles the `rest` of a full delta: deletes the cells and markers that the sender has seen but no
--- longer has.
+-- Applies a full delta's list of surviving writes (`runs`) for one replica. It deletes our cells
+-- and tombstones up to the event `to` that are not in the list, because the sender has seen those
+-- writes and no longer has them.
 ---@param store hearsay.crdt.map.store.Store
 ---@param life hearsay.crdt.map.store.Life
 ---@param to integer
@@ -432,11 +441,12 @@ local function take_chunks(store, delta, origin, now, chunks)
   local counts = {}
   map_delta.advance(counts, delta)
   for chunk in each_chunk(chunks) do
-    if counts[chunk[1]] then -- otherwise the sender has retired that life since
+    if counts[chunk[1]] then -- skip a replica that the sender retired after it built the chunk
       take_cells(store, store:life(chunk[1]), chunk[2], origin, now)
     end
   end
-  take_rests(store, delta) -- the sender may have removed some of those cells since
+  -- Apply the removals again, since they may affect cells that came in the chunks.
+  take_rests(store, delta)
 end
 
 --- Applies a delta that has passed `check` and `fits`. If this raises, for example for lack of

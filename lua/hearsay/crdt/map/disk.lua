@@ -15,14 +15,16 @@ local tasks = require "hearsay.tasks"
 local replica = require "hearsay.crdt.replica"
 
 local PERIOD = 0.25 -- seconds between background writes
-local MIN_WASTE = 16 << 10 -- less waste than this, in bytes, does not trigger a compaction
+local MIN_WASTE = 16 << 10 -- the minimum number of reclaimable bytes that triggers a compaction
 local CELL_BYTES = 64 -- the estimated size of a cell, without its key and text
--- Once the later records exceed twice the first record by this many bytes, a compaction stops
--- yielding, so that new changes cannot outrun it.
+-- A compaction normally yields to other tasks, which may keep appending changes. It stops yielding
+-- once the appended records exceed twice the size of the log's first record by this many bytes, so
+-- that the log cannot grow without bound.
 local MAX_OVERRUN = 16 << 20
 local MAX_MISDATING = 10 -- seconds by which a record's date may be wrong
--- The lag in seconds for a record that was written while the wall clock seemed to have gone back.
--- It is so large that the next start subtracts no downtime from the record's entries.
+-- A record's `lag` says how many seconds the wall clock was behind the cluster's clocks. We store
+-- this value as the lag if the wall clock seems to have gone back by an unknown amount. It is so
+-- large that the next start subtracts no downtime from the record's entries.
 local UNKNOWN_LAG = 1 << 40
 
 ---@class hearsay.crdt.map.disk.Disk
@@ -30,22 +32,26 @@ local UNKNOWN_LAG = 1 << 40
 ---@field log hearsay.crdt.map.log.Log
 ---@field saved table<string, integer> the version vector of the events that are in the log
 ---@field had_data? boolean whether the log held any changes at startup
----@field recovery? hearsay.crdt.map.recovery.Recovery the loaded deadlines, until the cluster's
----  clocks are known and can correct them
----@field tied? hearsay.crdt.map.recovery.Recovery the same object after that correction, kept for
----  as long as the two medians of the clocks disagree
+---@field recovery? hearsay.crdt.map.recovery.Recovery tracks the expiry times that were loaded from
+---  disk. It is cleared once the peers' clocks are known and have been used to correct those times
+---@field tied? hearsay.crdt.map.recovery.Recovery holds the `recovery` object after its first
+---  correction, for as long as the lower and the upper median of the cluster's clocks disagree, so
+---  that the expiry times can be corrected again
 ---@field known_offset? number the cluster's time minus node.now(), according to the last record.
 ---  After a restart, it is only a lower bound
----@field min_offset number the lowest clock offset (see hearsay.crdt.map.clocks) that has dated a
----  record since startup or the last compaction
----@field max_offset number the highest such offset
+---@field min_offset number the lowest clock offset (wall-clock time minus node.now()) that was used
+---  to timestamp a record since startup or the last compaction
+---@field max_offset number the highest clock offset that was used to timestamp a record since
+---  startup or the last compaction
 ---@field must_compact boolean whether the log has wrong deadlines, or a compaction has failed
 ---@field compacting hearsay.tasks.Lock
----@field expired any[] the expired dots that the next record will list
----@field forgotten string[] the forgotten lives that the next record will list
+---@field expired any[] the replica name and event number of each expired write that the next record
+---  will list
+---@field forgotten string[] the names of the forgotten replicas that the next record will list
 ---@field first_bytes integer the size of the first record
 ---@field later_bytes integer the total size of the later records
----@field peak integer the largest `weight` after any record. Loading the log needs that much memory
+---@field peak integer the largest estimated size of the map, in bytes, after any record. Loading
+---  the log needs that much memory
 ---@field is_unsynced? boolean
 ---@field syncing hearsay.tasks.Lock held while the periodic timer waits for a sync
 local Disk = {}
@@ -70,8 +76,8 @@ end
 -- Appends a record with all the changes that `vector` does not cover.
 ---@param self hearsay.crdt.map.disk.Disk
 ---@param vector table<string, integer> is advanced in place to cover the new record
----@param between? function given for a compaction, whose record holds the whole map. It is called
----   after each chunk, and may wait
+---@param between? function a function to call after each chunk, which may wait. Only a compaction
+---  passes it, and the record then holds the whole map
 ---@return integer offset
 ---@return integer bytes
 local function append_record(self, vector, between)
@@ -108,8 +114,8 @@ local function append_record(self, vector, between)
   return offset, bytes + length
 end
 
--- Whether the cluster's time in the log is missing or wrong. After a restart, the node needs that
--- time to notice that its own clock is behind.
+-- Whether the log lacks an accurate record of the cluster's time, which is the median of the nodes'
+-- wall clocks. After a restart, the node needs that record to notice that its own clock is behind.
 ---@param self hearsay.crdt.map.disk.Disk
 ---@return boolean
 local function lacks_time(self)
@@ -145,8 +151,9 @@ local function compact(self)
   self.log:retain(offset, first_chunk)
 end
 
--- Corrects the loaded deadlines by the cluster's clocks. Requests a compaction if that changed a
--- deadline, or if records with deadlines may have been dated by a wrong clock.
+-- Corrects the expiry times that were loaded from disk, using the median of the cluster's clocks.
+-- Requests a compaction, which rewrites the log, if the correction changed an expiry time, or if
+-- expiring entries may have been logged with a wrong clock.
 ---@param self hearsay.crdt.map.disk.Disk
 ---@param clocks hearsay.crdt.map.clocks.Clocks
 local function check_clock(self, clocks)
@@ -166,7 +173,10 @@ end
 ---@param self hearsay.crdt.map.disk.Disk
 ---@return boolean
 local function is_compaction_due(self)
-  if self.recovery then -- only the log has the true deadlines and the cells that seem expired
+  -- Postpone compaction until the loaded expiry times have been corrected, unless the log grows
+  -- very large. Until then, only the log has the original times, and the entries that may have
+  -- expired by mistake.
+  if self.recovery then
     return self.later_bytes > self.first_bytes + MAX_OVERRUN
   end
   return self.must_compact or self.later_bytes > math.max(self.first_bytes, MIN_WASTE)
@@ -186,7 +196,8 @@ local function tend(self)
     self.must_compact = self.must_compact or not ok
   end
   if self.is_unsynced and not self.syncing:is_held() then
-    pcall(self.syncing.run, self.syncing, self.sync, self) -- the next change reports a failure
+    -- If this sync fails, the sync for the next change reports the error.
+    pcall(self.syncing.run, self.syncing, self.sync, self)
   end
 end
 

@@ -9,7 +9,7 @@
 ---   - `l` is the maximum number of seconds by which that clock was behind the cluster's, if known.
 ---   - `e` is the cluster's time when the node last knew it, plus the node's running time since.
 ---   - `g` appears only in a compacted record. Its cells may be much older than the record, so it
----     says for how many seconds their markers must stay after they expire.
+---     says for how many seconds their tombstones must stay after they expire.
 ---
 --- A record is split into entries under the key "data", each [bytes before, total bytes, part of
 --- the record's text]. A record that a crash has left incomplete is ignored. The chunks of a
@@ -83,7 +83,7 @@ function Log:next_chunk()
   return (self.logs:last(CHUNKS) or -1) + 1
 end
 
---- Drops the records and the chunks below two offsets.
+--- Drops the records below the offset `record`, and the chunks below the offset `chunk`.
 ---@param record integer
 ---@param chunk integer
 function Log:retain(record, chunk)

@@ -4,22 +4,27 @@
 ---     [hash, count, count, ..]
 ---
 --- There is one count for each of node.ids: the number of events required from that node's current
---- life, or 0. The hash covers those dots, so the receiver can check that it means the same lives.
+--- incarnation, or 0. The hash covers the incarnations' names and the counts, so the receiver can
+--- check that both nodes mean the same incarnations.
 
 local json = require "hearsay.json"
 local map_store = require "hearsay.crdt.map.store"
 local node = require "hearsay"
 
-local MAX_REPEATED = 2 -- a delta includes the changes of up to this many lives, to avoid a wait
+-- If a delta depends on the changes of at most this many other nodes, it includes those changes, so
+-- that the receiver does not have to wait for them.
+local MAX_REPEATED = 2
 
 local map_needs = {}
 
 --- Lists the peers' changes that this store has and the receiver may lack.
 ---@param store hearsay.crdt.map.store.Store
----@param running table<string, string> the name of each peer's current life
+---@param running table<string, string> the name of each peer's current incarnation
 ---@param has table<string, integer> the receiver's vector
----@return integer[]? needs nil if at most MAX_REPEATED lives have such changes
----@return table<string, integer>? counts the same counts, keyed by the life's name
+---@return integer[]? needs the encoded list; nil if at most MAX_REPEATED peers wrote changes that
+---  the receiver may lack
+---@return table<string, integer>? counts the required number of events, keyed by the name of the
+---  incarnation that wrote them
 function map_needs.make(store, running, has)
   local needs, counts, hash, lives = json.array({ 0 }), {}, 0, 0
   for place, id in ipairs(node.ids) do

@@ -2,19 +2,23 @@
 ---
 --- A node gives each peer a random *token*, and accepts only deltas that carry this token. It picks
 --- a new token whenever the peer may overestimate its version vector: at startup, after it has
---- discarded a delta, and when it forgets a life.
+--- discarded a delta, and when it forgets a past incarnation of a node (a "life").
 ---
---- An old copy of a disk may lack removals by lives that the other nodes have forgotten, and no
---- version vector reveals this. So a node *audits* its cells by comparing them with a full delta:
---- first at startup, and then at growing intervals.
+--- An old copy of a disk may lack removals by incarnations that the other nodes have forgotten, and
+--- no version vector reveals this. So a node *audits* its cells by comparing them with a full
+--- delta: first at startup, and then at growing intervals.
 
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
-local NEAR = 2 -- peers within this distance in the ring of node ids get more offers
-local LOSSY = 30 -- seconds for which a node sends no needs after a sign of message loss
+local NEAR = 2 -- peers within this distance in the ring of node ids get the map's digest more often
+-- After a sign of message loss, a node includes all dependencies in its deltas for this many
+-- seconds, instead of only naming them (see hearsay.crdt.map.needs).
+local LOSSY = 30
 local FIRST_AUDIT_GAP, MAX_AUDIT_GAP = 5, 3600 -- seconds
-local AUDIT_PATIENCE = 20 -- extra seconds before an audit reuses a peer from an earlier audit
+-- An audit (a comparison of all our entries with a peer's) waits this many extra seconds before it
+-- uses a peer that an earlier audit has already used.
+local AUDIT_PATIENCE = 20
 
 ---@class hearsay.crdt.map.peers.Held: hearsay.crdt.map.transfers.Message
 ---@field arrived_at number
@@ -24,22 +28,25 @@ local AUDIT_PATIENCE = 20 -- extra seconds before an audit reuses a peer from an
 ---@field is_near boolean
 ---@field is_current? boolean whether the peer runs a release after 0.10.0
 ---@field held hearsay.crdt.map.peers.Held[] the peer's deltas that we have not applied yet
----@field got_needs? boolean whether we have sent the peer needs since our last offer
----@field is_audited? boolean whether an audit has used this peer
+---@field got_needs? boolean whether, since our last offer, we have sent the peer a delta that names
+---  its dependencies instead of including them
+---@field is_audited? boolean whether we have already compared all our entries with this peer's in
+---  an audit
 ---@field our_token integer
 ---@field its_token? integer
----@field has? table<string, integer> a lower bound of the peer's vector once our transfer has
----   arrived. It is reset when `its_token` changes
+---@field has? table<string, integer> a lower bound of the version vector that the peer will have
+---  once our deltas in flight have arrived. It is reset when `its_token` changes
 ---@field is_pulling? boolean whether the peer is waiting for the answer to its pull
----@field needs_full? boolean whether that answer must be a full delta
+---@field needs_full? boolean whether the peer's pull must be answered with a full delta
 ---@field is_owed_reply? boolean whether we must tell the peer that our digests are equal
 ---@field offered_at number when we last sent it an offer
 ---@field must_pull? boolean whether our own changes were too large to push, so the peer must pull
 ---  them
 ---@field behind_since? number the time since which the peer may lack changes that other nodes wrote
 ---@field has_news_since? number the time since which we have wanted to pull from the peer
----@field offset? number our clock minus the peer's timestamp when its last delta arrived, or a
----  lower value from an offer since. It is the baseline for detecting a delayed delta
+---@field offset? number the baseline for detecting a delayed delta: our clock minus the peer's
+---  timestamp, measured when the peer's last delta arrived. A later offer with a smaller difference
+---  lowers it
 ---@field was_late? boolean whether we refused the peer's last delta because it was delayed
 
 ---@class hearsay.crdt.map.peers.Sync
@@ -55,7 +62,8 @@ local AUDIT_PATIENCE = 20 -- extra seconds before an audit reuses a peer from an
 ---@field is_sending? boolean whether the sender is running; it may be waiting for the disk
 ---@field shortages integer the result of dispatch.shortages at the last `catch_up`
 ---@field has_failed? boolean whether the sender has raised, so that a delta may not have been sent
----@field lossy_until number this node sends no needs until this time
+---@field lossy_until number until this time, the node assumes that messages get lost, and includes
+---  all dependencies in its deltas
 ---@field audit_at number
 ---@field audit_gap number
 ---@field has_warned? boolean whether the node has warned that its disk is an old copy
@@ -67,8 +75,9 @@ local function new_token()
   return node.random(1 << 32)
 end
 
---- Gives a peer a new token, so that its deltas in flight are rejected. Also drops its held deltas,
---- cancels our pull from it, and makes an offer due.
+--- Gives a peer a new token, so that we reject the deltas that it has already sent. Also drops the
+--- peer's deltas that wait for their dependencies, cancels our pull from the peer, and schedules an
+--- offer, which tells the peer the new token.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param peer hearsay.crdt.map.peers.Peer
 function map_peers.renew_token(self, peer)
@@ -76,8 +85,9 @@ function map_peers.renew_token(self, peer)
   self.pulls:cancel(peer.id)
 end
 
---- Records a sign of message loss. For a while, pushes include other nodes' changes instead of
---- naming them in needs, because the receivers would often have to wait for those changes.
+--- Records a sign of message loss. For the next LOSSY seconds, our deltas include the other nodes'
+--- changes that they depend on, instead of only naming them. Otherwise the receivers would often
+--- have to wait for changes that were lost.
 ---@param self hearsay.crdt.map.peers.Sync
 function map_peers.note_loss(self)
   self.lossy_until = node.now() + LOSSY
@@ -100,8 +110,9 @@ function map_peers.catch_up(self)
   self.map:refresh()
 end
 
--- Whether to audit against this peer now. A peer that has served an earlier audit becomes due
--- later than the others, so that audits use different peers when they are reachable.
+-- Whether it is time for an audit, which compares all our entries with this peer's. A peer that an
+-- earlier audit has used becomes due later than the others, so that successive audits use different
+-- peers if those are reachable.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param peer hearsay.crdt.map.peers.Peer
 ---@return boolean?

@@ -9,9 +9,11 @@ local node = require "hearsay"
 local replica = require "hearsay.crdt.replica"
 local version_vector = require "hearsay.clock.version_vector"
 
-local MAX_HELD = 64 -- the maximum number of a peer's deltas that wait for their needs
+local MAX_HELD = 64 -- the maximum number of a peer's deltas that may wait for dependencies
 local LATE = 0.25 -- a delta is late if it took this many seconds longer than earlier messages
-local LATE_SHARE = 0.1 -- a late delta is refused if its delay is this fraction of a time to live
+-- A late delta is refused if its delay exceeds this fraction of the remaining time to live of one
+-- of its entries.
+local LATE_SHARE = 0.1
 
 local map_receiver = {}
 
@@ -20,7 +22,9 @@ local function plan_pull(peer)
   peer.has_news_since = peer.has_news_since or node.now()
 end
 
--- Records a peer's life and token. A new token invalidates our bound of the peer's vector.
+-- Records the name of a peer's current incarnation (`life`), and its token. A peer changes its
+-- token when we may overestimate which changes it has, so a new token makes us discard our estimate
+-- of its version vector.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param peer hearsay.crdt.map.peers.Peer
 ---@param token integer
@@ -59,7 +63,9 @@ function map_receiver.take_offer(self, peer, body)
   if body.digest == self.store:digest() then
     take_vector(self, peer, self.store:vector(), body.owners)
     peer.has_news_since, peer.is_owed_reply = nil, not body.is_reply
-    if self.store.deadlines.live == 0 then -- without expiring cells, the digest covers every cell
+    -- The digest omits entries that expire. If there are none, equal digests prove that all entries
+    -- match, which counts as an audit.
+    if self.store.deadlines.live == 0 then
       map_peers.note_audit(self, peer)
     elseif map_peers.is_audit_due(self, peer) then
       plan_pull(peer)
@@ -118,10 +124,12 @@ local function is_outdated(peer, message)
   return peer.was_late
 end
 
--- Whether a delta proves that this node's disk is an old copy. A node syncs its changes before it
--- sends them, so a peer should never have changes from our earlier lives that our disk lacks. An
--- unknown life is no proof if it has no cells, since we may have forgotten it. Nor is it proof
--- after the first audit, since it may then come from a peer's old copy.
+-- Whether a delta proves that this node's disk is an old copy, such as a restored backup. A node
+-- syncs its changes before it sends them, so a peer should never have changes by our earlier
+-- incarnations that our disk lacks. If we do not know the incarnation at all, the delta proves
+-- nothing in two cases. First, the incarnation has no cells, so we may have forgotten it on
+-- purpose. Second, our first full comparison with a peer (audit) is over, so the incarnation may
+-- come from a peer's own old disk.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param delta any[]
 ---@return boolean
@@ -160,7 +168,8 @@ local function apply(self, peer, message)
   end
 end
 
--- Applies each peer's deltas in order, as far as their needs are met.
+-- Applies each peer's waiting deltas in order, and stops at a delta that depends on changes that
+-- this node does not have yet.
 ---@param self hearsay.crdt.map.peers.Sync
 local function apply_held(self)
   repeat

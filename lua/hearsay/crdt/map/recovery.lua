@@ -1,6 +1,7 @@
 --- Loads a map from its log. The node estimates its downtime from its wall clock, and corrects the
---- estimate later from the cluster's clocks. Downtime is not subtracted from markers: if a wrong
---- clock dropped a marker, the other nodes would mistake the gap for a removal.
+--- estimate later from the cluster's clocks. Downtime does not shorten the lifetime of the
+--- tombstones of expired entries. If a wrong clock made this node drop a tombstone early, the other
+--- nodes would conclude that the entry was removed, and delete their copies.
 
 local map_delta = require "hearsay.crdt.map.delta"
 local node = require "hearsay"
@@ -17,11 +18,12 @@ local MIN_AHEAD, MIN_BEHIND = 2, 60
 ---@field store hearsay.crdt.map.store.Store
 ---@field loaded_at number
 ---@field loaded_wall number
----@field offset? number the offset that was last passed to `correct`
----@field estimates table<hearsay.crdt.map.store.Cell, hearsay.crdt.map.recovery.Moment?> the loaded
----   cells that expire. The keys are weak, so a replaced cell takes no memory
----@field hidden table<hearsay.crdt.map.store.Cell, true?> the cells that have expired by the
----   estimate, and that a correction may bring back
+---@field offset? number the cluster's wall clock minus node.now(), as last passed to `correct`
+---@field estimates table<hearsay.crdt.map.store.Cell, hearsay.crdt.map.recovery.Moment?> for each
+---  loaded cell that can expire, the time when its record was written. The keys are weak, so a
+---  replaced cell takes no memory
+---@field hidden table<hearsay.crdt.map.store.Cell, true?> the cells that have expired according to
+---  the estimated downtime, and that a correction may bring back
 local Recovery = {}
 Recovery.__index = Recovery
 Recovery.__hearsay_data = false
@@ -34,7 +36,8 @@ local map_recovery = {}
 ---@return integer bytes the total size of the record's chunks
 local function load_record(self, log, record)
   local store, estimates, bytes = self.store, self.estimates, 0
-  -- If the wall clock has gone back, no entry gets more time than it had left.
+  -- The downtime is clamped to 0, so that a wall clock that has gone back cannot extend an entry's
+  -- time to live.
   local moment = { wall = record.wall, lag = record.lag,
     at = self.loaded_at - math.max(self.loaded_wall - record.wall, 0) }
   store.downtime = self.loaded_at - moment.at
@@ -80,7 +83,9 @@ end
 function map_recovery.load(store, log, on_record)
   local self = setmetatable({ store = store, estimates = setmetatable({}, { __mode = "k" }),
     hidden = {}, loaded_at = node.now(), loaded_wall = node.wall_time() }, Recovery)
-  local on_conflict = store.on_conflict -- expired cells could cause false conflicts during the load
+  -- Disable conflict warnings during the load. A cell that has expired, but is not deleted yet,
+  -- could appear to conflict with a later write of another kind.
+  local on_conflict = store.on_conflict
   local before_change = store.before_change
   store.on_conflict, store.before_change = nil, nil
   log:replay(function(record, bytes) on_record(record, bytes + load_record(self, log, record)) end)
@@ -96,8 +101,9 @@ function map_recovery.load(store, log, on_record)
   end
 end
 
--- Returns the seconds to add to a record's deadlines, according to the cluster's clocks. Those
--- clocks may be wrong themselves, so they shorten a deadline only if our clock has gone far back.
+-- Returns the seconds to add to a record's expiry times, so that they match the cluster's clocks.
+-- Those clocks may be wrong too. So the result is negative only if our own clock has clearly
+-- failed, by going back more than MIN_BEHIND seconds since the record was written.
 ---@param self hearsay.crdt.map.recovery.Recovery
 ---@param moment hearsay.crdt.map.recovery.Moment
 ---@param offset number

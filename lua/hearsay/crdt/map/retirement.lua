@@ -1,7 +1,7 @@
 --- Forgets the lives (past incarnations of nodes) that no node needs any more, so that the version
 --- vector does not grow with every restart.
 ---
---- A life is a candidate if it has ended and has no cells or markers. When this node picks the
+--- A life is a candidate if it has ended and has no cells or tombstones. When this node picks the
 --- candidates, it saves its version vector as the *goal*. Once every peer has reported a vector
 --- that reaches the goal, every node has the candidates' removals: they are causally stable. A peer
 --- with a slow clock may still hold a candidate's cells, so a report counts only if the same lives
@@ -18,7 +18,7 @@ local GRACE = 30 -- seconds
 
 ---@class hearsay.crdt.map.retirement.Retirement
 ---@field store hearsay.crdt.map.store.Store
----@field running table<string, string> the name of each peer's current life
+---@field running table<string, string> the name of each peer's current incarnation
 ---@field goal? table<string, integer>
 ---@field candidates string[]
 ---@field has_goal table<string, boolean?> the peers that have reported reaching the goal
@@ -34,8 +34,10 @@ function retirement.new(store)
   return setmetatable({ store = store, running = {}, candidates = {}, has_goal = {} }, Retirement)
 end
 
---- Records a peer's current life. A restarted peer may have lost events that it had reported, so a
---- new life cancels the goal and all retirements.
+--- Records the name of a peer's current incarnation. A new name means that the peer has restarted,
+--- and may have lost events that it had reported. In that case we start over: we discard the
+--- version vector that all peers must reach (`goal`), and mark all retired incarnations as in use
+--- again.
 ---@param id string
 ---@param name string
 function Retirement:note_life(id, name)
@@ -47,10 +49,13 @@ function Retirement:note_life(id, name)
   end
 end
 
---- Checks whether the version vector that a peer has reported reaches the goal.
+--- Records that a peer has reached the goal, if the version vector that it has reported covers
+--- `goal`. Once all peers have reached the goal, `step` can retire the incarnations that have
+--- ended.
 ---@param id string
 ---@param vector table<string, integer>
----@param owners integer? see Store:owners; release 0.10.0 sends none
+---@param owners integer? the peer's hash of the replicas that still have data (Store:owners);
+---  release 0.10.0 sends none
 function Retirement:note_vector(id, vector, owners)
   if not self.goal or owners and owners ~= self.store:owners() then
     return
@@ -93,10 +98,13 @@ local function have_all_goal(self)
   return true
 end
 
---- Sets a goal if there is none, or retires the candidates if all peers have reached the goal. Then
---- forgets the lives whose grace period is over. Call it about once a second.
+--- Takes the next step toward forgetting the incarnations that have ended and have no data left. If
+--- no attempt is under way, it selects those incarnations, and saves our version vector as the
+--- goal. Once all peers have reached the goal, it retires the selected incarnations. It also
+--- forgets the incarnations that were retired more than GRACE seconds ago. Call it about once a
+--- second.
 ---@param own_life string
----@return boolean # whether it has forgotten a life
+---@return boolean # whether it has forgotten an incarnation
 function Retirement:step(own_life)
   local store, goal, has_forgotten = self.store, self.goal, false
   if not goal then

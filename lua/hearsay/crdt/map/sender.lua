@@ -14,9 +14,11 @@ local text_parts = require "hearsay.internal.text_parts"
 
 local PUSH_EVENTS, PUSH_BYTES = 256, 8192 -- the largest delta that is sent without a pull
 local RETRY = 1 -- seconds between offers to a peer that may lack changes
-local HEARTBEAT = 5 -- seconds between offers otherwise
-local BUSY_HEARTBEAT = 20 -- replaces HEARTBEAT for a distant peer that gets deltas with needs
-local HOLD = 0.3 -- seconds until a held delta causes a pull
+local HEARTBEAT = 5 -- the default number of seconds between two offers to a peer
+-- The seconds between offers to a peer that is far away in the ring of node ids, and that has been
+-- getting our deltas with lists of dependencies (see hearsay.crdt.map.needs).
+local BUSY_HEARTBEAT = 20
+local HOLD = 0.3 -- seconds that a delta may wait for its dependencies before we pull them
 local PULL_TIMEOUT = 2 -- seconds without progress before we pull from another peer
 
 local map_sender = {}
@@ -120,7 +122,7 @@ local function push(self, peer, has, sends)
   local heartbeat = peer.got_needs and not peer.is_near and BUSY_HEARTBEAT or HEARTBEAT
   if map_delta.measure(self.store, has) == 0 then
     return heartbeat
-  elseif not life or life.count <= (has[life.name] or 0) then -- other writers push their own
+  elseif not life or life.count <= (has[life.name] or 0) then -- the peer has our own changes
     peer.behind_since = peer.behind_since or node.now()
     return peer.is_near and node.now() - peer.behind_since >= RETRY and RETRY or heartbeat
   elseif peer.must_pull then
@@ -133,7 +135,8 @@ local function push(self, peer, has, sends)
 end
 
 -- Prepares this round's messages to a peer: the answer to its pull, or else a push and an offer if
--- they are due. No delta is sent while the deadlines loaded from disk may still need correcting.
+-- they are due. A restarted node sends no delta until it has checked the expiry times from its disk
+-- against the peers' clocks.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param peer hearsay.crdt.map.peers.Peer
 ---@param sends hearsay.crdt.map.sender.Sends
@@ -153,7 +156,8 @@ local function serve(self, peer, sends)
   end
 end
 
--- Returns when the peer's oldest held delta arrived, if that delta has waited HOLD or longer.
+-- Returns the arrival time of the peer's oldest unapplied delta, if that delta has been waiting for
+-- its dependencies for at least HOLD seconds. Otherwise returns nil.
 ---@param peer hearsay.crdt.map.peers.Peer
 ---@return number?
 local function stuck_since(peer)
@@ -163,14 +167,17 @@ local function stuck_since(peer)
   end
 end
 
--- Prepares a pull. Only the source is asked for a delta. Any other peer gets `only_pushes`, which
--- makes it push its changes again, together with their dependencies.
+-- Prepares a pull request to a peer. We ask only one peer at a time, `self.source`, for all the
+-- changes that we lack. A request to any other peer has the flag `only_pushes`, which asks that
+-- peer to resend its own changes together with their dependencies.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param peer hearsay.crdt.map.peers.Peer
 ---@param sends hearsay.crdt.map.sender.Sends
 local function pull_from(self, peer, sends)
   if stuck_since(peer) then
-    map_peers.renew_token(self, peer) -- otherwise its answer would build on the held deltas
+    -- Discard the peer's waiting deltas. The new token tells the peer so. Otherwise its answer
+    -- would assume that we have applied those deltas.
+    map_peers.renew_token(self, peer)
     map_peers.note_loss(self)
   end
   local token, is_source = peer.our_token, peer == self.source
@@ -190,8 +197,10 @@ local function pull_from(self, peer, sends)
   end)
 end
 
--- Chooses the source, which is the peer to pull from: the peer whose changes have waited longest.
--- While a pull is making progress, it keeps the source, and only asks stuck peers to push again.
+-- Chooses the peer to pull from (`source`), and prepares the pull. It picks the peer whose changes
+-- we have been missing the longest. While an earlier pull is making progress, the source stays the
+-- same. In that case we only ask the other peers to resend those deltas that have waited too long
+-- for their dependencies.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param sends hearsay.crdt.map.sender.Sends
 local function add_pull(self, sends)
@@ -226,7 +235,9 @@ local function send_all(self)
     serve(self, peer, sends)
   end
   add_pull(self, sends)
-  while sends[1] and disk and not disk:sync() do -- a client's next change reports the failure
+  -- Retry until the sync succeeds. We do not report the error here, because the sync for a client's
+  -- next change reports it.
+  while sends[1] and disk and not disk:sync() do
     node.sleep(RETRY)
   end
   for _, send in ipairs(sends) do

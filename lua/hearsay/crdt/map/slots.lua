@@ -18,7 +18,8 @@ local function split(slot)
   return slot
 end
 
--- Returns the JSON text that a slot currently shows, or nil if the slot is empty.
+-- Returns the current JSON text of a slot (a key, or one element of a set), or nil if the slot is
+-- empty.
 ---@param store hearsay.crdt.map.store.Store
 ---@param slot string
 ---@return string?
@@ -31,7 +32,8 @@ local function text_in(store, slot)
   return not elements and store:text_of(key) or nil
 end
 
--- Makes the store note each slot that a change touches, with its text before the change.
+-- Installs a hook in the store that records each key or set element that a change modifies,
+-- together with its text before the change.
 ---@param self hearsay.crdt.map.Map
 local function watch(self)
   local function touch(slot)
@@ -41,14 +43,17 @@ local function watch(self)
     end
   end
   function self.store.before_change(cell)
-    touch(cell.key) -- for a set too, since a set may hide the key's value
+    -- Record the key itself even for a set, because a new set hides any value or counter under the
+    -- same key.
+    touch(cell.key)
     if cell.kind == SET then
       touch(cell.key .. BETWEEN .. cell.text)
     end
   end
 end
 
--- Returns a key and text for each non-empty slot, ordered by life and then by event number.
+-- Returns the key and the JSON text of each visible value, counter and set element. The list is
+-- ordered by the name of the writing replica, and then by event number.
 ---@param store hearsay.crdt.map.store.Store
 ---@return { key: string, text: string }[]
 local function shown_cells(store)

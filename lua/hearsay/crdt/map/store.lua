@@ -11,8 +11,9 @@
 ---     never accepts it again from a peer.
 ---   - `removals` lists every removal by a life after the event `floor`. Older removals are
 ---     dropped.
----   - A cell that expires leaves a *marker* under its dot, for about as long as the cell has lived
----     here. Other nodes may still have the cell, and must not mistake its absence for a removal.
+---   - A cell that expires leaves a tombstone, called a *marker*, under its dot, for about as long
+---     as the cell has lived here. Other nodes may still have the cell, and must not mistake its
+---     absence for a removal.
 ---
 --- `insert` and `delete` allocate memory and call functions only before or after they update the
 --- tables. So running out of memory never leaves a cell half inserted or half deleted.
@@ -23,34 +24,38 @@ local sorted = require "hearsay.sorted"
 local MIN_REMOVALS = 256 -- the store keeps up to this many removals, plus one per two cells
 local MIN_SHRINK = 32 -- a table with fewer items is not worth copying to shrink it
 local STACK_SLOTS = 128 -- enough for the deepest call of a change, plus the watchdog's hook
-local SWEEP_RATE = 20000 -- the search for expired markers visits this many dots per second
+-- The scan for expired tombstones is spaced out so that it visits at most this many cells and
+-- tombstones per second on average.
+local SWEEP_RATE = 20000
 
 ---@class hearsay.crdt.map.store.Cell
 ---@field life hearsay.crdt.map.store.Life
 ---@field number integer
 ---@field key string
 ---@field kind integer VALUE, COUNTER or SET
----@field text string the JSON of the value, of a life's share of the counter, or of one element of
----  the set
+---@field text string the JSON of the value, of one replica's share of the counter, or of one
+---  element of the set
 ---@field time integer the writer's wall clock in milliseconds, which orders concurrent values
 ---@field expires_at number|false the deadline on this node's clock, or false if the cell never
 ---  expires
----@field grace number|false for how many seconds the cell's marker stays after it expires
+---@field grace number|false for how many seconds a tombstone stays after the cell expires
 ---@field next? hearsay.crdt.map.store.Cell the next cell with the same key and kind (in a set, also
 ---  the same element)
 
 ---@class hearsay.crdt.map.store.Life
 ---@field name string
 ---@field hash integer the hash of the name
----@field count integer the number of this life's events that the store has applied
----@field cells table<integer, hearsay.crdt.map.store.Cell|number|false?> the cells and markers by
----  event number. A marker is stored as the time until which it stays
----@field size integer the number of cells and markers
+---@field count integer the number of this replica's events that the store has applied
+---@field cells table<integer, hearsay.crdt.map.store.Cell|number|false?> the cells and tombstones
+---  by event number. A tombstone (a "marker") is stored as a number: the time when it may be
+---  deleted
+---@field size integer the number of cells and tombstones
 ---@field peak integer the largest `size` since the table `cells` was created
----@field removals any[] three items for each removal: the event's number, and the life name and
----  number of the removed dot
+---@field removals any[] three items for each removal: the event's number, and the replica name and
+---  event number of the removed write
 ---@field floor integer the removals up to this event have been dropped
----@field retired_at? number the time when the life was retired: see hearsay.crdt.map.retirement
+---@field retired_at? number the time when this node stopped sending this replica to its peers: see
+---  hearsay.crdt.map.retirement
 
 ---@class hearsay.crdt.map.store.Store
 ---@field lives table<string, hearsay.crdt.map.store.Life?> by name
@@ -59,13 +64,17 @@ local SWEEP_RATE = 20000 -- the search for expired markers visits this many dots
 ---@field size integer the number of cells
 ---@field bytes integer the total size of the cells' keys and texts
 ---@field peak integer the largest number of cells since `kinds` was created
----@field set_sizes table<string, integer?> the number of cells in each set that has had several
----@field set_peaks table<string, integer?> like `peak`, for each large set
----@field markers integer the number of markers
----@field downtime number seconds that are added to new markers while a log is being loaded
----@field sweep_at number the time of the next search for expired markers
----@field is_repaired? boolean whether a full delta has deleted a cell, perhaps without any event
----@field removal_count integer the number of removals that all lives keep
+---@field set_sizes table<string, integer?> by key, the number of cells in a set. A set that has
+---  never had more than one cell is not listed
+---@field set_peaks table<string, integer?> by key, the largest number of cells that a large set has
+---  had since its table was created
+---@field markers integer the number of tombstones of expired cells
+---@field downtime number while a log is being loaded, the node's estimated downtime in seconds. New
+---  tombstones are kept longer by this amount
+---@field sweep_at number the time of the next scan for expired tombstones
+---@field is_repaired? boolean whether a full delta has deleted a cell. The version vector may not
+---  reflect such a deletion, so this flag tells the disk module to write a record
+---@field removal_count integer the number of removals that the store keeps, over all replicas
 ---@field checksum integer the sum of the hashes of the dots of all cells that do not expire
 ---@field deadlines hearsay.crdt.map.deadlines.Deadlines
 ---@field before_change? fun(cell: hearsay.crdt.map.store.Cell) called before an insert or a delete
@@ -80,8 +89,9 @@ local VALUE, COUNTER, SET = 1, 2, 3
 
 local map_store = { VALUE = VALUE, COUNTER = COUNTER, SET = SET }
 
---- Grows the Lua stack, by calling a function with many locals. Call it before changing a store.
---- The watchdog's hook needs stack space, so otherwise any instruction could run out of memory.
+--- Grows the Lua stack in advance, by calling a function with many locals. Call it before changing
+--- a store. The watchdog's debug hook can run at any instruction, and needs stack space. If the
+--- stack had to grow at that moment, an out-of-memory error could interrupt the change halfway.
 map_store.grow_stack = assert(load("do return end local _" .. (", _"):rep(STACK_SLOTS),
   "=lua/hearsay/crdt/map/store.lua"))
 
@@ -102,7 +112,8 @@ end
 
 map_store.hash_dot = hash_dot
 
---- Returns the life with this name, and creates it if necessary.
+--- Returns the record of the replica (one incarnation of a node) with this name, and creates it if
+--- necessary.
 ---@param name string
 ---@return hearsay.crdt.map.store.Life
 function Store:life(name)
@@ -119,8 +130,9 @@ function Store:life(name)
   return life
 end
 
---- Deletes a life, with any cells and markers that it has left. It can have some only while a log
---- is being loaded.
+--- Deletes the record of a replica (one incarnation of a node), together with its cells and
+--- tombstones. A running node forgets only replicas that have neither, but a replica may still have
+--- some while the log is being loaded at startup.
 ---@param life hearsay.crdt.map.store.Life
 function Store:forget(life)
   for number in pairs(life.cells) do
@@ -133,7 +145,7 @@ function Store:forget(life)
   end
 end
 
---- Returns the version vector: the number of applied events of each life.
+--- Returns the version vector: the number of applied events of each replica.
 ---@return table<string, integer>
 function Store:vector()
   local vector = {}
@@ -144,7 +156,7 @@ function Store:vector()
 end
 
 --- Returns a hash of the version vector and of the cells that never expire. Nodes compare it to
---- find out whether they are in sync. O(lives).
+--- find out whether they are in sync. O(replicas).
 ---@return integer
 function Store:digest()
   local sum = self.checksum
@@ -156,7 +168,8 @@ function Store:digest()
   return sum >> 11 -- 53 bits, which any JSON parser keeps exact
 end
 
---- Returns a hash of the set of lives that have cells or markers. O(lives).
+--- Returns a hash that identifies the set of replicas that still have cells or tombstones in this
+--- store. O(replicas).
 ---@return integer
 function Store:owners()
   local sum = 0
@@ -219,7 +232,8 @@ local function copy(map)
   return new
 end
 
--- Updates `peak` after a life, a set or the store has lost a cell.
+-- Call this after deleting a cell from `owner`, which is a replica, a set or the whole store. It
+-- tracks the owner's peak size, to decide when copying the owner's tables would free memory.
 ---@param owner { size: integer, peak: integer }
 ---@return boolean # whether the owner has shrunk so much that its tables should be copied
 local function has_shrunk(owner)
@@ -245,7 +259,7 @@ end
 
 --- Deletes a cell from this store, without recording a removal event.
 ---@param cell hearsay.crdt.map.store.Cell
----@param marker? number if given, a marker replaces the cell until this time
+---@param marker? number if given, a tombstone replaces the cell, and stays until this time
 function Store:delete(cell, marker)
   local key, life = cell.key, cell.life
   if self.before_change then
@@ -288,7 +302,7 @@ function Store:delete(cell, marker)
   end
 end
 
---- Adds a marker for a cell that had already expired when it arrived.
+--- Adds a tombstone for a cell that had already expired when it arrived.
 ---@param life hearsay.crdt.map.store.Life
 ---@param number integer
 ---@param marker number
@@ -297,7 +311,8 @@ function Store:mark(life, number, marker)
   life.size, self.markers = life.size + 1, self.markers + 1
 end
 
---- Deletes the cell or the marker of a dot, if it has one.
+--- Deletes the cell that a replica (`life`) wrote with this event number, or that cell's tombstone.
+--- Does nothing if the store has neither.
 ---@param life hearsay.crdt.map.store.Life
 ---@param number integer
 function Store:clear(life, number)
@@ -325,7 +340,7 @@ local function sweep(self, now)
   self.sweep_at = now + 1 + (self.size + self.markers) / SWEEP_RATE
 end
 
---- Deletes expired cells and markers. Each node does this independently, so an expiry is not an
+--- Deletes expired cells and tombstones. Each node does this independently, so an expiry is not an
 --- event and is not replicated.
 ---@param now number
 function Store:expire(now)
@@ -343,7 +358,8 @@ function Store:expire(now)
   end
 end
 
---- Drops a life's recorded removals up to the event `floor`, which becomes the life's new floor.
+--- Discards the records of the removals that a replica (`life`) made up to the event number
+--- `floor`. A peer that lacks those removals will need a full delta.
 ---@param life hearsay.crdt.map.store.Life
 ---@param floor integer
 function Store:drop_removals(life, floor)
@@ -355,8 +371,9 @@ function Store:drop_removals(life, floor)
   self.removal_count = self.removal_count - first // 3
 end
 
---- Records that an event of `life` removed the dot (`name`, `number`), unless this is already
---- recorded. If the store has too many removals, each life drops the older half of its removals.
+--- Records that an event of the replica `life` removed the write with the id (`name`, `number`),
+--- unless this is already recorded. If the store then has too many such records, it discards the
+--- older half of each replica's records.
 ---@param life hearsay.crdt.map.store.Life
 ---@param event integer
 ---@param name string
@@ -416,8 +433,8 @@ function Store:collect(list, key, kind, element)
   return list
 end
 
---- Returns the cell with the latest time among a key's concurrent values. The name of the life
---- breaks ties.
+--- Returns the cell with the latest time among a key's concurrent values. The name of the writing
+--- replica breaks ties.
 ---@param key string
 ---@return hearsay.crdt.map.store.Cell
 function Store:winner(key)

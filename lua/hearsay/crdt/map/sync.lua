@@ -65,8 +65,10 @@ local RETIREMENT_PERIOD = 1 -- seconds
 
 local map_sync = {}
 
--- Advances the retirement of old lives. If a life was forgotten, renews every peer's token, and
--- removes the life from our bounds of the peers' vectors.
+-- Takes the next step toward forgetting past incarnations of nodes (hearsay.crdt.map.retirement).
+-- Forgetting an incarnation shrinks our version vector, so the peers must not rely on the old
+-- vector. In that case we give every peer a new token, and also remove the incarnation from our
+-- estimates of the peers' vectors.
 ---@param self hearsay.crdt.map.peers.Sync
 local function retire(self)
   map_peers.catch_up(self)

@@ -14,8 +14,10 @@ local EXPIRY_PERIOD = 0.05 -- seconds between checks for expired entries
 ---@field delta any[]
 ---@field origin number
 ---@field chunks? hearsay.crdt.map.delta.Chunks
----@field life? hearsay.crdt.map.store.Life the writer of a local change; nil for its first change
----@field size? integer the size of that life before the change, if the change removes no cell
+---@field life? hearsay.crdt.map.store.Life the replica that makes a local change; nil if this is
+---  that replica's first change
+---@field size? integer the number of cells and tombstones that the writing replica had before the
+---  change. It is set only if the change removes no cell
 
 ---@param self hearsay.crdt.map.Map
 ---@return number
@@ -63,14 +65,15 @@ local function complete(self)
   return is_changed
 end
 
--- Completes or drops an interrupted change. A local change may have failed because there was no
--- memory to grow a large table. Retrying that would block the very removals that could free memory.
--- So we drop a local change that had no effect yet, and otherwise first drop the writer's recorded
--- removals.
+-- Completes or drops a change that an error has interrupted. A local change may have failed because
+-- there was no memory to grow a large table. A plain retry would fail again on every call, and so
+-- block even the removals that could free memory. So we drop a local change that has had no effect
+-- yet. If it was partly applied, we first free memory by discarding the writer's records of past
+-- removals, and then complete it.
 ---@param self hearsay.crdt.map.Map
 ---@param pending hearsay.crdt.map.Pending
 local function resume(self, pending)
-  if pending.life and pending.size == pending.life.size then -- nothing of it was applied
+  if pending.life and pending.size == pending.life.size then -- the change had no effect yet
     self.pending = nil
     return
   elseif pending.life then
@@ -98,8 +101,9 @@ end
 ---@alias hearsay.crdt.map.Write
 ---| { kind: integer, texts: string[], ms: number|false, time?: integer }
 
--- Makes a local change by building a delta and applying it. The delta removes the cells in `old`
--- and any cells that the key's current kind hides, and adds the cells of `write`, if given.
+-- Makes a local change by building a delta and applying it. The delta removes the cells in `old`,
+-- and adds the cells of `write`, if given. It also removes any hidden cells of the key, such as a
+-- value that a concurrently written set hides.
 ---@param self hearsay.crdt.map.Map
 ---@param name string the name of the writing replica
 ---@param key string
@@ -121,7 +125,7 @@ local function change(self, name, key, old, write)
     for _, text in ipairs(write.texts) do
       to = to + 1
       if life then
-        life.cells[to] = false -- allocate the slot while a failure still changes nothing
+        life.cells[to] = false -- allocate now, so running out of memory leaves the map unchanged
       end
       local items = { to, key, write.kind, text, write.time or 0, write.ms }
       table.move(items, 1, #items, #cells + 1, cells)

@@ -40,15 +40,18 @@
 ---node lasts longer by the delay of its message. Many expiries at once take a lot of CPU time.
 ---
 ---A durable node that restarts subtracts its downtime, which it measures by its wall clock. Once it
----hears from its peers, it corrects that by the median of all wall clocks:
+---hears from its peers, it corrects this estimate using the median of all wall clocks:
 ---
 ---  - If it has subtracted too much, entries get the time back, up to what they had on disk.
----  - If it has subtracted too little, it corrects that only if its clock went back by a minute.
----  - With an even number of nodes there are two medians. It takes the one that keeps entries.
----  - Writes that it stored before it heard any peer carry its uncorrected time. If its clock was
----    behind, they expire that much earlier after the next restart. But if the clock had stepped
----    back by 10 s or more, no downtime is subtracted from them.
----  - After 16 MiB of writes without a peer, entries that have expired no longer come back.
+---  - If it has subtracted too little, it subtracts the rest only if its clock went back by more
+---    than a minute.
+---  - With an even number of nodes there are two medians. The node uses the median that keeps
+---    entries longer.
+---  - Writes that the node stored before it heard from any peer are dated by its uncorrected clock.
+---    If that clock was behind, they expire early by the same amount after the next restart. But if
+---    the clock had stepped back by 10 s or more, the node subtracts no downtime from these writes.
+---  - If the node writes 16 MiB before it hears from a peer, the correction no longer restores
+---    entries that have expired.
 ---
 ---**Messages.** Each node sends its changes to every other node, so the map suits tens of nodes.
 ---Nodes also compare a hash every 5 s. If it differs, a node sends its version vector to one peer
@@ -59,8 +62,8 @@
 ---  - the latest removals: at most 256, plus one for every two values, shares or elements
 ---  - a counter's share for each incarnation that has changed it, until the key is removed
 ---  - a value that has lost against a concurrent one, until the next write to its key
----  - a marker for each expired write, for about as long as the write had lived; after a restart,
----    for up to the longest time to live in the map
+---  - a tombstone for each expired write, for about as long as the write had lived; after a
+---    restart, for up to the longest time to live in the map
 ---  - a name and a count for each incarnation that has writes in the map. Other incarnations are
 ---    forgotten once all nodes have been up and in contact for about a minute.
 ---
@@ -113,18 +116,19 @@ function a_map:has(key, element) end
 
 ---Writes a value, which replaces the key's values that this node has seen. The map stores a copy.
 ---
----Like the other writes, it raises error 22 (precondition-failed) if the key holds another kind.
----In a handler, that error becomes the reply.
+---Like the other writes, it raises error 22 (precondition-failed) if the key holds a different
+---kind of entry, here a counter or a set. In a handler, that error becomes the reply.
 ---@param key string
 ---@param value any any JSON value, including json.null
 ---@param options? { ttl: number? } `ttl` is the seconds until the value expires; by default it never does
 function a_map:put(key, value, options) end
 
----Adds to a counter, which begins at 0. Its value is the sum of one share for each incarnation.
----Raises error 14 (abort) if the counter would leave the range of ±2^53.
+---Adds to a counter, which begins at 0. Each incarnation of a node adds to its own subtotal,
+---called its share, and the counter's value is the sum of all shares. Raises error 14 (abort) if
+---the counter would leave the range of ±2^53.
 ---@param key string
 ---@param amount? integer (default 1) may be negative
----@param options? { ttl: number? } `ttl` is the seconds until this incarnation's share expires
+---@param options? { ttl: number? } `ttl` is the seconds until the total that this node has added since its start expires
 ---@return integer # the new value
 function a_map:increment(key, amount, options) end
 
@@ -147,9 +151,9 @@ function a_map:discard(key, element) end
 ---@return boolean # whether the map had it
 function a_map:remove(key, ...) end
 
----Gives an entry a new time to live: its value, all elements of its set, or this node's share of
----its counter. The shares from before a restart are not renewed. This is a write, so it wins over
----a concurrent remove.
+---Gives an entry a new time to live: its value, all elements of its set, or the amount that this
+---node has added to its counter. Amounts that the node added before a restart are not renewed.
+---This is a write, so it wins over a concurrent remove.
 ---@param key string
 ---@param ttl number seconds from now
 ---@return boolean # false if there is nothing to renew, for example because the entry has expired

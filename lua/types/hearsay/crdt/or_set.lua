@@ -55,7 +55,7 @@ function a_or_set:has(element) end
 ---@return any[]
 function a_or_set:value() end
 
----Returns the elements with their dots.
+---Returns the set's state for `merge`: the elements, each with the ids of its adds (dots).
 ---@return table # `seen`, the state of a version vector, and `entries`, an array of [element, {replica: number}]
 function a_or_set:state() end
 
