@@ -26,8 +26,8 @@ local OPTIONS = {
 ---@field accept? fun(reply: table, id: string): any decides whether a reply counts. It is also
 ---  called for replies that arrive after `ask` has returned. An error reply never counts
 
---- Sends the same request to each node, and waits for enough replies. If too few replies count, it
---- fails only after every node has answered or timed out.
+--- Sends the same request to each node, and waits for enough replies. It does not fail early: it
+--- returns an error only after every node has answered or timed out.
 ---@param ids string[] may include this node
 ---@param body table
 ---@param options? hearsay.quorum.Options

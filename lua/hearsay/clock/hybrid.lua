@@ -25,7 +25,7 @@ local malformed = require "hearsay.malformed"
 local replica = require "hearsay.crdt.replica"
 local take_options = require "hearsay.take_options"
 
-local LAST = 1 << 62 -- limit of the microseconds and of the counter; it prevents an overflow
+local LAST = 1 << 62 -- bounds a stamp's microseconds and counter, so neither can overflow
 
 local OPTIONS = {
   now = { "function", needed = true },
@@ -34,7 +34,7 @@ local OPTIONS = {
 
 ---@class hearsay.clock.hybrid.new.options
 ---@field now fun(): number returns the physical time in seconds, which may go backwards
----@field max_drift? number (default 0.5) seconds by which a stamp may be ahead of that clock
+---@field max_drift? number (default 0.5) seconds by which a stamp may be ahead of the physical time
 
 ---@class hearsay.clock.hybrid.Hybrid
 ---@field now fun(): number

@@ -33,7 +33,9 @@ Vector.__index = Vector
 
 local version_vector = {}
 
-local checked_id -- the last name that was checked, so that repeated calls skip the check
+-- The replica name that `advance` validated last. Repeated calls with the same name skip the
+-- validation.
+local checked_id
 
 --- Makes a vector with all counts at 0.
 ---@param ... nil no arguments are allowed; pass an initial state to `merge`
@@ -78,9 +80,9 @@ function Vector:get(id)
 end
 
 --- Increases the count of a replica. Only that replica itself may do so.
----@param id? string defaults to a name that is unique to this incarnation of the node, since a
----  restart forgets the count
----@param by? integer (default 1) must not be negative
+---@param id? string the replica's name. The default is unique to this incarnation of the node,
+---  because a restarted node has forgotten its earlier count
+---@param by? integer (default 1) the amount to add, which must not be negative
 ---@return integer? # the new count; nil on an error, which changes nothing
 ---@return hearsay.errors.err? # abort if the count would not fit 64 bits
 function Vector:advance(id, by)

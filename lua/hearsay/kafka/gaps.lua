@@ -8,16 +8,20 @@ local node = require "hearsay"
 local FETCH_KEYS = 200 -- the maximum number of keys in one request
 local MIN_TIMEOUT, MAX_TIMEOUT, PING_TIMEOUT, PAUSE = 1, 120, 5, 0.1 -- seconds
 
---- A gap describes a peer's messages of one key. The peer has `count` messages below the offset
---- `below`. At or above that offset, `last` is the offset of the peer's last message from this
---- node. The gap is *open* if this node lacks some of these messages.
+--- A gap summarizes the messages that a peer has for one key, so that this node can check whether
+--- it has lost any. The peer has `count` messages with offsets less than `below`. Among its
+--- messages from `below` on, `last` is the offset of the last one that this node created. The gap
+--- is *open* if this node lacks some of these messages.
 ---@alias kafka.Gap { key: string, count: integer, below: integer, last: integer? }
 
 ---@class kafka.Gaps
 ---@field replica kafka.Replica
----@field take fun(gap: kafka.Gap, offset: integer, message: any) gets each fetched message
----@field own table<string, string[]> by peer: the open gaps with `last`, as JSON to save memory
----@field stable table<string, string[]> by peer: the open gaps without `last`, also as JSON
+---@field take fun(gap: kafka.Gap, offset: integer, message: any) the callback that stores each
+---  message that was fetched from a peer
+---@field own table<string, string[]> for each peer, the gaps that may include recent messages that
+---  this node itself created. Each gap is encoded as JSON to save memory
+---@field stable table<string, string[]> for each peer, the gaps that consist only of stable
+---  messages, which every node had stored. Each gap is encoded as JSON
 ---@field timeout number seconds to wait for a reply. It adapts to the duration of the last request,
 ---   because retries with a fixed timeout could saturate a slow link
 local Gaps = {}
@@ -26,7 +30,8 @@ Gaps.__hearsay_data = false
 
 local gaps = {}
 
--- Answers a `fetch`: reads each key's messages from its offset on, as far as they fit in a reply.
+-- Builds the reply to a peer's `fetch` request. It reads each key's messages from the requested
+-- offset on, until the reply reaches the size limit of a message.
 ---@param logs hearsay.log.log
 ---@param offsets table<string, integer>
 ---@return table<string, table>
@@ -93,7 +98,7 @@ function Gaps:is_open(gap)
     or gap.count > 0 and count_below(logs, gap.key, gap.below) < gap.count
 end
 
---- Remembers an open gap that a peer can fill.
+--- Records that this node lacks messages of a key, and can fetch them from the peer `id`.
 ---@param id string
 ---@param gap kafka.Gap
 function Gaps:add(id, gap)
@@ -114,7 +119,9 @@ function Gaps:insist(id, body)
     if reply then
       return reply
     end
-    repeat -- wait for an outage to end here, so that it does not inflate the timeout
+    -- Ping until the peer is reachable again. Retrying the request during an outage would double
+    -- the timeout each time.
+    repeat
       node.sleep(PAUSE)
     until gaps.ping(id)
   end
@@ -177,11 +184,13 @@ function Gaps:fetch(id, by_key, from)
   end
 end
 
---- Fetches the missing messages of the given gaps from one peer, and empties `texts`. Fetches from
---- the offset `from` first, and then from 0 for the gaps that are still open.
+--- Fetches from the peer `id` the messages that this node lacks, for all the gaps in `texts`, and
+--- empties that list. It first fetches from the offset `from` on. If a key still lacks messages
+--- after that, it fetches that key again from offset 0.
 ---@param id string
 ---@param texts string[] the gaps as JSON, from `own` or `stable`
----@param from integer an old copy of the log has all messages below this offset
+---@param from integer the offset at which to start. Even a log that was restored from a backup
+---  should have all messages below this offset
 function Gaps:fill(id, texts, from)
   while texts[1] do
     local by_key, bytes = {}, 0
@@ -194,7 +203,8 @@ function Gaps:fill(id, texts, from)
       bytes = bytes + #table.remove(texts)
     end
     self:fetch(id, by_key, from)
-    self:fetch(id, by_key, 0) -- a salvaged log may lack messages at any offset
+    -- A log that was repaired after damage may lack messages at any offset.
+    self:fetch(id, by_key, 0)
   end
 end
 

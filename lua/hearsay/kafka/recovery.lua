@@ -31,9 +31,12 @@ local SILENCE = 3 -- seconds after which a peer counts as absent
 local PATIENCE = 1 -- seconds that a request waits for the recovery
 local PING_PERIOD = 0.5 -- seconds
 
--- The log stores three numbers as the committed offsets of these keys.
-local STABLE = "\0started" -- the messages below this offset are stable
-local BEHIND = "\0behind" -- odd while the disk is behind; stored so that it survives a restart
+-- The recovery keeps three numbers on disk. It stores each number as the committed offset of one of
+-- these reserved keys.
+local STABLE = "\0started" -- every node has stored the messages below this offset
+-- A counter that is odd while this node's disk is known to lack data. It is kept on disk, so that a
+-- node that restarts during its recovery still knows that it lacks data.
+local BEHIND = "\0behind"
 local CONFLICT = "\0conflict" -- an offset at which this node's message differs from a peer's
 local IS_PRIVATE = { [STABLE] = true, [BEHIND] = true, [CONFLICT] = true }
 
@@ -46,8 +49,9 @@ local IS_PRIVATE = { [STABLE] = true, [BEHIND] = true, [CONFLICT] = true }
 ---  node's messages up to this clock
 
 ---@class hearsay.kafka.recovery.Recovery
----@field has_own_messages boolean false until the node has fetched any recent messages of its own
----   that it has lost; it must not announce a new clock before that
+---@field has_own_messages boolean whether the node has all the recent messages that it created
+---  itself. It is false during a recovery until those messages are fetched, and the node must not
+---  announce a new clock meanwhile
 ---@field min_clock integer new messages get a higher clock, since an earlier incarnation of this
 ---   node may have announced this clock
 ---@field is_done boolean
@@ -56,7 +60,8 @@ local IS_PRIVATE = { [STABLE] = true, [BEHIND] = true, [CONFLICT] = true }
 ---@field gaps kafka.Gaps
 ---@field heard table<string, boolean> by peer: whether its whole snapshot has arrived
 ---@field alive_at table<string, number> by peer: the time of its last sign of life
----@field stored table<string, integer> by peer: its disk has all messages below this offset
+---@field stored table<string, integer> for each peer, the offset below which that peer has stored
+---  every message
 ---@field stable integer
 ---@field stable_at_start integer
 ---@field old_clock integer the clock of the newest message from before this start
@@ -95,7 +100,8 @@ function recovery.new(replica, announce)
     if offset < gap.below then
       self:insert(gap.key, offset, message)
     elseif owner(offset) == node.id and self:insert(gap.key, offset, message) then
-      replica.box:add({ key = gap.key, offset = offset, message = message }) -- a peer may lack it
+      -- Send our own recovered message again, since another peer may lack it.
+      replica.box:add({ key = gap.key, offset = offset, message = message })
     end
   end)
   return self
@@ -127,12 +133,16 @@ function Recovery:insert(key, offset, message)
   local replica = self.replica
   local is_new, has_another = replica.logs:insert(key, offset, message)
   if is_new then
-    replica.logs:commit(STABLE, self.stable) -- only on a write: an idle node needs no disk space
+    -- Save the stable offset only together with a new message, so that an idle node writes nothing
+    -- to its disk.
+    replica.logs:commit(STABLE, self.stable)
   elseif has_another then
     self.conflict = { key = key, offset = offset }
     log_conflict(node.id, self.conflict)
     replica.box:add({ conflict = self.conflict })
-    if owner(offset) ~= node.id then -- only nodes that disagree with the owner report it
+    -- The node that assigned the offset does not report the conflict. Only the nodes that disagree
+    -- with it do.
+    if owner(offset) ~= node.id then
       report_conflict(replica.logs:commit(CONFLICT, offset))
       node.spawn(self.announce) -- syncs the CONFLICT offset to disk
     end
@@ -230,7 +240,9 @@ function Recovery:catch_up()
   while next(self.gaps.own) or next(self.gaps.stable) do
     self:fill(self.gaps.own)
     self.has_own_messages = true
-    node.spawn(self.announce) -- the peers have the stable messages, so their polls need not wait
+    -- Announce our clock now, so that polls at the peers can continue. The messages that we still
+    -- lack are stable, so the peers already have them.
+    node.spawn(self.announce)
     self:fill(self.gaps.stable)
   end
   self:set_behind(false)
@@ -267,7 +279,9 @@ function Recovery:start()
   if not keys[1] and not dispatch.keeps_disks then
     self:set_behind(true)
   end
-  self.stable = logs:commit(STABLE, 0) -- so that the next start finds a key
+  -- This write also creates a key, so that the next start does not mistake the disk for an empty
+  -- one.
+  self.stable = logs:commit(STABLE, 0)
   self.stable_at_start, self.old_clock = self.stable, replica.clock
   if keys[1] or self:is_behind() then
     self:begin()
@@ -276,9 +290,10 @@ end
 
 -- Snapshots -------------------------------------------------------------------------------------
 
---- Returns the entries of a snapshot for a peer: this node's own messages that are not stable yet,
---- and a summary of each key. A summary has the number of the key's stable messages, each node's
---- last offset among the messages that are not stable, and the key's committed offset.
+--- Returns the entries of a snapshot for a peer: this node's own messages that are not yet stable
+--- (stored by every node), and a summary of each key. A summary has the number of the key's stable
+--- messages, each node's last offset among the messages that are not stable, and the key's
+--- committed offset.
 ---@param unsynced table[] entries that are not on disk yet; the snapshot omits their messages
 ---@return table[] entries
 function Recovery:snapshot(unsynced)
@@ -319,7 +334,7 @@ function Recovery:take_summary(id, summary)
 end
 
 -- Handles the end of a peer's snapshot. A node announces a clock only after it is on disk. So if
--- the peer knows a later clock of this node than this node does, this node's disk is behind.
+-- the peer knows a later clock of this node than this node does, this node's disk has lost data.
 ---@param id string
 ---@param entry table the last entry of that peer's snapshot
 function Recovery:take_first_clock(id, entry)
@@ -331,8 +346,9 @@ function Recovery:take_first_clock(id, entry)
   self.heard[id], self.min_clock = true, math.max(self.min_clock, announced, entry.clock)
 end
 
---- Checks a peer's entries for signs that this node's disk is behind, and updates which messages
---- are stable. Call it once the script has stored the entries.
+--- Checks a peer's entries for signs that this node's disk has lost data, and starts a recovery if
+--- so. Also advances the offset below which every node has stored all messages. Call it once the
+--- script has stored the entries.
 ---@param id string
 ---@param entries table[]
 function Recovery:receive(id, entries)
@@ -373,7 +389,8 @@ function Recovery:may_announce()
   return self.has_own_messages
 end
 
---- Waits briefly for the end of the recovery. Raises error 11 if it takes longer.
+--- Waits briefly for the end of the recovery. Raises error 11 (temporarily-unavailable) if it takes
+--- longer.
 function Recovery:wait()
   local deadline = node.now() + PATIENCE
   while not self.is_done do
@@ -383,19 +400,21 @@ function Recovery:wait()
   end
 end
 
---- Reads messages as kafka.read does. A restarted node has forgotten the clock of an absent peer,
---- so its watermark is too low. In that case the node still returns the stable messages. If only
---- later messages from before the restart match, clients may have seen them already, so the node
---- raises error 11 instead of returning an empty result.
+--- Reads messages as kafka.read does, but also works right after a restart. Normally a read returns
+--- only the messages below the watermark, the offset up to which this node has every message. A
+--- restarted node cannot compute the watermark until it has heard from all peers. Meanwhile it
+--- returns the messages that every node is known to have stored. An empty result could then hide
+--- messages that clients saw before the restart. So the node raises error 11
+--- (temporarily-unavailable) if it finds nothing to return, but has such messages.
 ---@param offsets table<string, integer>
 ---@param keys string[]
 ---@param max integer
----@param below integer the watermark
+---@param below integer the watermark: this node has every message below this offset
 ---@return table
 function Recovery:read(offsets, keys, max, below)
   local logs = self.replica.logs
   local found = kafka.read(logs, offsets, keys, max, math.max(below, self.stable))
-  if not next(found) and below == #node.ids -- some clock is still 0
+  if not next(found) and below == #node.ids -- the clock of some node is still unknown (0)
     and next(kafka.read(logs, offsets, keys, 1, (self.old_clock + 1) * #node.ids)) then
     error(errors.new("temporarily_unavailable", ("%s has restarted, and needs the clocks of all "
       .. "nodes to show further messages"):format(node.id)), 0)

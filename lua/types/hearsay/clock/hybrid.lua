@@ -24,7 +24,7 @@ local hybrid = {}
 
 ---@class hearsay.clock.hybrid.new.options
 ---@field now fun(): number returns the physical time in seconds, which may go backwards
----@field max_drift? number (default 0.5) seconds by which a stamp may be ahead of that clock
+---@field max_drift? number (default 0.5) seconds by which a stamp may be ahead of the physical time
 
 ---Makes a clock. Raises on invalid options.
 ---@param options hearsay.clock.hybrid.new.options

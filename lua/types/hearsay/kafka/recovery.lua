@@ -45,15 +45,17 @@ function a_recovery:insert(key, offset, message) end
 ---first start. Call it at init, once the logs are open.
 function a_recovery:start() end
 
----Returns the entries of a snapshot for a peer: this node's own messages that are not stable yet,
----and a summary of each key. A summary has the number of the key's stable messages, each node's
----last offset among the messages that are not stable, and the key's committed offset.
+---Returns the entries of a snapshot for a peer: this node's own messages that are not yet stable
+---(stored by every node), and a summary of each key. A summary has the number of the key's stable
+---messages, each node's last offset among the messages that are not stable, and the key's
+---committed offset.
 ---@param unsynced table[] entries that are not on disk yet; the snapshot omits their messages
 ---@return table[] # entries
 function a_recovery:snapshot(unsynced) end
 
----Checks a peer's entries for signs that this node's disk is behind, and updates which messages
----are stable. Call it once the script has stored the entries.
+---Checks a peer's entries for signs that this node's disk has lost data, and starts a recovery if
+---so. Also advances the offset below which every node has stored all messages. Call it once the
+---script has stored the entries.
 ---@param id string
 ---@param entries table[]
 function a_recovery:receive(id, entries) end
@@ -68,17 +70,20 @@ function a_recovery:next_clock() end
 ---@return boolean
 function a_recovery:may_announce() end
 
----Waits briefly for the end of the recovery. Raises error 11 if it takes longer.
+---Waits briefly for the end of the recovery. Raises error 11 (temporarily-unavailable) if it takes
+---longer.
 function a_recovery:wait() end
 
----Reads messages as kafka.read does. A restarted node has forgotten the clock of an absent peer,
----so its watermark is too low. In that case the node still returns the stable messages. If only
----later messages from before the restart match, clients may have seen them already, so the node
----raises error 11 instead of returning an empty result.
+---Reads messages as kafka.read does, but also works right after a restart. Normally a read returns
+---only the messages below the watermark, the offset up to which this node has every message. A
+---restarted node cannot compute the watermark until it has heard from all peers. Meanwhile it
+---returns the messages that every node is known to have stored. An empty result could then hide
+---messages that clients saw before the restart. So the node raises error 11
+---(temporarily-unavailable) if it finds nothing to return, but has such messages.
 ---@param offsets table<string, integer>
 ---@param keys string[]
 ---@param max integer
----@param below integer the watermark
+---@param below integer the watermark: this node has every message below this offset
 ---@return table
 function a_recovery:read(offsets, keys, max, below) end
 
