@@ -20,7 +20,7 @@ struct task {
   enum task_kind kind;
   uint8_t lacked_memory;        /* it ran out of memory, and then a __close handler waited */
   uint8_t is_retried;           /* the library repeats its work if it runs out of memory */
-  uint8_t has_heir;             /* it has spawned a task that takes over its request */
+  uint8_t has_heir;             /* it has spawned a task that also counts as its request */
   int32_t request_left_us;      /* how much longer it counts as a request, and not as a job */
   uint32_t stands_for;          /* its part of the node's `ready_requests`: see handover.h */
   int is_known;                 /* the script has seen its coroutine */
