@@ -26,7 +26,8 @@ struct member_note {
 };
 
 struct member_vtable {
-  size_t bytes; /* size of the struct that extends struct member; it starts as zeroes */
+  size_t bytes;   /* size of the struct that extends struct member; it starts as zeroes */
+  int has_engine; /* its node is a program in virtual time, whose messages are slow to simulate */
 
   /* Starts the node with fresh memory. Returns 0, or -1 with `e` filled. */
   int (*start)(struct member *m, struct error *e);

@@ -250,10 +250,21 @@ static void check_growth(struct member *m, const struct endpoint *to, struct sli
   world_storm(w, sign.text, line);
 }
 
-/* Ends the run before a flood of messages fills the memory. */
+/* Ends the run before a flood of messages fills the memory. Scripts get that far in a second or
+ * two. A program in an engine would need minutes, so its run ends once the messages multiply. */
+static void check_pileup(struct member *m, const struct endpoint *to, struct slice line)
+{
+  enum { MOST_WAITING = 500000 };
+  struct network *n = &m->world->network;
+  if (n->pileup.count >= MOST_WAITING)
+    world_storm(m->world, "half a million messages are in flight", line);
+  else if (m->vtable->has_engine && !m->is_server && to->kind != ENDPOINT_CLIENT &&
+           pileup_see(&n->pileup, m->endpoint->index, to->index, n->clients.sent))
+    world_storm(m->world, "messages keep multiplying", line);
+}
+
 static int send(struct member *m, struct endpoint *from, struct endpoint *to, struct slice line)
 {
-  enum { MOST_UNDER_WAY = 500000 };
   struct world *w = m->world;
   warn_if_early(m, to);
   m->wrote_us = w->schedule.now_us;
@@ -263,8 +274,7 @@ static int send(struct member *m, struct endpoint *from, struct endpoint *to, st
     samples_see(&w->samples, line);
   if (to == m->endpoint && m->to_itself.length == 0)
     quote(&m->to_itself, line);
-  if (w->network.under_way >= MOST_UNDER_WAY)
-    world_storm(w, "half a million messages are in flight", line);
+  check_pileup(m, to, line);
   return network_send(&w->network, from, to, line);
 }
 

@@ -36,6 +36,7 @@ static const struct named answer[] = {{"bytes", sizeof(struct turn_answer)},
                                       {ANSWER(lost_writes)},
                                       {ANSWER(clock_readings)},
                                       {ANSWER(wall_readings)},
+                                      {ANSWER(unread_bytes)},
                                       {NULL, 0}};
 
 static const struct named codes[] = {{CODE(TURN_START)},

@@ -127,6 +127,7 @@ struct turn_answer {
   int64_t out_bytes, err_bytes;
   int64_t lost_writes; /* after TURN_POWER_OFF: how many changes of bytes or names it has undone */
   int64_t clock_readings, wall_readings; /* in this turn: of any clock, and of the wall clock */
+  int64_t unread_bytes; /* of its stdin; an engine whose programs take no time may leave it 0 */
 };
 
 /* Appends the layout of both structs, and the constants, as JSON without spaces:

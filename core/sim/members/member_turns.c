@@ -25,6 +25,7 @@ struct program {
   struct disk_damage damage; /* the damage to apply in a TURN_DAMAGE */
   const char *damaged;       /* the pattern of the files that it may affect */
   struct bytes turn;
+  struct unread unread;
 };
 
 /* Returns the current time on the member's own clock. */
@@ -146,6 +147,13 @@ static void take_notes(struct program *v, struct slice rest)
   }
 }
 
+/* Records that the program has read its input, except for the last `left_bytes`. */
+static void keep_unread(struct program *v, uint64_t left_bytes)
+{
+  struct network *n = &v->member.world->network;
+  unread_keep(&v->unread, &n->pileup, left_bytes, n->clients.sent);
+}
+
 /* Ends the open turn: waits for the worker's answer, processes its output, and schedules the next
  * wake-up. Returns 0, or -1 with `e` filled. */
 static int end(struct program *v, struct error *e)
@@ -163,6 +171,7 @@ static int end(struct program *v, struct error *e)
     return -1;
   const struct slice out = {bytes.data, (size_t)answer.out_bytes};
   world_take_unfinished(m, take_lines(m, out, world_take_line));
+  keep_unread(v, (uint64_t)answer.unread_bytes);
   const struct slice err = {out.data + out.length, (size_t)answer.err_bytes};
   take_disk_notes(m, notes_of(err));
   take_notes(v, take_lines(m, err, world_take_diagnostics));
@@ -202,6 +211,20 @@ static int64_t restart_offset_ns(const struct program *v)
   return v->starts > 1 ? (int64_t)(v->member.endpoint->index % 1000) : 0;
 }
 
+/* Appends the line that is being delivered to the turn, and counts it and its newline as unread. A
+ * server's kernel takes each line at once. Returns 0, or -1 on out of memory. */
+static int add_input(struct program *v, struct slice line)
+{
+  struct world *w = v->member.world;
+  const size_t before = v->turn.length;
+  if (world_number_line(w, &v->turn, line) != 0)
+    return -1;
+  if (v->member.is_server)
+    return 0;
+  return unread_add(&v->unread, &w->network.pileup, w->network.delivered_id,
+                    v->turn.length - before + 1);
+}
+
 /* Begins a turn, after ending any turn that is still open. `line` is the program's input, and may
  * be empty. */
 static void begin(struct program *v, enum turn_todo todo, struct slice line)
@@ -233,7 +256,7 @@ static void begin(struct program *v, enum turn_todo todo, struct slice line)
   schedule_cancel(s, &v->wake);
   v->turn.length = 0;
   if (bytes_append(&v->turn, &head, sizeof head) != 0 || bytes_append_slice(&v->turn, rules) != 0 ||
-      (line.length > 0 && world_number_line(v->member.world, &v->turn, line) != 0) ||
+      (line.length > 0 && add_input(v, line) != 0) ||
       engine_send(v->worker, bytes_slice(&v->turn)) != 0)
     world_fail(v->member.world, ENDING_NO_MEMORY, "out of memory");
   schedule_at(s, &v->answer, s->now_us);
@@ -285,6 +308,7 @@ static void kill_program(struct member *m)
   begin(v, m->loses_power && !m->endpoint->is_waiting ? power_off : TURN_KILL, SLICE(""));
   m->loses_power = 0;
   (void)end(v, &e);
+  keep_unread(v, 0);
   if (m->is_server && !m->endpoint->is_closed && !m->endpoint->is_waiting)
     /* Schedule one more turn, in which the engine closes the server's sockets. */
     schedule_at(&m->world->schedule, &v->wake, m->world->schedule.now_us);
@@ -366,6 +390,7 @@ static void free_program(struct member *m)
   if (v->worker != NULL)
     engine_release_worker(v->worker);
   bytes_free(&v->turn);
+  unread_free(&v->unread);
   while (m->notes != NULL) {
     struct member_note *note = m->notes;
     m->notes = note->older;
@@ -375,6 +400,7 @@ static void free_program(struct member *m)
 
 const struct member_vtable member_of_turns = {
   .bytes = sizeof(struct program),
+  .has_engine = 1,
   .start = start,
   .kill = kill_program,
   .power_off = cut_power,

@@ -64,7 +64,8 @@ static void free_message(struct message *m)
 {
   if (m == NULL)
     return;
-  m->src->network->under_way--;
+  struct network *n = m->src->network;
+  pileup_remove(&n->pileup, m->id, n->clients.sent);
   m->src->pending_bytes -= sizeof *m + m->length;
   release_body(m->body);
   free(m);
@@ -103,6 +104,7 @@ void network_free(struct network *n)
   release_body(n->body);
   bytes_free(&n->joined);
   bytes_free(&n->drops);
+  pileup_free(&n->pileup);
   map_free(&n->by_name);
   map_free(&n->cut_losses);
   map_free(&n->cuts);
@@ -616,7 +618,7 @@ static int put(struct endpoint *src, struct endpoint *dest, uint64_t id, struct 
     due_us -= sending.left_us - sending.began_us;
   memcpy(m->line, line.data, line.length);
   src->pending_bytes += sizeof *m + m->length;
-  src->network->under_way++;
+  pileup_add(&src->network->pileup, id);
   const int is_early = dest->is_waiting && src->kind != ENDPOINT_CLIENT;
   heap_insert(is_early ? &dest->early : &dest->queue, &m->item, due_us);
   wait_for_next(dest);

@@ -15,6 +15,7 @@
 #include "sim/network/drops.h"
 #include "sim/network/links.h"
 #include "sim/network/walls.h"
+#include "sim/observers/pileup.h"
 #include "sim/schedule.h"
 
 #include <stdint.h>
@@ -143,7 +144,7 @@ struct network {
   int64_t chain_us;        /* when that message was sent */
   uint64_t delivered_id;   /* of the message that is being delivered */
   uint64_t fingerprint;    /* a hash of all messages and their times */
-  size_t under_way;        /* messages that were sent and not yet delivered */
+  struct pileup pileup;    /* messages that were sent and not yet read */
   struct bytes *journal;   /* NULL, or where each event is written as a line of JSON */
   int has_whole_journal;   /* the journal does not cut long segments */
   int64_t journal_full_us; /* when the journal reached its limit; 0 before that */

@@ -75,6 +75,7 @@ static void answer(int to, int64_t wake, int status)
   struct turn_answer head = {
     .wake_ns = wake, .status = status, .lost_writes = (int64_t)lost_writes};
   lost_writes = 0;
+  head.unread_bytes = (int64_t)schedule_unread_bytes();
   if (node.clock != NULL) {
     head.clock_readings = node.clock->readings;
     head.wall_readings = node.clock->wall_readings;

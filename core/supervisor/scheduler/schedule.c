@@ -6,6 +6,7 @@
 #include "supervisor/tracee/notes.h"
 #include "supervisor/tracee/processor.h"
 
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #define LONG_STALL (250 * MS) /* a stall waits this long for the next message */
@@ -58,6 +59,14 @@ void schedule_take_input(struct slice line)
 {
   memcpy(node_extend(&node.input, line.length), line.data, line.length);
   schedule_end_stalls();
+}
+
+size_t schedule_unread_bytes(void)
+{
+  int in_pipe = 0;
+  if (!node.is_server && node.input_fd > 0)
+    (void)ioctl(node.input_fd, FIONREAD, &in_pipe);
+  return node.input.length + (size_t)in_pipe;
 }
 
 void schedule_end_stalls(void)

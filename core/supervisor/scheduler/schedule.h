@@ -16,6 +16,9 @@ void schedule_reset(uint64_t seed);
 /* Queues a line for the program's stdin, and ends the stalls that waited for one. */
 void schedule_take_input(struct slice line);
 
+/* Returns how many bytes of those lines the program has not read yet. */
+size_t schedule_unread_bytes(void);
+
 /* Only ends those stalls. A server's messages come through its sockets. */
 void schedule_end_stalls(void);
 

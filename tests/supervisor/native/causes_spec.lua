@@ -36,6 +36,42 @@ for line in sys.stdin:
     assert.matches("storm: .* messages are 100%% init", results.exceptions.exceptions[1].text)
   end)
 
+  describe("that passes each broadcast on", function()
+    local function test(mode, options)
+      sh:write("flood.py", [[
+import json, sys
+seen = set()
+def send(dest, **body):
+    print(json.dumps({"src": me, "dest": dest, "body": body}), flush=True)
+for line in sys.stdin:
+    m = json.loads(line)
+    me, body = m["dest"], m["body"]
+    if body["type"] == "init":
+        peers = [id for id in body["node_ids"] if id != me]
+    elif body["type"] == "broadcast" and (sys.argv[1] == "always" or body["message"] not in seen):
+        seen.add(body["message"])
+        for peer in peers:
+            send(peer, type="broadcast", message=body["message"])
+    if "msg_id" in body:
+        more = {"messages": sorted(seen)} if body["type"] == "read" else {}
+        send(m["src"], type=body["type"] + "_ok", in_reply_to=body["msg_id"], **more)
+]])
+      return (sh.test(("-w broadcast --time-limit 1 --no-report %s --bin '%s flood.py %s'"):format(
+        options, lab.python, mode)))
+    end
+
+    it("is a storm after a few thousand messages, if it also passes on duplicates", function()
+      local results = test("always", "--node-count 3 --rate 10")
+      assert.matches("storm: messages keep multiplying.* 100%% broadcast",
+        results.exceptions.exceptions[1].text)
+      assert.is_true(results.net.servers["send-count"] < 20000)
+    end)
+
+    it("is no storm if it drops duplicates, however many messages wait", function()
+      assert.is_true(test("once", "--node-count 12 --rate 300 --latency 500")["valid?"])
+    end)
+  end)
+
   it("cannot be judged when the machine has too few descriptors", function()
     sh:write("files.py", [[
 import os

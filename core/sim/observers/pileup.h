@@ -1,0 +1,67 @@
+/* pileup.h - counts the messages that were sent and not yet read, and notices when they multiply.
+ *
+ * A message is in the pile while it is in flight. A native program takes time to handle a
+ * message, so its messages also stay in the pile while they wait in its input.
+ *
+ * Growth is measured in rounds. A round ends when all messages have been read that waited at its
+ * start, however long that takes. So a paused node or a long latency only makes one round longer.
+ * A loop that waits for each answer keeps the pile constant. A timer that resends a message gets
+ * its answer within two rounds. If each message causes several others, the pile grows by a
+ * factor in every round.
+ *
+ * A correct flood also grows like that, until it has reached all nodes. But it sends at most one
+ * message and one answer over each link for each request of a client. */
+#ifndef HEARSAY_SIM_OBSERVERS_PILEUP_H
+#define HEARSAY_SIM_OBSERVERS_PILEUP_H
+
+#include "base/bytes.h"
+#include "base/map.h"
+
+#include <stddef.h>
+#include <stdint.h>
+
+/* Initialize it with zeroes. */
+struct pileup {
+  uint64_t count; /* of waiting messages */
+
+  /* private */
+  uint64_t next_id;     /* higher than all ids so far */
+  uint64_t round_id;    /* the current round waits for the messages with lower ids */
+  uint64_t start_count; /* how many of those waited at its start */
+  uint64_t round_count; /* how many of those still wait */
+  int doublings;  /* the rounds in which `count` has doubled, since one in which it did not grow */
+  uint64_t level; /* `count` after the latest round of either kind */
+  struct map links; /* the links that were used since the first doubling */
+};
+
+void pileup_free(struct pileup *p);
+
+/* Adds a message. Ids rise with time, and copies of a message have the same id. */
+void pileup_add(struct pileup *p, uint64_t id);
+
+/* Removes a message that was read or dropped. `clients` is the number of messages from and to
+ * clients so far. A pile must have twice that many to count as doubled. */
+void pileup_remove(struct pileup *p, uint64_t id, uint64_t clients);
+
+/* Records a message between servers, by the indexes of its endpoints. Returns whether messages
+ * multiply: the pile keeps growing, has doubled in four rounds, and is far larger than a correct
+ * flood can make it. `clients` is as above. */
+int pileup_see(struct pileup *p, size_t src, size_t dest, uint64_t clients);
+
+/* The messages in the input of one program. Initialize it with zeroes. */
+struct unread {
+  struct bytes messages; /* private, like the other fields */
+  size_t first;
+  uint64_t bytes;
+};
+
+/* Frees the list, but does not remove its messages from the pile. */
+void unread_free(struct unread *u);
+
+/* Adds a message to the input and to the pile. Returns 0, or -1 on out of memory. */
+int unread_add(struct unread *u, struct pileup *p, uint64_t id, size_t bytes);
+
+/* Removes the messages that the program has read, given that `left_bytes` of its input remain. */
+void unread_keep(struct unread *u, struct pileup *p, uint64_t left_bytes, uint64_t clients);
+
+#endif

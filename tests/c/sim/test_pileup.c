@@ -1,0 +1,95 @@
+#include "unit.h"
+
+#include "sim/observers/pileup.h"
+
+enum { CLIENTS = 20, MOST_SENT = 200000 };
+
+/* A cluster that reads its messages in the order in which they were sent. */
+struct cluster {
+  struct pileup pileup;
+  uint64_t sent, read, links, clients;
+  int is_storm;
+};
+
+static void send_some(struct cluster *c, uint64_t count)
+{
+  for (uint64_t i = 0; i < count && !c->is_storm; i++) {
+    c->is_storm = pileup_see(&c->pileup, 0, c->sent % c->links, c->clients);
+    pileup_add(&c->pileup, c->sent++);
+  }
+}
+
+/* Reads a message, which causes `count` others. */
+static void read_one(struct cluster *c, uint64_t count)
+{
+  send_some(c, count);
+  pileup_remove(&c->pileup, c->read++, c->clients);
+}
+
+/* Returns how many messages were sent until the storm was noticed, or 0 if it was not. */
+static uint64_t noticed_at(struct cluster c, uint64_t first, uint64_t copies)
+{
+  send_some(&c, first);
+  while (!c.is_storm && c.sent < MOST_SENT)
+    read_one(&c, copies);
+  pileup_free(&c.pileup);
+  return c.is_storm ? c.sent : 0;
+}
+
+TEST(messages_that_multiply_are_noticed_early)
+{
+  const struct cluster c = {.links = 6, .clients = CLIENTS};
+  assert_in_range(noticed_at(c, 1, 2), 5000, 11000);
+  assert_in_range(noticed_at(c, 1, 3), 5000, 11000);
+}
+
+TEST(a_loop_that_waits_for_each_answer_is_no_storm_however_wide)
+{
+  assert_int_equal(noticed_at((struct cluster){.links = 6, .clients = CLIENTS}, 20000, 1), 0);
+}
+
+TEST(growth_that_the_links_and_requests_explain_is_no_storm)
+{
+  assert_int_equal(noticed_at((struct cluster){.links = 600, .clients = 200}, 1, 2), 0);
+}
+
+TEST(no_round_ends_while_one_message_waits)
+{
+  struct cluster c = {.links = 6, .clients = CLIENTS};
+  send_some(&c, 2);
+  c.read = 1; /* the first message waits at a paused node */
+  while (c.sent < MOST_SENT && !c.is_storm)
+    read_one(&c, 2);
+  assert_false(c.is_storm);
+  pileup_free(&c.pileup);
+}
+
+TEST(separate_bursts_do_not_add_up)
+{
+  struct cluster c = {.links = 6, .clients = CLIENTS};
+  for (uint64_t burst = 1000; burst < MOST_SENT; burst *= 2) {
+    send_some(&c, 1);
+    read_one(&c, burst);
+    while (c.read < c.sent)
+      read_one(&c, 0);
+  }
+  assert_false(c.is_storm);
+  pileup_free(&c.pileup);
+}
+
+TEST(a_message_waits_until_the_program_has_read_its_last_byte)
+{
+  struct pileup p = {0};
+  struct unread u = {0};
+  for (uint64_t id = 0; id < 3; id++)
+    assert_int_equal(unread_add(&u, &p, id, 10), 0);
+  unread_keep(&u, &p, 21, CLIENTS);
+  assert_int_equal(p.count, 3);
+  unread_keep(&u, &p, 10, CLIENTS);
+  assert_int_equal(p.count, 1);
+  assert_int_equal(unread_add(&u, &p, 3, 10), 0);
+  unread_keep(&u, &p, 0, CLIENTS);
+  assert_int_equal(p.count, 0);
+  unread_free(&u);
+  pileup_free(&p);
+}
