@@ -124,6 +124,7 @@
 ---   never succeeded in the load
 ---@field has_no_read_back true? true if no node answered the last reads of --read-back
 ---@field contents sim.Contents[]? each node's data at the end, with --converge
+---@field content_reads sim.ContentRead[]? the reads that returned `contents`; they are not stored
 ---@field stale_reads table[]? old answers of seq-kv that made a counter wrong
 ---@field overwrites sim.Overwrites? the lost updates at the key-value services, if there were any
 ---@field journal string? the text of messages.jsonl, if `on_start` has called world:journal

@@ -21,6 +21,10 @@ local warnings = require "sim.base.warnings"
 ---@field values any[][] the node's data, as {name, value} pairs
 ---@field error string? the error that kept the node from returning all its data
 
+--- One successful read of --converge. A story shows it like an operation of the history.
+---@class sim.ContentRead: sim.Operation
+---@field shown any[][] the data that the read returned, as {name, value} pairs
+
 local LIMIT = 1e6 -- seconds; each request has a time-out of its own
 
 -- Asks a node for its data, one operation after the other. Fills `found`, and then calls done().
@@ -37,10 +41,13 @@ local function ask_node(run, found, seconds, done)
       client:close()
       return done()
     end
-    local op, has_result = { f = f, value = v, node = found.node }, false
+    local op = { f = f, value = v, node = found.node,
+      process = run:worker_at(found.node).index }
+    local has_result = false
     local function question(finish)
+      op.invoke_us = run:time_us()
       requests.perform(run, client, op, process, function(result, err)
-        op.result, has_result = result, not err
+        op.result, op.complete_us, has_result = result, run:time_us(), not err
         finish(f, err)
       end)
     end
@@ -49,7 +56,11 @@ local function ask_node(run, found, seconds, done)
         found.error = tostring(err)
         return ask()
       end
-      lists.append(found.values, has_result and asked.shown(op) or {})
+      if has_result then
+        op.outcome, op.final, op.shown = "ok", true, asked.shown(op)
+        lists.append(found.values, op.shown)
+        table.insert(run.content_reads, op)
+      end
       ask(generate(op))
     end)
   end
@@ -82,6 +93,7 @@ end
 ---@return boolean
 local function attempt(run, progress)
   run:wait(timing.QUIET)
+  run.content_reads = {}
   local all = ask_all(run, progress.seconds)
   if not readiness.has_majority(run) then
     all = lists.filter(all, function(found) return not found.error end)

@@ -319,6 +319,22 @@ local function last_service_request_us(run)
   return last_us
 end
 
+-- Adds the reads of --converge that show the failure to its proof. These reads are not in the run's
+-- history, so this returns a record whose history has them.
+---@param run sim.Run
+---@param proof sim.Witness
+---@return sim.Run
+local function with_content_reads(run, proof)
+  local reads = proofs.content_reads(run, proof.case)
+  for _, op in ipairs(reads) do
+    proof.has[op], proof.end_us = true, math.max(proof.end_us or 0, op.complete_us)
+  end
+  if not reads[1] then
+    return run
+  end
+  return records.extend(run, { history = lists.append(lists.append({}, run.history), reads) })
+end
+
 --- Returns the story of a failing run.
 ---@param run sim.Run a run from sim.run.recording; any other run may lack steps or messages
 ---@param is_open boolean whether the run's world is still open, so that logs and steps can be read
@@ -329,6 +345,7 @@ end
 function story.build(run, is_open, passing, fails_without_reloads)
   local evidence, problem = proofs.evidence(run), proofs.problem(run)
   local proof, events, is_added = proofs.witness(run, evidence), {}, {}
+  run = with_content_reads(run, proof)
   proof.end_us = proof.end_us and math.max(proof.end_us, last_service_request_us(run))
   local function add(time_us, kind, text, node, arrows)
     text = kind == "fault" and roles.in_text(text, run.opts.roles) or text

@@ -4,6 +4,8 @@
 local ending = require "sim.diagnosis.ending"
 local finding = require "sim.verdict.finding"
 local lists = require "sim.base.lists"
+local sorted = require "hearsay.sorted"
+local value = require "sim.base.value"
 local verdicts = require "sim.show.verdict"
 local witness = require "sim.diagnosis.witness"
 
@@ -102,6 +104,47 @@ function proofs.witness(run, evidence)
     found.end_us, found.final_us = nil, final and final.invoke_us - 1 or nil
   end
   return found
+end
+
+-- Returns the last read of --converge in which a node showed an entry. If the node never showed
+-- that entry, this returns its last read.
+---@param run sim.Run
+---@param node string
+---@param name any
+---@return sim.ContentRead?
+local function content_read(run, node, name)
+  local reads = lists.filter(run.content_reads or {}, function(op) return op.node == node end)
+  local showing = lists.filter(reads, function(op)
+    return lists.find(op.shown, function(pair) return value.equal(pair[1], name) end) ~= nil
+  end)
+  return showing[#showing] or reads[#reads]
+end
+
+--- Returns the reads of --converge that prove an anomaly. If nodes differ, there is one read for
+--- each of the different values.
+---@param run sim.Run
+---@param case table the checker's description of the anomaly
+---@return sim.ContentRead[]
+function proofs.content_reads(run, case)
+  local is_proof, has_value = {}, {}
+  local function take(node, name)
+    local read = content_read(run, node, name)
+    if read then
+      is_proof[read] = true
+    end
+  end
+  if case["after-run"] then
+    take(case.writer.node, case.key)
+  elseif run.contents and case.name ~= nil and type(case.shown) == "table" then
+    for _, node in ipairs(sorted.keys(case.shown)) do
+      local text = value.text(case.shown[node])
+      if not has_value[text] then
+        has_value[text] = true
+        take(node, case.name)
+      end
+    end
+  end
+  return lists.filter(run.content_reads or {}, function(op) return is_proof[op] end)
 end
 
 return proofs
