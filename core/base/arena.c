@@ -138,6 +138,13 @@ void arena_init(struct arena *a, size_t most_bytes, struct arena_space *space)
   a->quick_bytes = most_bytes;
   if (space == NULL)
     arena_space_init(a->space, most_bytes);
+  a->malloc_bytes = a->space->base == NULL ? 0 : SIZE_MAX;
+}
+
+void arena_malloc_large(struct arena *a)
+{
+  if (a->space->base != NULL)
+    a->malloc_bytes = ARENA_POOLED_BYTES + 1;
 }
 
 void arena_pool(struct arena *a)
@@ -208,6 +215,14 @@ static int must_refuse(struct arena *a, size_t from, size_t to)
   return total > a->most_bytes || (a->fail_one_in != 0 && is_chosen_to_fail(a));
 }
 
+static void release(struct arena *a, void *block, size_t bytes)
+{
+  if (bytes >= a->malloc_bytes)
+    free(block);
+  else
+    give(a, block, bytes);
+}
+
 /* The general case of arena_allocate. */
 __attribute__((noinline)) static void *resize(struct arena *a, void *block, size_t from, size_t to)
 {
@@ -218,17 +233,15 @@ __attribute__((noinline)) static void *resize(struct arena *a, void *block, size
     count_request(a, from, to, 0);
     return NULL;
   }
-  if (a->space->base == NULL && to == 0) {
-    free(block);
-  } else if (a->space->base == NULL) {
+  if (to == 0) {
+    release(a, block, from);
+  } else if (to >= a->malloc_bytes && from >= a->malloc_bytes) {
     moved = realloc(block, to);
-  } else if (to == 0) {
-    give(a, block, from);
   } else if (rounded(a, from) == rounded(a, to)) {
     moved = block;
-  } else if ((moved = take(a, to)) != NULL && block != NULL) {
+  } else if ((moved = to >= a->malloc_bytes ? malloc(to) : take(a, to)) != NULL && block != NULL) {
     memcpy(moved, block, from < to ? from : to);
-    give(a, block, from);
+    release(a, block, from);
   }
   if (moved != NULL || to == 0) {
     a->used_bytes += to - from;

@@ -44,8 +44,9 @@ struct arena {
   uint32_t fail_one_in;
   uint64_t dice;
   int refuses_retry;
-  size_t retry_bytes; /* of the last request for more, if it has failed and was no retry; else 0 */
-  size_t small_bytes; /* the largest block in these lists */
+  size_t retry_bytes;  /* of the last request for more, if it has failed and was no retry; else 0 */
+  size_t small_bytes;  /* the largest block in these lists */
+  size_t malloc_bytes; /* blocks of this size or more come from malloc */
   struct arena_block *free[ARENA_SMALL_BYTES / ARENA_STEP_BYTES + 1]; /* small blocks, by size */
   struct arena_block *slabs;                                          /* a list, newest first */
   size_t slab_left;                                                   /* bytes free in the newest */
@@ -63,6 +64,11 @@ void arena_init(struct arena *a, size_t most_bytes, struct arena_space *space);
  * thousands of arenas, a block that another has just freed is still in the processor's cache.
  * Does nothing in a space that uses malloc. */
 void arena_pool(struct arena *a);
+
+/* Makes an empty arena take blocks above ARENA_POOLED_BYTES from malloc, which neither rounds them
+ * up to a power of two nor keeps them by size. Tables and functions are smaller, so their addresses
+ * stay repeatable. */
+void arena_malloc_large(struct arena *a);
 
 /* For tests of a script: from now on, one request for more memory in `one_in` is refused, and so is
  * the one after it, which is Lua's retry. The seed decides which. 0 ends that. */

@@ -146,6 +146,8 @@ lua_State *state_new(const struct state_options *options, struct error *e)
   arena_init(&d->memory, most_bytes, options->space);
   if (options->shared != NULL)
     arena_pool(&d->memory);
+  if (limits == NULL) /* such a state, like the simulator's, has many large strings and lists */
+    arena_malloc_large(&d->memory);
   d->owner = options->owner;
   d->name_bits = name_bits;
   d->open_modules = options->open_modules;

@@ -99,6 +99,23 @@ TEST(addresses_repeat)
   assert_true(sums[0] != sums[2]);
 }
 
+TEST(large_blocks_may_come_from_malloc_while_small_ones_stay_in_the_space)
+{
+  struct arena a;
+  struct block b = {0};
+  open_with_space(&a, LIMIT);
+  arena_malloc_large(&a);
+  (void)live(&a, 1);
+  assert_true(resize(&a, &b, ARENA_POOLED_BYTES, 1));
+  assert_true(arena_offset(&a, b.data) > 0);
+  assert_true(resize(&a, &b, ARENA_POOLED_BYTES + 1, 2));
+  assert_int_equal(arena_offset(&a, b.data), 0);
+  assert_true(resize(&a, &b, 1, 3));
+  assert_true(arena_offset(&a, b.data) > 0);
+  assert_true(resize(&a, &b, 0, 0));
+  arena_free(&a);
+}
+
 TEST(pooled_arenas_share_blocks_and_keep_their_own_limits)
 {
   struct arena_space space;
