@@ -17,7 +17,7 @@ local WORKLOADS = {
 
 -- Runs under these faults, which must all be right.
 local function survives(script, arguments, seeds, faults)
-  for seed = 1, seeds do
+  for seed = seeds[1], seeds[2] do
     bench.kept(bench.run(script .. arguments, ("%s%s--nemesis-interval 3 --nemesis %s --seed %d")
       :format(WORKLOADS[script], LOAD, faults, seed)))
   end
@@ -45,29 +45,34 @@ for _, script in ipairs({ LIN_KV, LISTS }) do
       end
     end)
 
-    it("stays right through kills, partitions, pauses and wrong clocks, from its disk", function()
-      survives(script, " durable=true", 10, "kill,partition,pause,skew --converge")
-    end)
+    for tier, seeds in pairs({ [""] = { 1, 3 }, [", with more seeds #full"] = { 4, 10 } }) do
+      it("stays right through kills, partitions, pauses and wrong clocks, from its disk" .. tier,
+        function()
+          survives(script, " durable=true", seeds, "kill,partition,pause,skew --converge")
+        end)
 
-    it("stays right through all that the network can do", function()
-      survives(script, "", 10,
-        "loss,duplicate,reorder,spike,one-way,partition --latency-dist exponential")
-    end)
+      it("stays right through all that the network can do" .. tier, function()
+        survives(script, "", seeds,
+          "loss,duplicate,reorder,spike,one-way,partition --latency-dist exponential")
+      end)
+    end
   end)
 end
 
 describe("lin-kv by Raft", function()
-  it("answers most operations through faults", function()
-    for faults, least in pairs({ spike = 0.98, partition = 0.75,
-      ["partition,loss,duplicate,reorder,spike,one-way"] = 0.7 }) do
-      local sum = 0
-      for seed = 1, 8 do
-        sum = sum + answered(bench.run(LIN_KV, ("-w lin-kv %s--nemesis-interval 3 --nemesis %s "
-          .. "--seed %d"):format(LOAD, faults, seed)))
+  for tier, seeds in pairs({ [""] = 3, [", with more seeds #full"] = 8 }) do
+    it("answers most operations through faults" .. tier, function()
+      for faults, least in pairs({ spike = 0.98, partition = 0.75,
+        ["partition,loss,duplicate,reorder,spike,one-way"] = 0.7 }) do
+        local sum = 0
+        for seed = 1, seeds do
+          sum = sum + answered(bench.run(LIN_KV, ("-w lin-kv %s--nemesis-interval 3 --nemesis %s "
+            .. "--seed %d"):format(LOAD, faults, seed)))
+        end
+        assert(sum / seeds > least, ("%s: %g"):format(faults, sum / seeds))
       end
-      assert(sum / 8 > least, ("%s: %g"):format(faults, sum / 8))
-    end
-  end)
+    end)
+  end
 
   it("tells keys and values apart as JSON does", function()
     local nodes = testing.start(LIN_KV, { nodes = 3 })
@@ -103,7 +108,7 @@ describe("the service lin-kv", function()
   it("costs two messages an operation, and its nodes may be killed", function()
     local run = bench.valid(SERVICE, "-w lin-kv " .. LOAD)
     bench.at_most(2, run.results.net.servers["msgs-per-op"], "messages an operation", run)
-    survives(SERVICE, "", 5, "kill,partition,pause,loss")
+    survives(SERVICE, "", { 1, 5 }, "kill,partition,pause,loss")
   end)
 end)
 
@@ -111,8 +116,8 @@ describe("list-append by a root pointer", function()
   it("is right, and refuses few", function()
     local run = bench.valid(ROOT, WORKLOADS[ROOT] .. LOAD)
     assert(run.results.availability["ok-fraction"] > 0.95)
-    survives(ROOT, "", 6, "kill,partition,pause")
-    survives(ROOT, "", 6, "loss,duplicate,reorder,spike")
+    survives(ROOT, "", { 1, 6 }, "kill,partition,pause")
+    survives(ROOT, "", { 1, 6 }, "loss,duplicate,reorder,spike")
   end)
 
   it("refuses a transaction when other nodes are always faster, and has done nothing", function()
