@@ -23,6 +23,12 @@ local PUBLISHED = {
   { 5.86, 354, "hub", 0.2 }, { 2.48, 628, "hub", 0.5 }, { 1.74, 1078, "hub", 0.8 },
 }
 
+-- The sizes of the runs with partitions, by the end of their test's name.
+local PARTITIONED = {
+  [""] = "--time-limit 40 --node-count 9 --rate 30",
+  [", on 25 nodes #full"] = "--time-limit 40",
+}
+
 local function run(script, options)
   if script.edit then
     return bench.edited(script[1], "local policy = ", script.edit, options)
@@ -32,15 +38,15 @@ end
 
 for _, script in ipairs(SCRIPTS) do
   describe(script[1] .. (script.edit and ", direct" or ""), function()
-    it("brings values everywhere in time, at its price", function()
-      for seed = 1, 2 do
+    for seed, tier in ipairs({ "", ", with another seed #full" }) do
+      it("brings values everywhere in time, at its price" .. tier, function()
         local result = run(script, TASK .. "--seed " .. seed)
         local messages, median, most = bench.figures(result)
         bench.at_most(script[2], messages, "messages per operation", result)
         bench.at_most(script[3], median, "the median", result)
         bench.at_most(script[4], most, "the most", result)
-      end
-    end)
+      end)
+    end
 
     it("works for any number of nodes, whatever their names are", function()
       for _, nodes in ipairs({ "--node-count 1", "--node-count 2", "--nodes zebra,ant,x-1" }) do
@@ -48,10 +54,10 @@ for _, script in ipairs(SCRIPTS) do
       end
     end)
 
-    if script.survives then
-      it("loses nothing in partitions, for at most half as many messages again", function()
-        local calm = bench.figures(run(script, TASK .. "--time-limit 40"))
-        local result = run(script, TASK .. "--time-limit 40 --nemesis partition")
+    for tier, size in pairs(script.survives and PARTITIONED or {}) do
+      it("loses nothing in partitions, for at most half as many messages again" .. tier, function()
+        local calm = bench.figures(run(script, TASK .. size))
+        local result = run(script, TASK .. size .. " --nemesis partition")
         assert(#result.faults > 0)
         bench.at_most(1.5 * calm, (bench.figures(result)), "messages per operation", result)
       end)
