@@ -23,11 +23,29 @@ local function ask(nodes, id, text)
   return reply and json.encode(reply.txn), err
 end
 
-local function each_seed(count, script, options, judge)
-  for seed = 1, count do
-    local run = bench.run(script, options .. "--seed " .. seed)
-    judge(run)
+-- Defines a test of many seeds. `body` gets a function that judges the runs of the seeds up to a
+-- count. The landing check has the first third of those seeds, and the full tier has the others.
+local function it_with_seeds(name, body)
+  for tier, is_first in pairs({ [""] = true, [", with more seeds #full"] = false }) do
+    it(name .. tier, function()
+      body(function(count, script, options, judge)
+        local few = math.ceil(count / 3)
+        for seed = is_first and 1 or few + 1, is_first and few or count do
+          judge(bench.run(script, options .. "--seed " .. seed))
+        end
+      end)
+    end)
   end
+end
+
+-- Whether the results of one of ten seeds meet a condition.
+local function any_seed(script, options, condition)
+  for seed = 1, 10 do
+    if condition(bench.run(script, options .. "--seed " .. seed).results) then
+      return true
+    end
+  end
+  return false
 end
 
 local must_be_valid = bench.must_be_valid
@@ -54,14 +72,14 @@ describe("available transactions (6b, 6c)", function()
     end)
   end
 
-  it("are causal, whatever the network does", function()
+  it_with_seeds("are causal, whatever the network does", function(each_seed)
     local causal = NETWORK .. "--consistency-models causal "
     each_seed(8, TWO, causal .. "--node-count 2 ", must_be_valid)
     each_seed(8, MANY, causal .. "--node-count 3 ", must_be_valid)
     each_seed(4, MANY, causal .. "--node-count 5 ", must_be_valid)
   end)
 
-  it("converge after nodes were killed", function()
+  it_with_seeds("converge after nodes were killed", function(each_seed)
     each_seed(10, TWO, KILLS .. "--node-count 2 ", bench.kept)
     each_seed(10, MANY, KILLS .. "--node-count 4 ", bench.kept)
   end)
@@ -138,26 +156,28 @@ describe("transactions by last writer wins", function()
     local run = bench.valid(WINS, CHALLENGE:gsub("%-%-nemesis %S+", "")
       .. "--consistency-models read-atomic")
     bench.at_most(1.6, run.results.net.servers["msgs-per-op"], "messages/op", run)
+  end)
+
+  it_with_seeds("are atomic, whatever the network does", function(each_seed)
     each_seed(5, WINS, NETWORK .. "--node-count 3 --consistency-models read-atomic ",
       must_be_valid)
   end)
 
   it("are not causal, and a killed node gets nothing back", function()
-    local is_causal, is_converged = true, true
-    each_seed(10, WINS, NETWORK .. "--node-count 3 --consistency-models causal ", function(run)
-      is_causal = is_causal and run.results.workload["beyond-elle"][1] ~= "G-causal"
-    end)
-    each_seed(10, WINS, KILLS .. "--node-count 3 ", function(run)
-      is_converged = is_converged and run.results.converged["valid?"]
-    end)
-    assert.same({ false, false }, { is_causal, is_converged })
+    assert.is_true(any_seed(WINS, NETWORK .. "--node-count 3 --consistency-models causal ",
+      function(results) return results.workload["beyond-elle"][1] == "G-causal" end))
+    assert.is_true(any_seed(WINS, KILLS .. "--node-count 3 ",
+      function(results) return results.converged["valid?"] == false end))
   end)
 end)
 
 describe("transactions by gossiped snapshots", function()
-  it("are causal, converge after kills, and cost 0.005 messages an operation", function()
+  it("are causal, for 0.005 messages an operation", function()
     local run = bench.valid(SNAPSHOTS, CHALLENGE .. "--consistency-models causal")
     bench.at_most(0.005, run.results.net.servers["msgs-per-op"], "messages/op", run)
+  end)
+
+  it_with_seeds("are causal in any network, and converge after kills", function(each_seed)
     each_seed(8, SNAPSHOTS, NETWORK .. "--node-count 3 --consistency-models causal ",
       must_be_valid)
     each_seed(8, SNAPSHOTS, KILLS .. "--node-count 3 ", bench.kept)
