@@ -49,7 +49,7 @@ local passes = {
   { "broadcast_fire_and_forget.lua", "broadcast", CALM },
   { "broadcast_batches.lua", "broadcast", CALM },
   { "broadcast_full_state.lua", "broadcast", PARTITION },
-  { "broadcast_twice.lua", "broadcast", LOAD },
+  { "broadcast_twice.lua", "broadcast", LOAD .. " --time-limit 2" },
   { "g_set_twice.lua", "g-set", LOAD },
   { "counter_refuses.lua", "g-counter", LOAD },
 }
@@ -126,12 +126,15 @@ end)
 
 describe("the bench finds nothing wrong with", function()
   for _, case in ipairs(right) do
-    it(("%s as %s %s"):format(case[1], case[2], case[3]:match("%-%-nemesis %S+") or ""), function()
-      for seed = 1, SEEDS do
-        local one = run("right", case, seed)
-        assert(one.results["valid?"] == true, ("%s: valid? %s"):format(one.command,
-          tostring(one.results["valid?"])))
-      end
-    end)
+    local name = ("%s as %s %s"):format(case[1], case[2], case[3]:match("%-%-nemesis %S+") or "")
+    for tier, seeds in pairs({ [""] = { 1, 5 }, [", with more seeds #full"] = { 6, SEEDS } }) do
+      it(name .. tier, function()
+        for seed = seeds[1], seeds[2] do
+          local one = run("right", case, seed)
+          assert(one.results["valid?"] == true, ("%s: valid? %s"):format(one.command,
+            tostring(one.results["valid?"])))
+        end
+      end)
+    end
   end
 end)
