@@ -86,8 +86,9 @@ for _, policy in ipairs(POLICIES) do
     end)
 
     for what, begin in pairs(policy.heals and FAULTS or {}) do
-      it("loses nothing in " .. what .. ", and then falls silent", function()
-        for seed = 1, policy.seeds or 3 do
+      for seed = 1, policy.seeds or 3 do
+        local tier = seed == 1 and "" or (", with seed %d #full"):format(seed)
+        it("loses nothing in " .. what .. ", and then falls silent" .. tier, function()
           local g, random = start(seed), randoms.stream(seed, "load")
           for _ = 1, 2 do
             g:load(random, 2, 8)
@@ -104,8 +105,8 @@ for _, policy in ipairs(POLICIES) do
           g:run(20)
           local idle = 20 * (policy.idle or 0)
           assert.near(idle, #g:sent(), 0.2 * idle)
-        end
-      end)
+        end)
+      end
     end
 
     if policy.heals then
