@@ -133,7 +133,8 @@ describe("an endless loop", function()
         return { type = "echo_ok", echo = sum and msg.body.echo }
       end)
     ]]
-    local options = "--json --time-limit 5 --rate 20"
+    -- The handlers of the one node are over the limit together, but not alone.
+    local options = "--json --node-count 1 --time-limit 1 --rate 25"
     local one, two = test(script, options), test(script, options)
     assert.equal(0, one.status)
     assert.equal(one.out, two.out)
