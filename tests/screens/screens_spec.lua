@@ -10,6 +10,10 @@ local FOLDER = "tests/screens/recorded/"
 local QUICK = { echo_passes = true, echo_wrong = true, read_raises = true, long_error = true,
   counter_lost_update = true }
 
+-- These take seconds. Cheaper files try the same commands at other widths in the landing check.
+local COSTLY = { broadcast_storm = true, broadcast_passes = true, broadcast_edited = true,
+  broadcast_within_limits = true, endless_loop = true }
+
 local WIDTHS = { 40, 52, 64, 72, 120 } -- each file is also tried at one of these widths
 
 local has_terminal = recording.has_terminal()
@@ -54,7 +58,8 @@ for _, file in ipairs(shell.lines(shell.output("ls " .. FOLDER) .. "\n")) do
     end
 
     local columns = WIDTHS[#name % #WIDTHS + 1]
-    it(("in a terminal of %d columns, with colours #slow"):format(columns), function()
+    local tier = COSTLY[name] and "#full" or "#slow"
+    it(("in a terminal of %d columns, with colours %s"):format(columns, tier), function()
       if not has_terminal then
         return pending(NO_TERMINAL)
       end
