@@ -98,9 +98,9 @@ local function search_files(policy)
 end
 
 --- Returns a function that keeps the fields `neighbours` and `neighbors` of a gossip object equal,
---- by copying the field that was set to the other field. If the policy's code uses both spellings,
---- they mean different things, so nothing is copied. `neighbors` is written only if the script or
---- the policy mentions it, since another module may use that field for something else.
+--- by copying the field that was set to the other field. If the policy's methods use both
+--- spellings, they mean different things, so nothing is copied. `neighbors` is written only if the
+--- script or the policy mentions that spelling alone, since it may be a field for something else.
 ---@param spread table
 ---@param policy table a policy that the user wrote
 ---@return function

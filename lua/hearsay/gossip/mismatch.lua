@@ -3,7 +3,7 @@
 local dispatch = require "hearsay.dispatch"
 local node = require "hearsay"
 
---- Maps each message type to the built-in policy that sends it.
+--- Maps the message types by which we recognize a built-in policy to that policy.
 ---@type table<string, string?>
 local SENDERS = {
   flood = "flood", push = "push", batch = "batch", rumor = "rumor",

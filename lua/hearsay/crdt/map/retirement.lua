@@ -5,7 +5,8 @@
 --- candidates, it saves its version vector as the *goal*. Once every peer has reported a vector
 --- that reaches the goal, every node has the candidates' removals: they are causally stable. A peer
 --- with a slow clock may still hold a candidate's cells, so a report counts only if the same lives
---- have cells on both sides.
+--- have cells or tombstones on both sides. A peer of release 0.10.0 does not report those lives, so
+--- its reports always count.
 ---
 --- The candidates are then *retired*. This node no longer sends a retired life, but keeps it in its
 --- vector, so that slower peers do not send it either. After a grace period, the node forgets the

@@ -4,6 +4,9 @@
 ---     0 ........ confirmed ........ sent ........ goal ........ the set's version
 ---        arrived        in flight      waits for room    waits for the policy
 ---
+--- `goal` only decides whether another message is due. That message may also carry later values, so
+--- `sent` can pass `goal`.
+---
 --- The *backlog* holds the values that the peer may lack. A value leaves it when the peer has the
 --- value, when a repair takes the value over, or if it is too large for any message. `confirmed`
 --- and `sent` follow the flow's fields of the same names, but skip the values that have left the

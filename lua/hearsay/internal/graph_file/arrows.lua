@@ -52,8 +52,8 @@ local function take_latency(groups, text)
   return nil
 end
 
---- Reads the rows as arrows. Returns nil unless every row has an arrow, and each arrow has exactly
---- one node before it. Raises a failure that names the line if a row is invalid.
+--- Reads the rows as arrows. Returns nil unless every row has an arrow and no `{` or `[`, and each
+--- arrow has exactly one node before it. Raises a failure that names the line if a row is invalid.
 ---@param rows sim.graph.Row[]
 ---@return sim.graph.File?
 function arrows.read(rows)

@@ -124,7 +124,7 @@ function edge_list.header(rows, is_node)
     local found = named_header(headings(cells), i + 1, is_node)
     if found then
       for column = #found.names + 1, rows[i].width - #cells + #found.names do
-        found.names[column] = "" -- pandas gives its index no heading
+        found.names[column] = "" -- an empty heading still counts as a column
       end
       return found
     elseif i == 1 and below and has_other_words(cells, below) then

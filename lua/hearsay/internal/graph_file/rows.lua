@@ -75,7 +75,7 @@ local function split(line, separator)
 end
 
 ---@param bare string a line without its quoted cells
----@param is_csv boolean whether a header has shown that commas separate the columns
+---@param is_csv boolean whether the first line looks like three or more comma-separated columns
 ---@return string separator the character between the cells; a space stands for any white space
 local function separator_of(bare, is_csv)
   local has_comma = bare:find(",") ~= nil
@@ -95,7 +95,7 @@ end
 
 -- Detects the separator of a line, and splits the line into cells.
 ---@param line string
----@param is_csv boolean whether a header has shown that commas separate the columns
+---@param is_csv boolean whether the first line looks like three or more comma-separated columns
 ---@return string[] cells
 ---@return integer width
 ---@return string? attributes

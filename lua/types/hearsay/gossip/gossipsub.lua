@@ -26,7 +26,7 @@
 ---uses all links of the graph, heartbeats announce nothing, and lost values are not repaired.
 ---
 ---Source: the specification of libp2p's GossipSub v1.0, whose sizes are the defaults. To keep it
----simple, there is one topic, to which all nodes subscribe, ids are never forgotten, and peers have
+---simple, there is one topic, to which all nodes subscribe, and ids are never forgotten. Peers have
 ---no scores.
 ---@class hearsay.gossip.gossipsub
 local gossipsub = {}
