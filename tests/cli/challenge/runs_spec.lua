@@ -107,6 +107,16 @@ describe("the runs of a challenge", function()
     assert.not_matches("u001b", ran.out)
   end)
 
+  it("tell a script error of the light run", function()
+    sh:write("mine.lua", [[local node = require "hearsay"
+node.on("txn", function(msg)
+  node.spawn(node.send, node.peers[1], { type = "replicate", writes = { [9] = 1 } })
+  return { type = "txn_ok", txn = msg.body.txn }
+end)]])
+    assert.matches("6b [^\n]*tenth of the challenge's rate[^\n]*script error[^\n]*The key 9 ",
+      sim("challenge 6b mine.lua --seeds 1").err)
+  end)
+
   it("tell a doubt of the light run", function()
     assert.matches("! 6b [^\n]*tenth of the challenge's rate[^\n]*nodes differ",
       sim("challenge 6b challenges/txn_6a.lua --seeds 1").err)
