@@ -21,6 +21,7 @@ local leniencies = require "sim.run.leniencies"
 local finding = require "sim.verdict.finding"
 local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
+local overwrites = require "sim.services.overwrites"
 local topology_setup = require "sim.run.topology_setup"
 local leader = require "sim.nemesis.leader"
 local limits = require "sim.options.limits"
@@ -330,7 +331,7 @@ function runner.run(opts, how)
   if run.has_whole_probes and record.decision.valid ~= false and not record.interrupted then
     record = judge_probes(run, record)
   end
-  record.overwrites = cluster.overwrites and cluster.overwrites.steps and cluster.overwrites
+  record.overwrites = overwrites.blame(cluster.overwrites, record)
   record.stale_reads = stale.blame(cluster.stale_answers or {}, record)
   if opts.engine.is_virtual and (record.findings[1] or run.round) then -- see sim.run.follow_up
     record.timers, record.turns, record.work = timers.of(run), timers.turns(run), world:work()

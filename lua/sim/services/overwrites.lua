@@ -1,8 +1,9 @@
 --- Records the lost updates of lin-kv and seq-kv: a node reads a key, another node changes it, and
 --- the first node then writes it without a cas. Some programs do that on purpose, so it never
---- changes a verdict, and is shown only beside a wrong history.
+--- changes a verdict. It counts as a cause only if the checker misses the data that it dropped.
 
 local format = require "sim.base.format"
+local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local schema = require "sim.base.schema"
 local value = require "sim.base.value"
@@ -22,10 +23,24 @@ local value = require "sim.base.value"
 ---@field value string a short form of the value
 
 ---@class (exact) sim.Overwrites
----@field count integer the writes that replaced a value which their node had not read
----@field service string? the service of the first example
----@field key string? its key, as JSON
----@field steps sim.OverwriteStep[]? its two reads and two writes, in the order of the service
+---@field count integer the writes, in all keys, that replaced a value which their node had not read
+---@field service string the service of the example
+---@field key string its key, as JSON
+---@field steps sim.OverwriteStep[] its two reads and two writes, in the order of the service
+---@field is_cause boolean? true if the checker misses the data that the key has lost
+
+---@class (exact) sim.WatchedKey a key of a service that some node has read
+---@field service string
+---@field name string the key, as JSON
+---@field reads table<string, sim.KeyAccess> each node's last read, unless it has written since
+---@field change sim.KeyAccess? the last change
+---@field lost_sum integer the increments of an integer that its writers had not read
+---@field steps sim.OverwriteStep[]? the first example of a lost update
+---@field dropped any[]? the elements of a list that this example has removed
+
+---@class (exact) sim.OverwriteRecord
+---@field count integer see sim.Overwrites
+---@field keys sim.WatchedKey[] the keys that have an example, in the order of those examples
 
 ---@alias sim.WatchAccess fun(service: string, node: string, request: table, reply: table)
 
@@ -36,9 +51,15 @@ local WIDTH = 40 -- the columns that a key or a value may take
 -- The replicas of lww-kv never meet, so a write there need not replace the previous write.
 local HAS_ONE_COPY = { ["lin-kv"] = true, ["seq-kv"] = true }
 
+-- The workloads in which each update builds on the previous value. The clients of a register
+-- replace values that they have not read, so a node may well do the same for them.
+local ACCUMULATING = { "g-counter", "pn-counter", "kafka", "g-set", "broadcast", "unique-ids",
+  "txn-list-append" }
+
 overwrites.schema = schema.object({ count = schema.integer, service = schema.text,
   key = schema.text, steps = schema.list(schema.object({ node = schema.text,
-    time_us = schema.integer, verb = schema.text, value = schema.text })) })
+    time_us = schema.integer, verb = schema.text, value = schema.text })) },
+  { is_cause = schema.boolean })
 
 -- Returns the position of the last comma in the beginning that all texts share, or nil.
 ---@param texts string[]
@@ -77,32 +98,57 @@ local function steps_of(accesses)
   end)
 end
 
--- Counts a write if it replaces another node's value unseen. It becomes the example only if its
--- read came before that value, since otherwise a stale read is to blame.
----@param found sim.Overwrites
+-- Returns the elements of the list `before` that the list `after` lacks. Both are JSON texts.
+---@param before string
+---@param after string
+---@return any[]
+local function dropped_elements(before, after)
+  local old, new, is_kept = value.decode(before), value.decode(after), {}
+  if not (json.is_array(old) and json.is_array(new)) then
+    return {}
+  end
+  for _, element in ipairs(new) do
+    is_kept[value.key(element)] = true
+  end
+  return lists.filter(old, function(element) return not is_kept[value.key(element)] end)
+end
+
+---@param text string? a value as JSON; nil for a key that does not exist, which counts as 0
+---@return integer?
+local function integer_of(text)
+  return math.tointeger(tonumber(text or "0"))
+end
+
+-- Counts a write if it replaces another node's value unseen. It becomes the key's example only if
+-- its read came before that value, since otherwise a stale read is to blame.
+---@param record sim.OverwriteRecord
+---@param key sim.WatchedKey
 ---@param write sim.KeyAccess
----@param replaced sim.KeyAccess?
----@return sim.OverwriteStep[]? # the steps, if this is the first example
-local function judge(found, write, replaced)
-  local read = write.read
-  if not (read and replaced) or replaced.node == write.node or text_of(read) == replaced.text then
-    return nil
+local function judge(record, key, write)
+  local read, replaced = write.read, key.change
+  if not (read and replaced) or text_of(read) == replaced.text then
+    return
   end
-  found.count = found.count + 1
-  if found.steps or not replaced.read or read.order > replaced.order then
-    return nil
+  local seen, newest = integer_of(text_of(read)), integer_of(replaced.text)
+  key.lost_sum = key.lost_sum + (seen and newest and newest - seen or 0)
+  if replaced.node == write.node then
+    return
   end
-  return steps_of({ replaced.read, read, replaced, write })
+  record.count = record.count + 1
+  if not key.steps and replaced.read and read.order < replaced.order then
+    key.steps = steps_of({ replaced.read, read, replaced, write })
+    key.dropped = dropped_elements(replaced.text, write.text)
+    table.insert(record.keys, key)
+  end
 end
 
 --- Returns a callback for each request that a store has answered, and the record that it fills.
 ---@param now_us fun(): integer
 ---@return sim.WatchAccess
----@return sim.Overwrites
+---@return sim.OverwriteRecord
 function overwrites.recorder(now_us)
-  local found, order = { count = 0 }, 0
-  -- for each service and each key that was read: the nodes' last reads, and the last change
-  local stores = {}
+  local record, order = { count = 0, keys = {} }, 0
+  local stores = {} ---@type table<string, table<string, sim.WatchedKey>>
   for service in pairs(HAS_ONE_COPY) do
     stores[service] = {}
   end
@@ -111,23 +157,72 @@ function overwrites.recorder(now_us)
     local key = keys and keys[request.key]
     order = order + 1
     if keys and request.type == "read" then
-      key = key or { reads = {} }
+      key = key or { service = service, name = request.key, reads = {}, lost_sum = 0 }
       keys[request.key] = key
       key.reads[node] = { node = node, time_us = now_us(), order = order, value = reply.value }
     elseif key and reply.type ~= "error" then
       local change = { node = node, time_us = now_us(), order = order, text = request.cell.text,
         read = key.reads[node] }
-      local steps = request.type == "write" and judge(found, change, key.change)
-      if steps then
-        found.service, found.steps = service, steps
-        found.key = format.cut(format.clean(request.key), WIDTH)
+      if request.type == "write" then
+        judge(record, key, change)
       end
       key.reads[node] = nil
       if not (key.change and key.change.text == change.text) then
         key.change = change
       end
     end
-  end, found
+  end, record
+end
+
+-- Returns whether a wrong final read of a counter shows the key's last value, and would be right
+-- with the increments that the key has lost.
+---@param key sim.WatchedKey
+---@param result table the checker's result
+---@return boolean
+local function explains_sum(key, result)
+  local last = integer_of(key.change.text)
+  if not (last and result.acceptable
+    and lists.find(result.errors, function(wrong) return wrong.value == last end)) then
+    return false
+  end
+  local sum = last + key.lost_sum
+  return lists.find(result.acceptable, function(range)
+    return range[1] <= sum and sum <= range[2]
+  end) ~= nil
+end
+
+-- Returns the values that the checker of a set or of a log misses, as a set of their `value.key`.
+---@param result table the checker's result
+---@return table<any, true>
+local function missing_values(result)
+  local is_missing = {}
+  for _, values in pairs(result.unseen and result.unseen.messages or { result.lost }) do
+    for _, missing in ipairs(values) do
+      is_missing[value.key(missing)] = true
+    end
+  end
+  return is_missing
+end
+
+--- Chooses the example for a run: the first key that has lost data which the checker misses, or
+--- else the first key.
+---@param record sim.OverwriteRecord?
+---@param run sim.Run a judged run
+---@return sim.Overwrites? # nil if no key has an example, or if the workload may overwrite
+function overwrites.blame(record, run)
+  if not (record and record.keys[1] and lists.contains(ACCUMULATING, run.workload)) then
+    return nil
+  end
+  local result = run.results.workload
+  local is_missing = missing_values(result)
+  local cause = lists.find(record.keys, function(key)
+    return explains_sum(key, result) or lists.find(key.dropped, function(element)
+      return is_missing[value.key(element)]
+    end) ~= nil
+  end)
+  local key = cause or record.keys[1]
+  return { count = record.count, service = key.service, steps = key.steps,
+    key = format.cut(format.clean(key.name), WIDTH), is_cause = cause and true or nil }
 end
 
 return overwrites

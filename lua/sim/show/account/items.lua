@@ -37,6 +37,7 @@ local KINDS = {
   { "no reply", "no reply" },
   { "unfinished", "unfinished" },
   { "lost update", "lost update" },
+  { "overwrites", "overwrites" },
   { "journal", "aside" },
   { "node warnings", "node warning" },
   { "dead tasks", "dead tasks" },

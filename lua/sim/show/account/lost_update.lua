@@ -7,11 +7,6 @@ local rows_of = require "sim.diagnosis.rows"
 
 local lost_update = {}
 
--- The workloads in which each update builds on the previous value. The clients of a register
--- replace values that they have not read, so a node may well do the same for them.
-local ACCUMULATING = { "g-counter", "pn-counter", "kafka", "g-set", "broadcast", "unique-ids",
-  "txn-list-append" }
-
 -- Returns whether every wrong read of a growing counter is too high, which no lost add explains.
 ---@param run sim.Run
 ---@return boolean
@@ -23,25 +18,33 @@ local function is_too_high(run)
 end
 
 --- Returns the rows about the lost updates of a run whose history is wrong. There are none if a
---- stale read is known to explain the failure.
+--- stale read is known to explain the failure. They are only a note if the run does not show that
+--- the overwrites caused the failure.
 ---@param run sim.Run
 ---@param code sim.Code the finding that refutes the history
 ---@return sim.Row[]
 function lost_update.rows(run, code)
   local found, stale_read = run.overwrites, (run.stale_reads or {})[1]
-  if not found or not lists.contains(ACCUMULATING, run.workload) or is_too_high(run)
-    or stale_read and stale_read.effect == "explains" then
+  if not found or is_too_high(run) or stale_read and stale_read.effect == "explains" then
     return {}
   end
-  local text = found.count == 1 and "1 write replaced a value that its node had not read, in"
-    or format.whole(found.count) .. " writes replaced a value that their node had not read. "
-    .. "For example,"
-  local first = { label = "Lost update", severity = "remark", about = "nodes", kind = "lost update",
-    code = code, text = ("%s key %s at %s:"):format(text, found.key, found.service) }
-  return lists.append({ first }, lists.map(found.steps, function(step)
+  local text = found.count == 1 and "1 write replaced a value that its node had not read."
+    or format.whole(found.count) .. " writes replaced a value that their node had not read."
+  local first = { label = found.is_cause and "Lost update" or "Overwrites", severity = "remark",
+    about = "nodes", kind = found.is_cause and "lost update" or "overwrites", code = code,
+    text = ("%s %s%s key %s at %s:"):format(text,
+      found.is_cause and "" or "That may be harmless; if it is not, use cas. ",
+      found.count == 1 and "It was in" or "For example,", found.key, found.service) }
+  local rows = lists.append({ first }, lists.map(found.steps, function(step)
     return rows_of.event(first, { time_us = step.time_us - run.start_us,
       text = ("%s %s %s"):format(step.node, step.verb, step.value) })
   end))
+  if found.is_cause then
+    table.insert(rows, { label = "To fix it", severity = "remark", about = "nodes",
+      kind = first.kind, code = code,
+      text = "Change the key with cas, and try again when that fails." })
+  end
+  return rows
 end
 
 return lost_update

@@ -21,7 +21,7 @@ local lists = require "sim.base.lists"
 ---| "silence"
 ---| "no success"
 ---| "reason" # what a search has learned about the cause of its failure
----| "lost update" # a node wrote a key of a service that had changed since its read
+---| "lost update" # a node overwrote data at a service, and the checker misses that data
 ---| "dropped value" # the network dropped the last message with a lost value
 ---| "late value" # a lost value arrived after the final read
 ---| "lost value"
@@ -40,6 +40,7 @@ local lists = require "sim.base.lists"
 ---| "remedy"
 ---| "output" # the nodes have printed something
 ---| "history note"
+---| "overwrites" # a node wrote a key of a service that had changed since its read
 ---| "dead tasks"
 ---| "unfinished" # handlers of clients' requests that still ran at the end
 ---| "pending"
@@ -100,6 +101,7 @@ local TOPICS = {
   { topic = "remedy", role = "remedy", follows_story = true },
   { topic = "output", role = "note" },
   { topic = "history note", role = "note" },
+  { topic = "overwrites", role = "note" },
   { topic = "dead tasks", role = "note" },
   { topic = "unfinished", role = "note", after_pass = "hint" },
   { topic = "pending", role = "note", follows_story = true },

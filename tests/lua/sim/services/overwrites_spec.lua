@@ -6,14 +6,21 @@ local overwrites = require "sim.services.overwrites"
 
 describe("the record of lost updates", function()
   -- Each step is a node, the type of its request, and the value that it reads or stores.
-  local function record(steps, service)
+  local function found_in(steps, service)
     local watch, found = overwrites.recorder(function() return 0 end)
     for _, step in ipairs(steps) do
       local node, kind, value = table.unpack(step)
-      watch(service or "lin-kv", node, kv.parse({ type = kind, key = "k", value = value,
-        to = value }), { type = kind .. "_ok", value = kind == "read" and value or nil })
+      watch(service or "lin-kv", node, kv.parse({ type = kind, key = step.key or "k",
+        value = value, to = value }),
+        { type = kind .. "_ok", value = kind == "read" and value or nil })
     end
-    return found.count, found.steps and table.concat(lists.map(found.steps, function(step)
+    return found
+  end
+
+  local function record(steps, service)
+    local found = found_in(steps, service)
+    local key = found.keys[1]
+    return found.count, key and table.concat(lists.map(key.steps, function(step)
       return ("%s %s %s"):format(step.node, step.verb, step.value)
     end), "; ")
   end
@@ -42,6 +49,38 @@ describe("the record of lost updates", function()
   it("takes no example from a write after a stale read", function()
     assert.same({ 1 }, { record({ { "n0", "read", 0 }, { "n0", "write", 1 }, { "n1", "read", 0 },
       { "n1", "write", 2 } }) })
+  end)
+
+  -- Two nodes race for the key "sync", and then for the key "k".
+  local function blamed(workload, result, first, second)
+    local steps = lists.map(RACE, function(step) return { key = "sync", table.unpack(step) } end)
+    local found = overwrites.blame(found_in(lists.append(steps, { { "n1", "read" },
+      { "n0", "read" }, { "n0", "write", first }, { "n1", "write", second } })),
+      { workload = workload, results = { workload = result } })
+    return { found.key, found.is_cause }
+  end
+
+  it("blames the key whose lost increments a counter lacks", function()
+    local function result(read, sum)
+      return { errors = { { value = read } }, acceptable = { { sum, sum } } }
+    end
+    assert.same({ '"k"', true }, blamed("g-counter", result(5, 9), 4, 5))
+    assert.same({ '"sync"' }, blamed("g-counter", result(5, 10), 4, 5))
+    assert.same({ '"sync"' }, blamed("g-counter", result(6, 9), 4, 5))
+  end)
+
+  it("counts the increments that a node loses by overwriting its own value", function()
+    local found = found_in(lists.append({ table.unpack(RACE) },
+      { { "n1", "read", 1 }, { "n1", "write", 4 } }))
+    assert.equal(2, found.keys[1].lost_sum)
+  end)
+
+  it("blames the list that has lost a missing value", function()
+    local unseen = { unseen = { messages = { a = { 1 } } } }
+    assert.same({ '"k"', true }, blamed("kafka", unseen, { 1 }, { 2 }))
+    assert.same({ '"k"', true }, blamed("g-set", { lost = { 1 } }, { 1 }, { 2 }))
+    assert.same({ '"sync"' }, blamed("kafka", unseen, { 2 }, { 1 }))
+    assert.same({ '"sync"' }, blamed("kafka", unseen, 1, 2))
   end)
 
   it("shows the ends of long values", function()
