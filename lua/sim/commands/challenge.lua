@@ -151,17 +151,39 @@ end
 local function without_program(missing, not_found, graded)
   return lists.map(challenges.all, function(task)
     local is_graded = lists.find(graded, function(result) return result.task == task end)
-    local is_lacking = lists.contains(missing, task.name) or lists.contains(not_found, task)
+    local is_lacking = lists.contains(missing, task.name)
+      or lists.find(not_found, function(state) return state.entry.task == task end)
     return is_lacking and not is_graded and task.name or nil
   end)
+end
+
+-- Returns a sentence for each guessed file that was no node.
+---@param not_found sim.GradeState[]
+---@return string[]
+local function wrong_guesses(not_found)
+  local sentences = {}
+  for _, state in ipairs(not_found) do
+    local sentence = ("%s is no node, since %s"):format(format.clean(state.entry.bin),
+      state.attempts[1].why_no_node)
+    if not lists.contains(sentences, sentence) then
+      table.insert(sentences, sentence)
+    end
+  end
+  return sentences
 end
 
 -- Prints and records the results. Returns the exit status.
 local function conclude(opts, shown, missing)
   local is_interrupted = not machine.wait(0)
   local graded, not_run, not_found = shown.finish()
-  failure.need(graded[1] or not_run[1], not_found[1] and ("found no program for %s; give the "
-    .. "program after the name of the challenge"):format(not_found[1].name), failure.BAD_OPTIONS)
+  local has_results, no_nodes = graded[1] or not_run[1], wrong_guesses(not_found)
+  if opts.json or not has_results then -- otherwise the summary has these sentences
+    for _, sentence in ipairs(no_nodes) do
+      shown.note(sentence)
+    end
+  end
+  failure.need(has_results, not_found[1] and ("found no program for %s; give the program after "
+    .. "the name of the challenge"):format(not_found[1].entry.task.name), failure.BAD_OPTIONS)
   missing = missing and without_program(missing, not_found, graded)
   last_run.remember_grade(grade.most_urgent(graded))
   for _, result in ipairs(graded) do
@@ -175,7 +197,7 @@ local function conclude(opts, shown, missing)
       interrupted = is_interrupted or nil }), "\n")
   else
     io.stdout:write(summary({ graded = graded, missing = missing, light = shown.light_doubts(),
-      not_run = is_interrupted and not_run or nil }, terminal.style(opts)))
+      no_nodes = no_nodes, not_run = is_interrupted and not_run or nil }, terminal.style(opts)))
   end
   ci.write(opts, { name = "hearsay challenge",
     cases = lists.append(lists.map(graded, show.case), lists.map(not_run, skipped_case)) })

@@ -178,6 +178,7 @@ function diagnosis.conclude(run, message)
   run.reloads = reloads.read(run.world)
   run.dead_tasks = dead_tasks.read(run)
   run.unanswered = unanswered.read(run)
+  run.has_no_handlers = refusals.has_no_handlers(run) or nil
   refusals.collect(run)
   misreads.collect(run)
   explain_floats(run)

@@ -94,6 +94,14 @@ function refusals.describe(of)
   return format.clean(("%s, the first from %s; %s"):format(refusals.summarize(of), of.src, more))
 end
 
+--- Returns whether the first node is a running script that handles no type of message.
+---@param run sim.Run a run whose world has not been closed yet
+---@return boolean
+function refusals.has_no_handlers(run)
+  local is_running, types = pcall(run.world.types, run.world, run.opts.nodes[1])
+  return is_running and not types[1]
+end
+
 --- Adds the incidents "no handler" and "bad field" to a run that has ended, where they apply.
 ---@param run sim.Run
 function refusals.collect(run)

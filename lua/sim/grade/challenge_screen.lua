@@ -12,9 +12,9 @@ local show = require "sim.grade.show"
 local terminal = require "cli.terminal"
 
 ---@class sim.Screen: sim.Listener
----@field finish fun(): sim.Grade[], sim.Entry[], table[] prints the remaining challenges.
----   Returns the grades, the entries that Ctrl-C has left without a grade, and the challenges whose
----   guessed program was no node
+---@field finish fun(): sim.Grade[], sim.Entry[], sim.GradeState[] prints the remaining
+---   challenges. Returns the grades, the entries that Ctrl-C has left without a grade, and the
+---   states whose guessed program was no node
 ---@field light_doubts fun(): sim.Grade[] returns a grade for each of those ungraded entries whose
 ---   trial run, at a tenth of the challenge's rate, passed with a warning
 
@@ -145,10 +145,7 @@ function screen.new(states, opts, has_program, shows_problems)
   function self.ran(state, attempt)
     failure.need(shows_problems or not state.problem, state.problem, state.status)
     local is_next = state == states[printed + 1] and state.is_final and not state.problem
-    if grade.is_wrong_guess(state) then
-      self.note(("%s is no node, since it ends at once without an error"):format(
-        format.clean(state.entry.bin)))
-    elseif not (opts.json or is_next) then
+    if not (opts.json or is_next or grade.is_wrong_guess(state)) then
       local is_later = attempt and attempt.seed ~= opts.seed
       report(state, attempt or state.attempts[1],
         is_later and ("seed %d: "):format(attempt.seed) or state.is_reduced and LIGHT or "")
@@ -175,7 +172,7 @@ function screen.new(states, opts, has_program, shows_problems)
     end
     for _, state in ipairs(states) do
       if grade.is_wrong_guess(state) then
-        table.insert(not_found, state.entry.task)
+        table.insert(not_found, state)
       elseif state.problem or state.attempts[1] then
         table.insert(graded, grade.of(state))
       else

@@ -189,7 +189,7 @@ end
 ---@return boolean
 function grade.is_wrong_guess(state)
   local first = state.attempts[1]
-  return state.entry.is_guess == true and first ~= nil and first.is_no_node == true
+  return state.entry.is_guess == true and first ~= nil and first.why_no_node ~= nil
 end
 
 --- Describes the challenge's official run with Hearsay's own solution as the program.

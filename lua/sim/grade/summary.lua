@@ -14,6 +14,7 @@ local show = require "sim.grade.show"
 ---@class sim.Graded
 ---@field graded sim.Grade[]
 ---@field missing string[]? the challenges for which the user's repository has no program
+---@field no_nodes string[]? a sentence for each guessed file that turned out to be no node
 ---@field not_run sim.Entry[]? the entries without a grade; nil unless Ctrl-C ended the command
 ---@field light sim.Grade[] the warnings that those entries got in their trial runs, at a tenth of
 ---   the challenge's rate
@@ -69,6 +70,9 @@ return function(all, style)
   local page, note = pages.new(style, { margin = 0 }), clone.note()
   page:paragraph(note and "Note: " .. note or "")
   page:paragraph(graded[2] and count(graded) or "")
+  for _, sentence in ipairs(all.no_nodes or {}) do
+    page:paragraph(sentence .. ".")
+  end
   if all.missing and all.missing[1] then
     page:paragraph(("Found no program for %s."):format(table.concat(all.missing, ", ")))
   end

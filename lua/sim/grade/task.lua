@@ -53,7 +53,7 @@ local OVERLOADED = "It failed in real time, but this machine was overloaded. Try
 ---@field has_diverged boolean? true if the nodes' data differ, and not merely their committed
 ---   offsets
 ---@field exit_place string? if a node has exited: "file:line" of its error, or "" without one
----@field is_no_node boolean? true if the program ended with status 0 before it answered `init`
+---@field why_no_node string? the reason why the program is no node at all, if the run shows that
 ---@field has_printed boolean whether a node wrote to its log
 ---@field has_defects boolean
 ---@field is_enough boolean true if more seeds would only repeat this result, for example because a
@@ -158,6 +158,19 @@ local function has_answered(run)
   return run.counts.clients.sent > #run.opts.nodes
 end
 
+-- Returns why a program is no node at all, or nil. A program with an error may be a broken node.
+---@param run sim.Run
+---@return string?
+local function why_no_node(run)
+  if has_answered(run) then
+    return run.has_no_handlers and not finding.first(run.findings, "script error")
+      and "it handles no messages" or nil
+  end
+  local exit = finding.first(run.findings, "exited")
+  return exit and (exit.evidence.problem or {}).is_clean and "it ends at once without an error"
+    or nil
+end
+
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return sim.Account
@@ -183,7 +196,7 @@ local function attempt_of(run, has_fallen_back)
       or account_of(run, decision) }
   local exit = finding.first(run.findings, "exited")
   attempt.exit_place = exit and (((exit.evidence.problem or {}).crash or ""):match("^.-:%d+") or "")
-  attempt.is_no_node = exit and (exit.evidence.problem or {}).is_clean and not has_answered(run)
+  attempt.why_no_node = why_no_node(run)
   attempt.has_printed = lists.find(run.opts.nodes, function(id)
     return run.logs[id] ~= ""
   end) ~= nil

@@ -122,6 +122,7 @@
 ---@field challenge string? the name of the challenge whose limits apply
 ---@field has_recovered true? true if a recovery check has excused the kinds of operations that
 ---   never succeeded in the load
+---@field has_no_handlers true? true if the first node is a script that handles no type of message
 ---@field has_no_read_back true? true if no node answered the last reads of --read-back
 ---@field contents sim.Contents[]? each node's data at the end, with --converge
 ---@field content_reads sim.ContentRead[]? the reads that returned `contents`; they are not stored
