@@ -373,8 +373,9 @@ end
 
 local function explain_shared_offsets(found, page, label, sentence)
   for i, err in ipairs({ table.unpack(found.errs, 1, EXAMPLES) }) do
-    page:row(i == 1 and label or "", say(sentence, err), nil, err, i == 1
-      and events.of_shared_offset(frozen.original(page.run.history), err.key, err.values) or nil)
+    page:row(i == 1 and label or "", say(sentence, err), nil, err, i == 1 and
+      events.of_shared_offset(frozen.original(page.run.history), err.key, err.values, err.offset)
+      or nil)
   end
 end
 

@@ -99,17 +99,46 @@ function events.of_unseen(history, key, message)
       describe_reply(poll.result[key] or {}, send.result)) } }
 end
 
---- Returns the sends of two messages that share an offset, the earlier send first.
+-- Returns the first poll that shows a message at an offset.
+---@param history sim.Operation[]
+---@param key string
+---@param message any
+---@param offset integer
+---@return sim.RowEvent?
+local function poll_event(history, key, message, offset)
+  local poll = lists.find(history, function(op)
+    return op.f == "poll" and op.outcome == "ok" and lists.find(op.result[key] or {}, function(pair)
+      return pair[1] == offset and value.key(pair[2]) == value.key(message)
+    end) ~= nil
+  end)
+  return poll and { time_us = poll.complete_us,
+    text = ("a poll at %s returns message %s at offset %d"):format(poll.node,
+      format.short(message), offset) }
+end
+
+--- Returns the operations that put two messages at one offset, in the order of time. Each message
+--- has its send, and also a poll unless the send was acknowledged with that offset.
 ---@param history sim.Operation[]
 ---@param key string
 ---@param messages any[]
+---@param offset integer
 ---@return sim.RowEvent[]
-function events.of_shared_offset(history, key, messages)
-  local found = lists.map({ messages[1], messages[2] }, function(message)
+function events.of_shared_offset(history, key, messages, offset)
+  local found = {}
+  local function add(event)
+    if event then
+      local earlier = lists.filter(found, function(one) return one.time_us <= event.time_us end)
+      table.insert(found, #earlier + 1, event)
+    end
+  end
+  for _, message in ipairs({ messages[1], messages[2] }) do
     local send = send_of(history, key, message)
-    return send and send_event(send)
-  end)
-  return found[2] and found[2].time_us < found[1].time_us and { found[2], found[1] } or found
+    add(send and send_event(send))
+    if not (send and send.outcome == "ok" and send.result == offset) then
+      add(poll_event(history, key, message, offset))
+    end
+  end
+  return found
 end
 
 return events

@@ -106,8 +106,8 @@ describe("the words on workload kafka", function()
 end)
 
 describe("the timeline of an error of kafka", function()
-  local function texts(find, text, of)
-    return lists.map(find(kafka_history.parse(text), "a", of), function(event)
+  local function texts(find, text, ...)
+    return lists.map(find(kafka_history.parse(text), "a", ...), function(event)
       return event.text
     end)
   end
@@ -132,6 +132,13 @@ describe("the timeline of an error of kafka", function()
   it("has both sends of an offset, also a send without a reply", function()
     assert.same({ "n1 acknowledges message 1 with offset 0",
       "a client sends message 2 to n2, and gets no offset" },
-      texts(kafka_events.of_shared_offset, "n1 send a 1 @0\nn2 send a 2 info", { 2, 1 }))
+      texts(kafka_events.of_shared_offset, "n1 send a 1 @0\nn2 send a 2 info", { 2, 1 }, 0))
+  end)
+
+  it("has the poll that shows a message at another offset than its send got", function()
+    assert.same({ "n1 acknowledges message 1 with offset 1",
+      "n1 acknowledges message 2 with offset 2", "a poll at n2 returns message 2 at offset 1" },
+      texts(kafka_events.of_shared_offset,
+        "n1 send a 1 @1\nn1 send a 2 @2\nn2 poll a 0:1 1:2", { 1, 2 }, 1))
   end)
 end)
