@@ -73,6 +73,17 @@ local function pass_on(value) node.sleep(0.5)
 end]]))
   end)
 
+  it("the calls of a loop, although a short sleep separates its rounds", function()
+    assert.matches("^[%d,]+ ms at n%d, behind several calls of rpc in a row at line 4$", text_of([[
+local queue = {}
+node.on_init(function() node.spawn(function() while true do
+  for i = 1, 50 do node.rpc(node.peers[1], { type = "ping" })
+    while i == 2 and queue[1] do tell(table.remove(queue)) end end
+  node.sleep(0.01)
+end end) end)
+local function pass_on(value) table.insert(queue, value) end]]))
+  end)
+
   it("a message", function()
     assert.matches('until a message "go" arrived$', text_of([[
 local queue = {}

@@ -277,7 +277,8 @@ static int stalled_us(lua_State *L)
  *   "reply", "rpc-timeout" or "condition-timeout". `name` is the type of the message, or the file
  *   of a wait in one of the script's modules. `line` is 0 in the library. `duration_us` is the
  *   period, delay or time-out. `count` waits in a row began at that place, the first at `first_us`
- *   and the last at `began_us` */
+ *   and the last at `began_us`. A loop's previous row of waits there lasted from
+ *   `previous_from_us` to `previous_to_us`; both are 0 if there was none */
 static int wake(lua_State *L)
 {
   static const char *const kinds[WAKE_KINDS] = {[WAKE_MESSAGE] = "message",
@@ -301,6 +302,8 @@ static int wake(lua_State *L)
   set_integer(L, "duration_us", (uint64_t)found->duration_us);
   set_integer(L, "began_us", (uint64_t)found->began_us);
   set_integer(L, "first_us", (uint64_t)found->first_us);
+  set_integer(L, "previous_from_us", (uint64_t)found->previous_from_us);
+  set_integer(L, "previous_to_us", (uint64_t)found->previous_to_us);
   return 1;
 }
 

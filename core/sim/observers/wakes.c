@@ -11,7 +11,8 @@
 /* The wake of a task, or the wake that a timer gives to its tasks. When a new task or timer gets
  * the address of an earlier one, it overwrites that entry. */
 struct kept_wake {
-  struct wake wake;
+  struct wake wake;   /* must be first */
+  struct wake before; /* the task's row of waits before that of `wake` */
   struct kept_wake *next;
 };
 
@@ -57,8 +58,10 @@ static struct wake *wake_at(struct wakes *w, const void *address)
 static void set_wake(struct wakes *w, const void *address, const struct wake *wake)
 {
   struct wake *kept = wake_at(w, address);
-  if (kept != NULL)
-    *kept = wake != NULL ? *wake : (struct wake){0};
+  if (kept == NULL)
+    return;
+  *kept = wake != NULL ? *wake : (struct wake){0};
+  ((struct kept_wake *)kept)->before.kind = WAKE_UNKNOWN;
 }
 
 /* Returns the number that stands for a text in `name`. */
@@ -105,7 +108,7 @@ static lua_Debug waiting_line(const struct wake_watch *watch, lua_State *L)
 static struct wake begin_wait(const struct wake_watch *watch, enum wake_kind kind,
                               const lua_Debug *at, int64_t duration_us)
 {
-  struct wake wake = {kind, 0, 0, 1, duration_us, *watch->now_us, *watch->now_us};
+  struct wake wake = {kind, 0, 0, 1, duration_us, *watch->now_us, *watch->now_us, 0, 0};
   if (at->currentline < 0)
     return (struct wake){0};
   if (is_in_script(watch, at)) {
@@ -137,6 +140,13 @@ static void task_follows(struct wait_observer *self, const struct task *t)
   set_wake(w, t, running != NULL ? wake_of_task(w, running) : NULL);
 }
 
+/* Returns whether the wait `next` is of the same kind as `earlier`, and at the same line. */
+static int is_same_place(const struct wake *earlier, const struct wake *next)
+{
+  const enum wake_kind kind = earlier->kind == WAKE_RPC_TIME_OUT ? WAKE_REPLY : earlier->kind;
+  return kind == next->kind && earlier->line == next->line && earlier->name == next->name;
+}
+
 static void task_waits(struct wait_observer *self, const struct task *t, enum wait_kind kind,
                        int64_t duration_us)
 {
@@ -149,10 +159,18 @@ static void task_waits(struct wait_observer *self, const struct task *t, enum wa
   const struct wake_watch *watch = (struct wake_watch *)self;
   const lua_Debug at = waiting_line(watch, t->co);
   struct wake wake = begin_wait(watch, endings[kind], &at, duration_us);
-  const enum wake_kind last_kind = last->kind == WAKE_RPC_TIME_OUT ? WAKE_REPLY : last->kind;
-  if (last_kind == wake.kind && last->line == wake.line && last->name == wake.name) {
+  struct wake *before = &((struct kept_wake *)last)->before;
+  if (is_same_place(last, &wake)) {
     wake.count = last->count + 1;
     wake.first_us = last->first_us;
+    wake.previous_from_us = last->previous_from_us;
+    wake.previous_to_us = last->previous_to_us;
+  } else {
+    if (is_same_place(before, &wake)) {
+      wake.previous_from_us = before->first_us;
+      wake.previous_to_us = last->first_us;
+    }
+    *before = *last;
   }
   *last = wake;
 }

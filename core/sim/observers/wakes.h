@@ -34,6 +34,9 @@ struct wake {
   int64_t duration_us; /* the period, the delay or the time-out */
   int64_t began_us;    /* when the last of those waits began */
   int64_t first_us;    /* when the first began */
+  /* If a loop has come back to this place after waiting at one other place, these say when its
+   * previous row of waits here began and ended. Otherwise both are 0. */
+  int64_t previous_from_us, previous_to_us;
 };
 
 /* A zeroed struct is valid and empty. All fields are private. */

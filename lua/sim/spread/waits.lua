@@ -36,8 +36,12 @@ function waits.in_sender(node, got_us, waited_us, wake)
   wait.line = wake.line > 0 and wake.line or nil
   wait.file = wake.name and wake.name:match("[^/]*$")
   wait["set-ms"] = wake.duration_us / 1000
-  wait["earlier-ms"] = math.max(0, wake.first_us - got_us) / 1000
-  if wake.count > 1 and wake.began_us > got_us then
+  -- In a loop, the value may also have sat through the previous row of waits at the same line.
+  local previous_us = math.max(0, wake.previous_to_us - math.max(wake.previous_from_us, got_us))
+  wait["earlier-ms"] = math.max(0, wake.first_us - got_us - previous_us) / 1000
+  if previous_us > 0 then
+    wait["in-a-row"] = true
+  elseif wake.count > 1 and wake.began_us > got_us then
     -- If the row began before the value came, we do not know how many of its waits the value saw.
     wait["in-a-row"], wait.count = true, wake.first_us >= got_us and wake.count or nil
   end

@@ -422,7 +422,7 @@ function a_world:stalled_us(from, to, got_us, sent_us) end
 
 ---Returns what had woken the task of a script that sent a message.
 ---@param id integer the message's id, see `trace`
----@return table? # nil if that is unknown. `kind` is "message", "periodic-timer", "timer", "sleep", "reply", "rpc-timeout" or "condition-timeout". `name` is the type of the message, or the file of a wait in one of the script's modules. `line` is 0 in the library. `duration_us` is the period, delay or time-out. `count` waits in a row began at that place, the first at `first_us` and the last at `began_us`
+---@return table? # nil if that is unknown. `kind` is "message", "periodic-timer", "timer", "sleep", "reply", "rpc-timeout" or "condition-timeout". `name` is the type of the message, or the file of a wait in one of the script's modules. `line` is 0 in the library. `duration_us` is the period, delay or time-out. `count` waits in a row began at that place, the first at `first_us` and the last at `began_us`. A loop's previous row of waits there lasted from `previous_from_us` to `previous_to_us`; both are 0 if there was none
 function a_world:wake(id) end
 
 ---Counts the messages between servers so far by type, in no particular order. Each row has:
