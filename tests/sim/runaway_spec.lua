@@ -173,6 +173,8 @@ describe("a message storm", function()
     local reply = '{"dest":"n1","body":{"type":"ack","in_reply_to":1}}'
     assert.matches([[67%% error and 33%% ack. The nodes answer each other's errors %("unknown]],
       explain({ wrong, reply, wrong }))
+    assert.matches('33%% share. One of the errors says "unknown type".$',
+      explain({ wrong, '{"dest":"n0","body":{"type":"share","msg_id":1}}', wrong }))
     assert.matches("answer each other's replies", explain({ reply }))
     assert.matches("go to a service", explain({ '{"dest":"lin-kv","body":{"type":"cas"}}' }))
   end)

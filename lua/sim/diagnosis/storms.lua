@@ -67,6 +67,12 @@ local function detail(lines, commonest, timeouts, service_names)
     return "They go to a service."
   elseif are_most('"type": *"error"') then
     local text = commonest.line:match('"text": *("[^"]*")')
+    local has_requests = lists.find(lines, function(line)
+      return not (is_reply(line) or line:find('"type": *"error"'))
+    end)
+    if has_requests then -- the errors may simply answer those requests
+      return text and ("One of the errors says %s."):format(text)
+    end
     return ("The nodes answer each other's errors%s with errors. A message that has in_reply_to "
       .. "must get no reply."):format(text and " (" .. text .. ")" or "")
   elseif #lists.filter(lines, is_reply) == #lines then
