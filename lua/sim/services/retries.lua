@@ -5,6 +5,7 @@
 local floods = require "sim.services.floods"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
+local sorted = require "hearsay.sorted"
 local value = require "sim.base.value"
 
 local retries = {}
@@ -34,16 +35,34 @@ end
 ---@param note sim.Note
 ---@param src string
 ---@param dest string
----@param body table the body of the request
+---@param bodies table[] the requests that the node repeats, which all get the same error
 ---@param reply table
-local function report(note, src, dest, body, reply)
+local function report(note, src, dest, bodies, reply)
+  local types = lists.map(bodies, function(body) return format.cut(tostring(body.type), QUOTED) end)
   local why = format.cut(tostring(reply.text or "no text"), QUOTED)
   note({ kind = "endless retries", node = src,
     text = ("it sent %s to %s thousands of times, without a pause, and got error %s (%s). To "
       .. "keep the run short, the simulator then delayed each such error by up to %g s"):format(
-      without_id(body), dest, value.text(reply.code), why, DELAY),
+      format.join(lists.map(bodies, without_id), " and "), dest, value.text(reply.code), why,
+      DELAY),
     summary = format.clean(("%s retries a failing %s without a pause (%s)"):format(src,
-      format.cut(tostring(body.type), QUOTED), why)) })
+      format.join(types, " and "), why)) })
+end
+
+-- Returns a request of each type that fails again and again like that of `streak`: at the same node
+-- and key, with the same error. A loop of a read and a cas has two, and either may be the mistake.
+---@param streaks table<string, table>
+---@param streak table
+---@return table[] bodies in the order of their types
+local function failing_alike(streaks, streak)
+  local by_type = { [streak.body.type] = streak.body }
+  for _, key in ipairs(sorted.keys(streaks)) do
+    local other = streaks[key]
+    if other.target == streak.target and other.code == streak.code then
+      by_type[other.body.type] = by_type[other.body.type] or other.body
+    end
+  end
+  return lists.map(sorted.keys(by_type), function(name) return by_type[name] end)
 end
 
 --- Returns a function to call with each error reply of a service. It returns the seconds by which
@@ -72,9 +91,10 @@ function retries.watch(world, note)
     local now_us, asked = world:now_us(), world:counts().clients.sent // 2
     streak.is_endless = streak.at_us and now_us - streak.at_us < WITHIN_US
       and (asked - streak.asked) * PER_REQUEST < MANY
-    streak.at_us, streak.asked = now_us, asked
+    streak.at_us, streak.asked, streak.body, streak.code = now_us, asked, body, reply.code
+    streak.target = ("%s %s %s"):format(service, src, value.text(body.key))
     if streak.is_endless then
-      report(note, src, service, body, reply)
+      report(note, src, service, failing_alike(streaks, streak), reply)
     end
     return nil
   end
@@ -138,7 +158,7 @@ function retries.watch_peers(world, note, nodes)
       is_slow[link] = is_slow[link] or pcall(slow_down, world, err.src, err.dest)
     end
     if request then
-      report(note, request.src, request.dest, request.body, errors[1].body)
+      report(note, request.src, request.dest, { request.body }, errors[1].body)
     end
     if sent >= SAMPLED or not is_quick then
       before, before_us = now, world:now_us()

@@ -45,6 +45,16 @@ describe("the cause of a failure is", function()
     assert.matches('{"from":0,"key":"c","to":1,"type":"cas"} to seq-kv', out, 1, true)
   end)
 
+  it("both requests of a loop that reads a key and fails to create it", function()
+    sh:write("create.lua", [[
+      local node, store = require "hearsay", require("hearsay.kv").lin
+      node.on("generate", function()
+        repeat until store:cas("next", store:read("next", 0), 1)
+      end)]])
+    assert.matches("retries a failing cas and read without a pause %(key does not",
+      (sim("test create.lua -w unique-ids --node-count 1 --time-limit 3")))
+  end)
+
   it("a request that a program retries at another node", function()
     sh:write("peer.lua", [[
       local node = require "hearsay"
