@@ -76,6 +76,15 @@ describe("a request without a reply", function()
     assert.matches('No reply: 5 "echo" requests .* handler at %S+:2 returned nothing each', text)
   end)
 
+  it("is blamed on the fault first, if the handler has passed it on during a partition", function()
+    local text = said(bench.run([[
+      node.on("echo", function(msg) node.send(node.peers[1], { type = "copy", of = msg }) end)
+      node.on("copy", function(msg) node.send(msg.src, { type = "copied", of = msg.body.of }) end)
+      node.on("copied", function(msg) node.reply(msg.body.of, { type = "echo_ok" }) end)
+    ]], "-w echo --node-count 2 --time-limit 1 --faults partition:n0@0-12"))
+    assert.matches("No echo: [^\n]* cut off .*No reply: ", text)
+  end)
+
   for fault, verb in pairs({ kill = "killed", pause = "paused" }) do
     it("is blamed on the nemesis that " .. verb .. " the node", function()
       local text = said(bench.run(ECHO,

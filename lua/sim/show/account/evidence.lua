@@ -67,7 +67,8 @@ local function add_silences(run, severity, add)
 end
 
 -- Adds a row for each handler that never replies. If that is why the run fails, the row takes the
--- place of the first failed operation, whose time-out might be blamed on a fault.
+-- place of the first failed operation, whose time-out might be blamed on a fault. If all
+-- requests came during faults, the handler may have meant to reply later, so the row is a remark.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@param add sim.AddRow
@@ -79,9 +80,13 @@ local function add_unanswered(run, decision, add)
       return decision.policy[found.code] ~= "VALID"
         and workloads.message(run.workload, found.location) == of.type
     end)
-    add("No reply", failed and "error" or "warning", unanswered.describe(of),
-      { kind = "no reply", code = failed and failed.code })
     types[of.type] = unanswered.is_without_faults(run, of)
+    if failed and not types[of.type] then
+      add("No reply", "remark", unanswered.describe(of), { code = failed.code })
+    else
+      add("No reply", failed and "error" or "warning", unanswered.describe(of),
+        { kind = "no reply", code = failed and failed.code })
+    end
   end
   return types
 end
