@@ -1,16 +1,14 @@
 #include "sim/network/network.h"
 
 #include "base/hash.h"
+#include "sim/network/journal.h"
+#include "sim/network/latency.h"
+#include "sim/network/network_faults.h"
 #include "sim/observers/traffic.h"
-#include "wire/json_write.h"
 
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
-
-enum { JOURNAL_BYTES = 40 << 20 }; /* the limit of the journal */
-
-enum { LONG_LINE_BYTES = 2000 };
 
 /* All nodes get the same topology at once, so the long lines of clients share equal bodies. */
 struct long_body {
@@ -150,117 +148,12 @@ struct endpoint *network_add(struct network *n, enum endpoint_kind kind, struct 
   return e;
 }
 
-/* --- cuts -------------------------------------------------------- */
-
-/* The key of a link in the map of cuts, whose values count the cuts. */
-static uint64_t link_of(const struct endpoint *receiver, const struct endpoint *sender)
-{
-  return (uint64_t)receiver->index << 32 | sender->index;
-}
-
-int network_cut(struct network *n, const struct endpoint *receiver, const struct endpoint *sender)
-{
-  uint64_t link = link_of(receiver, sender);
-  return map_set(&n->cuts, link, (void *)((uintptr_t)map_get(&n->cuts, link) + 1));
-}
-
-void network_mend(struct network *n, const struct endpoint *receiver, const struct endpoint *sender)
-{
-  uint64_t link = link_of(receiver, sender);
-  uintptr_t count = (uintptr_t)map_remove(&n->cuts, link);
-  if (count > 1)
-    (void)map_set(&n->cuts, link, (void *)(count - 1)); /* there is room */
-}
-
-uint64_t network_cut_losses(const struct endpoint *receiver, const struct endpoint *sender)
-{
-  return (uintptr_t)map_get(&receiver->network->cut_losses, link_of(receiver, sender));
-}
-
-static int is_spared(const struct endpoint *a, const struct endpoint *b)
-{
-  return a->is_spared && b->is_spared;
-}
-
-/* Returns whether a cut or a wall loses a message, and counts it. Out of memory costs the count. */
-static int is_cut(const struct endpoint *receiver, const struct endpoint *sender)
-{
-  if (is_spared(receiver, sender))
-    return 0;
-  struct network *n = receiver->network;
-  const uint64_t link = link_of(receiver, sender);
-  const int has_cut = n->cuts.count > 0 && map_get(&n->cuts, link) != NULL;
-  if (has_cut)
-    (void)map_set(&n->cut_losses, link, (void *)((uintptr_t)map_get(&n->cut_losses, link) + 1));
-  return (n->walls.newest != NULL && walls_block(&n->walls, receiver->index, sender->index)) ||
-         has_cut;
-}
-
-void network_heal(struct network *n)
-{
-  map_free(&n->cuts);
-  walls_free(&n->walls);
-}
-
 /* --- messages -------------------------------------------------- */
 
 static struct network_counts *counts_for(struct network *n, const struct endpoint *a,
                                          const struct endpoint *b)
 {
   return a->kind == ENDPOINT_CLIENT || b->kind == ENDPOINT_CLIENT ? &n->clients : &n->servers;
-}
-
-static int is_long_request(const struct endpoint *src, struct slice line)
-{
-  return line.length > LONG_LINE_BYTES && src->kind == ENDPOINT_CLIENT;
-}
-
-/* Writes a line to the journal. A server's segment ends with its data: see supervisor/net/segment.h. */
-static void record_line(struct network *n, const struct endpoint *src, struct slice line)
-{
-  const struct slice after_data = SLICE("\"}}"); /* the cut must come before it */
-  const int is_cut = n->options.has_servers && !n->has_whole_journal &&
-                     src->kind == ENDPOINT_NODE &&
-                     line.length > LONG_LINE_BYTES + after_data.length;
-  if (is_cut)
-    line.length = LONG_LINE_BYTES;
-  while (is_cut && line.data[line.length - 1] == '\\')
-    line.length--;
-  (void)bytes_append_slice(n->journal, line);
-  if (is_cut)
-    (void)bytes_append_slice(n->journal, SLICE("\",\"is_cut\":true}}"));
-}
-
-/* The journal notes how long a message waits for its sender's link, from this duration on. */
-enum { LONG_QUEUE_US = 100000 };
-
-static void record(struct network *n, const char *what, uint64_t id, const struct endpoint *src,
-                   struct slice line, int64_t queued_us)
-{
-  n->fingerprint = hash_u64(n->fingerprint ^ (uint64_t)n->schedule->now_us ^ id << 32);
-  if (n->journal == NULL || (n->options.is_large && is_long_request(src, line)))
-    return;
-  if (n->journal->length > JOURNAL_BYTES) {
-    if (n->journal_full_us == 0)
-      n->journal_full_us = n->schedule->now_us;
-    return;
-  }
-  if (id >= n->journaled_ids)
-    n->journaled_ids = id + 1;
-  /* Out of memory is not an error here: an incomplete journal is better than none. */
-  (void)bytes_append_slice(n->journal, SLICE("{\"time\":"));
-  (void)json_write_int(n->journal, n->schedule->now_us);
-  (void)bytes_append_slice(n->journal, SLICE(",\"event\":\""));
-  (void)bytes_append_slice(n->journal, slice_of(what));
-  (void)bytes_append_slice(n->journal, SLICE("\",\"id\":"));
-  (void)json_write_int(n->journal, (int64_t)id);
-  if (queued_us >= LONG_QUEUE_US) {
-    (void)bytes_append_slice(n->journal, SLICE(",\"queued\":"));
-    (void)json_write_int(n->journal, queued_us);
-  }
-  (void)bytes_append_slice(n->journal, SLICE(",\"message\":"));
-  record_line(n, src, line);
-  (void)bytes_append(n->journal, "}\n", 2);
 }
 
 /* Whether a message was still in its sender's queue when the sender was killed. */
@@ -291,7 +184,7 @@ static enum drop_reason closed_reason(const struct endpoint *dest)
 /* Returns why a message that its receiver takes up now is dropped, if it is. */
 static enum drop_reason why_refused(const struct endpoint *dest, const struct message *m)
 {
-  if (is_cut(dest, m->src))
+  if (network_is_cut(dest, m->src))
     return DROP_PARTITION;
   if (dest->is_closed)
     return closed_reason(dest);
@@ -336,7 +229,7 @@ static void wait_for_next(struct endpoint *dest)
 static int is_intercepted(const struct endpoint *dest, const struct message *m, struct slice line)
 {
   struct network *n = dest->network;
-  if (n->intercept == NULL || is_spared(m->src, dest))
+  if (n->intercept == NULL || network_is_spared(m->src, dest))
     return 0;
   const enum interception outcome = n->intercept(n->intercept_ctx, m->src, dest, m->id, line);
   const struct transit transit = transit_of(m, dest);
@@ -411,7 +304,7 @@ static void arrive(struct event *self)
   const struct slice line = m != NULL && !dest->is_closed ? line_of(n, m) : (struct slice){0};
   if (line.data != NULL && !is_intercepted(dest, m, line)) {
     counts_for(n, m->src, dest)->received++;
-    record(n, "recv", m->id, m->src, line, 0);
+    journal_record(n, "recv", m->id, m->src, line, 0);
     if (n->traffic != NULL)
       measure_arrival(n, m, dest, line);
     n->delivered_id = m->id;
@@ -486,99 +379,6 @@ void network_set_bandwidth(struct endpoint *e, double bytes_per_us)
   }
 }
 
-int64_t latency_draw_us(const struct latency *l, struct rng *random)
-{
-  double mean = (double)l->mean_us;
-  switch (l->kind) {
-  case LATENCY_UNIFORM:
-    return (int64_t)(rng_unit(random) * 2 * mean);
-  case LATENCY_EXPONENTIAL:
-    return (int64_t)(-log(1 - rng_unit(random)) * mean);
-  case LATENCY_CONSTANT:
-    break;
-  }
-  return l->mean_us;
-}
-
-/* Draws whether a fault hits this message. */
-static int strikes(struct network *n, enum network_fault fault)
-{
-  if (n->faults[fault] <= 0 || rng_unit(&n->fault_random[fault]) >= n->faults[fault])
-    return 0;
-  n->struck[fault]++;
-  return 1;
-}
-
-/* Whether a fault that has only some links is on between two endpoints. It counts a message. */
-static int is_weak(enum network_fault fault, const struct endpoint *src,
-                   const struct endpoint *dest)
-{
-  return src != dest && walls_block(&src->network->weak[fault], dest->index, src->index);
-}
-
-/* Returns when a new message leaves its sender's pipe. Messages keep their order in the pipe.
- * Between nodes it stalls now and then, like a process that waits for a processor; many races need
- * that. A stall at a service would hold up all nodes, for longer than in Maelstrom. */
-static int64_t pass_pipe(struct network *n, struct endpoint *src, int is_nodes)
-{
-  const double stalls = 0.02, long_part = 20, short_part = (1 - stalls * long_part) / (1 - stalls);
-  const double part = !is_nodes ? 1 : rng_unit(&n->pipe_random) < stalls ? long_part : short_part;
-  const struct latency l = {LATENCY_UNIFORM, (int64_t)((double)n->options.pipe_us * part)};
-  const int64_t at_us = n->schedule->now_us + latency_draw_us(&l, &n->pipe_random);
-  if (at_us > src->piped_us)
-    src->piped_us = at_us;
-  return src->piped_us;
-}
-
-/* A spike multiplies a mean latency of at least this, since ten times zero would be no fault. */
-enum { SPIKE_BASE_US = 10000 };
-
-/* Returns the arrival time of a new message between servers, faults included. */
-static int64_t due_us(struct network *n, struct endpoint *src, const struct endpoint *dest,
-                      int64_t left_us)
-{
-  const int is_nodes = src->kind == ENDPOINT_NODE && dest->kind == ENDPOINT_NODE;
-  if (n->is_fast)
-    return pass_pipe(n, src, is_nodes);
-  const int is_exposed = !is_spared(src, dest);
-  const int64_t link_us =
-    links_latency_us(&n->links, links_key(src->index, dest->index), &src->uplink, &dest->uplink);
-  const double stretch = 10, least = 100000;
-  double us = (double)(link_us >= 0 ? link_us : latency_draw_us(&n->options.latency, &n->random));
-  us += (double)links_jitter_us(&n->links);
-  const int is_spiked = is_exposed && is_weak(NETWORK_SPIKE, src, dest);
-  const double spike = is_spiked ? n->weak_faults[NETWORK_SPIKE] : n->faults[NETWORK_SPIKE];
-  if (spike > 0 && is_exposed) {
-    const double missing = fmax(0, (double)(SPIKE_BASE_US - n->options.latency.mean_us));
-    us = (us + missing) * (1 + spike);
-    n->struck[NETWORK_SPIKE]++;
-  }
-  if (is_exposed && strikes(n, NETWORK_REORDER)) {
-    double most = (double)(link_us >= 0 ? link_us : n->options.latency.mean_us) * stretch;
-    us += rng_unit(&n->fault_random[NETWORK_REORDER]) * fmax(most, least);
-  }
-  const int64_t arrival_us = left_us + (int64_t)us;
-  const int64_t least_us = pass_pipe(n, src, is_nodes);
-  return arrival_us > least_us ? arrival_us : least_us;
-}
-
-/* The same for a message from or to a client. Its delay depends only on its sender and its time, so
- * it stays when the shrinker takes other requests away. */
-static int64_t client_due_us(struct endpoint *src, const struct endpoint *dest)
-{
-  const int64_t now_us = src->network->schedule->now_us;
-  if (src->delay_us == 0 || dest->kind != ENDPOINT_NODE)
-    return now_us;
-  struct rng random;
-  const uint64_t lot = hash_u64((uint64_t)now_us / 1000) + src->index;
-  rng_init(&random, src->network->options.seed ^ lot, "client latency");
-  const int64_t at_us =
-    now_us + latency_draw_us(&(struct latency){LATENCY_EXPONENTIAL, src->delay_us}, &random);
-  if (at_us > src->piped_us)
-    src->piped_us = at_us;
-  return src->piped_us;
-}
-
 /* Takes the body off the end of a line. Returns a shared copy of it, or NULL if it stays there. */
 static struct long_body *share_body(struct network *n, struct slice *line)
 {
@@ -604,7 +404,8 @@ static struct long_body *share_body(struct network *n, struct slice *line)
 static int put(struct endpoint *src, struct endpoint *dest, uint64_t id, struct slice line,
                struct sending sending, int64_t due_us)
 {
-  struct long_body *body = is_long_request(src, line) ? share_body(src->network, &line) : NULL;
+  struct long_body *body =
+    journal_is_long_request(src, line) ? share_body(src->network, &line) : NULL;
   struct message *m = malloc(sizeof *m + line.length);
   if (m == NULL) {
     release_body(body);
@@ -655,30 +456,6 @@ static struct sending depart(struct endpoint *src, const struct endpoint *dest, 
   return (struct sending){now_us, began_us, left_us, bytes, hops};
 }
 
-/* Draws whether a fault of random loss takes a message between servers. */
-static int is_lost_by_fault(struct network *n, const struct endpoint *src,
-                            const struct endpoint *dest)
-{
-  const int is_peers = (src->kind == ENDPOINT_NODE || src->is_outside) &&
-                       (dest->kind == ENDPOINT_NODE || dest->is_outside);
-  if (n->weak[NETWORK_LOSS].newest != NULL &&
-      rng_unit(&n->fault_random[NETWORK_LOSS]) < n->weak_faults[NETWORK_LOSS] &&
-      is_weak(NETWORK_LOSS, src, dest))
-    return 1;
-  return strikes(n, NETWORK_LOSS) || (is_peers && strikes(n, NETWORK_PEER_LOSS));
-}
-
-/* Draws whether a message between servers is lost at random, and returns the reason. */
-static enum drop_reason draw_loss(struct network *n, const struct endpoint *src,
-                                  const struct endpoint *dest)
-{
-  if (n->is_fast)
-    return DROP_NONE;
-  if (!is_spared(src, dest) && is_lost_by_fault(n, src, dest))
-    return DROP_LOSS_FAULT;
-  return links_lose(&n->links) ? DROP_NETWORK_LOSS : DROP_NONE;
-}
-
 int network_send(struct network *n, struct endpoint *src, struct endpoint *dest, struct slice line)
 {
   if (line.length > 0 && line.data[line.length - 1] == '\n')
@@ -698,19 +475,19 @@ int network_send(struct network *n, struct endpoint *src, struct endpoint *dest,
   /* The journal has the message first, since `put` may drop it at once. */
   const uint64_t id = n->next_message_id++;
   n->fingerprint = hash_bytes(line.data, line.length, n->fingerprint ^ dest->index);
-  record(n, "send", id, src, line, sending.began_us - now_us);
-  const enum drop_reason loss = is_clients ? DROP_NONE : draw_loss(n, src, dest);
+  journal_record(n, "send", id, src, line, sending.began_us - now_us);
+  const enum drop_reason loss = is_clients ? DROP_NONE : network_draw_loss(n, src, dest);
   if (loss != DROP_NONE) {
     note_drop(n, (struct transit){id, src->place, dest->place, sending.bytes, now_us}, loss);
   } else {
     const int64_t at_us =
-      is_clients ? client_due_us(src, dest) : due_us(n, src, dest, sending.left_us);
+      is_clients ? latency_client_due_us(src, dest) : latency_due_us(n, src, dest, sending.left_us);
     if (put(src, dest, id, line, sending, at_us) != 0)
       return -1;
   }
   /* Without memory there is no duplicate. */
-  if (is_nodes && !is_spared(src, dest) && strikes(n, NETWORK_DUPLICATE))
-    (void)put(src, dest, id, line, sending, due_us(n, src, dest, sending.left_us));
+  if (is_nodes && !network_is_spared(src, dest) && network_draw_fault(n, NETWORK_DUPLICATE))
+    (void)put(src, dest, id, line, sending, latency_due_us(n, src, dest, sending.left_us));
   counts_for(n, src, dest)->sent++;
   return 0;
 }
