@@ -100,9 +100,9 @@ local flow = {}
 local own_limit = DEFAULT_LIMIT
 local is_logged = {} -- the warnings that were already logged, as a set
 
---- Returns the max bytes of items in one message; a larger item is sent alone. The limit is 64 KiB,
---- or a sixteenth of the transport's longest line if that is less. The longest line is
---- `max_payload` with NATS, and `--max-line` in the simulator.
+--- Returns the max bytes of items in one message; a larger item is sent alone. The limit is 64 KiB
+--- (see `flow.set_limit`), or a sixteenth of the transport's longest line if that is less. The
+--- longest line is `max_payload` with NATS, and `--max-line` in the simulator.
 ---@return integer
 function flow.limit()
   return math.max(1, math.min(own_limit, (dispatch.max_line or DEFAULT_LINE) // 16))

@@ -99,8 +99,9 @@ end
 
 --- Returns a function that keeps the fields `neighbours` and `neighbors` of a gossip object equal,
 --- by copying the field that was set to the other field. If the policy's methods use both
---- spellings, they mean different things, so nothing is copied. `neighbors` is written only if the
---- script or the policy mentions that spelling alone, since it may be a field for something else.
+--- spellings, they mean different things, so nothing is copied. Other code may use a field
+--- `neighbors` for something else. So that field is written only if the script or the policy
+--- mentions `neighbors`, and does not mention `neighbours` beside it.
 ---@param spread table
 ---@param policy table a policy that the user wrote
 ---@return function

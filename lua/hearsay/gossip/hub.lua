@@ -14,7 +14,8 @@
 --            |                             |           the next up arrives one window later
 --
 -- Each message carries the new values and confirms what has arrived (hearsay.gossip.link), so the
--- next round shows what was lost. A leaf without new values confirms every third round.
+-- next round shows what was lost. A leaf without new values waits up to three windows before it
+-- confirms what it has received.
 --
 -- Invariants:
 --
@@ -33,8 +34,8 @@
 -- - `setup` has the options and the state, and sends plain batches on a graph that is no star.
 --
 -- Cost: at most 2(n-1) messages a window, however many values there are, and none when nothing is
--- new; `hurry` times as many while nodes are late. A value reaches every node within the window
--- and two hops, plus any delay on its way.
+-- new; `hurry` times as many while nodes are late. Retries and probes of a silent peer come on top.
+-- A value reaches every node within the window and two hops, plus any delay on its way.
 --
 -- Survives loss, partitions, pauses and restarts. Idle leaves do not notice that their hub is gone,
 -- so the next value takes twice the timeout and a few windows longer. If a node cannot hear any

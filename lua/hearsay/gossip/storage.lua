@@ -8,7 +8,7 @@ local storage = {}
 --- Wraps the object that a policy's `start` returned, so that `add` writes each value to disk
 --- first. Values loaded from the disk are normally added and gossiped like new values. If the
 --- policy has `repairs` set, its links first compare sets with their peers, and send only what is
---- missing.
+--- missing. A link may skip the comparison for a small set.
 ---@param spread table
 ---@param policy table
 ---@return table

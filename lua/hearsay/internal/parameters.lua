@@ -71,8 +71,9 @@ function parameters.without_data(arguments)
 end
 
 --- Returns the defaults, overridden by the arguments. Raises an error for an invalid argument.
----@param defaults table<string, any> a default that is a list gives the allowed values, of which
----   the first is the default. For any other table or a function, the argument is taken as a string
+---@param defaults table<string, any> each parameter's default. A list gives the allowed values,
+---   and the first applies if there is no argument. If the default is another table or a function,
+---   the argument is taken as a string
 ---@param arguments string[]
 ---@param rename? fun(name: string?): string|false|nil maps an unknown name to a known one, or to
 ---   false to ignore the argument

@@ -17,8 +17,8 @@ local MIN_INTERVAL = 20 -- the minimum seconds between two comparisons
 local BYTES_A_SECOND = 100000 -- the average rate of hashing, which takes at most about 1% of a core
 local IDLE_FACTOR = 10 -- the interval is this much longer while the log is idle and all agree
 local STEP_BYTES = 512 << 10 -- bytes to hash between two pauses, the same as for a snapshot
--- A long pause is blamed on the encoding of a raft.map only if the encoded part has more bytes than
--- this.
+-- If the node stalls while it encodes a part of a raft.map, the log blames that part only if it has
+-- more bytes than this.
 local LARGE_PART = 2 << 20
 local PAUSE = 0.001 -- seconds between two steps
 
@@ -239,8 +239,8 @@ local function begin(self, peers)
   end
 end
 
---- Reports whether the hashes received so far agree. On the leader, it also begins the next
---- comparison when that is due. Call it periodically.
+--- Updates `difference` from the hashes received so far, and logs any change. On the leader, it
+--- also begins the next comparison when that is due. Call it periodically.
 function Comparison:poll()
   local groups, replication = groups_of(self.hashes), self.server.replication
   if groups[2] then

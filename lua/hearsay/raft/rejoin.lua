@@ -36,7 +36,8 @@
 --
 -- Special cases:
 --
--- - If every reply has term 0, the group is new, and the server joins after one survey.
+-- - If every reply has term 0, the group is new, and the server joins after one survey. So a new
+--   group elects its first leader only once all its servers run.
 -- - If a majority of the servers have not recovered, committed entries may be lost. The server then
 --   logs a warning for the operator, and repeats the survey instead of joining.
 -- - A disk that was restored from a backup may also lack acknowledged entries: see Rejoin:check.
@@ -251,9 +252,9 @@ function Rejoin:wait()
 end
 
 --- Detects a disk that was restored from a backup. The follower calls this for the leader's
---- appends. If the log ends before an entry that this server has acknowledged, the server has lost
---- data. It then stops voting and rejoins the group, as it would with an empty disk. For any server
---- that has yet to join, this call also starts the survey of its peers.
+--- appends. If the log of a recovered server ends before an entry that the server has acknowledged,
+--- it has lost data. It then stops voting and rejoins the group, as it would with an empty disk.
+--- For any server that has yet to join, this call also starts the survey of its peers.
 ---@param leader string
 ---@param stored integer the last index that this server has acknowledged, according to the leader
 function Rejoin:check(leader, stored)

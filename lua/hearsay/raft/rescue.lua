@@ -86,7 +86,8 @@ local function save(self)
     local ok, why = pcall(copies.write, "snapshot " .. found.index,
       log.snapshots:pieces_of(log.snapshot))
     if not ok then
-      -- Clearing `script` makes the next start repeat the check and the backup.
+      -- Clearing `script` makes the next start repeat the check and the backup, unless a newer
+      -- snapshot has replaced this one by then.
       found.failure, checked.script = tostring(why), nil
     end
     node.log("hearsay: warning raft: %s", describe(found))

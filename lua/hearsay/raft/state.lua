@@ -95,7 +95,7 @@ end
 -- Compares the results of two calls of `save`, and finds the tables that are the same object at the
 -- same path in both. Such tables belong to the script's live state, because `save` did not build
 -- them anew. Returns two sums of hashes: one over the paths of these tables, and one over their
--- contents.
+-- contents. The search follows only string keys, and at most MAX_DEPTH of them.
 ---@param a any
 ---@param b any
 ---@param path string

@@ -63,9 +63,9 @@
 ---@class hearsay.flow
 local flow = {}
 
----Returns the max bytes of items in one message; a larger item is sent alone. The limit is 64 KiB,
----or a sixteenth of the transport's longest line if that is less. The longest line is
----`max_payload` with NATS, and `--max-line` in the simulator.
+---Returns the max bytes of items in one message; a larger item is sent alone. The limit is 64 KiB
+---(see `flow.set_limit`), or a sixteenth of the transport's longest line if that is less. The
+---longest line is `max_payload` with NATS, and `--max-line` in the simulator.
 ---@return integer
 function flow.limit() end
 

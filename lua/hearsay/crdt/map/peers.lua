@@ -2,7 +2,8 @@
 ---
 --- A node gives each peer a random *token*, and accepts only deltas that carry this token. It picks
 --- a new token whenever the peer may overestimate its version vector: at startup, after it has
---- discarded a delta, and when it forgets a past incarnation of a node (a "life").
+--- discarded a delta or may have lost one (see `catch_up`), and when it forgets a past incarnation
+--- of a node (a "life").
 ---
 --- An old copy of a disk may lack removals by incarnations that the other nodes have forgotten, and
 --- no version vector reveals this. So a node *audits* its cells by comparing them with a full
@@ -120,7 +121,8 @@ function map_peers.is_audit_due(self, peer)
   return peer.is_current and node.now() >= self.audit_at + (peer.is_audited and AUDIT_PATIENCE or 0)
 end
 
--- Records that our cells were compared with the peer's. If an audit was due, schedules the next.
+-- Call this when our cells were compared with the peer's. If an audit was due, records it and
+-- schedules the next.
 ---@param self hearsay.crdt.map.peers.Sync
 ---@param peer hearsay.crdt.map.peers.Peer
 function map_peers.note_audit(self, peer)

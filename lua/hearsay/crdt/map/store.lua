@@ -15,7 +15,7 @@
 ---     as the cell has lived here. Other nodes may still have the cell, and must not mistake its
 ---     absence for a removal.
 ---
---- `insert` and `delete` allocate memory and call functions only before or after they update the
+--- `insert` and `delete` never allocate memory or call a function in the middle of updating the
 --- tables. So running out of memory never leaves a cell half inserted or half deleted.
 
 local deadlines = require "hearsay.crdt.map.deadlines"

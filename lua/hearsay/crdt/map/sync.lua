@@ -34,7 +34,8 @@
 --- them (hearsay.crdt.map.needs). The receiver holds the delta until those changes arrive, and
 --- pulls if they take too long. Such a delay suggests message loss, so for a while the receiver
 --- includes the dependencies in its own pushes. If it is already pulling from another node, it sets
---- `only_pushes`, which asks the peer to do the same instead of answering the pull.
+--- `only_pushes` in its pull. The peer then sends no answer, but includes the dependencies in its
+--- own pushes too.
 ---
 --- What must always hold:
 ---

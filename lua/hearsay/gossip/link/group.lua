@@ -30,7 +30,8 @@ local own = require "hearsay.internal.own"
 ---@field parts? { attempt: integer, arrivals: hearsay.internal.arrivals.Arrivals } tracks which
 ---   messages of the peer's latest repair attempt have arrived
 
---- The fields of a link, whose methods are in link.lua. link.all documents the first five fields.
+--- The fields of a link. The file link.lua has its methods, and describes the first five fields
+--- above the function `link.all`.
 ---@class hearsay.gossip.Link
 ---@field id string
 ---@field place integer

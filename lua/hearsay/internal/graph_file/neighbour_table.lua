@@ -122,7 +122,8 @@ local function doubt_of_numbers(rows, header, has_row)
     :format(first.number, first.cells[3])
 end
 
---- Reads the table. Returns nil if the rows do not have the header of such a table.
+--- Reads the table. Returns nil if the rows do not have the header of such a table, or if its "id"
+--- column turns out to number links.
 ---@param rows sim.graph.Row[]
 ---@return sim.graph.File?
 function neighbour_table.read(rows)
