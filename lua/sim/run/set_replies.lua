@@ -68,7 +68,7 @@ function SetReplies:decode(node, line, msg_id)
   local sent = self.sent[node] or { values = {}, text = "[" }
   self.sent[node] = sent
   local rest, others = split(line, sent.text)
-  if not rest then
+  if not (rest and others) then
     return nil
   end
   local message = json.decode(others, false, true)

@@ -145,8 +145,10 @@ function cells.suspects(run, causes)
   if needs_no_fault(run) then
     return suspects
   elseif causes then
-    effective = lists.filter(effective,
-      function(window) return lists.contains(causes, window.fault) end)
+    local function is_cause(window)
+      return lists.contains(causes, window.fault)
+    end
+    effective = lists.filter(effective, is_cause)
   elseif lists.find(effective, function(window) return window.fault ~= effective[1].fault end) then
     return suspects
   end
