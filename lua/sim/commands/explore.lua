@@ -57,7 +57,7 @@ local explore = {
     "The first failure is shrunk to the few events that matter, and printed with the command that "
       .. "repeats it.",
     "Nodes are killed only if they use a disk, since a kill clears their memory. Messages to and "
-      .. "from services are not lost. --also kill,loss adds both.",
+      .. "from Maelstrom's services are not lost. --also kill,loss adds both.",
   },
   examples = {
     { "try 1,000 seeds, for at most a minute", "explore challenges/broadcast_3d.lua" },
