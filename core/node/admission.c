@@ -155,13 +155,6 @@ static size_t finished_in_period(const struct admission *a)
   return a->taken > unfinished ? a->taken - unfinished : 0;
 }
 
-/* Whether `count` lines of `bytes` bytes fill the queue. Without the bound on the count, a lasting
- * flood of small requests would get all its answers too late. */
-static int is_queue_full(const struct admission *a, size_t count, size_t bytes)
-{
-  return bytes >= ADMISSION_QUEUE_BYTES || count > a->max_count;
-}
-
 static void enqueue(struct admission *a, struct slice line)
 {
   const struct header h = {now_us(a), ++a->node->lines, line.length};
@@ -213,7 +206,16 @@ static int must_read(const struct admission *a)
 
 static int may_queue(const struct admission *a)
 {
-  return must_read(a) || (a->node->count > 1 && !is_queue_full(a, a->count, queued_bytes(a)));
+  return must_read(a) || (a->node->count > 1 && queued_bytes(a) < ADMISSION_QUEUE_BYTES);
+}
+
+/* The queue has room for many seconds of small requests. Without the short wait, a lasting flood
+ * would get all its answers too late. */
+static int has_waited_too_long(const struct admission *a, const struct header *h)
+{
+  if (must_read(a) && a->count > a->max_count)
+    return now_us(a) >= h->came_us + ADMISSION_FLOODED_WAIT_US;
+  return a->is_live && now_us(a) >= h->came_us + ADMISSION_MAX_WAIT_US;
 }
 
 int admission_start_next(struct admission *a)
@@ -222,7 +224,7 @@ int admission_start_next(struct admission *a)
   struct header h;
   while (admission_has_queue(a)) {
     const struct slice line = oldest(a, &h);
-    const int is_too_old = a->is_live && now_us(a) >= h.came_us + ADMISSION_MAX_WAIT_US;
+    const int is_too_old = has_waited_too_long(a, &h);
     if (!is_too_old && may_start(a)) {
       const uint64_t lines = n->lines;
       n->lines = h.number - 1;
@@ -233,9 +235,7 @@ int admission_start_next(struct admission *a)
       check_slice(a);
       return 1;
     }
-    const int is_surplus =
-      must_read(a) && is_queue_full(a, a->count - 1, queued_bytes(a) - h.length);
-    if (!is_too_old && !is_surplus)
+    if (!is_too_old && !(must_read(a) && queued_bytes(a) - h.length >= ADMISSION_QUEUE_BYTES))
       break;
     refuse(a, line, disk_lags(n) ? "the disk lags" : "the node is overloaded");
     drop_oldest(a, &h);

@@ -7,10 +7,12 @@
  * starts while the disk lags, or after the turn has spent its slice on the input.
  *
  * A request that cannot start stays in the input, unless a reply or a peer's message may be behind
- * it. Then the node reads on, handles such messages at once, and queues the requests as text. The
- * queue is full at a number of bytes, or when it holds more requests than the node has finished
- * during the longest useful wait. Then the node stops reading if it can. Otherwise its oldest
- * requests get error 11. Under `hearsay live node`, so does each request that has waited that long.
+ * it. Then the node reads on, handles such messages at once, and queues the requests as text. When
+ * the queue is full, the node stops reading if it can. Otherwise its oldest requests get error 11.
+ *
+ * So do requests that have waited too long. Under `hearsay live node` there is always a longest
+ * wait. And a node that must read on allows only a short wait while it is flooded: its queue has
+ * not been empty for the longest wait, and holds more requests than it has finished in that time.
  *
  * Peers may forward a flood too. So once an overloaded node has very many tasks, it answers their
  * requests with error 11, and queues their one-way messages. lua/docs/limits.md lists the floods
@@ -25,7 +27,8 @@ enum {
   ADMISSION_TICK_US = 50000,
   ADMISSION_QUEUE_BYTES = 16 << 20,
   ADMISSION_MAX_WAIT_US = 4 * 1000000, /* clients usually time out after 5 s */
-  ADMISSION_DISK_LAG_BYTES = 4 << 20,  /* of input that starts during one sync */
+  ADMISSION_FLOODED_WAIT_US = 1000000,
+  ADMISSION_DISK_LAG_BYTES = 4 << 20, /* of input that starts during one sync */
   ADMISSION_PEER_TASKS = 32768,
 };
 

@@ -17,6 +17,7 @@ static const char script[] =
   "  count_start() fn() return ok end) end "
   "on('quick', function() end) "
   "on('heavy', function() work(1000) end) "
+  "on('slow', function() work(50000) end) "
   "on('group', function() group:add(1) work(1000) end) "
   "on('lock', function() lock:run(function() "
   "  if last < 10 then node.sleep(0) end work(1000) end) end) "
@@ -391,6 +392,21 @@ TEST(a_lasting_flood_of_small_requests_gets_timely_answers)
   pass(8 * SECOND);
   assert_int_equal(t.refused, refused);
   assert_int_equal(t.answered + t.refused, t.sent);
+  end();
+}
+
+TEST(a_burst_of_cheap_requests_is_no_flood_for_a_busy_node_that_keeps_up)
+{
+  begin(LIVE);
+  send_requests(8, "slow");
+  for (int round = 0; round < 300; round++) { /* the queue is never empty, and always short */
+    send_requests(round == 200 ? 300 : 0, "quick");
+    send_requests(1, "slow");
+    pass(SECOND / 20);
+    assert_true(admission_has_queue(&t.admission));
+  }
+  pass(SECOND);
+  assert_int_equal(t.answered, t.sent);
   end();
 }
 
