@@ -30,7 +30,7 @@ local cases = {
   { "unique_ids", "mixed", "unique-ids", 1, UNKNOWN, "ids are of these kinds: number, string" },
   { "broadcast", "null", "broadcast", 2, VALID },
   { "broadcast", "object", "broadcast", 2, VALID, "messages is {}, not a list; an empty list" },
-  { "broadcast", "alone", "broadcast", 2, INVALID, "no message between nodes contains it" },
+  { "broadcast", "alone", "broadcast", 2, INVALID, "value %d+ was never sent to n%d" },
   { "broadcast", "extra field", "broadcast", 2, INVALID, "message does not belong there" },
   { "broadcast", "extra in topology", "broadcast", 2, CRASH, "topology does not belong there" },
   { "broadcast", "topology twice", "broadcast", 2, VALID, "Second replies .-topology_ok" },

@@ -81,7 +81,7 @@ describe("the workload membership", function()
     it("lets explore find " .. mistake, function()
       local ran = sh:run(("./sim explore %s %s --seeds 100"):format(HEARTBEATS, mistake))
       assert.equal(1, ran.status)
-      assert.matches("INVALID: " .. verdict .. "\n[^\n]*%-%-recovery 60", ran.out)
+      assert.matches("INVALID: " .. verdict .. "\n.*after a fix:\n[^\n]*%-%-recovery 60", ran.out)
     end)
   end
 
