@@ -275,6 +275,17 @@ describe("a Raft server with a new disk", function()
     assert.is_nil(server.rejoin.waits_for)
   end)
 
+  it("tells the host which servers it still needs, until all have answered", function()
+    local host = start()
+    local reply = { term = 0, last = { term = 0, index = 0 }, is_whole = true }
+    assert.equal("needs n1 n2", host.parts["raft survey"])
+    host:reply(host:take("raft_survey", "n1")[1], reply)
+    host:run(0.3)
+    assert.equal("needs n2", host.parts["raft survey"])
+    host:reply(table.remove(host:take("raft_survey", "n2")), reply)
+    assert.equal("true", host.parts["raft survey"])
+  end)
+
   it("invariant 9: waits while a majority has lost data, and names the best log once", function()
     local host, server = start({ count = 6, before = bench.NEW_DISK.before })
     local lost = { 2, 9, false }

@@ -56,6 +56,46 @@ describe("a Raft server whose disk fails", function()
     assert.same({ {}, true }, { serve(host, 3, { "n1" }), host.server:is_leader() })
   end)
 
+  it("stops asking once the others can no longer elect a leader", function()
+    local host = leader({ "n1", "n2" })
+    assert.equal(2, #serve(host, 1, { "n1", "n2" }))
+    assert.same({ {}, true }, { serve(host, 5, { "n1" }), host.server:is_leader() })
+  end)
+
+  it("asks one follower at a time if it is also told to stop, earlier or later", function()
+    for _, delay in ipairs({ 0, 0.06 }) do
+      local host = leader({ "n1", "n2" })
+      local asked = #serve(host, delay, { "n1", "n2" })
+      host:deliver("live", "live_stop", {})
+      assert.equal(1, asked + #serve(host, 0.1, { "n1", "n2" }))
+      assert.is_true(host.server.replication.is_giving_up)
+      assert.equal("n2", serve(host, 0.3, { "n1", "n2" })[1].to)
+    end
+  end)
+
+  it("looks for a successor in one task, which ends when it no longer leads", function()
+    local host = leader({ "n1", "n2" })
+    local spawn, running = host.node.spawn, 0
+    assert.is_false(host.server.status:try_sync())
+    function host.node.spawn(fn, ...)
+      running = running + 1
+      spawn(function(...)
+        fn(...)
+        running = running - 1
+      end, ...)
+    end
+    for _ = 1, 2 do -- Two rounds fail before the first task runs.
+      host:require("hearsay.raft.handover").after_disk_failure(host.server.replication)
+    end
+    host.node.spawn = spawn
+    local request = serve(host, 0.1, { "n1", "n2" })[1]
+    host:reply(request, { is_willing = true })
+    assert.equal(1, running)
+    host.server:see_term(2)
+    host:run(0.01)
+    assert.equal(0, running)
+  end)
+
   local function follower()
     local host = bench.follower({ durable = true })
     host.disk.failures.sync = "full"

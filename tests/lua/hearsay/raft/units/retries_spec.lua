@@ -23,6 +23,18 @@ describe("a Raft server that may lack memory", function()
     assert.same({ { 1 }, 0 }, { host.list, others() })
   end)
 
+  it("tells the host that it retries a handover after a disk failure", function()
+    local host, server = bench.leader({ durable = true })
+    host.disk.failures.sync = "full"
+    host:forward(1, 1)
+    local others = watch_tasks(host)
+    host:serve(0.1, "n1", "n2")
+    assert.is_true(server.replication.is_giving_up)
+    host.disk.failures.sync = nil
+    host:serve(3, "n1", "n2")
+    assert.same({ false, 0 }, { server.replication.is_giving_up, others() })
+  end)
+
   it("tells the host that it retries the work of a follower, but not a script's task", function()
     local host, server = bench.follower()
     local others = watch_tasks(host)
