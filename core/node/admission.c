@@ -74,14 +74,13 @@ static void begin_tick(struct admission *a)
   if (a->is_overloaded) {
     const size_t possible = MIN_STEP + (size_t)(runs * ADMISSION_TICK_US / used_us);
     a->step = possible < USUAL_STEP ? possible : USUAL_STEP;
-    /* The requests that wait for the processor are a part of this tick's work. */
-    a->max_tasks = (late < n->busy_count ? n->busy_count - late : 0) + a->step;
   } else {
     a->step = was_used_up || a->step < USUAL_STEP / 2 ? 2 * a->step : USUAL_STEP;
     if (a->step > n->limits.tasks + USUAL_STEP)
       a->step = (size_t)n->limits.tasks + USUAL_STEP;
-    a->max_tasks = n->busy_count + a->step;
   }
+  /* The requests that wait for the processor are a part of this tick's work. */
+  a->max_tasks = (late < n->busy_count ? n->busy_count - late : 0) + a->step;
   n->request_runs = n->request_us = 0;
 }
 

@@ -19,6 +19,7 @@ static const char script[] =
   "on('heavy', function() work(1000) end) "
   "on('slow', function() work(50000) end) "
   "on('group', function() group:add(1) work(1000) end) "
+  "on('light', function() group:add(1) work(8) end) "
   "on('lock', function() lock:run(function() "
   "  if last < 10 then node.sleep(0) end work(1000) end) end) "
   "on('sleep', function() node.sleep(0.001) work(1000) end) "
@@ -217,6 +218,21 @@ TEST(a_node_that_is_alone_stops_reading_and_answers_everything)
     assert_int_equal(t.max_queue_bytes, 0);
     end();
   }
+}
+
+TEST(requests_that_wait_for_the_processor_use_up_a_doubled_step)
+{
+  begin(ALONE);
+  send_requests(20000, "light");
+  for (int turn = 0; turn < 3; turn++) { /* a busy machine gives the node one turn in each tick */
+    run_turn();
+    t.f.world.now_us += ADMISSION_TICK_US;
+    t.f.world.turn_us = 0;
+  }
+  assert_in_range(t.max_tasks, 4096, 2 * 4096);
+  pass(SECOND);
+  assert_int_equal(t.answered, t.sent);
+  end();
 }
 
 TEST(the_queue_of_a_lock_counts_as_waiting_work)
