@@ -3,7 +3,7 @@
 #ifndef HEARSAY_SIM_NETWORK_JOURNAL_H
 #define HEARSAY_SIM_NETWORK_JOURNAL_H
 
-#include "sim/network/network.h"
+#include "sim/network/network_data.h"
 
 enum { JOURNAL_BYTES = 40 << 20 }; /* the limit of the journal */
 

@@ -1,8 +1,10 @@
-/* latency.h - draws the time at which a message arrives. It is private to this folder. */
+/* latency.h - draws the time at which a message arrives. */
 #ifndef HEARSAY_SIM_NETWORK_LATENCY_H
 #define HEARSAY_SIM_NETWORK_LATENCY_H
 
-#include "sim/network/network.h"
+#include "sim/network/network_data.h"
+
+int64_t latency_draw_us(const struct latency *l, struct rng *random);
 
 /* Returns the arrival time of a new message between servers, faults included. */
 int64_t latency_due_us(struct network *n, struct endpoint *src, const struct endpoint *dest,

@@ -2,8 +2,6 @@
 
 #include "base/hash.h"
 #include "sim/network/journal.h"
-#include "sim/network/latency.h"
-#include "sim/network/network_faults.h"
 #include "sim/observers/traffic.h"
 
 #include <math.h>

@@ -1,9 +1,20 @@
-/* network_faults.h - decides which messages the faults of the network hit. It is private to
- * this folder; network.h has the functions that start and end faults. */
+/* network_faults.h - cuts the links of the network, and decides which messages its faults hit. */
 #ifndef HEARSAY_SIM_NETWORK_NETWORK_FAULTS_H
 #define HEARSAY_SIM_NETWORK_NETWORK_FAULTS_H
 
-#include "sim/network/network.h"
+#include "sim/network/network_data.h"
+
+/* Makes `receiver` drop messages from `sender`. Cuts add up, and each network_mend undoes one.
+ * Returns 0, or -1 on out of memory. */
+int network_cut(struct network *n, const struct endpoint *receiver, const struct endpoint *sender);
+void network_mend(struct network *n, const struct endpoint *receiver,
+                  const struct endpoint *sender);
+
+/* The messages that the cuts of a link have lost so far. */
+uint64_t network_cut_losses(const struct endpoint *receiver, const struct endpoint *sender);
+
+/* Ends all cuts, and removes all walls. */
+void network_heal(struct network *n);
 
 /* Whether faults leave the messages between two endpoints alone. */
 static inline int network_is_spared(const struct endpoint *a, const struct endpoint *b)
