@@ -161,6 +161,7 @@ static void enqueue(struct admission *a, struct slice line)
     refuse(a, line, "the node is out of memory");
     return;
   }
+  a->last_came_us = h.came_us;
   if (a->count++ == 0)
     begin_period(a, h.came_us, SIZE_MAX);
   (void)bytes_append(&a->queue, &h, sizeof h);
@@ -209,10 +210,12 @@ static int may_queue(const struct admission *a)
 }
 
 /* The queue has room for many seconds of small requests. Without the short wait, a lasting flood
- * would get all its answers too late. */
+ * would get all its answers too late. But refusing a batch helps nobody if no request
+ * follows it. */
 static int has_waited_too_long(const struct admission *a, const struct header *h)
 {
-  if (must_read(a) && a->count > a->max_count)
+  const int keeps_coming = now_us(a) < a->last_came_us + ADMISSION_FLOODED_WAIT_US;
+  if (must_read(a) && a->count > a->max_count && keeps_coming)
     return now_us(a) >= h->came_us + ADMISSION_FLOODED_WAIT_US;
   return a->is_live && now_us(a) >= h->came_us + ADMISSION_MAX_WAIT_US;
 }

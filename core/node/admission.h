@@ -11,8 +11,9 @@
  * the queue is full, the node stops reading if it can. Otherwise its oldest requests get error 11.
  *
  * So do requests that have waited too long. Under `hearsay live node` there is always a longest
- * wait. And a node that must read on allows only a short wait while it is flooded: its queue has
- * not been empty for the longest wait, and holds more requests than it has finished in that time.
+ * wait. And a node that must read on allows only a short wait while it is flooded: requests keep
+ * coming, its queue has not been empty for the longest wait, and the queue holds more requests than
+ * the node has finished in that time.
  *
  * Peers may forward a flood too. So once an overloaded node has very many tasks, it answers their
  * requests with error 11, and queues their one-way messages. lua/docs/limits.md lists the floods
@@ -46,10 +47,11 @@ struct admission {
   int is_slice_used;
   int lines_until_look; /* at the clock, for the slice */
 
-  struct bytes queue; /* lines, each behind a header */
-  size_t first;       /* the offset of the oldest header */
-  size_t count;       /* of its lines */
-  int hears_peers;    /* a peer's message has passed the queue since it was last empty */
+  struct bytes queue;   /* lines, each behind a header */
+  size_t first;         /* the offset of the oldest header */
+  size_t count;         /* of its lines */
+  int64_t last_came_us; /* when its newest line came */
+  int hears_peers;      /* a peer's message has passed the queue since it was last empty */
   struct envelope envelope;
 
   /* While the queue is not empty, its time is divided into periods of ADMISSION_MAX_WAIT_US. */

@@ -426,9 +426,10 @@ TEST(a_burst_of_cheap_requests_is_no_flood_for_a_busy_node_that_keeps_up)
   end();
 }
 
-TEST(a_node_with_silent_peers_answers_a_lasting_flood_in_the_end)
+TEST(a_long_batch_is_no_flood_although_the_node_awaits_a_reply)
 {
-  begin(WITH_PEERS);
+  begin(ALONE);
+  tell("c1", "\"type\":\"ask\"");
   send_requests(20000, "heavy");
   pass(21 * SECOND);
   assert_int_equal(t.answered, t.sent);
