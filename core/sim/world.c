@@ -259,7 +259,8 @@ static void check_pileup(struct member *m, const struct endpoint *to, struct sli
   if (n->pileup.count >= MOST_WAITING)
     world_storm(m->world, "half a million messages are in flight", line);
   else if (m->vtable->has_engine && !m->is_server && to->kind != ENDPOINT_CLIENT &&
-           pileup_see(&n->pileup, m->endpoint->index, to->index, n->clients.sent))
+           pileup_see(&n->pileup, m->endpoint->index, to->index, m->world->heard.body,
+                      n->clients.sent))
     world_storm(m->world, "messages keep multiplying", line);
 }
 

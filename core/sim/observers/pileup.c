@@ -1,5 +1,8 @@
 #include "sim/observers/pileup.h"
 
+#include "base/hash.h"
+#include "wire/json_read.h"
+
 #include <string.h>
 
 enum {
@@ -11,6 +14,7 @@ enum {
 void pileup_free(struct pileup *p)
 {
   map_free(&p->links);
+  map_free(&p->awaited);
 }
 
 void pileup_add(struct pileup *p, uint64_t id)
@@ -27,6 +31,7 @@ static void end_round(struct pileup *p, uint64_t clients)
     p->doublings = 0;
     p->level = p->count;
     map_free(&p->links);
+    map_free(&p->awaited);
   } else if (p->count >= 2 * p->level && p->count >= 2 * clients) {
     p->doublings++;
     p->level = p->count;
@@ -43,11 +48,39 @@ void pileup_remove(struct pileup *p, uint64_t id, uint64_t clients)
     end_round(p, clients);
 }
 
-int pileup_see(struct pileup *p, size_t src, size_t dest, uint64_t clients)
+/* Returns a hash of the fields of a valid body, in any order. It leaves out the two fields that
+ * differ between copies of a message. */
+static uint64_t content_of(struct slice body)
+{
+  struct bytes scratch = {0};
+  struct json_reader r;
+  struct slice key;
+  uint64_t sum = 0;
+  json_reader_init(&r, body, JSON_WIDE_DEPTH, &scratch);
+  r.takes_wide = 1;
+  int more = json_peek(&r) == JSON_OBJECT && json_enter(&r) == 0 ? json_next_key(&r, &key) : -1;
+  for (; more == 1; more = json_next_key(&r, &key)) {
+    const char *field = r.key;
+    const int is_id = slice_equal(key, SLICE("msg_id")) || slice_equal(key, SLICE("in_reply_to"));
+    if (json_skip(&r) != 0)
+      break;
+    if (!is_id)
+      sum += hash_bytes(field, (size_t)(r.at - field), 0);
+  }
+  bytes_free(&scratch);
+  return sum;
+}
+
+int pileup_see(struct pileup *p, size_t src, size_t dest, struct slice body, uint64_t clients)
 {
   if (p->doublings == 0 || map_set(&p->links, (uint64_t)src << 32 | dest, p) != 0)
     return 0;
-  return p->doublings >= DOUBLINGS && p->count >= p->start_count && p->count >= MIN_COUNT &&
+  if (p->doublings == 1 && map_set(&p->awaited, content_of(body), p) != 0)
+    return 0;
+  if (p->doublings < DOUBLINGS)
+    return 0;
+  map_remove(&p->awaited, content_of(body));
+  return p->awaited.count == 0 && p->count >= p->start_count && p->count >= MIN_COUNT &&
          p->count > MARGIN * p->links.count * clients;
 }
 

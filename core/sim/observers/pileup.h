@@ -10,7 +10,10 @@
  * factor in every round.
  *
  * A correct flood also grows like that, until it has reached all nodes. But it sends at most one
- * message and one answer over each link for each request of a client. */
+ * message and one answer over each link for each request of a client. A flood that forwards
+ * duplicates up to a hop limit sends far more. But its messages count their hops, and the lowest
+ * count in the pile rises with each round. So some of its early messages are never sent again,
+ * whereas all messages of a storm come back. */
 #ifndef HEARSAY_SIM_OBSERVERS_PILEUP_H
 #define HEARSAY_SIM_OBSERVERS_PILEUP_H
 
@@ -31,7 +34,8 @@ struct pileup {
   uint64_t round_count; /* how many of those still wait */
   int doublings;  /* the rounds in which `count` has doubled, since one in which it did not grow */
   uint64_t level; /* `count` after the latest round of either kind */
-  struct map links; /* the links that were used since the first doubling */
+  struct map links;   /* the links that were used since the first doubling */
+  struct map awaited; /* hashes of the early bodies that have not come back yet */
 };
 
 void pileup_free(struct pileup *p);
@@ -44,9 +48,10 @@ void pileup_add(struct pileup *p, uint64_t id);
 void pileup_remove(struct pileup *p, uint64_t id, uint64_t clients);
 
 /* Records a message between servers, by the indexes of its endpoints. Returns whether messages
- * multiply: the pile keeps growing, has doubled in four rounds, and is far larger than a correct
- * flood can make it. `clients` is as above. */
-int pileup_see(struct pileup *p, size_t src, size_t dest, uint64_t clients);
+ * multiply: the pile keeps growing, has doubled in four rounds, and is far larger than a flood
+ * without duplicates can make it. Also, each body that was sent between the first two doublings has
+ * come back since the fourth. `clients` is as above. */
+int pileup_see(struct pileup *p, size_t src, size_t dest, struct slice body, uint64_t clients);
 
 /* The messages in the input of one program. Initialize it with zeroes. */
 struct unread {

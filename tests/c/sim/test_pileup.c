@@ -2,6 +2,8 @@
 
 #include "sim/observers/pileup.h"
 
+#include <stdio.h>
+
 enum { CLIENTS = 20, MOST_SENT = 200000 };
 
 /* A cluster that reads its messages in the order in which they were sent. */
@@ -11,11 +13,22 @@ struct cluster {
   int is_storm;
 };
 
+static void send_body(struct cluster *c, const char *body)
+{
+  c->is_storm |= pileup_see(&c->pileup, 0, c->sent % c->links, slice_of(body), c->clients);
+  pileup_add(&c->pileup, c->sent++);
+}
+
 static void send_some(struct cluster *c, uint64_t count)
 {
   for (uint64_t i = 0; i < count && !c->is_storm; i++) {
-    c->is_storm = pileup_see(&c->pileup, 0, c->sent % c->links, c->clients);
-    pileup_add(&c->pileup, c->sent++);
+    char body[80];
+    const int id = (int)c->sent;
+    if (id % 2 == 0)
+      (void)snprintf(body, sizeof body, "{\"type\":\"add\",\"msg_id\":%d,\"delta\":1}", id);
+    else
+      (void)snprintf(body, sizeof body, "{\"delta\":1,\"type\":\"add\",\"msg_id\":%d}", id);
+    send_body(c, body);
   }
 }
 
@@ -41,6 +54,45 @@ TEST(messages_that_multiply_are_noticed_early)
   const struct cluster c = {.links = 6, .clients = CLIENTS};
   assert_in_range(noticed_at(c, 1, 2), 5000, 11000);
   assert_in_range(noticed_at(c, 1, 3), 5000, 11000);
+}
+
+static void send_hop(struct cluster *c, int hops)
+{
+  char body[40];
+  (void)snprintf(body, sizeof body, "{\"hops\":%d}", hops);
+  send_body(c, body);
+}
+
+/* Runs a flood in which each message causes two others, up to a hop limit. A few messages are up to
+ * `lead` hops ahead of the others. Returns whether the flood counts as a storm. */
+static int is_storm_with_hop_limit(int lead)
+{
+  enum { HOPS = 16 };
+  struct cluster c = {.links = 6, .clients = CLIENTS};
+  send_hop(&c, 0);
+  for (int hops = 1; hops <= HOPS; hops++) {
+    const uint64_t end = c.sent;
+    for (int ahead = hops; ahead <= hops + lead && ahead <= HOPS; ahead++)
+      send_hop(&c, ahead);
+    while (c.read < end) {
+      send_hop(&c, hops);
+      send_hop(&c, hops);
+      pileup_remove(&c.pileup, c.read++, c.clients);
+    }
+  }
+  assert_true(c.sent > 100000);
+  pileup_free(&c.pileup);
+  return c.is_storm;
+}
+
+TEST(a_flood_with_a_hop_limit_is_no_storm)
+{
+  assert_false(is_storm_with_hop_limit(0));
+}
+
+TEST(a_flood_whose_fastest_messages_reach_the_hop_limit_early_is_no_storm)
+{
+  assert_false(is_storm_with_hop_limit(16));
 }
 
 TEST(a_loop_that_waits_for_each_answer_is_no_storm_however_wide)

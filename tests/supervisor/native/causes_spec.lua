@@ -48,6 +48,11 @@ for line in sys.stdin:
     me, body = m["dest"], m["body"]
     if body["type"] == "init":
         peers = [id for id in body["node_ids"] if id != me]
+    elif body["type"] == "broadcast" and sys.argv[1] == "hops":
+        seen.add(body["message"])
+        hops = body.get("hops", 0) + 1
+        for peer in peers if hops <= 14 else []:
+            send(peer, type="broadcast", message=body["message"], hops=hops)
     elif body["type"] == "broadcast" and (sys.argv[1] == "always" or body["message"] not in seen):
         seen.add(body["message"])
         for peer in peers:
@@ -65,6 +70,12 @@ for line in sys.stdin:
       assert.matches("storm: messages keep multiplying.* 100%% broadcast",
         results.exceptions.exceptions[1].text)
       assert.is_true(results.net.servers["send-count"] < 20000)
+    end)
+
+    it("is no storm if it passes on duplicates up to a hop limit", function()
+      local results = test("hops", "--node-count 3 --rate 3 --seed 1")
+      assert.is_true(results["valid?"])
+      assert.is_true(results.net.servers["send-count"] > 30000)
     end)
 
     it("is no storm if it drops duplicates, however many messages wait", function()
