@@ -93,10 +93,16 @@ function page.in_terminal(commands)
     :format(shell.quote("stty cols 80\n" .. commands))
 end
 
--- `test`, `challenge` and `explore` show a reader something else than a pipe.
+-- These commands show a reader something else than a pipe.
+local HAS_SCREEN = { "test", "challenge", "explore", "compare", "shrink", "check" }
+
 local function needs_terminal(commands)
-  return (commands:find("hearsay test ") or commands:find("hearsay challenge ")
-    or commands:find("hearsay explore ")) and not commands:find("_spec%.lua")
+  for _, name in ipairs(HAS_SCREEN) do
+    if commands:find("hearsay " .. name .. " ") then
+      return not commands:find("_spec%.lua")
+    end
+  end
+  return false
 end
 
 local function run(commands, prefix)
