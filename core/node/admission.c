@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 enum { MIN_STEP = 8, USUAL_STEP = 4096, MIN_SLICE_US = 5000, LINES_PER_LOOK = 100 };
-enum { WARNING_INTERVAL_US = 10 * 1000000, KEPT_BYTES = 1 << 20 };
+enum { SECOND_US = 1000000, WARNING_INTERVAL_US = 10 * SECOND_US, KEPT_BYTES = 1 << 20 };
 
 /* The sender of the live host's own messages. lua/live/program.lua describes that protocol. */
 #define LIVE_HOST "live"
@@ -161,7 +161,7 @@ static void enqueue(struct admission *a, struct slice line)
     refuse(a, line, "the node is out of memory");
     return;
   }
-  a->last_came_us = h.came_us;
+  a->arrivals++;
   if (a->count++ == 0)
     begin_period(a, h.came_us, SIZE_MAX);
   (void)bytes_append(&a->queue, &h, sizeof h);
@@ -209,13 +209,18 @@ static int may_queue(const struct admission *a)
   return must_read(a) || (a->node->count > 1 && queued_bytes(a) < ADMISSION_QUEUE_BYTES);
 }
 
+/* Whether requests came faster in the last second than the node finished them in the last period.
+ * If not, the queue shrinks by itself, and refusing a batch would only lose its work. */
+static int is_outpaced(const struct admission *a)
+{
+  return a->last_arrivals * (ADMISSION_MAX_WAIT_US / SECOND_US) > a->max_count;
+}
+
 /* The queue has room for many seconds of small requests. Without the short wait, a lasting flood
- * would get all its answers too late. But refusing a batch helps nobody if no request
- * follows it. */
+ * would get all its answers too late. */
 static int has_waited_too_long(const struct admission *a, const struct header *h)
 {
-  const int keeps_coming = now_us(a) < a->last_came_us + ADMISSION_FLOODED_WAIT_US;
-  if (must_read(a) && a->count > a->max_count && keeps_coming)
+  if (must_read(a) && a->count > a->max_count && is_outpaced(a))
     return now_us(a) >= h->came_us + ADMISSION_FLOODED_WAIT_US;
   return a->is_live && now_us(a) >= h->came_us + ADMISSION_MAX_WAIT_US;
 }
@@ -324,6 +329,11 @@ void admission_begin_turn(struct admission *a)
     return;
   a->tick_end_us = now_us(a) + ADMISSION_TICK_US;
   begin_tick(a);
+  if (now_us(a) >= a->second_end_us) {
+    a->second_end_us = now_us(a) + SECOND_US;
+    a->last_arrivals = a->arrivals;
+    a->arrivals = 0;
+  }
   if (admission_has_queue(a) && now_us(a) >= a->period_end_us)
     begin_period(a, now_us(a), finished_in_period(a));
   if (a->is_live)

@@ -11,9 +11,9 @@
  * the queue is full, the node stops reading if it can. Otherwise its oldest requests get error 11.
  *
  * So do requests that have waited too long. Under `hearsay live node` there is always a longest
- * wait. And a node that must read on allows only a short wait while it is flooded: requests keep
- * coming, its queue has not been empty for the longest wait, and the queue holds more requests than
- * the node has finished in that time.
+ * wait. And a node that must read on allows only a short wait while it is flooded: requests come
+ * faster than it finishes them, its queue has not been empty for the longest wait, and the queue
+ * holds more requests than the node has finished in that time.
  *
  * Peers may forward a flood too. So once an overloaded node has very many tasks, it answers their
  * requests with error 11, and queues their one-way messages. lua/docs/limits.md lists the floods
@@ -47,17 +47,19 @@ struct admission {
   int is_slice_used;
   int lines_until_look; /* at the clock, for the slice */
 
-  struct bytes queue;   /* lines, each behind a header */
-  size_t first;         /* the offset of the oldest header */
-  size_t count;         /* of its lines */
-  int64_t last_came_us; /* when its newest line came */
-  int hears_peers;      /* a peer's message has passed the queue since it was last empty */
+  struct bytes queue; /* lines, each behind a header */
+  size_t first;       /* the offset of the oldest header */
+  size_t count;       /* of its lines */
+  int hears_peers;    /* a peer's message has passed the queue since it was last empty */
   struct envelope envelope;
 
   /* While the queue is not empty, its time is divided into periods of ADMISSION_MAX_WAIT_US. */
   int64_t period_end_us;
   size_t taken;     /* the requests that were unfinished when this period began, or started in it */
   size_t max_count; /* the requests finished in the previous period, or SIZE_MAX in the first */
+
+  int64_t second_end_us;
+  size_t arrivals, last_arrivals; /* the lines queued in this second, and in the previous second */
 
   uint64_t refused; /* requests that got error 11, and that the live host has not heard of */
   enum { ADMISSION_NORMAL, ADMISSION_QUEUEING, ADMISSION_REFUSING } reported; /* to the live host */

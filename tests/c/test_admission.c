@@ -436,6 +436,20 @@ TEST(a_long_batch_is_no_flood_although_the_node_awaits_a_reply)
   end();
 }
 
+TEST(a_few_later_requests_do_not_turn_a_long_batch_into_a_flood)
+{
+  begin(ALONE);
+  tell("c1", "\"type\":\"ask\"");
+  send_requests(20000, "heavy");
+  for (int i = 0; i < 20; i++) {
+    pass(SECOND / 2);
+    send_requests(1, "heavy");
+  }
+  pass(11 * SECOND);
+  assert_int_equal(t.answered, t.sent);
+  end();
+}
+
 TEST(a_flood_from_a_peer_is_bounded_too_and_keeps_its_order)
 {
   begin(WITH_PEERS);
