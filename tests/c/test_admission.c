@@ -426,6 +426,18 @@ TEST(a_burst_of_cheap_requests_is_no_flood_for_a_busy_node_that_keeps_up)
   end();
 }
 
+TEST(a_node_with_silent_peers_answers_a_lasting_flood_in_the_end)
+{
+  begin(WITH_PEERS);
+  for (int round = 0; round < 60; round++) { /* for 6 s, four times what the node can do */
+    send_requests(400, "heavy");
+    pass(SECOND / 10);
+  }
+  pass(20 * SECOND);
+  assert_int_equal(t.answered, t.sent);
+  end();
+}
+
 TEST(a_long_batch_is_no_flood_although_the_node_awaits_a_reply)
 {
   begin(ALONE);
