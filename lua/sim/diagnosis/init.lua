@@ -2,7 +2,8 @@
 --- run proves it, and otherwise reports only what was observed:
 ---
 ---   replies    why a node did not answer, and who ended a run early
----   losses     why a value was lost; `carriers`: which messages had it
+---   losses     why a value was lost; `value_messages`: which messages had it;
+---              `loss_timeline`: the same in words
 ---   silence    which nodes have stopped answering
 ---   ignored    which nodes the world has stopped reading
 ---   ending     whether the run reached its end, and which nodes were checked then

@@ -3,29 +3,21 @@
 --
 -- sim.diagnosis.value_messages finds the messages that carried the value. This says nothing of
 -- messages if it cannot follow values that did arrive, and that no message carried a value only if
--- it can.
+-- it can. sim.diagnosis.loss_timeline puts the result into words.
 -- @module sim.diagnosis.losses
 
 local value_messages = require "sim.diagnosis.value_messages"
-local dropping_fault = require "sim.diagnosis.dropping_fault"
-local ending = require "sim.diagnosis.ending"
 local faults = require "sim.nemesis.faults"
-local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local reads = require "sim.base.reads"
 local segments = require "sim.server.segments"
-local silence = require "sim.diagnosis.silence"
 
 local causes = {}
 
-local contains, span = lists.contains, ending.span
+local contains = lists.contains
 
-local MAX_DRAWN, NAMED = 8, 4 -- messages and nodes
+local MAX_DRAWN = 8 -- messages
 local CONTROLS = 3 -- values that arrived, which must be traceable too
-
-local function seconds(time_us)
-  return format.seconds(time_us * 1000)
-end
 
 local journals = setmetatable({}, { __mode = "k" }) -- by run
 
@@ -93,62 +85,6 @@ local function killed_between(run, node, from_us, to_us)
 end
 
 causes.killed_between = killed_between
-
-local function tell_queue(message)
-  return ("%s's link was full, with a queue of %s"):format(message.src, seconds(message.queued_us))
-end
-
--- What became of a message that did not arrive, according to the record of drops.
-local function fate_of(run, message)
-  local reason, fault = message.drop and message.drop.reason, dropping_fault(run, message)
-  if not run.drops then -- an older run shows only whether the link was cut when it was sent
-    fault = dropping_fault(run, { src = message.src, dest = message.dest,
-      drop = { reason = "partition", time_us = message.sent_us } })
-    reason = fault and "partition"
-  end
-  local period = fault and " " .. span(fault) or ""
-  if reason == "partition" then
-    local name = fault and fault.fault or "partition"
-    return ("during a %s%s"):format(name == "one-way" and "one-way cut" or name, period)
-  elseif reason == "receiver-down" then
-    return ("while %s was down%s"):format(message.dest, period)
-  elseif fault then
-    return "when the fault " .. fault.fault .. " lost it"
-  elseif reason and reason ~= "sender-killed" then
-    return "when the network lost it"
-  end
-  return message.queued_us > 0 and "when " .. tell_queue(message) or "without success"
-end
-
--- Tells of the messages to a node, none of which arrived. The last sender stands for all.
-local function tell_tries(run, tries, read_us)
-  local last, others, own = tries[#tries], {}, 0
-  for _, message in ipairs(tries) do
-    last = message.sent_us > last.sent_us and message or last
-  end
-  last = lists.filter(tries, function(message) return message.sent_us == last.sent_us end)[1]
-  for _, message in ipairs(tries) do
-    if message.src == last.src then
-      own = own + 1
-    elseif not contains(others, message.src) then
-      others[#others + 1] = message.src
-    end
-  end
-  local killed_us = killed_between(run, last.src, last.sent_us, math.huge)
-  local stopped = silence.of(run, last.src)
-  local after = stopped and ("and stopped answering at %s"):format(seconds(stopped.last_us))
-    or killed_us and ("and was killed at %s"):format(seconds(killed_us))
-    or "and not again before the run ended"
-  local fate = fate_of(run, last) .. ", " .. after
-  if last.queued_us > 0 and last.sent_us + last.queued_us > read_us and not killed_us then
-    fate = "but " .. tell_queue(last) -- it had not left by the time of the read
-  end
-  return ("%s sent it to %s %s at %s, %s%s"):format(last.src, last.dest,
-    own == 1 and "once," or format.whole(own) .. " times, last", seconds(last.sent_us),
-    fate, others[1] and ("; the messages from %s did not arrive either"):format(
-      #others > NAMED and format.count(#others, "other node") or format.join(others, " and "))
-      or "")
-end
 
 -- The nodes from which one gets messages, then those from which they do, and so on, as far as they
 -- lack the value.
@@ -272,62 +208,19 @@ function causes.dropped_follow_up(run, lost, arrival)
   return journal_of(run):dropped_follow_up(lost.element, arrival)
 end
 
--- Why a value came late: the last message with it was lost, and the next one took long.
-local function tell_gap(run, last, arrival)
-  return last and (": %s had sent it at %s, %s, and then nobody did for %.1f s"):format(last.src,
-    seconds(last.sent_us), fate_of(run, last), (arrival.sent_us - last.sent_us) / 1e6) or ""
+--- Returns the messages on the way of a lost value that the report draws, or nil if there are none.
+---@param run sim.Run
+---@param lost table an entry of `worst-lost`, see sim.checkers.set_full
+---@return sim.Carrier[]?
+function causes.messages(run, lost)
+  local way = causes.way(run, lost)
+  local last = way.arrival and { way.arrival } or way.tries
+  return last[1] and with_way(way.got, last) or nil
 end
 
-local function tell_way(run, way, read)
-  local node, arrival, tries = read.node, way.arrival, way.tries
-  if arrival then
-    local killed_us = killed_between(run, node, arrival.received_us, read.time // 1000)
-    local is_late = arrival.received_us * 1000 > read.time
-    local late = ", too late" .. (arrival.queued_us > 0 and ": " .. tell_queue(arrival)
-      or tell_gap(run, tries[#tries], arrival))
-    local after = killed_us and ", and was killed at " .. seconds(killed_us) or is_late and late
-    return ("%s got %s from %s at %s%s"):format(node, after and "it" or "that number", arrival.src,
-      seconds(arrival.received_us), after or ", in " .. format.clean(arrival.quote)),
-      with_way(way.got, { arrival })
-  elseif tries[1] then
-    local lead = tries[1].dest == node and "" or ("nobody sent it to %s; "):format(node)
-    return lead .. tell_tries(run, tries, read.time // 1000), with_way(way.got, tries)
-  elseif way.is_unsent then
-    return ("no message %s contains it"):format(way.has_carriers and "to " .. node
-      or "between nodes")
-  end
-  return nil
-end
-
----@type table<table, table> by lost value, the results of `explain`
-local explained = setmetatable({}, { __mode = "k" })
-
-local function explain(run, lost)
-  local way, read = causes.way(run, lost), lost["last-absent"]
-  local origin, is_unsent = way.origin, way.is_unsent
-  local text, messages = tell_way(run, way, read)
-  local stopped = (not text or is_unsent) and silence.of(run, origin)
-  if stopped then
-    return { text = ("%s stopped answering at %s"):format(origin, seconds(stopped.last_us)) }
-  end
-  for _, node in ipairs((not text or is_unsent) and { origin, read.node } or {}) do
-    local killed_us = killed_between(run, node, lost.known.time // 1000, read.time // 1000)
-    if killed_us and (node == origin or not text) then
-      return { text = ("%s was killed at %s"):format(node, seconds(killed_us)) }
-    end
-  end
-  return { text = text, messages = messages }
-end
-
---- Finds why a value was lost in a run, see sim.run.runner.
--- @tparam table lost one of worst-lost of sim.checkers.set_full
--- @treturn string such as "n2 sent it to n4 once, at 1.818 s, during a partition from 0.000 s to
---   4.320 s, and not again before the run ended"; nil if nothing explains it
--- @treturn table the messages of which it tells, and those before them on the value's way: each has
---   src, dest, kind, sent_us, and perhaps received_us or drop; or nil
+--- The same as `text` of sim.diagnosis.loss_timeline.
 function causes.find(run, lost)
-  explained[lost] = explained[lost] or explain(run, lost)
-  return explained[lost].text, explained[lost].messages
+  return require("sim.diagnosis.loss_timeline").text(run, lost)
 end
 
 return causes

@@ -33,14 +33,15 @@
 ---@field text string
 
 local format = require "sim.base.format"
-local losses = require "sim.diagnosis.losses"
+local loss_timeline = require "sim.diagnosis.loss_timeline"
 local records = require "sim.record"
 
 --- Collects the rows with which a workload explains its checker's result. The functions in the
 --- workload's `words` table receive this page and call page:row.
 ---@class sim.EvidencePage
 ---@field run sim.Run
----@field why_lost fun(lost: table): string? a function that explains why a value was lost
+---@field why_lost fun(lost: table, is_late: boolean?): string a function that explains why a value
+---   was lost
 ---@field rows sim.Row[]
 ---@field is_late boolean? true if the missing values would arrive in a run that waits longer
 ---@field usual sim.Severity the severity of a row that is added without a severity
@@ -85,7 +86,7 @@ end
 ---@return sim.EvidencePage
 function rows.page(run)
   return setmetatable({ run = run and records.for_workload(run), rows = {}, usual = "error",
-    why_lost = function(lost) return losses.find(run, lost) end }, Page)
+    why_lost = function(lost, is_late) return loss_timeline.text(run, lost, is_late) end }, Page)
 end
 
 --- Returns the text of a row, without an error message that already appears above it. If the run's

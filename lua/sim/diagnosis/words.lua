@@ -10,7 +10,7 @@
 --   explain(result, page)  shows examples of it, with page:row(label, text[, severity[, case]]);
 --                          see sim.diagnosis.rows. The case is the part of the result that the
 --                          text is about. page.run is the run, see sim.run.runner, and
---                          page.why_lost is find of sim.diagnosis.losses for it
+--                          page.why_lost is text of sim.diagnosis.loss_timeline for it
 --   note(result, page)     shows what is legal or only suspect; may be missing
 --
 -- `words[name]` has the words of a workload.

@@ -3,6 +3,7 @@
 
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
+local loss_timeline = require "sim.diagnosis.loss_timeline"
 local losses = require "sim.diagnosis.losses"
 local sorted = require "hearsay.sorted"
 local texts = require "sim.report.texts"
@@ -66,9 +67,7 @@ end
 
 -- The messages of a lost value, as the events of a story.
 local function way_of(run, case)
-  local is_lost = type(case) == "table" and case.element ~= nil and case.known
-    and case["last-absent"]
-  local messages = is_lost and select(2, losses.find(run, case))
+  local messages = loss_timeline.is_lost_value(case) and losses.messages(run, case)
   return messages and lists.map(messages, function(message)
     return { time = message.sent_us * 1000, kind = "message", node = message.src,
       text = ("%s sends it to %s"):format(message.src, message.dest),

@@ -35,30 +35,6 @@ local function generator(add)
   end
 end
 
---- What reads showed of a lost value after it was known. It is known when an operation ends, and a
--- read counts from when it begins. So the last read that shows it may begin before it is known.
----@param lost table an entry of worst-lost
----@return string
-local function describe_seen(lost)
-  local seen = lost["last-present"]
-  if not seen then
-    return "no read ever showed it"
-  elseif seen.index < lost.known.index then
-    return "no read that began later showed it"
-  end
-  return seen.node .. " still showed it at " .. format.seconds(seen.time)
-end
-
--- "value 7: n1 acknowledged it at 1.000 s; no read ever showed it; the read at n2 .. misses it."
-local function describe_lost(lost, page)
-  local known, missed = lost.known, lost["last-absent"]
-  local cause = page.why_lost and (page.why_lost(lost))
-  return ("value %s: %s %s it at %s; %s; the read at %s that began at %s misses it%s."):format(
-    format.short(lost.element), known.node, known.f == "read" and "showed" or "acknowledged",
-    format.seconds(known.time), describe_seen(lost),
-    missed.node, format.seconds(missed.time), cause and "; " .. cause or "")
-end
-
 -- Adds a row if the gossip policy says that it loses values by design.
 local function add_caveat(page)
   local policy = page.run and page.run.spread and page.run.spread.policy
@@ -81,7 +57,7 @@ local words = {
   explain = function(result, page)
     local label = page.is_late and "Missing" or "Lost"
     local shown = examples(page, label, result["worst-lost"], function(lost)
-      return describe_lost(lost, page)
+      return page.why_lost(lost, page.is_late) .. "."
     end)
     if result["lost-count"] > shown then
       page:row("", "All of them: " .. format.list(result.lost, LISTED)
@@ -91,28 +67,30 @@ local words = {
   end,
 }
 
+-- Says which values the final read of one node lacks.
+---@param case table an entry of `lacking`, see sim.checkers.set_full
+---@param total integer the number of values that the node should have
+---@return string
+local function describe_lack(case, total)
+  local node = case["last-absent"].node
+  if case.count == 1 then
+    return ("the final read at %s lacks value %s"):format(node, format.short(case.element))
+  end
+  return ("%s lacks %s of %s in the end"):format(node, format.whole(case.count),
+    format.count(total, "value"))
+end
+
 local function prove_lacking(result, proof)
   local lacking = proof.details.lacking
   local first = lacking[1]
   if not first or result["lost-count"] > 0 then
     return
   end
-  local total = format.count(result["stable-count"], "value")
   local others = lacking[2] and (", and %s some"):format(
     format.count(#lacking - 1, "more node lacks", "more nodes lack"))
   -- Had that read come last, the values would count as lost. So it breaks the same rule.
-  proof:defect("workload", ("%s lacks %s of %s in the end%s"):format(first["last-absent"].node,
-    format.whole(first.count), total, others or ""))
-  examples(proof, "Final read", lacking, function(case)
-    local known, read = case.known, case["last-absent"]
-    local cause = proof.why_lost(case)
-    return ("%s at %s lacks %s %s, which %s %s at %s%s."):format(read.node,
-      format.seconds(read.time),
-      case.count == 1 and "value" or format.whole(case.count) .. " values, such as",
-      format.short(case.element),
-      known.node, known.f == "read" and "showed" or "acknowledged", format.seconds(known.time),
-      cause and "; " .. cause or "")
-  end)
+  proof:defect("workload", describe_lack(first, result["stable-count"]) .. (others or ""))
+  examples(proof, "Final read", lacking, function(case) return proof.why_lost(case) .. "." end)
   add_caveat(proof)
 end
 

@@ -173,8 +173,8 @@ describe("the judgement", function()
       node.on("add", function(msg) set:add(msg.body.element) share() return { type = "add_ok" } end)
       node.on("read", function() share() return { type = "read_ok", value = set } end)]],
       "-w g-set --node-count 2 --time-limit 3 --rate 10 --faults partition:n0@1-3 --seed 1 --json")
-    assert.matches("too late: .* partition from 1.000 s to 3.000 s, and then nobody did for 10",
-      out)
+    assert.matches("too late%. At 1.000 s, a partition .* the partition drops .* At 3.000 s, the "
+      .. 'partition heals%. .*At 13.000 s, n%d gets \\"all\\" about it', out)
   end)
 
   describe("of a request that times out", function()

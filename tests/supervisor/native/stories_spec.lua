@@ -24,7 +24,7 @@ describe("the story of an application", function()
     assert.matches('\nworker sends "GET /take%?poll=%d+" to api, which answers "200 OK job 7"',
       text)
     assert.not_matches("poll=7", text)
-    assert.matches("\nLost: value 7: api acknowledged it", text)
+    assert.matches("\nLost: value 7 .*, although api acknowledged it", text)
     assert.matches('"roleNames":%["api","worker"%]', sh:read("store/latest/report.html"))
   end)
 

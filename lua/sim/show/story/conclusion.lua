@@ -1,7 +1,10 @@
 --- Adds the end of a story: the rule that was broken, and the evidence that explains it.
 
 local facts = require "sim.diagnosis.facts"
+local finding = require "sim.verdict.finding"
+local format = require "sim.base.format"
 local lists = require "sim.base.lists"
+local loss_timeline = require "sim.diagnosis.loss_timeline"
 local proofs = require "sim.show.story.proofs"
 local replicas = require "sim.diagnosis.replicas"
 local roles = require "sim.server.roles"
@@ -23,6 +26,21 @@ local function describe_problem(problem, list)
     return name .. problem.text:sub(#start)
   end
   return name .. (problem.rule == "stuck" and " " or ": ") .. problem.text
+end
+
+-- Returns the text of a row. The story has already shown how a value was lost, so the row of a lost
+-- value only says what became of the value.
+---@param run sim.Run
+---@param row sim.Row
+---@return string
+local function text_of(run, row)
+  if not loss_timeline.is_lost_value(row.case) then
+    return row.text
+  end
+  local known = row.case.known
+  local is_late = finding.first(run.decision.findings, "late", "late recovery") ~= nil
+  return ("%s, although %s %s it at %s."):format(loss_timeline.of(run, row.case, is_late).outcome,
+    known.node, known.f == "read" and "showed" or "acknowledged", format.seconds(known.time))
 end
 
 -- Returns the verdict's rows that explain the failure, apart from the checker's individual cases
@@ -62,13 +80,13 @@ function conclusion.add_events(run, rows, end_us, add, raised_us)
   elseif problem then
     add(problem.time // 1000, "broken", describe_problem(problem, run.opts.roles), problem.node)
   else
-    add(end_us, "broken", roles.in_text(rows[1] and rows[1].label .. ": " .. rows[1].text
+    add(end_us, "broken", roles.in_text(rows[1] and rows[1].label .. ": " .. text_of(run, rows[1])
       or verdicts.line(verdicts.of(run)), run.opts.roles))
     for i = 2, #rows do -- add the rows that continue the first row
       if rows[i].label ~= "" or i > 2 and (not rows[i].case or rows[i].case ~= rows[1].case) then
         break
       end
-      add(end_us, "broken", roles.in_text(rows[i].text, run.opts.roles))
+      add(end_us, "broken", roles.in_text(text_of(run, rows[i]), run.opts.roles))
     end
     for _, row in ipairs({ table.unpack(explanations(run, rows[1]), 1, MAX_EXPLANATIONS) }) do
       add(end_us, "broken", roles.in_text(row.label .. ": " .. row.text, run.opts.roles))

@@ -131,8 +131,8 @@ describe("anomalies", function()
     local found = build("broadcast", lossy()).anomalies
     assert.equal(1, #found)
     assert.equal("Lost", found[1].label)
-    assert.matches("^value 7: n1 acknowledged it at 0.011 s; no read ever showed it; "
-      .. "the read at n2 that began at 0.100 s misses it.$", found[1].texts[1])
+    assert.matches("^value 7 is missing at n2. At 0.011 s, n1 acknowledges the value. At 0.100 s, "
+      .. "a read at n2 does not have it; no read ever showed it.$", found[1].texts[1])
     assert.same({
       { op = 0, given = "7", answered = "", role = "confirms the value" },
       { op = 4, given = "", answered = "[8]", role = "misses the value", wrong = true },

@@ -136,12 +136,12 @@ describe("the screen", function()
     has(text, "✘ INVALID 2 values lost")
     has(text, "value 2 is missing at n5: 0.021 s n2 acknowledges the value 0.200 s a read at n5")
     assert.not_matches("value [13]", text)
-    has(sentences(h.ops), "value 2: n2 acknowledged it at 0.021 s; n4 still showed it at 0.100 s; "
-      .. "the read at n5 that began at 0.200 s misses it.")
+    has(sentences(h.ops), "value 2 is missing at n5. At 0.021 s, n2 acknowledges the value. "
+      .. "At 0.200 s, a read at n5 does not have it.")
     h = history.new()
     h:did(30, "n3", "broadcast", 3)
     h:did(200, "n5", "read", nil, {})
-    has(sentences(h.ops), "value 3: n3 acknowledged it at 0.031 s; no read ever showed it; the")
+    has(sentences(h.ops), "At 0.200 s, a read at n5 does not have it; no read ever showed it.")
   end)
 
   it("tells the events of a lost value in order, also if they overlap", function()
@@ -151,10 +151,10 @@ describe("the screen", function()
     h:ok(h:invoke(100, "n3", "read"), 105, { 1, 2 })
     h:did(200, "n4", "read", nil, {})
     local text = sentences(history.number(h.ops))
-    local rest = "; no read that began later showed it; the read at n4 that began at 0.200 s misses"
-    has(text, "value 2: n2 acknowledged it at 0.101 s" .. rest)
+    local rest = " the value. At 0.200 s, a read at n4 does not have it."
+    has(text, "value 2 is missing at n4. At 0.101 s, n2 acknowledges" .. rest)
     h.ops[#h.ops].result = { 2 }
-    has(sentences(history.number(h.ops)), "value 1: n3 showed it at 0.105 s" .. rest)
+    has(sentences(history.number(h.ops)), "At 0.105 s, a read at n3 shows" .. rest)
   end)
 
   it("says what was twice, and what nobody sent", function()
