@@ -50,6 +50,14 @@ function rules.too_long(screen, columns)
   return { rows > ROWS and ("the closing part takes %d rows"):format(rows) or nil }
 end
 
+--- The whole screen of `test` fits a terminal of 80 columns, unless --verbose asks for more.
+function rules.test_too_long(command, screen, columns)
+  local applies = columns == 80 and command:find("^%./sim test [^;|]*$")
+    and not command:find("--verbose", 1, true)
+  local rows = #lines_of(screen)
+  return { applies and rows > ROWS and ("the screen takes %d rows"):format(rows) or nil }
+end
+
 --- Every path into the folder of stored runs names a file, so none was split or cut.
 -- @param folder the folder in which the command ran
 function rules.broken_paths(screen, folder)

@@ -5,6 +5,7 @@
 local recording = dofile("tests/screens/recording.lua")
 local rules = dofile("tests/screens/rules.lua")
 local shell = dofile("tests/cli/shell.lua")
+local workloads = require "sim.workloads"
 
 local FOLDER = "tests/screens/recorded/"
 local QUICK = { echo_passes = true, echo_wrong = true, read_raises = true, long_error = true,
@@ -21,6 +22,7 @@ local NO_TERMINAL = "needs the program script of util-linux, for a terminal"
 
 local function check_rules(folder, section, screen, columns)
   for _, found in ipairs({ rules.too_wide(screen, columns), rules.too_long(screen, columns),
+    rules.test_too_long(section.words, screen, columns),
     rules.broken_paths(screen, folder.sh.folder), rules.broken_commands(screen, section.text),
     rules.silent_omissions(screen, section.text) }) do
     assert(not found[1], ("%s, at %d columns: %s\n%s"):format(section.words, columns,
@@ -73,3 +75,20 @@ for _, file in ipairs(shell.lines(shell.output("ls " .. FOLDER) .. "\n")) do
     end)
   end)
 end
+
+describe("the recordings", function()
+  it("have a passing and a failing test of each workload", function()
+    local has = {}
+    for _, file in ipairs(shell.lines(shell.output("ls " .. FOLDER) .. "\n")) do
+      for _, section in ipairs(recording.parse(shell.read(FOLDER .. file)).sections) do
+        local workload, status = section.text:match("^ (%S+) .*%[status (%d+)%]$")
+        if workload and section.kind == "terminal" and section.words:find("^%./sim test ") then
+          has[workload .. " " .. status] = true
+        end
+      end
+    end
+    for _, name in ipairs(workloads.names) do
+      assert(has[name .. " 0"] and has[name .. " 1"], name)
+    end
+  end)
+end)

@@ -1,4 +1,5 @@
--- sim.show.screen: what a run prints.
+-- sim.show.screen, for histories and styles that no small run has. Whole screens are in
+-- tests/screens.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
@@ -88,62 +89,6 @@ describe("the screen", function()
       render(good_run(), changes, { width = 20 }))
   end)
 
-  it("shows a valid run", function()
-    assert.equal([[
-
- broadcast  ./node challenges/broadcast_3e.lua                           seed 7
- 25 nodes in a grid · 100 operations/s for 20 s · 100 ms latency
- ──────────────────────────────────────────────────────────────────────────────
-
- Messages               per op      sent  received
- between servers          17.4     1,234     1,233
- with clients             56.3     4,000     3,999
- all                      73.7     5,234     5,232
-
- Milliseconds              min    median       p95       p99       max      mean
- stable everywhere          49       882     1,666     1,715     1,715
- broadcast answered          1         1         1         1         1         1
- read answered               1         1         1         1         1         1
-
- Stable latency     ███████████████████████████████████
-                    ███████████████████████████████████
-                    ███████████████████████████████████
- milliseconds       0       400      850      1,300    1,750
-
- Availability       1.0000 · 71 of 71 operations ok
- Fingerprint        9f86d081884c7d65
- Results            store/broadcast/1
- Report             ./sim report store/broadcast/1
- Run it again
-   ./sim test -w broadcast --bin "./node challenges/broadcast_3e.lua" \
-     --node-count 25 --rate 100 --time-limit 20 --latency 100 --seed 7
- ──────────────────────────────────────────────────────────────────────────────
- ✔ VALID            35 values reached every reader: none lost, none twice
-
- Open the report
-   ./sim report --open store/broadcast/1
-]], render(good_run()))
-  end)
-
-  it("says what was lost, in words", function()
-    local h = history.new()
-    h:did(10, "n1", "broadcast", 1)
-    h:did(20, "n2", "broadcast", 2)
-    h:did(30, "n3", "broadcast", 3)
-    h:did(100, "n4", "read", nil, { 1, 2 })
-    h:did(200, "n5", "read", nil, { 1 })
-    local text = render(h.ops)
-    has(text, "✘ INVALID 2 values lost")
-    has(text, "value 2 is missing at n5: 0.021 s n2 acknowledges the value 0.200 s a read at n5")
-    assert.not_matches("value [13]", text)
-    has(sentences(h.ops), "value 2 is missing at n5. At 0.021 s, n2 acknowledges the value. "
-      .. "At 0.200 s, a read at n5 does not have it.")
-    h = history.new()
-    h:did(30, "n3", "broadcast", 3)
-    h:did(200, "n5", "read", nil, {})
-    has(sentences(h.ops), "At 0.200 s, a read at n5 does not have it; no read ever showed it.")
-  end)
-
   it("tells the events of a lost value in order, also if they overlap", function()
     local h = history.new()
     h:ok(h:invoke(10, "n1", "broadcast", 1), 150)
@@ -155,17 +100,6 @@ describe("the screen", function()
     has(text, "value 2 is missing at n4. At 0.101 s, n2 acknowledges" .. rest)
     h.ops[#h.ops].result = { 2 }
     has(sentences(history.number(h.ops)), "At 0.105 s, a read at n3 shows" .. rest)
-  end)
-
-  it("says what was twice, and what nobody sent", function()
-    local h = history.new()
-    h:did(10, "n1", "broadcast", 1)
-    h:did(20, "n2", "read", nil, { 1, 1, 99 })
-    local text = render(h.ops)
-    has(text, "! WARNING VALID in Maelstrom, which overlooks a defect: "
-      .. "1 value appears more than once in one read, 1 value was read that nobody sent Duplicate")
-    has(text, "value 1 appears 2 times in the read at n2 at 0.021 s.")
-    has(text, "Sent by no client 99")
   end)
 
   it("says what else is wrong", function()
@@ -204,21 +138,6 @@ describe("the screen", function()
     } })
     has(text, "Script errors 1,200, starting with n3: mine.lua:7: oops "
       .. "(store/broadcast/1/node-logs/n3.log) Malformed replies n2 at 1.500 s: it has no echo")
-  end)
-
-  it("shows when there were faults", function()
-    local text = render(good_run(), {
-      args = { "--bin", "x", "--nemesis", "partition", "--nemesis-interval", "5" },
-      faults = {
-        { fault = "partition", from_us = 0, to_us = 6000000, text = "one node alone: n3" },
-        { fault = "partition", from_us = 15000000, to_us = 30000000,
-          text = "minority third: n1 n2 | the rest" },
-      },
-    })
-    has(text, "partition every 5 s")
-    has(text, "Faults " .. ("█"):rep(10) .. ("·"):rep(13) .. ("█"):rep(24) .. " 30 s")
-    assert.matches("\n   0.0–6.0 s        one node alone: n3\n"
-      .. "   15.0–30.0 s      minority third: n1 n2 | the rest\n", text, 1, true)
   end)
 
   it("draws how stable latencies are distributed", function()
@@ -283,45 +202,5 @@ describe("the screen", function()
     h:did(20, "n1", "read", nil, {})
     assert.matches("\27[1;31m✘ INVALID", render(h.ops, nil, { color = true }), 1, true)
     assert.matches("\27[1;33m? UNKNOWN", render({}, nil, { color = true }), 1, true)
-  end)
-end)
-
-describe("format", function()
-  it("writes numbers with as many digits as matter", function()
-    local texts = {}
-    for i, n in ipairs({ 0, 7, 999, 1000, 1234567, -1234.4, 99.5 }) do
-      texts[i] = format.whole(n)
-    end
-    assert.same({ "0", "7", "999", "1,000", "1,234,567", "-1,234", "100" }, texts)
-    for i, n in ipairs({ 0, 0.25, 1.25, 99.96, 832, 1700.4 }) do
-      texts[i] = format.milliseconds(n)
-    end
-    assert.same({ "0", "0.25", "1.2", "100.0", "832", "1,700" }, table.move(texts, 1, 6, 1, {}))
-    for i, n in ipairs({ 0, 0.0045, 0.336, 9.994, 24.04 }) do
-      texts[i] = format.ratio(n)
-    end
-    assert.same({ "0.0", "0.0045", "0.34", "9.99", "24.0" }, table.move(texts, 1, 5, 1, {}))
-    assert.same({ "1 value", "2,000 values", "0 echoes" }, { format.count(1, "value"),
-      format.count(2000, "value"), format.count(0, "echo", "echoes") })
-    assert.equal("1.250 s", format.seconds(1250000000))
-  end)
-
-  it("breaks lines at spaces", function()
-    assert.same({ "one two", "three", "fourfourfour", "é é é é" },
-      format.wrap("one two  three fourfourfour é é é é", 7))
-    assert.same({}, format.wrap("  ", 7))
-  end)
-
-  it("cuts what is too long", function()
-    assert.equal("éééé", format.cut("éééé", 4))
-    assert.equal("éé..", format.cut("ééééé", 4))
-    assert.equal("\255ab..", format.cut("\255abcdefgh", 5))
-    assert.equal(40, #format.short(("x"):rep(100)))
-  end)
-
-  it("breaks a command before its options, outside of quotes", function()
-    assert.same({ "./sim test \\", '  --bin "a -b -c -d" \\', "  --rate 5 -- x" },
-      format.shell_lines('./sim test --bin "a -b -c -d" --rate 5 -- x', 22))
-    assert.same({ "./sim" }, format.shell_lines("./sim", 3))
   end)
 end)

@@ -1,5 +1,6 @@
 -- #slow
--- A failing run is repeated at most once, states facts, and ends its screen with the cause.
+-- A failing run is repeated at most once, and its next command shows the same finding. Its screens
+-- are in tests/screens.
 
 local finding = require "sim.verdict.finding"
 local json = require "hearsay.json"
@@ -18,9 +19,6 @@ node.on("news", function(m) values:merge(m.body.values) end) ]]
   .. [[node.send(id, { type = "news", values = news }) end end
 ]]
 local LATE = NODE .. "node.every(40, function() tell(values) end) "
-local LOCKED = [[local node = require "hearsay"
-  local never = node.condition()
-  node.on("echo", function() never:wait() end)]]
 local SMALL = " --node-count 3 --time-limit 5"
 
 local sh = shell.open(teardown)
@@ -103,13 +101,6 @@ describe("the repeat", function()
     assert.is_true(repeats[1] < 3 * lost.work)
   end)
 
-  it("ends within a burst of work, and says that the values may be late", function()
-    local ran = sim("test", NODE .. "node.after(30, function() node.every(1e-6, node.now) end)")
-    assert.matches("INVALID %d+ values lost.*may be late: a longer wait would take too long",
-      ran.text)
-    assert.matches("may be late", run("./sim check").text)
-  end)
-
   it("is bounded with --load too", function()
     local lost = follow(NODE .. [[local pad = ("x"):rep(500000)
       node.on("pad", function() end)
@@ -133,11 +124,6 @@ describe("the repeat", function()
     assert.matches("values lost.*may be late.*interrupted", sh:read("store/latest/screen.txt"))
   end)
 
-  it("names an error that only it reaches", function()
-    assert.matches("also fails with .*: script error on n.: mine.lua:6: oh",
-      sim("test", NODE .. "node.every(500, function() error('oh') end)").text)
-  end)
-
   it("does not follow a script error", function()
     assert.same({}, select(2, follow(LATE .. "node.after(1, function() error('oh') end)")))
   end)
@@ -153,93 +139,10 @@ describe("the repeat", function()
 end)
 
 describe("a failing run", function()
-  it("lists timers and sleeps of any length", function()
-    assert.matches("Timers and tasks still waiting at the end "
-      .. "mine.lua:7: a task waiting up to 4,985 s more, on 3 nodes "
-      .. "mine.lua:6: a timer every 40 s, on 3 nodes", sim("test",
-      LATE .. "\nnode.spawn(function() node.sleep(5000) end)").text, 1, true)
-  end)
-
-  it("gives the range of periods that differ", function()
-    assert.matches("a timer every 40 s to 90 s, on 3 nodes", sim("test", NODE
-      .. "node.on_init(function() node.every(node.id == 'n1' and 90 or 40, print) end)").text)
-  end)
-
-  it("shows where handlers wait, and gives no advice about them", function()
-    local text = sim("test", LOCKED, "--node-count 1 --rate 100 --time-limit 10").text
-    assert.matches("mine.lua:3: %d handlers waiting without a time%-out, on n0", text)
-    assert.not_matches("must return", text)
-    assert.matches("waits for its reply See", text)
-  end)
-
-  it("is stuck if its probes wait for ever, though later ones succeed", function()
-    local text = sim("test", [[local node, count = require "hearsay", 0
-      local never = node.condition()
-      node.on("echo", function(msg)
-        count = count + 1
-        if count > 1 and count < 20 then never:wait() end
-        return { type = "echo_ok", echo = msg.body.echo }
-      end)]], "--node-count 1 --time-limit 2 --strict --recovery 20").text
-    assert.matches("INVALID n0 is stuck.*mine.lua:5: %d+ handlers", text)
-  end)
-
-  it("counts the requests that timed out in a storm", function()
-    assert.matches("messages are 100%% news. [%d,]+ requests of the nodes timed out.", sim("test",
-      NODE .. [[node.after(1, function() while true do
-        node.rpc(node.peers[1], { type = "news", values = { 0 } }, 0.0005) end end)]]).text)
-  end)
-
-  it("quotes the line of an error once, and needs no next command", function()
-    for _, reply in ipairs({ "node.rpc(nil, msg.body)", "{ echo = msg.bdy.echo }" }) do
-      local script = ('local node = require "hearsay"\n'
-        .. 'node.on("echo", { echo = "any" }, function(msg) return %s end)'):format(reply)
-      for command, options in pairs({ test = SMALL, ["challenge 1"] = "--seeds 1" }) do
-        local ending = ending_of(sim(command, script, options).out)
-        assert.equal(1, select(2, ending:gsub("mine.lua:2 |", "")), ending)
-        assert.same({}, next_steps.find(ending))
-      end
-    end
-  end)
-
-  local NO_COMMITS = [[local node, entries = require "hearsay", require("hearsay.log").new()
-    node.on("send", function(m)
-      return { type = "send_ok", offset = entries:append(m.body.key, m.body.msg) } end)
-    node.on("poll", function(m)
-      local msgs = {}
-      for key, from in pairs(m.body.offsets) do msgs[key] = entries:read(key, from) end
-      return { type = "poll_ok", msgs = msgs }
-    end)
-    node.on("commit_offsets", function() node.sleep(1000) end)
-    node.on("list_committed_offsets", function() %s end)]]
-
-  it("keeps a long label apart from its text", function()
-    assert.matches("\n No list_committed_offsets\n +n",
-      sim("test", NO_COMMITS:format("error('oh')"):gsub("entries:", "nothing:"),
-        "--time-limit 3").out)
-  end)
-
-  it("is shrunk if failed commits hide its messages", function()
-    local script = NO_COMMITS:format('return { type = "list_committed_offsets_ok", offsets = {} }')
-    assert.not_matches("Retry", sim("test", script, "--challenge 5a").text)
-    local ran = sim("shrink", script, "--challenge 5a")
-    assert.equal(1, ran.status)
-    assert.matches("✘ INVALID: .* never polled.* mine.lua:9: .* waiting ", ran.text)
-  end)
-
-  it("has a story without the insides of our maps", function()
-    local text = sim("shrink", NODE .. [[local a = require("hearsay.raft.map").new()
-      local b = require("hearsay.crdt.map").new()
-      node.after(0.5, function() a:set("key", 1) b:set("key", 1) end)]]).text
-    assert.matches('a:set("key", 1)', text, 1, true)
-    assert.not_matches("checksum", text)
-  end)
-
   it("names three kinds of anomaly at most", function()
     local anomalies = require "sim.diagnosis.anomalies"
     assert.equal("a, b, c", anomalies({ "a", "b", "c" }))
     assert.equal("a, b and 1 more kind", anomalies({ "a", "b", "c" }, 1))
-    assert.matches("INVALID %S+ %S+ %S+ %S+ %S+ %S+ and %d+ more kind", run("./sim test "
-      .. "challenges/txn_6a.lua -w txn-rw-register --node-count 3 --rate 200 --time-limit 5").text)
   end)
 
   it("of a spec says once that no topology came", function()
@@ -250,34 +153,8 @@ describe("a failing run", function()
     assert.equal('hearsay.testing: note: The nodes got no "topology" message\n',
       run("./sim test two_spec.lua").err)
   end)
-end)
 
-describe("the last screen", function()
-  local GOOD = NODE .. "node.every(1, function() tell(values) end)"
-  local SHRINK = "^./sim shrink mine.lua %-%-challenge 3c %-%-seed 1$"
-  for _, case in ipairs({
-    { "test", NODE, "--challenge 3c", "✘", SHRINK },
-    { "test", NODE, "--challenge 3c --test-count 2", "✘", SHRINK },
-    { "test", GOOD, "--challenge 3c", "✔", " report %-%-open store/" },
-    { "test", GOOD, "--challenge 3d --time-limit 2", "!", " report %-%-open store/" },
-    { "challenge 3c", NODE, "--seeds 1", "✘", SHRINK },
-    { "challenge 3c", GOOD, "--seeds 1", "✔", " explore " },
-    { "explore", NODE, "--seeds 1", "✘", " test .*%-%-load" },
-    { "explore", NODE, "--seeds 1 --no-shrink", "✘", " shrink " },
-    { "explore", GOOD, "--seeds 1 --challenge 3b", "✔", "for 600 mine.lua %-%-challenge 3b$" },
-    { "shrink", NODE, "--challenge 3c", "✘", " test .*%-%-load" },
-    { "shrink", GOOD, "--challenge 3c", "✔", " test %-%-open" },
-  }) do
-    local command, script, options, sign, step = table.unpack(case)
-    it(("of %s %s has %s and one command"):format(command, options, sign), function()
-      local ending = ending_of(sim(command, script, options).out)
-      local steps = next_steps.find(ending)
-      assert.same({ sign, 1 }, { ending:match("%S+"), #steps })
-      assert.matches(step, steps[1])
-    end)
-  end
-
-  it("has one lost value, and the report has more", function()
+  it("shows one lost value, and its report has more", function()
     assert.equal(1, select(2, sim("test", NODE).text:gsub("acknowledges the value", "")))
     assert.matches("All of them", sh:read("store/latest/report.html"))
   end)
