@@ -1,6 +1,6 @@
 --- The table of codes and policies in results.md.
 
-local finding = require "sim.verdict.finding"
+local codes = require "sim.verdict.codes"
 local lists = require "sim.base.lists"
 local policy = require "sim.verdict.policy"
 
@@ -16,12 +16,12 @@ local AMENDMENTS = { { "strict", "with `--strict`" }, { "search", "in a search" 
 return function()
   local lines = { "| code | class | means | " .. table.concat(policy.NAMES, " | ") .. " | except |",
     ("| --- "):rep(#policy.NAMES + 4) .. "|" }
-  for _, entry in ipairs(finding.CODES) do
+  for _, entry in ipairs(codes) do
     local signs = lists.map(policy.NAMES, function(name)
       return SIGNS[policy.get(name)[entry.code]]
     end)
     local exceptions = lists.map(AMENDMENTS, function(amendment)
-      local mark = policy.CHANGES[amendment[1]][entry.code]
+      local mark = (entry.except or {})[amendment[1]]
       return mark and SIGNS[mark] .. " " .. amendment[2]
     end)
     table.insert(lines, ("| `%s` | %s | %s | %s | %s |"):format(entry.code, entry.class,

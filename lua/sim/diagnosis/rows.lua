@@ -21,7 +21,6 @@
 ---@field about "nodes"|"history"|"scripts"|"simulator"|"options"
 ---@field kind string? the kind of the underlying warning, or a word such as "problem" or "no
 ---   success"
----@field code sim.Code? the finding that the row supports
 ---@field depth sim.Depth? the first depth at which the row is shown; default: "essential"
 ---@field log string? the path of a node's log with more details, relative to the run's folder
 ---@field case any the part of the checker's result that the row describes
@@ -58,7 +57,7 @@ local IS_SEVERITY = { error = true, warning = true, remark = true, figure = true
 ---@return sim.Row
 function rows.event(first, event)
   return { label = "", severity = first.severity, about = first.about, kind = first.kind,
-    code = first.code, case = first.case, event = event,
+    case = first.case, event = event,
     text = ("At %s, %s."):format(format.seconds(event.time_us * 1000), event.text) }
 end
 

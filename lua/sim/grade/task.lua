@@ -140,7 +140,7 @@ end
 local function repeat_of(run, decision)
   local symptom = finding.symptom(decision.cause)
   local compares = finding.fatal(run.findings)
-    or finding.first({ symptom }, "diverged", "different commits") or is_proven_after_run(symptom)
+    or finding.has(symptom, "difference") or is_proven_after_run(symptom)
     or decision.valid == true and symptom and symptom.evidence.incident
       and not finding.first(run.findings, "diverged")
   local changes = { converge = compares and run.opts.converge or false }
@@ -202,7 +202,7 @@ local function attempt_of(run, has_fallen_back)
   end) ~= nil
   if run.contents and not finding.first(findings, "cannot judge") then
     if run.opts.node_count > 1 then
-      attempt.agree = not finding.first(findings, "diverged", "different commits")
+      attempt.agree = not finding.with(findings, "difference")
     end
     attempt.has_diverged = finding.first(findings, "diverged") ~= nil
   end
@@ -210,11 +210,11 @@ local function attempt_of(run, has_fallen_back)
     return found.evidence.excuses == "run" or found.evidence.excuses == "all"
   end)
   attempt.limit = attempt.account.limit or wide and headline.phrase(wide, run) or nil
-  attempt.has_defects = finding.first(findings, "broken fact", "script error", "defect") ~= nil
+  attempt.has_defects = lists.find(findings, finding.is_defect) ~= nil
   attempt.is_enough = not run.workers[1] or attempt.is_cut_short
-    or decision.valid == false and finding.first(findings, "endless retries", "late") ~= nil
-  attempt.is_judged = not finding.first(run.findings, "no success", "checker failed", "undecided",
-    "too little")
+    or decision.valid == false and finding.with(findings, "costly") ~= nil
+  attempt.is_judged = not (finding.first(run.findings, "no success")
+    or finding.with(run.findings, "gives no verdict"))
   return attempt
 end
 

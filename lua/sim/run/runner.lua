@@ -140,7 +140,7 @@ end
 local function judge_probes(run, record)
   local probed = judge(setmetatable({ duration_us = run:time_us(),
     history = lists.append(lists.append({}, run.history), run.probes) }, { __index = run }))
-  local is_wrong = finding.first({ probed.decision.cause }, "history", "defect")
+  local is_wrong = finding.has(probed.decision.cause, "wrong result")
   record.judged_probes = run.probes
   return (is_wrong or probed.interrupted) and probed or record
 end

@@ -8,6 +8,7 @@ local finding = require "sim.verdict.finding"
 local lists = require "sim.base.lists"
 local printer = require "sim.options.printer"
 local program = require "cli.program"
+local wordings = require "sim.show.account.wordings"
 
 --- The kind of command to suggest after a run. "story" shrinks the run to show the steps that led
 --- to its failure. "inside" dumps the state of its nodes. "report" opens its report. "pass" runs
@@ -19,10 +20,6 @@ local program = require "cli.program"
 ---@field words string[]
 
 local next_step = {}
-
----@type sim.Code[]
-local HAS_STORY = { "broken fact", "script error", "late", "late recovery", "stuck", "history",
-  "defect", "inconclusive", "availability", "diverged", "no success" }
 
 local LOOK_INSIDE = "To look inside the nodes"
 -- The suggested longer search takes LONGER times the user's --for, and at least LONG seconds.
@@ -37,8 +34,7 @@ local LONGER, LONG = 4, 600
 function next_step.is_worth_a_look(run)
   local mark = run.decision.mark
   return mark == "INVALID" or mark == "DEFECT"
-    or mark == "DOUBT"
-      and finding.first(run.findings or {}, "restarted", "unclean shutdown", "crashed child") ~= nil
+    or mark == "DOUBT" and finding.with(run.findings or {}, "survived exit") ~= nil
 end
 
 ---@param run sim.Run
@@ -62,7 +58,8 @@ end
 ---@return sim.StepKind?
 function next_step.kind(run, decision, items)
   local cause, engine = decision.cause, run.opts.engine or {}
-  if finding.first({ cause }, "interrupted", "data race") then
+  local wanted = cause and wordings[cause.code].next or "report"
+  if wanted == "none" then
     return nil
   elseif shows_faulty_line(run, decision) then
     local has_more = lists.find(items, function(item)
@@ -73,10 +70,10 @@ function next_step.kind(run, decision, items)
     return "pass"
   elseif not (engine.is_virtual and next_step.is_worth_a_look(run)) or run.interrupted then
     return "report"
-  elseif engine.server or run.opts.load or cause.code == "exited" then
+  elseif engine.server or run.opts.load then
     return "inside" -- servers take minutes to shrink, and an explicit load is already shrunk
   end
-  return lists.contains(HAS_STORY, cause.code) and "story" or "report"
+  return wanted --[[@as sim.StepKind]]
 end
 
 --- Suggests a run with the race detector after a program given as Go source has passed. Returns nil

@@ -28,7 +28,7 @@ function trial.failure_of(run, needs_success)
   if decision.mark == "INVALID" then
     return decision.cause
   elseif run.decision.mark == "INVALID" and needs_success then
-    return finding.first({ run.decision.cause }, "no success", "inconclusive")
+    return finding.with({ run.decision.cause }, "failed operations")
   end
   return nil
 end

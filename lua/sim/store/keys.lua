@@ -41,7 +41,7 @@ end
 ---@return table
 function keys.results(run)
   local all, decision, exceptions = copy_of(run.results), run.decision, exceptions_of(run)
-  local gap = finding.first(decision.findings, "too little", "nothing to judge")
+  local gap = finding.with(decision.findings, "too short")
   local limit = decision.mark == "UNKNOWN" and finding.first(decision.findings, "cannot judge")
   all.exceptions = { ["valid?"] = not exceptions[1], exceptions = exceptions }
   all["too-little"] = gap and decision.policy[gap.code] == "VALID" or nil

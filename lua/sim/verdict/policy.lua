@@ -1,6 +1,7 @@
---- A policy maps the code of each finding to the mark that it gives a run. The table of findings in
---- lua/docs/results.md is generated from this file.
+--- A policy maps the code of each finding to the mark that it gives a run. The marks are in the
+--- records of sim.verdict.codes, and this file chooses which of them apply.
 
+local codes = require "sim.verdict.codes"
 local finding = require "sim.verdict.finding"
 local lists = require "sim.base.lists"
 local workloads = require "sim.workloads"
@@ -12,13 +13,21 @@ local workloads = require "sim.workloads"
 
 --- An amendment changes a few entries of a policy under some condition.
 ---
---- "strict" applies with --strict, and "short" with --load or --operations. "search" applies to
---- every seed of `explore`. "challenge" applies in a challenge, and "compared" in any other search;
---- a search omits both if the user has set --converge. "latency" applies if latency was added to a
---- challenge that has none, and "slowed" if the search has chosen a latency, a size or a load.
---- "deadline" applies if the user or a challenge has said how long nodes may take. "hopeless"
---- applies if a challenge has stopped the run for sending too many messages. "refuted" applies in a
---- challenge or a search if the checker gives no verdict on a history that is known to be wrong.
+--- "strict" applies with --strict. "short" applies with --load or --operations: a shrunk run has
+--- very few operations, and its command must still pass once the bug is repaired.
+---
+--- "search" applies to every seed of `explore`, whose faults, latency and load can cause some
+--- findings in a correct program. "slowed" applies if the search has chosen a latency, a size or a
+--- load, and "deadline" if the user or a challenge has said how long nodes may take.
+---
+--- "challenge" applies in a challenge, and "compared" in any other search; a search omits both if
+--- the user has set --converge. Neither the challenges nor a weak consistency model require that
+--- nodes agree. "latency" applies if latency was added to a challenge that has none. The nodes need
+--- not cope with that, so a bug is only a DEFECT, and slowness is accepted.
+---
+--- "hopeless" applies if a challenge has stopped the run for sending too many messages. "refuted"
+--- applies in a challenge or a search if the checker gives no verdict on a history that is known to
+--- be wrong.
 ---@alias sim.Amendment "strict"|"short"|"search"|"challenge"|"compared"|"latency"
 ---| "slowed"
 ---| "deadline"
@@ -31,123 +40,9 @@ local workloads = require "sim.workloads"
 
 ---@class sim.PolicyModule
 ---@field NAMES sim.PolicyName[]
----@field CHANGES table<sim.PolicyName|sim.Amendment, sim.Policy> the entries in which each policy
----   or amendment differs from Maelstrom's policy
 local policy = {}
 
 policy.NAMES = { "maelstrom", "hearsay", "jepsen" }
-
----@type sim.Policy
-local MAELSTROM = {
-  ["interrupted"] = "UNKNOWN",
-  ["cannot judge"] = "UNKNOWN",
-  ["broken fact"] = "DEFECT",
-  ["endless loop"] = "INVALID",
-  ["exited"] = "INVALID",
-  ["long line"] = "INVALID",
-  ["storm"] = "INVALID",
-  ["standstill"] = "INVALID",
-  ["no answer"] = "INVALID",
-  ["script error"] = "DEFECT",
-  ["slow reply"] = "SAME",
-  ["late"] = "SAME",
-  ["late recovery"] = "SAME",
-  ["stuck"] = "INVALID",
-  ["history"] = "INVALID",
-  ["diverged"] = "INVALID",
-  ["defect"] = "DEFECT",
-  ["inconclusive"] = "INVALID",
-  ["availability"] = "INVALID",
-  ["no success"] = "INVALID",
-  ["nothing to judge"] = "INVALID",
-  ["checker failed"] = "UNKNOWN",
-  ["undecided"] = "UNKNOWN",
-  ["too little"] = "UNKNOWN",
-  ["no final read"] = "DOUBT",
-  ["misnamed"] = "DOUBT",
-  ["contradiction"] = "DOUBT",
-  ["census failed"] = "DOUBT",
-  ["other program"] = "DOUBT",
-  ["different graphs"] = "DOUBT",
-  ["graph fails"] = "DOUBT",
-  ["different commits"] = "DOUBT",
-  ["data race"] = "DOUBT",
-  ["no handler"] = "DOUBT",
-  ["bad field"] = "DOUBT",
-  ["endless retries"] = "DOUBT",
-  ["hung"] = "DOUBT",
-  ["ignored"] = "DOUBT",
-  ["mostly fails"] = "DOUBT",
-  ["restarted"] = "DOUBT",
-  ["unclean shutdown"] = "DOUBT",
-  ["crashed child"] = "DOUBT",
-  ["degraded"] = "DOUBT",
-  ["unread node"] = "DOUBT",
-  ["empty register"] = "DOUBT",
-  ["few answers"] = "DOUBT",
-  ["over the limits"] = "DOUBT",
-  ["defects failed"] = "VALID",
-}
-
-policy.CHANGES = {
-  maelstrom = {},
-  hearsay = {
-    ["broken fact"] = "INVALID",
-    ["defect"] = "INVALID",
-    ["inconclusive"] = "UNKNOWN",
-    ["no success"] = "UNKNOWN",
-    ["nothing to judge"] = "UNKNOWN",
-    ["no final read"] = "UNKNOWN",
-  },
-  jepsen = { ["no success"] = "VALID" },
-  strict = { ["broken fact"] = "INVALID", ["script error"] = "INVALID", ["defect"] = "INVALID" },
-  -- A shrunk run has very few operations. Its command must still pass once the bug is repaired.
-  short = { ["nothing to judge"] = "VALID", ["too little"] = "VALID" },
-  -- The faults, the latency and the load that a search generates can cause these findings in a
-  -- correct program.
-  search = {
-    ["late recovery"] = "DOUBT",
-    ["inconclusive"] = "UNKNOWN",
-    ["no success"] = "UNKNOWN",
-    ["nothing to judge"] = "UNKNOWN",
-    ["no final read"] = "UNKNOWN",
-    ["mostly fails"] = "VALID",
-    ["few answers"] = "VALID",
-  },
-  slowed = { ["slow reply"] = "DOUBT" },
-  deadline = { ["late recovery"] = "SAME" },
-  hopeless = { ["over the limits"] = "INVALID" },
-  refuted = { ["defect"] = "INVALID" },
-  -- The challenges do not require that nodes agree. If another program ran in place of the script,
-  -- the script cannot pass.
-  challenge = { ["diverged"] = "DOUBT", ["other program"] = "UNKNOWN" },
-  -- A weak consistency model allows replicas to differ.
-  compared = { ["diverged"] = "DOUBT" },
-  -- These marks apply if we add latency to a challenge that has none. The challenge does not
-  -- require the nodes to cope with that, so a bug is only a DEFECT, and slowness is accepted.
-  latency = {
-    ["broken fact"] = "DEFECT",
-    ["endless loop"] = "DEFECT",
-    ["exited"] = "DEFECT",
-    ["long line"] = "DEFECT",
-    ["storm"] = "DEFECT",
-    ["standstill"] = "DEFECT",
-    ["script error"] = "DEFECT",
-    ["history"] = "DEFECT",
-    ["diverged"] = "DOUBT",
-    ["defect"] = "DEFECT",
-    ["no answer"] = "UNKNOWN",
-    ["stuck"] = "UNKNOWN",
-    ["slow reply"] = "VALID",
-    ["late"] = "VALID",
-    ["late recovery"] = "VALID",
-    ["availability"] = "VALID",
-    ["endless retries"] = "VALID",
-    ["hung"] = "VALID",
-    ["degraded"] = "VALID",
-    ["unread node"] = "VALID",
-  },
-}
 
 --- Returns a base policy with amendments applied. Later amendments override earlier amendments.
 ---@param name sim.PolicyName
@@ -155,12 +50,11 @@ policy.CHANGES = {
 ---@return sim.Policy
 function policy.get(name, ...)
   local marks = {}
-  for code, mark in pairs(MAELSTROM) do
-    marks[code] = mark
-  end
-  for _, change in ipairs({ name, ... }) do
-    for code, mark in pairs(policy.CHANGES[change]) do
-      marks[code] = mark
+  local names = { name, ... }
+  for _, record in ipairs(codes) do
+    marks[record.code] = record.mark
+    for _, applied in ipairs(record.except and names or {}) do
+      marks[record.code] = record.except[applied] or marks[record.code]
     end
   end
   return marks
@@ -181,7 +75,7 @@ local function is_refuted(findings)
   local in_history = lists.find(finding.all(findings, "defect"), function(found)
     return not found.evidence.incident
   end)
-  return in_history ~= nil and finding.first(findings, "undecided", "too little") ~= nil
+  return in_history ~= nil and finding.with(findings, "gives no verdict") ~= nil
 end
 
 --- Returns the policy of a run, with the given amendments and the amendments that its options

@@ -243,7 +243,7 @@ describe("the next command", function()
 
   it("has a case for each finding that can give ✘ or !", function()
     local marks = policy.get("maelstrom")
-    for _, entry in ipairs(finding.CODES) do
+    for _, entry in ipairs(require "sim.verdict.codes") do
       assert.truthy(marks[entry.code] == "UNKNOWN" or marks[entry.code] == "VALID"
         or lists.contains(ELSEWHERE, entry.code)
         or lists.find(CASES, function(case) return case[1] == entry.code end), entry.code)

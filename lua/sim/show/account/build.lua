@@ -1,65 +1,69 @@
---- Builds the items of a run's account. It groups the rows of evidence, and adds what sentences do
---- not show well: the known cause, the timeline of a lost value, and the tables of a missed limit.
+--- Builds the items of a run's account: the evidence of each finding, as its record in
+--- sim.show.account.wordings describes it, and then what belongs to no finding.
 
 local causes = require "sim.show.account.causes"
-local challenges = require "sim.options.challenges"
-local evidence = require "sim.show.account.evidence"
-local extension = require "sim.base.extension"
 local finding = require "sim.verdict.finding"
 local headline = require "sim.show.account.headline"
+local history = require "sim.show.account.history"
 local items_of = require "sim.show.account.items"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
-local loss_timeline = require "sim.show.loss_timeline"
+local nodes = require "sim.show.account.nodes"
+local observations = require "sim.show.account.observations"
 local order = require "sim.show.account.order"
 local timing = require "sim.show.account.timing"
+local warnings = require "sim.show.account.warnings"
+local wordings = require "sim.show.account.wordings"
 
----@type table<sim.LossFate, sim.Topic>
-local LOSSES = { dropped = "dropped value", late = "late value", unknown = "lost value" }
+--- What the functions that build evidence know about a run.
+---@class (exact) sim.Judged
+---@field run sim.Run
+---@field decision sim.Decision
+---@field root sim.RootCause? the mistake in the script with which the headline begins
+---@field loss sim.LossFate? the fate of the first lost value, once an item has its timeline
 
--- Returns whether a row describes a lost value, as reported by sim.checkers.set_full.
----@param row sim.Row
----@return boolean
-local function is_lost_value(row)
-  return row.about == "history" and type(row.case) == "table"
-    and type(row.case["last-absent"]) == "table" and type(row.case.known) == "table"
+-- Returns a row with the phrase of a finding that would otherwise appear nowhere. A gap in the
+-- evidence needs no row: if it mattered for the verdict, the headline would name it.
+---@param found sim.Finding
+---@param judged sim.Judged
+---@return sim.AccountItem[]
+local function phrase_as_item(found, judged)
+  if found.class == "gap" or found.evidence.problem or finding.warning_kind(found)
+    or not lists.contains(judged.decision.findings, found) then
+    return {}
+  end
+  return { { rows = { items_of.row((found.code:gsub("^%l", string.upper)),
+    judged.decision.policy[found.code] == "INVALID" and "error" or "warning",
+    headline.phrase(found, judged.run), { kind = found.code }) } } }
 end
 
--- Gives each item about a lost value its topic, and the first of them its timeline.
----@param items sim.AccountItem[]
----@param run sim.Run
----@param decision sim.Decision
-local function add_timeline(items, run, decision)
-  local is_late = finding.first(decision.findings, "late", "late recovery") ~= nil
-  local timeline
-  for _, item in ipairs(items) do
-    if is_lost_value(item.rows[1]) then
-      if not timeline then
-        timeline = loss_timeline.of(run, item.rows[1].case, is_late)
-        item.timeline = timeline
-      end
-      item.topic = LOSSES[timeline.fate]
-    end
-  end
+-- Returns an item if the nodes' data differ in the end, unless the headline says so already, or the
+-- history is wrong anyway.
+---@param judged sim.Judged
+---@return sim.AccountItem?
+local function difference(judged)
+  local findings = judged.decision.findings
+  local apart = finding.with(finding.unexplained(findings), "difference")
+  local is_news = apart and apart ~= judged.decision.cause
+    and not lists.find(findings, finding.refutes_history)
+  return apart and is_news and { topic = "difference", code = apart.code, rows = json.array(),
+    phrase = headline.phrase(apart, judged.run) } or nil
 end
 
--- If one of our checkers has found several examples of one kind of failure, screens show only the
--- first example. A user's workload keeps all its rows.
----@param item sim.AccountItem
-local function mark_further_examples(item)
-  local first, is_further = item.rows[1], false
-  for i, row in ipairs(item.rows) do
-    local follows_timeline = i > 1 and item.rows[i - 1].event and not row.event
-    if follows_timeline
-      or row.about == "history" and row.case and first.case and row.case ~= first.case then
-      is_further = true
-    end
-    row.depth = is_further and "all" or row.depth
-  end
+---@param judged sim.Judged
+---@return sim.AccountItem[]
+local function remedies(judged)
+  local cause = judged.decision.cause
+  local suggest = cause and wordings[cause.code].remedies
+  return lists.map(cause and suggest and suggest(cause, judged.run) or {}, function(text)
+    return { topic = "remedy",
+      rows = { items_of.row("If intended", "remark", text, { about = "options" }) } }
+  end)
 end
 
 -- Sets `brief` in each row that quotes an error which the headline or an earlier row already shows.
--- `brief` is the row's text with "the error above" in place of the quotation.
+-- `brief` is the row's text with "the error above" in place of the quotation. It only shortens the
+-- row, and nothing else depends on it.
 ---@param items sim.AccountItem[]
 ---@param headline_text string
 local function add_briefs(items, headline_text)
@@ -76,84 +80,33 @@ local function add_briefs(items, headline_text)
   end
 end
 
--- Attaches the known cause to its item. An operation that failed with the script's error is only a
--- repetition of that error.
----@param items sim.AccountItem[]
----@param cause sim.RootCause
-local function add_cause(items, cause)
-  local is_error = cause.incident.kind == "script error"
-  for _, item in ipairs(items) do
-    local quote = item.rows[1].quote
-    local is_same_error = quote == cause.phrase or quote == cause.incident.text
-    if item.topic == (is_error and "other script error" or "disconnected graph") then
-      item.topic, item.known = is_error and "script error" or item.topic, cause.known
-    elseif is_error and item.topic == "no success" and is_same_error then
-      item.topic = "repeated error"
+---@param run sim.Run
+---@param decision sim.Decision
+---@param line sim.Headline
+---@return sim.AccountItem[] # the items in their final order
+return function(run, decision, line)
+  local items, judged = {}, { run = run, decision = decision,
+    root = causes.find(run, decision) or causes.deciding_error(run, decision) }
+  local function attribute(item, found)
+    local wording = wordings[found.code]
+    item.topic, item.code = item.topic or wording.topic or "warning", found.code
+    item.explains, item.is_named = wording.explains, line.named[found]
+  end
+  -- A command may decide by a finding of its own, as `challenge` does for a run that it stopped.
+  local own = not lists.contains(run.findings, decision.cause) and decision.cause or nil
+  for _, found in ipairs(lists.append({ own }, run.findings)) do
+    local evidence = wordings[found.code].evidence or not line.named[found] and phrase_as_item
+    for _, item in ipairs(lists.append(nodes.problem(found, judged),
+      evidence and evidence(found, judged) or {})) do
+      attribute(item, found)
+      table.insert(items, item)
     end
   end
-end
-
--- Returns whether even a typical value missed some nodes. In that case there is no delivery time to
--- break down.
----@param run sim.Run
----@return boolean
-local function is_mostly_lost(run)
-  local delays = (run.results.spread or {})["time-breakdown"]
-  return delays ~= nil and delays.typical["missed-nodes"] > 0
-end
-
----@param run sim.Run
----@param found sim.Finding a finding with the code "over the limits"
----@return sim.AccountItem
-local function missed_limit(run, found)
-  local missed = found.evidence.missed -- nil if the run was stopped for sending too many messages
-  local limits = {}
-  for _, row in ipairs(missed or {}) do
-    limits[row.key] = challenges.tasks[found.location].limits[row.key]
+  for _, more in ipairs({ observations(judged), warnings(judged, attribute), history.notes(judged),
+    { difference(judged) }, timing.waits(run), remedies(judged) }) do
+    lists.append(items, more)
   end
-  return { topic = "missed limit", code = found.code, rows = json.array(),
-    phrase = timing.limits(found), short_phrase = timing.brief_limits(found),
-    breakdown = { spread = run.results.spread, limits = limits,
-      has_time = missed ~= nil and missed[#missed].key ~= "servers" and not is_mostly_lost(run),
-      has_messages = not missed or missed[1].key == "servers" } }
-end
-
--- Returns an item if the nodes' data differ in the end, unless the headline says so already, or the
--- history is wrong anyway.
----@param run sim.Run
----@param decision sim.Decision
----@return sim.AccountItem?
-local function difference(run, decision)
-  local findings = decision.findings
-  local apart = finding.first(finding.unexplained(findings), "diverged", "different commits")
-  if not apart or apart == decision.cause or lists.find(findings, finding.refutes_history) then
-    return nil
-  end
-  return { topic = "difference", code = apart.code, rows = json.array(),
-    phrase = headline.phrase(apart, run) }
-end
-
----@param run sim.Run
----@param decision sim.Decision
----@param headline_text string
----@return sim.AccountItem[] # the items in their final order
-return function(run, decision, headline_text)
-  local items = items_of.of_rows(evidence(run, decision))
-  local cause = causes.find(run, decision) or causes.deciding_error(run, decision)
-  local missed = finding.first(decision.findings, "over the limits")
-  add_timeline(items, run, decision)
-  for _, item in ipairs(lists.find(decision.findings, finding.refutes_history) and {} or items) do
-    item.topic = item.topic == "wrong result" and item.code == "defect" and "defect" or item.topic
-  end
-  for _, item in ipairs(extension.is_file(run.workload) and {} or items) do
-    mark_further_examples(item)
-  end
-  if cause then
-    add_cause(items, cause)
-  end
-  lists.append(items, { missed and missed_limit(run, missed) })
-  lists.append(items, { difference(run, decision) })
   items = order.arrange(items)
-  add_briefs(items, headline_text)
+  add_briefs(items, line.text)
   return items
 end

@@ -7,6 +7,7 @@ local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
 local json = require "hearsay.json"
 local script_errors = require "sim.diagnosis.script_errors"
+local wordings = require "sim.show.account.wordings"
 
 ---@class (exact) sim.KnownCause the details of a root cause, as plain data
 ---@field source string[] the source line of a script's error, and advice about it
@@ -15,6 +16,7 @@ local script_errors = require "sim.diagnosis.script_errors"
 
 ---@class (exact) sim.RootCause
 ---@field incident sim.Incident
+---@field found sim.Finding? the finding of a script's error; a graph in several parts is no finding
 ---@field phrase string the start of the headline
 ---@field known sim.KnownCause
 ---@field explains sim.Problem? the problem that ended the run, if its text only repeats the error
@@ -46,7 +48,7 @@ local function script_error(run, decision)
   end
   local located, origin = script_errors.split(incident.text)
   local subject = origin and origin:gsub("^%l", string.upper) .. " failed" or "This error occurred"
-  return { incident = incident, phrase = located or assert(found.evidence.summary),
+  return { incident = incident, found = found, phrase = located or assert(found.evidence.summary),
     known = { source = incident.excerpt or json.array(),
       sentence = ("%s on %s."):format(subject, where_raised(run, incident)),
       log = ("node-logs/%s.log"):format(incident.node) },
@@ -58,22 +60,20 @@ end
 ---@return sim.RootCause?
 local function disconnected_graph(run, decision)
   local incident = incidents.first(run, "disconnected graph")
-  local symptom = finding.symptom(decision.cause)
-  if incident and finding.first({ symptom }, "history", "diverged") then
+  if incident and finding.has(finding.symptom(decision.cause), "lacks data") then
     return { incident = incident, phrase = "The graph is not connected",
       known = { source = json.array(), sentence = incident.text } }
   end
   return nil
 end
 
---- Returns the known cause of an invalid run, or nil. It also returns nil if a broken invariant, a
---- script error or a stuck node decides the verdict, since the headline then names that finding.
+--- Returns the known cause of an invalid run, or nil. It also returns nil if the finding that
+--- decides the verdict stands alone in the headline, as a broken invariant does.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@return sim.RootCause?
 function causes.find(run, decision)
-  if decision.mark ~= "INVALID"
-    or finding.first({ decision.cause }, "broken fact", "script error", "stuck") then
+  if decision.mark ~= "INVALID" or wordings[decision.cause.code].headline == "alone" then
     return nil
   end
   return script_error(run, decision) or disconnected_graph(run, decision)

@@ -1,23 +1,31 @@
---- Puts the findings that decide a verdict into one line, such as "3 values lost".
+--- Puts the findings that decide a verdict into one line, such as "3 values lost". The record of
+--- each finding has its phrase, and says how a headline treats it (sim.show.account.wordings).
 
-local anomalies = require "sim.diagnosis.anomalies"
 local causes = require "sim.show.account.causes"
 local challenges = require "sim.options.challenges"
-local convergence = require "sim.checkers.convergence"
 local ending = require "sim.diagnosis.ending"
-local exit_warnings = require "sim.run.exit_warnings"
 local extension = require "sim.base.extension"
-local fidelity = require "sim.diagnosis.fidelity"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local own_topology = require "sim.run.own_topology"
+local phrases_of = require "sim.show.account.phrases"
 local records = require "sim.record"
-local stale = require "sim.services.stale"
 local timing = require "sim.show.account.timing"
-local value = require "sim.base.value"
+local wordings = require "sim.show.account.wordings"
 local words = require "sim.diagnosis.words"
 local workloads = require "sim.workloads"
+
+---@class (exact) sim.Headline
+---@field text string the text that follows the word VALID, INVALID or UNKNOWN
+---@field short string? the same without the figures of missed limits, if it has any
+---@field named table<sim.Finding, true> the findings that it names
+
+--- A headline that is being written.
+---@class (exact) sim.Draft
+---@field run sim.Run
+---@field decision sim.Decision
+---@field named table<sim.Finding, true> the findings that it names so far
 
 ---@class sim.HeadlineModule
 local headline = {}
@@ -30,107 +38,39 @@ local function checker_of(run)
   return run.policy == "maelstrom" and "Maelstrom's checker" or "the checker"
 end
 
+--- Describes a finding in a few words.
 ---@param found sim.Finding
 ---@param run sim.Run
 ---@param beside integer? the number of other findings in the same headline
 ---@return string
-local function refuted(found, run, beside)
-  local wrong = {}
-  words[run.workload].bad(found.evidence.result, wrong)
-  local is_stale = stale.is_certain(stale.blamed(run) or {})
-  return anomalies(wrong, beside)
-    .. (is_stale and ", because seq-kv answered from an old state" or "")
+function headline.phrase(found, run, beside)
+  return (wordings[found.code].phrase or phrases_of.summary)(found, run, beside)
 end
 
----@param found sim.Finding
----@param run sim.Run
----@return string
-local function unknown(found, run)
-  local text = words[run.workload].unknown
-  return type(text) == "function" and text(found.evidence.result) or text
-end
-
--- Maps a finding's code to the function that describes it. For other codes, headline.phrase uses
--- the summary in the finding's evidence.
----@type table<sim.Code, fun(found: sim.Finding, run: sim.Run): string>
-local PHRASES = {
-  ["history"] = refuted, ["inconclusive"] = refuted, ["nothing to judge"] = refuted,
-  ["undecided"] = unknown, ["too little"] = unknown,
-  ["late"] = timing.delay, ["late recovery"] = timing.delay, ["slow reply"] = timing.slow_reply,
-  ["over the limits"] = timing.limits,
-  ["interrupted"] = function() return "interrupted; these results are incomplete" end,
-  ["cannot judge"] = function(found) return found.node .. ": " .. found.evidence.incident.text end,
-  ["diverged"] = function(found)
-    local wrong = {}
-    convergence.bad(found.evidence.result, wrong)
-    return table.concat(wrong, ", ")
-  end,
-  ["availability"] = function(found, run)
-    local asked = run.opts.availability
-    return ("availability %.4f is below the required %s"):format(
-      found.evidence.result["ok-fraction"], asked == "total" and "1" or tostring(asked))
-  end,
-  ["no success"] = function(found, run)
-    return ("no %s succeeded"):format(workloads.message(run.workload, found.location))
-  end,
-  ["checker failed"] = function(found)
-    return "the workload's checker failed: " .. found.evidence.result.error:match("^[^\n]*")
-  end,
-  ["contradiction"] = function(found)
-    local field = found.evidence.result[found.location]
-    local first = type(field) == "table" and field[1] or field
-    return ('its result has "valid?" true, and also %s: %s'):format(found.location,
-      format.cut(format.clean(type(first) == "string" and first or value.text(first)), 200))
-  end,
-  ["no final read"] = function()
-    return "no final read succeeded, so nothing shows what the nodes have kept"
-  end,
-  ["hung"] = function(found)
-    local ids = lists.map(found.evidence.silences, function(of) return of.node end)
-    return ("%s stopped answering%s at %s"):format(format.nodes(ids),
-      ids[2] and ", the first" or "", format.seconds(found.time))
-  end,
-  ["mostly fails"] = function(found, run)
-    local failed, total = found.evidence.failed, found.evidence.total
-    return ("%d%% of the %srequests failed without any fault%s (%s of %s)"):format(
-      100 * failed // total,
-      found.location and workloads.message(run.workload, found.location) .. " " or "",
-      found.evidence.is_decline
-        and (" from %s on"):format(format.seconds(found.evidence.first.invoke_us * 1000)) or "",
-      format.whole(failed), format.whole(total))
-  end,
-}
-
---- Describes a finding in a few words.
----@param found sim.Finding
----@param run sim.Run
----@return string
-function headline.phrase(found, run)
-  if found.evidence.exit then
-    return exit_warnings.summary(run, found.evidence.exit)
-  end
-  local phrase = PHRASES[found.code]
-  return phrase and phrase(found, run) or found.evidence.summary or "1 problem in the nodes"
-end
-
+---@param draft sim.Draft
 ---@param findings sim.Finding[]
----@param run sim.Run
 ---@param separator string?
 ---@return string
-local function phrases(findings, run, separator)
+local function name(draft, findings, separator)
   return table.concat(lists.map(findings, function(found)
-    return found.code == "history" and refuted(found, run, #findings - 1)
-      or headline.phrase(found, run)
+    draft.named[found] = true
+    return headline.phrase(found, draft.run, #findings - 1)
   end), separator or ", ")
 end
 
--- Returns the findings that explain time-outs. A node whose output was ignored is returned only if
--- no node hung or retried endlessly, and no problem ended the run.
+---@param findings sim.Finding[]
+---@param part sim.HeadlinePart
+---@return sim.Finding[]
+local function in_part(findings, part)
+  return lists.filter(findings, function(found) return wordings[found.code].headline == part end)
+end
+
+-- Returns the findings that explain time-outs.
 ---@param findings sim.Finding[]
 ---@return sim.Finding[]
 local function stalls_in(findings)
-  local stalls = finding.all(findings, "endless retries", "hung")
-  return (stalls[1] or finding.fatal(findings)) and stalls or finding.all(findings, "ignored")
+  local stalls = lists.filter(findings, function(found) return finding.has(found, "stall") end)
+  return (stalls[1] or finding.fatal(findings)) and stalls or in_part(findings, "weak stall")
 end
 
 ---@param findings sim.Finding[]
@@ -139,77 +79,83 @@ local function defects_in(findings)
   return lists.filter(findings, function(found) return found.evidence.defect end)
 end
 
----@param run sim.Run
----@param decision sim.Decision
+-- Returns the findings that the headline of an invalid run names: what ended or stalled the run,
+-- the checker's verdict, and every other finding that fails the run.
+---@param draft sim.Draft
 ---@param known sim.RootCause? the cause that the headline names first; it is not repeated here
----@return sim.Finding[] # the findings that the headline of an invalid run names
-local function symptoms(run, decision, known)
+---@return sim.Finding[]
+local function symptoms(draft, known)
+  local run, decision = draft.run, draft.decision
   local cause = assert(decision.cause)
-  local findings = lists.filter(finding.unexplained(decision.findings), function(found)
-    return not known or found.evidence.incident ~= known.incident
-  end)
-  if finding.first({ cause }, "broken fact", "script error", "stuck") then -- enough on its own
+  if wordings[cause.code].headline == "alone" then
     return { cause }
   end
+  local findings = lists.filter(finding.unexplained(decision.findings), function(found)
+    return not known or found ~= known.found
+  end)
   local failing = lists.filter(findings, function(found)
     return decision.policy[found.code] == "INVALID"
   end)
-  local refutations = finding.all(failing, "history", "inconclusive", "nothing to judge")
+  local refutations = in_part(failing, "history")
   local named = lists.append({ finding.fatal(findings) }, stalls_in(findings))
   lists.append(named, refutations)
   if finding.fatal(findings) and ending.is_early(run) then -- the other findings are consequences
     return named
   end
-  -- In a short load, it is common that some kind of operation never succeeds. So for such a load,
-  -- mention that only if it decides the verdict.
-  if not (run.opts.load or run.opts.operations) or cause.code == "no success" then
-    lists.append(named, finding.all(failing, "no success"))
+  if not (run.opts.load or run.opts.operations) or wordings[cause.code].headline == "success" then
+    lists.append(named, in_part(failing, "success"))
   end
-  lists.append(named, finding.all(failing, "availability"))
-  lists.append(named, defects_in(refutations[1] and failing or findings))
-  lists.append(named, finding.all(failing, "diverged"))
-  return lists.contains(named, cause) and named or { cause, table.unpack(named) }
+  local others = lists.filter(failing, function(found)
+    return not (found.evidence.problem or found.evidence.effects
+      or wordings[found.code].headline == "success")
+  end)
+  lists.append(lists.append(named, defects_in(refutations[1] and failing or findings)), others)
+  return lists.distinct(lists.contains(named, cause) and named or { cause, table.unpack(named) })
 end
 
----@param run sim.Run
----@param decision sim.Decision
+---@param draft sim.Draft
 ---@return string
-local function invalid(run, decision)
-  local known = causes.find(run, decision)
+local function invalid(draft)
+  local run = draft.run
+  local known = causes.find(run, draft.decision)
   if not known then
-    return phrases(symptoms(run, decision), run)
-  elseif known.explains then
+    return name(draft, symptoms(draft))
+  elseif known.found then
+    draft.named[known.found] = true
+  end
+  if known.explains then
     return known.phrase
   end
-  local named = symptoms(run, decision, known)
+  local named = symptoms(draft, known)
   local is_set = workloads.get(run.workload).spreads and not extension.is_file(run.workload)
   if is_set and #named == 1 and named[1].code == "history" and not run.stale_reads then
+    draft.named[named[1]] = true
     return ("%s, and %s lost"):format(known.phrase,
       format.count(named[1].evidence.result["lost-count"], "value was", "values were"))
   end
-  return known.phrase .. "; " .. phrases(named, run)
+  return known.phrase .. "; " .. name(draft, named)
 end
 
----@param run sim.Run
----@param decision sim.Decision
+---@param draft sim.Draft
 ---@return string
-local function unjudged(run, decision)
+local function unjudged(draft)
+  local run, decision = draft.run, draft.decision
   local cause, stalls = assert(decision.cause), stalls_in(decision.findings)
   if cause.code == "cannot judge" then
-    return headline.CANNOT_JUDGE .. headline.phrase(cause, run)
+    return headline.CANNOT_JUDGE .. name(draft, { cause })
   elseif cause.code == "inconclusive" then
     return cause.evidence.summary
   end
-  local text = phrases(finding.all(decision.findings, cause.code), run)
+  local text = name(draft, finding.all(decision.findings, cause.code))
   local absent = cause.code == "no success" and ending.mostly_down(run) or {}
   if absent[1] then
     text = ("%s; faults kept %s down for most of the load"):format(text, format.nodes(absent))
   end
   local misnamed = finding.first(decision.findings, "misnamed")
   if misnamed then
-    text = text .. "; " .. headline.phrase(misnamed, run)
+    text = text .. "; " .. name(draft, { misnamed })
   end
-  return stalls[1] and phrases(stalls, run) .. "; " .. text or text
+  return stalls[1] and name(draft, stalls) .. "; " .. text or text
 end
 
 ---@param run sim.Run
@@ -217,7 +163,7 @@ end
 ---@return string
 local function good(run, decision)
   local text
-  if finding.first(decision.findings, "too little", "nothing to judge") then
+  if finding.with(decision.findings, "too short") then
     text = ("nothing is wrong in %s, which is too little for %s"):format(
       format.count(#run.history, "operation"), checker_of(run))
   else
@@ -232,13 +178,28 @@ end
 -- Appends to a headline the findings that may explain a failure but cannot fail a run by
 -- themselves, such as nodes that build different graphs.
 ---@param text string
----@param run sim.Run
----@param decision sim.Decision
+---@param draft sim.Draft
 ---@return string
-local function with_caveats(text, run, decision)
-  local caveats = finding.all(decision.findings, "misnamed",
-    table.unpack(fidelity.KINDS --[[@as sim.Code[] ]]))
-  return caveats[1] and text .. "; " .. phrases(caveats, run, "; ") or text
+local function with_caveats(text, draft)
+  local caveats = in_part(draft.decision.findings, "caveat")
+  return caveats[1] and text .. "; " .. name(draft, caveats, "; ") or text
+end
+
+---@param draft sim.Draft
+---@return string?
+local function reservation_of(draft)
+  local decision = draft.decision
+  if decision.mark ~= "DEFECT" and decision.mark ~= "DOUBT" then
+    return nil
+  end
+  local findings, cause = finding.unexplained(decision.findings), assert(decision.cause)
+  local named = decision.mark == "DEFECT" and defects_in(findings)
+    or lists.append(stalls_in(findings), in_part(findings, "doubt"))
+  if not lists.contains(named, cause) then
+    table.insert(named, 1, cause)
+  end
+  return decision.mark == "DEFECT" and with_caveats(name(draft, named), draft)
+    or name(draft, named, ", and ")
 end
 
 --- Says why a run has the mark "!". Returns nil if the run has another mark.
@@ -246,18 +207,7 @@ end
 ---@param decision sim.Decision
 ---@return string?
 function headline.reservation(run, decision)
-  if decision.mark ~= "DEFECT" and decision.mark ~= "DOUBT" then
-    return nil
-  end
-  local findings, cause = finding.unexplained(decision.findings), assert(decision.cause)
-  local named = decision.mark == "DEFECT" and defects_in(findings)
-    or lists.append(stalls_in(findings), finding.all(findings, "restarted", "unclean shutdown",
-      "crashed child", "degraded", "diverged", "no final read"))
-  if not lists.contains(named, cause) then
-    table.insert(named, 1, cause)
-  end
-  return decision.mark == "DEFECT" and with_caveats(phrases(named, run), run, decision)
-    or phrases(named, run, ", and ")
+  return reservation_of({ run = run, decision = decision, named = {} })
 end
 
 --- Says whether a run meets the limits of its challenge, such as "within the limits of 3d". Returns
@@ -295,20 +245,19 @@ local function qualified(run, decision, reservation)
     decision.mark == "DEFECT" and "which overlooks a defect:" or "but", reservation)
 end
 
---- Returns the headline, which is the text that follows the word VALID, INVALID or UNKNOWN.
----@param run sim.Run
----@param decision sim.Decision
----@return string headline
----@return string? short # the same without the figures of missed limits, if it has any
-function headline.of(run, decision)
+---@param draft sim.Draft
+---@return string text
+---@return string? short
+local function write(draft)
+  local run, decision = draft.run, draft.decision
   if decision.mark == "VALID" then
     return good(run, decision)
   elseif decision.mark == "INVALID" then
-    return with_caveats(invalid(run, decision), run, decision)
+    return with_caveats(invalid(draft), draft)
   elseif decision.mark == "UNKNOWN" then
-    return unjudged(run, decision)
+    return unjudged(draft)
   end
-  local reservation = assert(headline.reservation(run, decision))
+  local reservation = assert(reservation_of(draft))
   local missed = finding.first(decision.findings, "over the limits")
   if not missed then
     return qualified(run, decision, reservation)
@@ -316,6 +265,15 @@ function headline.of(run, decision)
   local before = missed == decision.cause and "" or reservation .. "; "
   return qualified(run, decision, before .. timing.limits(missed)),
     qualified(run, decision, before .. timing.brief_limits(missed))
+end
+
+---@param run sim.Run
+---@param decision sim.Decision
+---@return sim.Headline
+function headline.of(run, decision)
+  local draft = { run = run, decision = decision, named = {} }
+  local text, short = write(draft)
+  return { text = text, short = short, named = draft.named }
 end
 
 return headline

@@ -16,6 +16,7 @@ local marks = require "sim.verdict.marks"
 local next_step = require "sim.show.next_step"
 local order = require "sim.show.account.order"
 local sources = require "sim.nemesis.sources"
+local wordings = require "sim.show.account.wordings"
 
 ---@alias sim.Word "VALID"|"WARNING"|"UNKNOWN"|"INVALID"
 
@@ -45,12 +46,6 @@ local accounts = {}
 ---@type table<sim.Decision, sim.Account>
 local built = setmetatable({}, { __mode = "k" })
 
--- Maps newer finding codes to the `kind` that earlier releases reported for them, so that programs
--- which read `kind` keep working.
----@type table<sim.Code, sim.Code>
-local KINDS = { ["nothing to judge"] = "too little", ["undecided"] = "too little",
-  ["late recovery"] = "late" }
-
 ---@generic T: table
 ---@param from T
 ---@return T
@@ -67,11 +62,11 @@ end
 ---@return sim.Account
 local function build(run, decision)
   local cause, task = decision.cause, figures.task(run)
-  local headline, short_headline = headlines.of(run, decision)
+  local headline = headlines.of(run, decision)
   local items = build_items(run, decision, headline)
   return { mark = decision.mark, valid = decision.valid, policy = run.policy,
-    kind = cause and (KINDS[cause.code] or cause.code) or "valid",
-    headline = headline, short_headline = short_headline,
+    kind = cause and (wordings[cause.code].old_kind or cause.code) or "valid",
+    headline = headline.text, short_headline = headline.short,
     is_qualified = decision.valid == true and decision.mark ~= "VALID",
     reservation = headlines.reservation(run, decision),
     standing = headlines.standing(run, decision), challenge = task and task.name,

@@ -1,15 +1,19 @@
---- Groups the rows of evidence into items, and gives each item its topic. A topic follows from the
---- typed fields of the rows, so this works for the rows of a run and for those of a stored record.
+--- Makes the items of an account, and their rows. The items of a run come from its findings, in
+--- sim.show.account.build. Two sources have only rows, which this file groups into items: the page
+--- of a workload, and a verdict record in a file.
 
+local format = require "sim.base.format"
 local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
 local misreads = require "sim.diagnosis.misreads"
 
 ---@class (exact) sim.AccountItem one piece of the evidence for a result
----@field topic sim.Topic
+---@field topic sim.Topic? nil only until the record of its finding has supplied the topic
 ---@field role sim.ItemRole? the role that sim.show.account.order gives to the topic
 ---@field explained_by sim.Topic? the topic of the item that makes this item redundant
 ---@field code sim.Code? the finding that this item supports
+---@field is_named true? true if the headline names that finding
+---@field explains sim.Code[]? the findings whose items this item makes redundant
 ---@field rows sim.Row[] the item in sentences; only the first row has a label
 ---@field phrase string? the item's finding in a few words
 ---@field short_phrase string? the same without figures, for a screen whose table has them
@@ -22,8 +26,9 @@ local misreads = require "sim.diagnosis.misreads"
 local items = {}
 
 local LABELS = incidents.LABELS
+local QUOTED = 600 -- the maximum number of characters of a node's output in a row
 
--- Pairs the `kind` of a row with its topic. A row of any other kind gets a topic by its severity.
+-- The topics of the warnings that no finding claims, and of the rows in a file, by their `kind`.
 ---@type [string, sim.Topic][]
 local KINDS = {
   { LABELS["script error"], "other script error" },
@@ -45,6 +50,25 @@ local KINDS = {
   { "waited", "waited" },
 }
 
+--- Cleans a text that comes from a node, and cuts it to the length that a row may quote.
+---@param text string
+---@return string
+function items.printable(text)
+  return format.cut(format.clean(text), QUOTED)
+end
+
+--- Returns a row. It is about the nodes, unless `more` says otherwise.
+---@param label string
+---@param severity sim.Severity
+---@param text string
+---@param more table? any other fields of a sim.Row
+---@return sim.Row
+function items.row(label, severity, text, more)
+  local row = more or {}
+  row.label, row.severity, row.text, row.about = label, severity, text, row.about or "nodes"
+  return row
+end
+
 ---@param rows sim.Row[]
 ---@param severity sim.Severity
 ---@return boolean
@@ -52,7 +76,7 @@ local function has(rows, severity)
   return lists.find(rows, function(row) return row.severity == severity end) ~= nil
 end
 
--- Returns the topic of rows about the history. The rows of a user's workload get their topic here.
+-- Returns the topic of the rows that a workload has written.
 ---@param rows sim.Row[]
 ---@return sim.Topic
 local function of_history(rows)
@@ -83,6 +107,13 @@ local function topic_of(rows)
   return first.severity == "warning" and "warning" or "remark"
 end
 
+--- Returns the topic of a warning that belongs to no finding.
+---@param row sim.Row the warning's first row
+---@return sim.Topic
+function items.topic_of_warning(row)
+  return topic_of({ row })
+end
+
 --- Groups rows into items. An item begins at each row that has a label, or another subject.
 ---@param rows sim.Row[]
 ---@return sim.AccountItem[]
@@ -95,7 +126,7 @@ function items.of_rows(rows)
     table.insert(groups[#groups], row)
   end
   return lists.map(groups, function(group)
-    return { topic = topic_of(group), code = group[1].code, rows = group }
+    return { topic = topic_of(group), rows = group }
   end)
 end
 
@@ -107,8 +138,8 @@ end
 ---@return sim.AccountItem
 function items.new(topic, label, text, step)
   local is_warning = topic == "doubt" or topic == "simulator limit"
-  return { topic = topic, step = step, rows = { { label = label, text = text, about = "simulator",
-    severity = is_warning and "warning" or "remark" } } }
+  return { topic = topic, step = step, rows = {
+    items.row(label, is_warning and "warning" or "remark", text, { about = "simulator" }) } }
 end
 
 return items

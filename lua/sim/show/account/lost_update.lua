@@ -17,21 +17,20 @@ local function is_too_high(run)
   end)
 end
 
---- Returns the rows about the lost updates of a run whose history is wrong. There are none if a
---- stale read is known to explain the failure. They are only a note if the run does not show that
+--- Returns the item about the lost updates of a run whose history is wrong. There is none if a
+--- stale read is known to explain the failure. It is only a note if the run does not show that
 --- the overwrites caused the failure.
 ---@param run sim.Run
----@param code sim.Code the finding that refutes the history
----@return sim.Row[]
-function lost_update.rows(run, code)
+---@return sim.AccountItem?
+function lost_update.item(run)
   local found, stale_read = run.overwrites, (run.stale_reads or {})[1]
   if not found or is_too_high(run) or stale_read and stale_read.effect == "explains" then
-    return {}
+    return nil
   end
   local text = found.count == 1 and "1 write replaced a value that its node had not read."
     or format.whole(found.count) .. " writes replaced a value that their node had not read."
   local first = { label = found.is_cause and "Lost update" or "Overwrites", severity = "remark",
-    about = "nodes", kind = found.is_cause and "lost update" or "overwrites", code = code,
+    about = "nodes", kind = found.is_cause and "lost update" or "overwrites",
     text = ("%s %s%s key %s at %s:"):format(text,
       found.is_cause and "" or "That may be harmless; if it is not, use cas. ",
       found.count == 1 and "It was in" or "For example,", found.key, found.service) }
@@ -41,10 +40,10 @@ function lost_update.rows(run, code)
   end))
   if found.is_cause then
     table.insert(rows, { label = "To fix it", severity = "remark", about = "nodes",
-      kind = first.kind, code = code,
+      kind = first.kind,
       text = "Change the key with cas, and try again when that fails." })
   end
-  return rows
+  return { topic = first.kind, rows = rows }
 end
 
 return lost_update

@@ -1,9 +1,11 @@
 --- Decides the order of the items of a result, and which item explains another. Every command, the
 --- report and the JSON keys follow this one table.
 ---
---- Each item has a topic, which is the key of its row in the table. Most topics stand for one kind
---- of finding. A finding gets several topics if the recorded facts tell its cases apart, as they do
---- for a value that the network dropped and a value that no node passed on.
+--- Each item has a topic, which is the key of its row in the table. The record of a finding names
+--- the topic of its items (sim.show.account.wordings). A finding gets several topics if the
+--- recorded facts tell its cases apart, as they do for a value that the network dropped and a value
+--- that no node passed on. The topics "cause", "symptom", "warning" and "remark" suit any finding
+--- that needs no place of its own.
 
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
@@ -19,6 +21,7 @@ local lists = require "sim.base.lists"
 ---| "misread" # a script read a name or a field that does not exist
 ---| "no reply" # a handler returned nothing for every request, and someone waited
 ---| "silence"
+---| "cause"
 ---| "no success"
 ---| "reason" # what a search has learned about the cause of its failure
 ---| "lost update" # a node overwrote data at a service, and the checker misses that data
@@ -29,6 +32,7 @@ local lists = require "sim.base.lists"
 ---| "warning"
 ---| "node warning" # a line that a script has logged as a warning
 ---| "wrong result"
+---| "symptom"
 ---| "missed limit"
 ---| "defect" # a wrong result that does not refute the history, such as a value that is read twice
 ---| "history warning"
@@ -78,6 +82,7 @@ local TOPICS = {
   { topic = "refused message", role = "cause", after_pass = "warning" },
   { topic = "misread", role = "cause", after_pass = "hint" },
   { topic = "no reply", role = "cause", after_pass = "hint" },
+  { topic = "cause", role = "cause", after_pass = "warning", follows_story = true },
   { topic = "silence", role = "cause" },
   { topic = "repeated error", role = "symptom" },
   { topic = "no success", role = "symptom" },
@@ -90,6 +95,7 @@ local TOPICS = {
   { topic = "warning", role = "warning", after_pass = "warning" },
   { topic = "node warning", role = "warning", after_pass = "hint" },
   { topic = "wrong result", role = "symptom", explains = { "missed limit" } },
+  { topic = "symptom", role = "symptom" },
   { topic = "missed limit", role = "limit" },
   { topic = "defect", role = "symptom" },
   { topic = "history warning", role = "warning", after_pass = "warning" },
@@ -123,28 +129,37 @@ function order.entry(topic)
   return (assert(BY_TOPIC[topic], "not the topic of an item"))
 end
 
+---@param explainers table<string, sim.Topic> the topic that explains each topic or code
+---@param explained string[]?
+---@param topic sim.Topic
+local function add_explained(explainers, explained, topic)
+  for _, name in ipairs(explained or {}) do
+    explainers[name] = explainers[name] or topic
+  end
+end
+
 --- Returns copies of the items in their final order, each with its `role` and `explained_by`. Items
---- of one topic keep their order. An item that is explained itself explains no other item.
+--- of one topic keep their order. An item explains only later items, and none if it is explained
+--- itself.
 ---@param items sim.AccountItem[]
 ---@return sim.AccountItem[]
 function order.arrange(items)
-  local by_topic, arranged, explainers = {}, json.array(), {}
+  local by_topic, arranged, of_topic, of_code = {}, json.array(), {}, {}
   for _, item in ipairs(items) do
     lists.add(by_topic, order.entry(item.topic).topic, item)
   end
   for _, entry in ipairs(TOPICS) do
-    local explained_by = explainers[entry.topic]
     for _, item in ipairs(by_topic[entry.topic] or {}) do
       local copy = {}
       for key, field in pairs(item) do
         copy[key] = field
       end
-      copy.role, copy.explained_by = entry.role, explained_by
+      copy.role = entry.role
+      copy.explained_by = of_topic[entry.topic] or item.code and of_code[item.code]
       table.insert(arranged, copy)
-    end
-    if by_topic[entry.topic] and not explained_by then
-      for _, topic in ipairs(entry.explains or {}) do
-        explainers[topic] = explainers[topic] or entry.topic
+      if not copy.explained_by then
+        add_explained(of_topic, entry.explains, entry.topic)
+        add_explained(of_code, item.explains, entry.topic)
       end
     end
   end

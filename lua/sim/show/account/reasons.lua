@@ -45,15 +45,30 @@ function reasons.failure(account)
   return { kind = account.kind, text = reasons.doubt(account) }
 end
 
---- Returns the first example of what is wrong, as a sentence, or nil.
+-- Returns whether an item is a warning that gives a pass the mark "!".
+---@param item sim.AccountItem
+---@return boolean
+local function counts_against_pass(item)
+  return order.entry(item.topic).after_pass == "warning" and item.rows[1].severity == "warning"
+end
+
+--- Returns the details of the findings that the headline names, as sentences: the first example of
+--- a wrong result, and each warning that says more than the error which the headline quotes.
 ---@param account sim.Account
----@return string?
+---@return string? # nil if there are no details
 function reasons.example(account)
-  local item = lists.find(account.items, function(item)
+  local first = lists.find(account.items, function(item)
     return item.role == "symptom" and item.rows[1].about == "history"
-      or item.topic == "aside" and item.code == account.kind
+      or item.topic == "aside" and item.is_named
   end)
-  return item and rows_of.sentence(item.rows[1])
+  local sentences = lists.map(account.items, function(item)
+    local is_detail = item.is_named and counts_against_pass(item) and not item.rows[1].quote
+    return (item == first or is_detail) and rows_of.sentence(item.rows[1]) or nil
+  end)
+  for i = 1, #sentences - 1 do
+    sentences[i] = sentences[i]:gsub("[^.?]$", "%0.")
+  end
+  return sentences[1] and table.concat(sentences, " ")
 end
 
 --- Returns the kind of command to suggest after a run. The report explains a missed limit.
@@ -82,16 +97,13 @@ function reasons.difference(account)
   return item and with_time(item.code, assert(item.phrase))
 end
 
---- Returns a sentence for each warning that gives a pass the mark "!". It leaves out a warning that
---- the headline already quotes.
+--- Returns a sentence for each warning that gives a pass the mark "!". It leaves out the findings
+--- that the headline names, since reasons.example has their details.
 ---@param account sim.Account
 ---@return string[]
 function reasons.warnings(account)
   return lists.map(account.items, function(item)
-    local row = item.rows[1]
-    local is_quoted = row and row.brief or item.code == "data race" and item.code == account.kind
-    return order.entry(item.topic).after_pass == "warning" and row.severity == "warning"
-      and not is_quoted and rows_of.sentence(row) or nil
+    return counts_against_pass(item) and not item.is_named and rows_of.sentence(item.rows[1]) or nil
   end)
 end
 

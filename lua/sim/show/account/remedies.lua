@@ -8,6 +8,8 @@ local lists = require "sim.base.lists"
 local segments = require "sim.server.segments"
 local timeline = require "sim.record.timeline"
 
+local remedies = {}
+
 local MAY_REFUSE = "If only some nodes, such as a leader, accept requests, add --may-refuse."
 
 -- Returns whether a run tested real servers. A stored run does not record its engine, so this also
@@ -20,7 +22,7 @@ end
 
 ---@param found sim.Finding
 ---@return string[]
-local function of_recovery(found)
+function remedies.of_recovery(found)
   local problem = found.evidence.problem
   if problem and problem.is_refusal then
     return { MAY_REFUSE }
@@ -32,7 +34,7 @@ end
 
 ---@param run sim.Run
 ---@return string[]
-local function of_exit(_, run)
+function remedies.of_exit(_, run)
   local exit = lists.find(exits.judge(run), function(one) return one.is_fatal end)
   local would_help = exit and exit.cause == "no restart"
     and (exit.event.is_clean or not timeline.is_fault_free(run, exit.event.time_us - run.start_us))
@@ -44,7 +46,7 @@ end
 
 ---@param run sim.Run
 ---@return string[]
-local function of_failures(_, run)
+function remedies.of_failures(_, run)
   if not has_servers(run) then
     return {}
   end
@@ -102,20 +104,14 @@ local function breaks_default_model(run, cause)
     and (cause.code == "history" or cause.location == "dropped writes")
 end
 
----@type table<sim.Code, fun(found: sim.Finding, run: sim.Run): string[]>
-local BY_CODE = { ["stuck"] = of_recovery, ["degraded"] = of_recovery, ["exited"] = of_exit,
-  ["mostly fails"] = of_failures }
-
---- Returns the suggestions, as sentences, for the finding that decides a verdict.
+---@param found sim.Finding
 ---@param run sim.Run
----@param decision sim.Decision
 ---@return string[]
-return function(run, decision)
-  local cause = decision.cause
-  if cause and breaks_default_model(run, cause) then
+function remedies.of_history(found, run)
+  if breaks_default_model(run, found) then
     return { "Checked as strict-serializable. For read-committed, add --challenge 6c." }
-  elseif cause and finding.refutes_history(cause) then
-    return of_losses(run)
   end
-  return cause and BY_CODE[cause.code] and BY_CODE[cause.code](cause, run) or {}
+  return finding.refutes_history(found) and of_losses(run) or {}
 end
+
+return remedies

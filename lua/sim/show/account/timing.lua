@@ -1,8 +1,11 @@
---- Builds the sentences about late values, slow replies and missed limits.
+--- Builds the phrases and the items about late values, slow replies and missed limits.
 
+local challenges = require "sim.options.challenges"
 local figures = require "sim.show.account.figures"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
+local items_of = require "sim.show.account.items"
+local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 local timeline = require "sim.record.timeline"
@@ -63,6 +66,33 @@ function words.limits(found)
     end), "; "))
 end
 
+-- Returns whether even a typical value missed some nodes. In that case there is no delivery time to
+-- break down.
+---@param run sim.Run
+---@return boolean
+local function is_mostly_lost(run)
+  local delays = (run.results.spread or {})["time-breakdown"]
+  return delays ~= nil and delays.typical["missed-nodes"] > 0
+end
+
+--- Returns the item with the tables that explain a missed limit.
+---@type sim.Items
+function words.missed_limit(found, judged)
+  if not lists.contains(judged.decision.findings, found) then
+    return {}
+  end
+  local missed = found.evidence.missed -- nil if the run was stopped for sending too many messages
+  local run, limits = judged.run, {}
+  for _, row in ipairs(missed or {}) do
+    limits[row.key] = challenges.tasks[found.location].limits[row.key]
+  end
+  return { { rows = json.array(), phrase = words.limits(found),
+    short_phrase = words.brief_limits(found),
+    breakdown = { spread = run.results.spread, limits = limits,
+      has_time = missed ~= nil and missed[#missed].key ~= "servers" and not is_mostly_lost(run),
+      has_messages = not missed or missed[1].key == "servers" } } }
+end
+
 ---@param run sim.Run
 ---@param options string the options with which the run was extended
 ---@return string
@@ -78,20 +108,20 @@ local function waited_in_vain(run, options)
   return ("The run also fails with %s."):format(options)
 end
 
---- Returns the rows about waiting longer for late values or slow recovery. They name the options
+--- Returns the items about waiting longer for late values or slow recovery. They name the options
 --- that would allow the delay, or say that a longer wait did not help or was not tried.
 ---@param run sim.Run
----@return sim.Row[]
-function words.rows(run)
-  local wait, rows = run.wait or {}, {}
+---@return sim.AccountItem[]
+function words.waits(run)
+  local wait, items = run.wait or {}, {}
   local function add(label, about, text, kind)
-    table.insert(rows, { label = label, severity = "remark", about = about, text = text,
-      kind = kind })
+    table.insert(items, { topic = about == "options" and "remedy" or "waited",
+      rows = { items_of.row(label, "remark", text, { about = about, kind = kind }) } })
   end
   local options = wait.options and table.concat(lists.map(sorted.keys(wait.options), function(name)
     return ("--%s %g"):format(name, wait.options[name])
   end), " ")
-  local late = finding.first(run.findings, "late", "late recovery")
+  local late = finding.with(run.findings, "delay")
   local gap = GAPS[wait.is_too_large and "bound" or wait.gap]
   if late then
     add("If intended", "options", ("%sTo allow this delay, add %s%s."):format(
@@ -112,7 +142,7 @@ function words.rows(run)
     add("Waited", timing.had_long_outage(run) and "options" or "history",
       waited_in_vain(run, options), "waited")
   end
-  return rows
+  return items
 end
 
 return words

@@ -24,9 +24,8 @@ local DETECTORS = {
   (require "sim.verdict.detect.misnamed"),
   (require "sim.verdict.detect.defects"),
   (require "sim.verdict.detect.storms"),
-  (require "sim.verdict.detect.scripts"),
+  (require "sim.verdict.detect.incidents"),
   (require "sim.verdict.detect.silence"),
-  (require "sim.verdict.detect.recovery"),
 }
 
 ---@param run sim.Run

@@ -7,11 +7,12 @@ describe("the hints for a value that servers have lost", function()
       faults[number] = { number = number, fault = "power", silenced = { id },
         from_us = 1, to_us = 2 }
     end
-    return table.concat(remedies({ history = { { round = 3 } }, faults = faults,
+    return table.concat(remedies.of_history({ code = "history" }, {
+      history = { { round = 3 } }, faults = faults,
       results = { workload = { ["worst-lost"] = { lost } } },
       opts = { engine = { server = {} }, nodes = { "n0", "n1" },
         roles = { { name = "app", nodes = { "n0" } }, { name = "db", nodes = { "n1" } } } },
-    }, { cause = { code = "history" } }), " ")
+    }), " ")
   end
 
   local AT_N0 = { node = "n0" }

@@ -2,6 +2,7 @@
 -- From findings and a policy to a mark.
 
 local aggregate = require "sim.verdict.aggregate"
+local codes = require "sim.verdict.codes"
 local decide = require "sim.verdict.decide"
 local finding = require "sim.verdict.finding"
 local lists = require "sim.base.lists"
@@ -22,14 +23,14 @@ end
 
 describe("a decision", function()
   it("has a mark for each code under each policy, and no violation is plainly valid", function()
-    for name in pairs(policy.CHANGES) do
-      local marks = policy.get("maelstrom", name)
-      for _, entry in ipairs(finding.CODES) do
-        assert.is_string(marks[entry.code], entry.code)
-        assert.is_false(entry.class == "violation" and marks[entry.code] == "VALID")
-        marks[entry.code] = nil
+    for _, record in ipairs(codes) do
+      local marks = { policy.get("maelstrom")[record.code] }
+      assert.is_string(marks[1], record.code)
+      for name, mark in pairs(record.except or {}) do
+        assert.equal(mark, policy.get("maelstrom", name)[record.code])
+        table.insert(marks, mark)
       end
-      assert.same({}, marks)
+      assert.is_false(record.class == "violation" and lists.contains(marks, "VALID"))
     end
   end)
 
@@ -137,8 +138,9 @@ describe("scripts/verdict-names", function()
 
   for _, case in ipairs({
     { "verdict/decide.lua", '== "crash"', '== "crahs"' },
-    { "verdict/policy.lua", '%["stuck"%]', '["stuk"]' },
-    { "verdict/policy.lua", '"DOUBT"', '"DOUTB"' },
+    { "show/account/wordings.lua", '%["stuck"%]', '["stuk"]' },
+    { "verdict/codes.lua", 'mark = "DOUBT"', 'mark = "DOUTB"' },
+    { "verdict/codes.lua", "strict =", "strikt =" },
     { "verdict/detect/limits.lua", "location =", "locaton =" },
     { "show/screen.lua", "run.findings", "run.problems" },
     { "explore/search_screen.lua", "page:paragraph%(", "format.wrap(" },

@@ -45,7 +45,7 @@ describe("a reused checker", function()
       local done = run(checker, "next")
       assert.not_equal("VALID", done.decision.mark)
       assert.matches(("needs operations named %s, and the workload has next"):format(names),
-        headline.of(done, done.decision))
+        headline.of(done, done.decision).text)
     end)
   end
 
@@ -94,7 +94,8 @@ describe("a reused checker", function()
       local done = run_reads("named" .. i, "{ name = 1 }", check,
         "{ name = 1, value = 1 }, { name = 2, value = 2 }")
       assert.same({ "INVALID", false }, { done.decision.mark, done.results["valid?"] })
-      assert.matches('needs the field "key".*Is "name" the key', headline.of(done, done.decision))
+      assert.matches('needs the field "key".*Is "name" the key',
+        headline.of(done, done.decision).text)
     end)
   end
 
@@ -107,14 +108,14 @@ describe("a reused checker", function()
   it("names the field that may be the key also if the node has a bug", function()
     local done = run_reads("buggy", "{ name = 1 }", nil,
       "{ name = 1, value = 2 }, { name = 2, value = 3 }")
-    assert.matches('Is "name" the key', headline.of(done, done.decision))
+    assert.matches('Is "name" the key', headline.of(done, done.decision).text)
   end)
 
   it("names the key if only the writes have it", function()
     local done = run_reads("bare", '"x"', nil, '{ key = "x", value = 1 }')
     assert.equal("INVALID", done.decision.mark)
     assert.matches('needs the field "key".*some operations lack it',
-      headline.of(done, done.decision))
+      headline.of(done, done.decision).text)
   end)
 
   describe("with a node that stores nothing", function()
@@ -138,21 +139,21 @@ describe("a reused checker", function()
     it("warns if only the writes have the key", function()
       local done = run_forgetful("keyless", '"x"')
       assert.equal("DOUBT", done.decision.mark)
-      assert.matches("some operations lack it", headline.of(done, done.decision))
+      assert.matches("some operations lack it", headline.of(done, done.decision).text)
     end)
 
     it("finds the reads of null through the defects of lin-kv, as the manual says", function()
       local done = run_forgetful("nulls", '{ key = "x" }',
         'defects = require("sim.workloads.lin_kv").defects')
       assert.equal("INVALID", done.decision.mark)
-      assert.matches("a key that was written does not exist", headline.of(done, done.decision))
+      assert.matches("a key that was written does not exist", headline.of(done, done.decision).text)
     end)
   end)
 
   it("names a field if two fields form the key", function()
     local done = run_reads("pair", "{ a = 1, b = 1 }", nil,
       "{ a = 1, b = 1, value = 1 }, { a = 1, b = 2, value = 2 }, { a = 2, b = 1, value = 3 }")
-    assert.matches('Is "a" the key', headline.of(done, done.decision))
+    assert.matches('Is "a" the key', headline.of(done, done.decision).text)
   end)
 
   for i, field in ipairs({ 'consistency = "quorum"', "request = calls" }) do
@@ -160,7 +161,7 @@ describe("a reused checker", function()
       local done = run_reads("option" .. i, "{ " .. field .. " }", nil,
         "{ value = 2, " .. field .. " }")
       assert.equal("INVALID", done.decision.mark)
-      assert.equal("the register is not linearizable", headline.of(done, done.decision))
+      assert.equal("the register is not linearizable", headline.of(done, done.decision).text)
     end)
   end
 
@@ -168,7 +169,7 @@ describe("a reused checker", function()
     it("shows the read that does not fit one register, if its value is " .. read, function()
       local done = run_reads("single" .. i, read)
       assert.equal("INVALID", done.decision.mark)
-      assert.equal("the register is not linearizable", headline.of(done, done.decision))
+      assert.equal("the register is not linearizable", headline.of(done, done.decision).text)
       assert.matches("n0 read the value 1 ", require("sim.show.verdict").of(done).rows[1].text)
     end)
   end

@@ -1,13 +1,13 @@
 --- Reports the incidents that need no further analysis, such as a message without a handler. Each
---- becomes a finding with the same name.
+--- becomes the finding with the same name, whose record has the trait "incident".
 
-local fidelity = require "sim.diagnosis.fidelity"
+local codes = require "sim.verdict.codes"
 local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
-local refusals = require "sim.diagnosis.refusals"
 
-local KINDS = lists.append(lists.append({ "data race", "census failed" }, refusals.KINDS),
-  fidelity.KINDS)
+local KINDS = lists.map(codes, function(record)
+  return lists.contains(record.traits or {}, "incident") and record.code or nil
+end)
 
 ---@param run sim.Run
 ---@param report sim.Report

@@ -1,0 +1,152 @@
+--- Builds the evidence that comes from the history. A workload writes it as rows onto a page (see
+--- sim.diagnosis.rows), and this file turns each page into items.
+
+local convergence = require "sim.checkers.convergence"
+local ending = require "sim.diagnosis.ending"
+local extension = require "sim.base.extension"
+local finding = require "sim.verdict.finding"
+local format = require "sim.base.format"
+local items_of = require "sim.show.account.items"
+local lists = require "sim.base.lists"
+local loss_timeline = require "sim.show.loss_timeline"
+local lost_update = require "sim.show.account.lost_update"
+local pages = require "sim.diagnosis.rows"
+local silence = require "sim.diagnosis.silence"
+local stale = require "sim.services.stale"
+local witness = require "sim.diagnosis.witness"
+local words = require "sim.diagnosis.words"
+
+local history = {}
+
+---@type table<sim.LossFate, sim.Topic>
+local LOSSES = { dropped = "dropped value", late = "late value", unknown = "lost value" }
+
+-- Returns whether a case is a lost value, as reported by sim.checkers.set_full.
+---@param case any
+---@return boolean
+local function is_lost_value(case)
+  return type(case) == "table" and type(case["last-absent"]) == "table"
+    and type(case.known) == "table"
+end
+
+-- If one of our checkers has found several examples of one kind of failure, screens show only the
+-- first example. A user's workload keeps all its rows.
+---@param rows sim.Row[]
+local function mark_further_examples(rows)
+  local first, is_further = rows[1], false
+  for i, row in ipairs(rows) do
+    local follows_timeline = i > 1 and rows[i - 1].event and not row.event
+    if follows_timeline or row.case and first.case and row.case ~= first.case then
+      is_further = true
+    end
+    row.depth = is_further and "all" or row.depth
+  end
+end
+
+-- Returns the items for the rows that `write` puts onto a page. Only the run's first lost value
+-- gets a timeline, and its fate is the topic of all lost values.
+---@param judged sim.Judged
+---@param write fun(page: sim.EvidencePage)
+---@return sim.AccountItem[]
+local function items_on_page(judged, write)
+  local page = pages.page(judged.run)
+  page.is_late = finding.with(judged.decision.findings, "delay") ~= nil
+  write(page)
+  local items = items_of.of_rows(page.rows)
+  for _, item in ipairs(items) do
+    if not extension.is_file(judged.run.workload) then
+      mark_further_examples(item.rows)
+    end
+    if is_lost_value(item.rows[1].case) then
+      if not judged.loss then
+        item.timeline = loss_timeline.of(judged.run, item.rows[1].case, page.is_late)
+        judged.loss = item.timeline.fate
+      end
+      item.topic = LOSSES[judged.loss]
+    end
+  end
+  return items
+end
+
+-- Returns the mark that a finding gives the run, or nil if the decision has set the finding aside,
+-- as it does if a simulator limit may have caused it.
+---@param found sim.Finding
+---@param decision sim.Decision
+---@return sim.Mark|"SAME"|nil
+local function mark_of(found, decision)
+  return lists.contains(decision.findings, found) and decision.policy[found.code] or nil
+end
+
+--- Explains the result of the workload's checker.
+---@type sim.Items
+function history.checked(found, judged)
+  local run, mark = judged.run, mark_of(found, judged.decision)
+  return (not mark or mark == "VALID") and {} or items_on_page(judged, function(page)
+    words[run.workload].explain(found.evidence.result, page)
+    if stale.blamed(run) then
+      stale.explain(run.stale_reads, page)
+    end
+  end)
+end
+
+---@type sim.Items
+function history.refuted(found, judged)
+  return lists.append(history.checked(found, judged),
+    { mark_of(found, judged.decision) and lost_update.item(judged.run) })
+end
+
+---@type sim.Items
+function history.defect(found, judged)
+  local rows = mark_of(found, judged.decision) and found.evidence.defect.evidence or {}
+  local items = items_on_page(judged, function(page)
+    for _, row in ipairs(rows) do
+      page:row(row.label, row.text, nil, row.case)
+    end
+  end)
+  for _, item in ipairs(finding.refutes_history(found) and {} or items) do
+    item.topic = item.topic == "wrong result" and "defect" or item.topic
+  end
+  return items
+end
+
+---@type sim.Items
+function history.diverged(found, judged)
+  return mark_of(found, judged.decision) ~= "INVALID" and {} or items_on_page(judged, function(page)
+    convergence.explain(found.evidence.result, page)
+  end)
+end
+
+-- Warns of a live node whose final operations failed, because the checker could not see its data.
+---@param page sim.EvidencePage
+---@param run sim.Run
+local function note_unchecked(page, run)
+  local failed = ending.unchecked(run)
+  local op = failed[1]
+  if op and not (finding.fatal(run.findings) or run.interrupted or silence.of(run, op.node)) then
+    local lead = failed[2] and format.count(#failed, "node")
+      .. ", because their last requests failed. For example," or "1 node, because"
+    page:row("Not checked", ("the final state of %s the last %s at %s got %s."):format(
+      lead, op.f, op.node,
+      op.error and op.error.name or "no reply"), "warning", witness.case(op))
+  end
+end
+
+--- Returns the notes on a history, which belong to no finding. There are none if a simulator limit
+--- may have distorted the history.
+---@param judged sim.Judged
+---@return sim.AccountItem[]
+function history.notes(judged)
+  local run, note = judged.run, words[judged.run.workload].note
+  if finding.first(judged.decision.findings, "cannot judge") then
+    return {}
+  end
+  return items_on_page(judged, function(page)
+    note_unchecked(page, run)
+    if note and not finding.first(run.findings, "checker failed") then
+      page.usual = "figure"
+      note(run.results.workload, page)
+    end
+  end)
+end
+
+return history
