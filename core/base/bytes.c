@@ -49,9 +49,19 @@ int bytes_format(struct bytes *b, const char *format, ...)
   char text[512];
   va_list args;
   va_start(args, format);
-  (void)vsnprintf(text, sizeof text, format, args);
+  const int length = vsnprintf(text, sizeof text, format, args);
   va_end(args);
-  return bytes_append_slice(b, slice_of(text));
+  if (length < 0)
+    return -1;
+  if ((size_t)length < sizeof text)
+    return bytes_append(b, text, (size_t)length);
+  if (bytes_reserve(b, (size_t)length + 1) != 0) /* vsnprintf also writes a zero */
+    return -1;
+  va_start(args, format);
+  (void)vsnprintf(b->data + b->length, (size_t)length + 1, format, args);
+  va_end(args);
+  b->length += (size_t)length;
+  return 0;
 }
 
 void bytes_consume(struct bytes *b, size_t count)

@@ -91,7 +91,8 @@ static inline int bytes_append_byte(struct bytes *b, char c)
   return 0;
 }
 
-/* Appends up to 511 bytes, formatted as by printf. Returns as bytes_append. */
+/* Appends text that is formatted as by printf. No argument may point into the buffer. Returns as
+ * bytes_append. */
 __attribute__((format(printf, 2, 3))) int bytes_format(struct bytes *b, const char *format, ...);
 
 /* Drops `count` bytes (at most the length) from the front. O(length). */

@@ -137,3 +137,16 @@ TEST(behaves_like_an_array)
   for (uint64_t seed = 1; seed <= 10; seed++)
     model(seed);
 }
+
+TEST(formats_text_of_any_length)
+{
+  for (int width = 510; width <= 514; width++) {
+    struct bytes b = {0};
+    assert_int_equal(bytes_format(&b, "<"), 0);
+    assert_int_equal(bytes_format(&b, "%*s", width, "end"), 0);
+    assert_int_equal(b.length, 1 + width);
+    assert_memory_equal(b.data, "< ", 2);
+    assert_memory_equal(b.data + b.length - 3, "end", 3);
+    bytes_free(&b);
+  }
+}
