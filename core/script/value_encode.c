@@ -77,6 +77,37 @@ ALWAYS_INLINE int encode(struct encoder *c, int index)
   return result != 0 || check_length(c) != 0 ? -1 : type;
 }
 
+static int refuse_key(struct encoder *c, int key)
+{
+  static const char rule[] = "object keys must be strings, and arrays must be 1..n without holes";
+  if (!lua_isinteger(c->L, key))
+    return error_set(c->e, ": %s", rule);
+  return error_set(c->e, ": %s. The key %lld is an integer, so use tostring(key)", rule,
+                   (long long)lua_tointeger(c->L, key));
+}
+
+/* Explains why the table at `index` is not an array. A set of integers often looks like an array
+ * with a hole, so the message also says how to send such a table. */
+static int refuse_array(struct encoder *c, int index)
+{
+  lua_State *L = c->L;
+  lua_Integer hole = 1, highest = 0;
+  for (lua_pushnil(L); lua_next(L, index) != 0; lua_pop(L, 1)) { // key item
+    if (!lua_isinteger(L, -2))
+      return error_set(c->e, ": an array that also has other keys, or holes (nil)");
+    const lua_Integer key = lua_tointeger(L, -2);
+    if (key < 1)
+      return refuse_key(c, -2);
+    highest = key > highest ? key : highest;
+  }
+  for (; lua_rawgeti(L, index, hole) != LUA_TNIL; hole++)
+    lua_pop(L, 1);
+  return error_set(c->e,
+                   ": arrays must be 1..n without holes, but this table has the key %lld and lacks "
+                   "the key %lld. If its integer keys have gaps, use tostring(key)",
+                   (long long)highest, (long long)hole);
+}
+
 /* One pass encodes the items and finds keys that do not belong in an array. lua_next visits items
  * in order, unless they are in the hash part of the table. */
 static int encode_array(struct encoder *c, int index)
@@ -88,10 +119,11 @@ static int encode_array(struct encoder *c, int index)
     return -1;
   for (lua_pushnil(L); lua_next(L, index) != 0; lua_pop(L, 1)) { // key item
     if (++i > length)
-      return error_set(c->e, ": an array that also has other keys, or holes (nil)");
+      return refuse_array(c, index);
     if (!lua_isinteger(L, key) || lua_tointeger(L, key) != i) {
       lua_pop(L, 1);
-      lua_rawgeti(L, index, i);
+      if (lua_rawgeti(L, index, i) == LUA_TNIL)
+        return refuse_array(c, index);
     }
     if (i > 1 && append_byte(c, ',') != 0)
       return -1;
@@ -102,15 +134,6 @@ static int encode_array(struct encoder *c, int index)
     }
   }
   return append_byte(c, ']');
-}
-
-static int refuse_key(struct encoder *c, int key)
-{
-  static const char rule[] = "object keys must be strings, and arrays must be 1..n without holes";
-  if (!lua_isinteger(c->L, key))
-    return error_set(c->e, ": %s", rule);
-  return error_set(c->e, ": %s. The key %lld is an integer, so use tostring(key)", rule,
-                   (long long)lua_tointeger(c->L, key));
 }
 
 /* Writes one field. Its key is at `key`, and its value above it, at the top of the stack. */

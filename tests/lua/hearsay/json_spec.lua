@@ -46,7 +46,7 @@ describe("json.encode", function()
         .. "The key 2 is an integer, so use tostring%(key%)$" },
       { { 1, 2, x = 3 }, "an array that also has other keys" },
       { json.array({ x = 3 }), "an array that also has other keys" },
-      { { 1, 2, nil, 4 }, "^%[3%]: cannot encode a nil$" },
+      { { 1, 2, nil, 4 }, "has the key 4 and lacks the key 3%. .* use tostring%(key%)$" },
       { loop, "nested too deeply %(does a table contain itself%?%)$" },
       { { io.stdout }, "^%[1%]: cannot encode this userdata$" },
       { { coroutine.create(print) }, "^%[1%]: cannot encode a thread$" },
