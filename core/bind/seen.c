@@ -67,8 +67,13 @@ static void charge(lua_State *L, struct set *s)
 /* Adds the value at `index`. Returns whether it is new. */
 static int add_value(lua_State *L, const struct set *s, int index)
 {
-  int result = lua_isinteger(L, index) ? seen_add_int(s->seen, lua_tointeger(L, index))
-                                       : seen_add_text(s->seen, push_text(L, index));
+  int result;
+  if (lua_isinteger(L, index))
+    result = seen_add_int(s->seen, lua_tointeger(L, index));
+  else if (lua_isnil(L, index))
+    return luaL_error(L, "cannot add nil to a set");
+  else
+    result = seen_add_text(s->seen, push_text(L, index));
   return result >= 0 ? result : luaL_error(L, "out of memory");
 }
 

@@ -88,6 +88,7 @@ describe("seen", function()
       assert.is_false((pcall(set.has, set, value)))
     end
     assert.is_false((pcall(set.add, set)))
+    assert.error_matches(function() set:add(nil) end, "cannot add nil to a set$")
     assert.equal(1, #set)
   end)
 
