@@ -4,6 +4,7 @@
 #include "node/observer.h"
 #include "node/task_errors.h"
 #include "script/frames.h"
+#include "script/require.h"
 #include "script/state.h"
 #include "script/value.h"
 #include "script/watchdog.h"
@@ -299,6 +300,11 @@ struct task *task_that_may_wait(lua_State *L, const char *what)
     lua_error(L);
   } else if (t->co != L)
     luaL_error(L, "%s waits, so it must be called in the handler's own coroutine, not in another",
+               what);
+  else if (!lua_isyieldable(L) && require_is_loading(L))
+    luaL_error(L,
+               "%s waits, so a module cannot call it while require loads that module. Move the "
+               "call into a function of the module",
                what);
   else if (!lua_isyieldable(L))
     luaL_error(L, "%s waits, so it cannot be called here, inside a C function such as table.sort",

@@ -15,6 +15,22 @@
 
 enum { MAX_MISSING = 100 }; /* names in the record; a script may make up any number */
 
+int require_is_loading(lua_State *L)
+{
+  lua_Debug frame;
+  int is_found = 0;
+  lua_pushglobaltable(L);
+  lua_pushliteral(L, "require");
+  lua_rawget(L, -2); // globals require
+  for (int level = 0; !is_found && lua_getstack(L, level, &frame); level++) {
+    (void)lua_getinfo(L, "f", &frame); // globals require function
+    is_found = lua_rawequal(L, -1, -2);
+    lua_pop(L, 1);
+  }
+  lua_pop(L, 2);
+  return is_found;
+}
+
 void require_push(lua_State *L, const char *name)
 {
   lua_getglobal(L, "require");

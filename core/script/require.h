@@ -5,6 +5,9 @@
 
 #include <lua.h>
 
+/* Whether a call of `require` is under way in this coroutine. */
+int require_is_loading(lua_State *L);
+
 /* Pushes what require returns for a name. Raises. */
 void require_push(lua_State *L, const char *name);
 

@@ -214,3 +214,13 @@ TEST(only_the_own_coroutine_of_a_handler_can_wait)
   assert_error_reply(&f, 3, 13, "inside a C function such as table.sort");
   fixture_drop(&f);
 }
+
+TEST(a_module_cannot_wait_while_it_loads)
+{
+  struct node_fixture f;
+  fixture_start(&f, "package.preload.lazy = function() node.sleep(1) end "
+                    "node.on('x', function() require 'lazy' end)");
+  fixture_ask(&f, 2, "\"type\":\"x\"");
+  assert_error_reply(&f, 2, 13, "a module cannot call it while require loads that module");
+  fixture_drop(&f);
+}
