@@ -364,7 +364,8 @@ local function explain_unseen(unseen, page, label)
   local keys = sorted.keys(unseen.messages)
   for i = 1, math.min(EXAMPLES, #keys) do
     local messages = unseen.messages[keys[i]]
-    local text = ("key %s: %s%s"):format(format.short(keys[i]), format.list(messages, NAMED),
+    local text = ("%s %s of key %s%s"):format(messages[2] and "messages" or "message",
+      format.list(messages, NAMED), format.short(keys[i]),
       i == EXAMPLES and #keys > i and "; .." or ".")
     page:row(i == 1 and label or "", text, nil, nil,
       i == 1 and events.of_unseen(frozen.original(page.run.history), keys[i], messages[1]) or nil)
@@ -382,17 +383,20 @@ end
 -- The kinds of errors whose first example comes with a timeline.
 local WITH_EVENTS = { unseen = explain_unseen, ["inconsistent-offsets"] = explain_shared_offsets }
 
--- The errors of a kind, without those that only follow from a duplicate; nil if none is left.
+-- The errors of a kind, without those that only follow from a duplicate or from inconsistent
+-- offsets; nil if none is left.
 local function errors_of(result, name)
   local found = result[name]
-  local derived = found and found["from-duplicate-count"]
-  if not derived then
+  local derived = found
+    and (found["from-duplicate-count"] or 0) + (found["from-wrong-offsets-count"] or 0)
+  if not found or derived == 0 then
     return found
   elseif derived == found.count then
     return nil
   end
-  return { count = found.count - derived,
-    errs = lists.filter(found.errs, function(err) return not err["from-duplicate"] end) }
+  return { count = found.count - derived, errs = lists.filter(found.errs, function(err)
+    return not err["from-duplicate"] and not err["from-wrong-offsets"]
+  end) }
 end
 
 local function count_errors(result, wrong)

@@ -77,7 +77,9 @@ local function describe_errors(list)
     end
   end
   local derived = lists.filter(list, function(err) return err.fields["from-duplicate"] end)
-  return { count = #list, errs = described, ["from-duplicate-count"] = derived[1] and #derived }
+  local unclear = lists.filter(list, function(err) return err.fields["from-wrong-offsets"] end)
+  return { count = #list, errs = described, ["from-duplicate-count"] = derived[1] and #derived,
+    ["from-wrong-offsets-count"] = unclear[1] and #unclear }
 end
 
 -- Counts and lists unseen messages by key.

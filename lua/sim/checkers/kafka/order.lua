@@ -14,7 +14,9 @@
 -- gaps.
 --
 -- As in Jepsen, a message at several offsets has only one rank, so its neighbours seem to be out of
--- order. Such an error has the field from-duplicate if the client saw the offsets in order.
+-- order. Such an error has the field from-duplicate if the client saw the offsets in order. If
+-- the client saw a gap, but the message before or after it is at several offsets, the ranks do not
+-- tell which messages it skipped. Such an error has the field from-wrong-offsets.
 -- @module sim.checkers.kafka.order
 
 local order = {}
@@ -29,9 +31,11 @@ local function report(errors, kind, earlier, later, ops, are_offsets_right)
   local log, delta = later.log, distance(earlier, later)
   local skipped = delta > 1 and table.move(log.by_rank, earlier.rank + 1,
     earlier.rank + math.min(delta - 1, errors.listed), 1, {}) or nil
+  local is_unclear = skipped and not are_offsets_right
+    and (earlier.offsets[2] or later.offsets[2]) ~= nil
   errors:add(kind, ops[#ops], {
     key = log.key, values = { earlier, later }, delta = delta, ops = ops, skipped = skipped,
-    ["from-duplicate"] = are_offsets_right or nil,
+    ["from-duplicate"] = are_offsets_right or nil, ["from-wrong-offsets"] = is_unclear or nil,
   }, are_offsets_right and -1 or math.abs(delta))
 end
 

@@ -37,7 +37,7 @@ describe("the words on workload kafka", function()
     says('1 message lost, 2 messages never polled\n'
       .. 'Lost: message 1 of key "a": the send of process 1 at n1 at 0.010 s got offset 0; no poll '
       .. 'shows it, though the poll of process 3 at n3 at 0.040 s shows offset 1.\n'
-      .. 'Never polled: key "a": 1.\n: key "b": 7.',
+      .. 'Never polled: message 1 of key "a".\n: message 7 of key "b".',
       "n1 send a 1 @0\nn1 send a 2 @1\nn2 send b 7 @0\nn3 poll a 1:2")
   end)
 
@@ -47,8 +47,10 @@ describe("the words on workload kafka", function()
       lines[i] = ("n1 send a %d @%d"):format(i, i)
     end
     lines[10] = "n1 send b 1 @0\nn1 send c 1 @0\nn1 send d 1 @0"
-    says('12 messages never polled\nNever polled: key "a": 1, 2, 3, 4, 5, 6, 7, 8, ...\n'
-      .. ': key "b": 1.\n: key "c": 1; ..', table.concat(lines, "\n"))
+    says('12 messages never polled\n'
+      .. 'Never polled: messages 1, 2, 3, 4, 5, 6, 7, 8, .. of key "a".\n'
+      .. ': message 1 of key "b".\n: message 1 of key "c"; ..',
+      table.concat(lines, "\n"))
   end)
 
   it("name messages that are where they should not be", function()
@@ -72,6 +74,15 @@ describe("the words on workload kafka", function()
   end)
 
   local SENT = "n1 send a 1 @0\nn2 send a 2 @1\nn3 send a 3 @2\nn9 poll a 0:1 1:2 2:3\n"
+
+  it("claim no skip where the offsets are inconsistent", function()
+    local result = check(SENT:gsub("n9[^\n]*", "n4 send a 4 @3") .. "n5 poll a 1:1\nn5 poll a 3:3")
+    local wrong = {}
+    words.bad(result, wrong)
+    assert.equal(1, result["poll-skip"].count) -- as in Jepsen
+    assert.matches("at several offsets", table.concat(wrong, ", "))
+    assert.not_matches("skip", table.concat(wrong, ", "))
+  end)
 
   it("tell of polls and sends out of order", function()
     says('1 poll that skips messages\n'
