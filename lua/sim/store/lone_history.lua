@@ -13,6 +13,7 @@ local sorted = require "hearsay.sorted"
 local store = require "sim.store"
 local system = require "sim.base.system"
 local value = require "sim.base.value"
+local workloads = require "sim.workloads"
 
 local lone_history = {}
 
@@ -128,8 +129,18 @@ end
 local function logged_options(folder)
   local line = maelstrom_run.command_line(folder .. ".")
   return line and { bin = line:match("%-%-bin[ =]+(%S+)"),
+    workload = line:match("%s%-w%s+(%S+)") or line:match("%s%-%-workload[ =]+(%S+)"),
     availability = line:match("%-%-availability[ =]+([%w.]+)"),
     ["consistency-models"] = line:match("%-%-consistency%-models[ =]+([%w,.+-]+)") }
+end
+
+-- Returns the workload that Maelstrom ran. Other tests of Jepsen may give the same names another
+-- meaning, so their workload is inferred.
+---@param logged table<string, string>? see logged_options
+---@return string?
+local function logged_workload(logged)
+  return logged and logged.bin and lists.contains(workloads.names, logged.workload)
+    and logged.workload or nil
 end
 
 -- Returns the nodes that were sent final operations, such as the last read of a set, or all nodes
@@ -152,21 +163,23 @@ end
 function lone_history.open(path, given)
   local text, why = system.read(path)
   local folder = path:match("^.*/") or ""
-  local name, has_times = given.workload --[[@as string?]], nil
+  local logged = logged_options(folder)
+  local name, has_times = given.workload --[[@as string?]] or logged_workload(logged), nil
   local history, wrong, status = failure.catch(function()
     local found
     found, name, has_times = lone_history.read(failure.need(text, why), name, folder)
     return found
   end)
   history = failure.need(history, ("%s: %s"):format(path, wrong), status)
-  failure.need(lists.filter(history, function(op) return op.outcome == "ok" end)[1],
-    path .. ": no operation succeeded, so there is nothing to judge", NOTHING_TO_JUDGE)
-  local words, logged = { "--bin", "history", "-w", name }, logged_options(folder)
+  local words = { "--bin", "history", "-w", name }
   for _, option in ipairs({ "consistency-models", "availability" }) do
     local chosen = given[option] or logged and logged[option]
     lists.append(words, chosen and { "--" .. option, chosen } or {})
   end
   local opts, end_us = description.copy(failure.need(parser.parse_run(words))), 0
+  -- A required availability makes a history invalid even if no operation succeeded.
+  failure.need(opts.availability or lists.find(history, function(op) return op.outcome == "ok" end),
+    path .. ": no operation succeeded, so there is nothing to judge", NOTHING_TO_JUDGE)
   for _, op in ipairs(history) do
     end_us = math.max(end_us, op.complete_us or op.invoke_us)
   end

@@ -92,6 +92,31 @@ describe("./sim check", function()
     end
   end)
 
+  describe("in which every operation timed out", function()
+    local function check_logged(options)
+      sh:write("jepsen.log", "Command line:\nlein run test --bin mine " .. options .. "\n")
+      local ran = check(edn("0 add 1 | info 1", "1 read nil | info nil"))
+      os.remove(sh:path("jepsen.log"))
+      return ran
+    end
+
+    it("takes the workload from jepsen.log", function()
+      for _, option in ipairs({ "-w g-counter", "--workload g-counter" }) do
+        local ran = check_logged(option)
+        assert.equal(2, ran.status)
+        assert.matches("no operation succeeded", ran.err)
+      end
+      assert.matches("cannot tell the workload", check_logged("-w unknown").err)
+    end)
+
+    it("is invalid if jepsen.log requires availability", function()
+      local ran = check_logged("-w g-counter --availability total")
+      assert.equal(1, ran.status, ran.err)
+      assert.matches("2 operations of g%-counter", ran.err)
+      assert.matches("^INVALID: .*availability", ran.out)
+    end)
+  end)
+
   it("takes integers as the keys of an assign", function()
     assert.equal(0, check(edn('0 send [[:send "0" 1]] | ok [[:send "0" [0 1]]]',
       "1 assign [0] | ok [0]", '1 poll [[:poll]] | ok [[:poll {"0" [[0 1]]}]]')).status)
