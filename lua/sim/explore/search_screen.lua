@@ -103,8 +103,9 @@ local function open_questions(totals, verdict)
     lists.append(items, { doubt.remedy and items_of.new("remedy", "", doubt.remedy) })
   end
   for _, unknown in ipairs(totals.tried.unknown) do
-    local step = unknown.command
-      and next_step.recorded(("To repeat seed %d"):format(unknown.seed), unknown.command)
+    local title = unknown.kind == "too slow" and "To see why seed %d took too long"
+      or "To repeat seed %d"
+    local step = unknown.command and next_step.recorded(title:format(unknown.seed), unknown.command)
     table.insert(items, items_of.new("condition", "", unknown["invalid-in-test"]
       and "The next command says INVALID, as Maelstrom would, but that run does not prove a bug in "
         .. "the nodes." or "", step))
@@ -118,8 +119,8 @@ end
 ---@return string?
 local function lack_of_time(totals, opts)
   if totals["seconds-needed"] then
-    return ("Time ran out. Rare bugs need more seeds: for %d, use about --for %d."):format(
-      totals_of.THOROUGH, totals["seconds-needed"])
+    return ("Time ran out, and rare bugs need more seeds. For %d seeds, search for about %d s: "
+      .. "--for %d"):format(totals_of.THOROUGH, totals["seconds-needed"], totals["seconds-needed"])
   elseif totals["out-of-time"] and (opts.seeds or not opts.duration) then
     return "Time ran out. To search longer, use --for SECONDS."
   end

@@ -3,6 +3,7 @@
 
 local checklist = require "sim.show.checklist"
 local effects = require "sim.nemesis.effects"
+local fault_records = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local header = require "sim.show.header"
 local lists = require "sim.base.lists"
@@ -36,6 +37,11 @@ local MESSAGE_KINDS = {
   { name = "repeated", faults = { "duplicate", "replay" } },
   { name = "reordered", faults = { "reorder" } },
 }
+
+-- Why the faults with one of these names had no effect. Other faults give their own reason.
+local UNUSED_LINKS = "no message was sent on the affected links"
+local IDLE = { partitions = "they never cut a link that was in use", lost = UNUSED_LINKS,
+  late = UNUSED_LINKS, repeated = UNUSED_LINKS, reordered = UNUSED_LINKS }
 
 -- The everyday names of other things that a search may leave out.
 local OMISSIONS = { ["crowd of clients"] = "many clients at once",
@@ -71,6 +77,25 @@ local function in_words(faults)
   return format.join(names, of_messages[2] and names[2] and ", and " or " and ")
 end
 
+-- Says why some faults had no effect, with one phrase for each reason.
+---@param names string[]
+---@return string[]
+local function describe_idle(names)
+  local by_reason, reasons, listed = {}, {}, {}
+  for _, name in ipairs(names) do
+    local kind, effect = kind_of(name), fault_records.traits(name).effect
+    local reason = IDLE[kind] or effect and effect.idle or "no node was affected"
+    if not listed[kind] then
+      listed[kind] = true
+      lists.append(reasons, { not by_reason[reason] and reason or nil })
+      lists.add(by_reason, reason, name)
+    end
+  end
+  return lists.map(reasons, function(reason)
+    return ("%s, since %s"):format(in_words(by_reason[reason]), reason)
+  end)
+end
+
 ---@param page sim.ScreenPage
 ---@param label string
 ---@param texts string[] each begins a line
@@ -87,17 +112,17 @@ end
 ---@param has_passed boolean false if no run could be judged
 local function add_faults(page, faults, has_passed)
   local listed = {}
-  local function add(label, test)
+  local function add(label, test, describe)
     local names = lists.map(faults, function(sum)
       return test(sum) and not lists.contains(listed, kind_of(sum.fault)) and sum.fault or nil
     end)
-    add_rows(page, label, { names[1] and in_words(names) })
+    add_rows(page, label, describe and describe(names) or { names[1] and in_words(names) })
     lists.append(listed, lists.map(names, kind_of))
   end
   add(has_passed and "Survived" or "Injected", function(sum)
     return effects.has_any(sum) or effects.stop_only(sum)
   end)
-  add("No effect", function(sum) return sum.windows > 0 end)
+  add("Not tested", function(sum) return sum.windows > 0 end, describe_idle)
   add("Not started", function(sum) return sum.windows == 0 end)
 end
 
@@ -131,6 +156,11 @@ local function add_tried_in_words(page, totals)
   add_rows(page, "Not tried", tried.left_out(record, OMISSIONS))
   add_rows(page, "Not checked", checks_off(record["checks-off"]))
   add_rows(page, "Not judged", lists.map(record.unknown, function(unknown)
+    if unknown.kind == "too slow" then -- add_counts names these seeds
+      return nil
+    elseif unknown.seeds == 1 then
+      return ("seed %d: %s"):format(unknown.seed, tried.quoted(unknown))
+    end
     return ("%s, such as seed %d: %s"):format(format.count(unknown.seeds, "seed"), unknown.seed,
       tried.quoted(unknown))
   end))
@@ -172,9 +202,10 @@ local function add_counts(page, totals)
     page:paragraph(("%s of %s failed."):format(format.whole(#totals.failures),
       format.count(totals.seeds, "seed")))
   end
-  if totals["slow-seeds"] then
-    page:paragraph(("Stopped for taking too long: %s %s."):format(
-      totals["slow-seeds"][2] and "seeds" or "seed", format.list(totals["slow-seeds"], SLOW_SEEDS)))
+  local slow = totals["slow-seeds"]
+  if slow then
+    page:paragraph((slow[2] and "Seeds %s took too long, and were stopped."
+      or "Seed %s took too long, and was stopped."):format(format.list(slow, SLOW_SEEDS)))
   end
 end
 
