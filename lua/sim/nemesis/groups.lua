@@ -20,6 +20,15 @@ function groups.may_be(word, opts)
   return opts.network ~= nil or opts.roles ~= nil or word == leader.WORD or word:find("%%$") ~= nil
 end
 
+--- Says what --faults accepts in place of a node, for an error message.
+---@param ids string[] the nodes of the run
+---@param takes_services boolean? whether the fault can also strike a service
+---@return string
+function groups.expected(ids, takes_services)
+  return ('expected a node such as %s, %s"%s", a share such as 20%%, or a region of --network')
+    :format(ids[1], takes_services and "a service, " or "", leader.WORD)
+end
+
 --- The nodes of a region.
 ---@param region string
 ---@param ids string[]

@@ -4,7 +4,7 @@
 --
 -- A fault of links has two groups, as in hold:n0/n1+n2@1-2. skew#3@1-2 strikes what the third
 -- window of --nemesis skew would. delay=accept:n0/n1@1-2 strikes a message of that kind, and
--- disk-error=sync/wal:n0@1-2 the syncs of a file.
+-- disk-error=sync/wal:n0@1-2 the syncs of a file. A crash needs no end, as in crash:n0@5.
 -- @module sim.nemesis.schedule
 
 local faults = require "sim.nemesis.faults"
@@ -26,6 +26,7 @@ local lists = require "sim.base.lists"
 local schedule = {}
 
 local LATEST = 1000000000 -- seconds
+local PERMANENT = 1 -- the seconds in the window of a fault whose nodes stay down in any case
 local HINT = "expected faults such as kill:n3@4-9 or partition:n1+n2@12-15, in seconds"
 
 --- Whether a text can be the kind of a message in --faults.
@@ -54,10 +55,19 @@ local function check_kind(name, kind)
   end
 end
 
+local function seconds(time)
+  return format.exact_seconds(math.floor(time * 1e6 + 0.5))
+end
+
 -- Parses one fault. Returns nil and a hint if it is wrong.
 local function parse_fault(text)
   local what, from, to = text:match("^(.+)@([%d.]+)%-([%d.]+)$")
-  from, to = tonumber(from), tonumber(to)
+  local lacks_end = not what
+  if lacks_end then
+    what, from = text:match("^(.+)@([%d.]+)%-?$")
+  end
+  from = tonumber(from)
+  to = lacks_end and from and from + PERMANENT or tonumber(to)
   if not from or not to or from >= to then
     return nil, HINT
   elseif to > LATEST then
@@ -74,6 +84,9 @@ local function parse_fault(text)
   local found, hint = kinds.one_of(faults.all, faults.load)(plain)
   if not found then
     return nil, hint
+  elseif lacks_end and not faults.get(found).is_permanent then
+    return nil, ("the end of the fault is missing; add it as in %s@%s-%s"):format(what,
+      seconds(from), seconds(from + 5))
   end
   hint = kind and check_kind(found, kind)
   if hint then
@@ -113,9 +126,6 @@ function schedule.parse(text)
 end
 
 local function format_fault(fault)
-  local function seconds(time)
-    return format.exact_seconds(math.floor(time * 1e6 + 0.5))
-  end
   local where = fault.nodes and ":" .. table.concat(fault.nodes, "+")
     or fault.turn and "#" .. fault.turn or ""
   return ("%s%s%s@%s-%s"):format(fault.name .. (fault.kind and "=" .. fault.kind or ""), where,

@@ -88,7 +88,8 @@ function limits.check_named_nodes(opts, nodes)
           role.name)
       elseif not lists.contains(nodes or opts.nodes, id) and not groups.may_be(id, opts)
         and not may_be_role and not (may_serve and is_service) then
-        refuse("--faults %s: there is no node %s", opts.given.faults, id)
+        refuse("--faults %s: there is no node %s; %s", opts.given.faults, id,
+          groups.expected(nodes or opts.nodes, may_serve))
       end
     end
   end
