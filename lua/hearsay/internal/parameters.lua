@@ -70,6 +70,21 @@ function parameters.without_data(arguments)
   return rest
 end
 
+-- Says how a script can take a parameter that it lacks, such as an option of another gossip policy.
+-- Returns "" if the argument is not of the form name=value.
+---@param argument string
+---@param caller string
+---@return string
+local function how_to_add(argument, caller)
+  local name, text = argument:match("^([%a_][%w_]*)=(.*)$")
+  if not name then
+    return ""
+  end
+  local is_literal = tonumber(text) or text == "true" or text == "false"
+  return (". If %s is an option that the script should pass on, add %s = %s to its table in %s")
+    :format(name, name, is_literal and text or ("%q"):format(text), caller)
+end
+
 --- Returns the defaults, overridden by the arguments. Raises an error for an invalid argument.
 ---@param defaults table<string, any> each parameter's default. A list gives the allowed values,
 ---   and the first applies if there is no argument. If the default is another table or a function,
@@ -77,8 +92,9 @@ end
 ---@param arguments string[]
 ---@param rename? fun(name: string?): string|false|nil maps an unknown name to a known one, or to
 ---   false to ignore the argument
+---@param caller? string the function that the user has called; default: "node.parameters"
 ---@return table<string, any>
-function parameters.read(defaults, arguments, rename)
+function parameters.read(defaults, arguments, rename, caller)
   local values, names = {}, {}
   for name, default in pairs(defaults) do
     values[name] = default
@@ -94,8 +110,9 @@ function parameters.read(defaults, arguments, rename)
       name = rename(name)
     end
     if name ~= false and defaults[name] == nil then
-      error(("expected arguments of the form name=value, with one of the names %s; got %s")
-        :format(table.concat(names, ", "), argument), 0)
+      error(("expected arguments of the form name=value, with one of the names %s; got %s%s")
+        :format(table.concat(names, ", "), argument,
+          how_to_add(argument, caller or "node.parameters")), 0)
     elseif name then
       local value, expected = parse(name, defaults[name], text)
       if expected then

@@ -40,6 +40,12 @@ describe("a script's parameters", function()
     end
   end)
 
+  it("have an error that says how to add a parameter that the script lacks", function()
+    assert.matches("add degree = 4 to its table in node.parameters", load_error("degree=4"))
+    assert.matches('add mode = "lazy" to its table', load_error("mode=lazy"))
+    assert.not_matches("node.parameters", load_error("degree"))
+  end)
+
   it("have an error for a value of another type", function()
     assert.is_truthy(load_error("window=long"):find(
       "argument window=long: expected a number for window, as in window=0.3", 1, true))
