@@ -3,6 +3,7 @@
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 local roles = require "sim.server.roles"
+local shape = require "sim.spread.shape"
 local sources = require "sim.nemesis.sources"
 local spread = require "sim.show.spread"
 local workloads = require "sim.workloads"
@@ -81,7 +82,9 @@ end
 ---@return string
 function header.without_hub(graphs, policy)
   local subject = ("The graphs %s have"):format(format.join(graphs, " and "))
-  if not graphs[2] then
+  if graphs[1] == shape.OWN and not graphs[2] then
+    subject = "This graph has"
+  elseif not graphs[2] then
     subject = (lists.contains(SHAPES, graphs[1]) and "A %s has" or "The graph %s has")
       :format(graphs[1])
   end
@@ -120,22 +123,30 @@ function header.add_title(page, title)
   return gap > 1
 end
 
+--- Adds the title and the conditions. A remark that does not fit beside the title follows them.
+---@param page sim.ScreenPage
+---@param title sim.Title
+---@param facts string[] the conditions, see header.facts
+---@param max_rows integer? the maximum number of rows for the conditions; the rest is cut
+function header.add_facts(page, title, facts, max_rows)
+  local phrases = lists.append({}, facts)
+  if lists.contains(SHAPES, phrases[2]) then
+    phrases[1] = ("%s in a %s"):format(phrases[1], table.remove(phrases, 2))
+  end
+  if not header.add_title(page, title) then
+    table.insert(phrases, title.remark)
+  end
+  page:phrases(phrases, "dim", max_rows)
+end
+
 --- Adds the header to a page, with a horizontal line below it.
 ---@param page sim.ScreenPage
 ---@param run sim.Run
 ---@param max_rows integer? the maximum number of rows for the conditions; the rest is cut
 function header.add(page, run, max_rows)
   local seed = ("seed %d"):format(run.results.seed)
-  local has_seed = header.add_title(page,
-    { workload = run.workload, program = run.script, remark = seed })
-  local facts = header.facts(run.opts, run.workload, run.results.spread)
-  if lists.contains(SHAPES, facts[2]) then
-    facts[1] = ("%s in a %s"):format(facts[1], table.remove(facts, 2))
-  end
-  if not has_seed then
-    table.insert(facts, seed)
-  end
-  page:phrases(facts, "dim", max_rows)
+  header.add_facts(page, { workload = run.workload, program = run.script, remark = seed },
+    header.facts(run.opts, run.workload, run.results.spread), max_rows)
   page:paragraph(header.policy(run) or "", { color = "dim", max_rows = max_rows })
   page:rule()
 end
