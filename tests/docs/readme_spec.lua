@@ -28,6 +28,6 @@ describe("the README", function()
       end
     end
     local result = sh:read("compare"):gsub("%d+ of %d+ runs[^\n]*\n", "") -- a slow run's progress
-    assert.equal(12, #shell.lines(result)) -- headings, five rows, limits, the policy, the best
+    assert.equal(15, #shell.lines(result)) -- the header, one table, the policy and the winner
   end)
 end)

@@ -19,6 +19,11 @@ class FrontierTest(PageCase):
         self.assertEqual([], b.complaints())
         self.assertEqual([16, 13, 16], [self.count("#frontier .point"), self.count(".point.other"),
                                         self.count("#frontier tr:has(td)")])
+        self.assertEqual([3, 13], [self.count(".picture .name"), self.count(".point.faint")])
+        self.assertNotIn("teivah", self.text("#frontier"))
+        b.click("#frontier .published button")
+        self.assertIn("teivah", self.text("#frontier .published:last-child"))
+        self.assertEqual(0, self.count(".point.faint"))
         for group, count in (("tbody:first-of-type", 3), ("tbody.published", 13)):
             figures = self.all("#frontier %s td:nth-child(2)" % group, "Number(e.textContent)")
             self.assertEqual([count, sorted(figures)], [len(figures), figures])
@@ -29,14 +34,31 @@ class FrontierTest(PageCase):
     def test_a_row_names_the_limits_that_it_exceeds(self):
         self.open(comparison("over", "challenges/broadcast_3e.lua", "window=0.1,3", "--time-limit", "5",
                              "--limits", "max=1500"))
-        self.assertEqual(["valid, over: max", "valid"],
+        self.assertEqual(["too slow", "cheapest"],
                          self.all("#frontier tbody tr", "e.cells[4].textContent"))
 
     def test_it_begins_with_the_winner_and_the_frontier(self):
         self.open(broadcasts())
-        self.assertRegex(self.text(".verdict"), r"^broadcast_3e.lua, star\s+The best valid row: 0\.\d+")
+        self.assertRegex(self.text(".verdict"), r"^broadcast_3e.lua is the cheapest\.$")
         self.assertEqual(["heading", "frontier"], self.all("main > section", "e.id")[:2])
-        self.assertLess(self.boxes(".picture svg")[0][1], 500)
+        self.assertLess(self.boxes(".compared")[0][3], 500)
+
+    def test_each_condition_has_its_winner_and_its_own_frontier(self):
+        page = comparison("crash", "challenges/broadcast_3e.lua",
+                          "topology=star,random:4", "--challenge", "3e", "--time-limit", "8",
+                          "--faults", "crash:n0@5")
+        for width, height in ((420, 800), (1366, 768)):
+            b = self.open(page, width, height)
+            self.assertEqual([], b.complaints())
+            self.assertLessEqual(b.run("return document.scrollingElement.scrollWidth"), width)
+            _, _, right, bottom = self.boxes(".compared")[0]
+            self.assertTrue(right <= width and bottom <= height)
+            self.assertRegex(self.text(".compared"), r"(?s)limit of 3e.*without faults\s+star.*cheapest"
+                             r".*random:4.*with crash:n0@5\s+star.*INVALID.*random:4.*cheapest")
+        self.assertRegex(self.text(".verdict"), r"(?s)Without faults, star .*crash:n0@5, it is random:4")
+        self.assertEqual([13, 0], [self.count("#group-%d .point.other" % i) for i in (0, 1)])
+        self.assertEqual([1, 0], [self.count("#group-1 .point.bad"), self.count("#group-1 .frontier")])
+        self.assertNotIn("star", self.label("#group-1 .picture svg"))
 
     def test_nothing_on_the_frontier_is_beaten_in_both(self):
         b, svg = self.open(broadcasts()), ".picture svg"

@@ -1,5 +1,5 @@
---- `./sim compare`: runs several scripts, or one over several topologies, calm and under faults,
--- and puts their figures side by side, the cheapest first.
+--- `./sim compare`: runs several scripts, parameters or topologies under several conditions, puts
+-- their figures side by side, and names the cheapest choice under each condition.
 -- @module sim.commands.compare
 
 local aggregate = require "sim.verdict.aggregate"
@@ -19,15 +19,36 @@ local options = require "sim.options"
 local output = require "sim.compare.output"
 local page = require "sim.compare.page"
 local parts = require "sim.store.parts"
+local piped = require "sim.compare.piped"
 local plan = require "sim.compare.plan"
 local results = require "sim.run.results"
 local rows_of = require "sim.compare.rows"
 local screen = require "sim.compare.comparison_screen"
+local shared_facts = require "sim.compare.shared_facts"
 local sources = require "sim.nemesis.sources"
+local standings = require "sim.compare.standings"
 local statistics = require "sim.compare.statistics"
 local sweep = require "sim.compare.sweep"
 local system = require "sim.base.system"
 local terminal = require "cli.terminal"
+
+--- The result of a comparison.
+---@class sim.compare.Result
+---@field rows sim.compare.Row[] the cheapest first
+---@field goal sim.compare.Goal
+---@field valid sim.Validity decides the exit status
+---@field groups sim.compare.Group[] the rows by condition
+---@field choices sim.compare.ChoiceLabels
+---@field title sim.Title
+---@field facts string[] the conditions that all rows share
+---@field faults string a description of the faults
+---@field runs table<sim.compare.Row, sim.Description>? each row's run under faults. After --merge,
+---   this field and the following fields are nil
+---@field seeds integer?
+---@field args string[]? the script's arguments that are the same in all rows
+---@field sweeps_topology boolean? true if the user has given several values of --topology
+---@field workload string?
+---@field unit string? what the latencies measure, such as "stable everywhere"
 
 local WARNINGS = 12 -- that are printed
 
@@ -37,15 +58,14 @@ local compare = {
     '--bin "SCRIPT ARGUMENTS" --bin .. [OPTIONS]',
     "--merge FILE .. [--csv | --json]" },
   about = {
-    "Runs each script with each --topology, first without faults and then with partitions. "
-      .. "--nemesis and --faults choose other faults. You can repeat --bin, and give --topology a "
-      .. "list. "
-      .. "Prints a table, with the fewest messages first. With several seeds it shows the worst "
-      .. "value of each figure, and also the means with their 95% confidence intervals.",
-    "Give a parameter a range or a list to get a row for each value, or for each combination of "
-      .. "values. You can also sweep --node-count, --rate, --latency, --loss and the percentage in "
-      .. "--mix. With --mix, an extra row shows the unmixed cluster. With --challenge or --limits "
-      .. "it marks the cheapest row that stays within the limits on all seeds.",
+    "Prints one table, with a line for each choice: each script, each value of a parameter, and "
+      .. "each --topology. Give a parameter a range or a list to try its values. You can repeat "
+      .. "--bin. The cheapest choice that stays within the limits of --challenge or --limits wins. "
+      .. "With several seeds, the table has the worst value of each figure.",
+    "A list or a range in --node-count, --rate, --latency, --loss or the percentage of --mix gives "
+      .. "several conditions, and each has its own winner. A fault that you name, as with --faults "
+      .. "or --nemesis, is a condition too. If you name none, each row is also checked under "
+      .. "partitions.",
   },
   examples = {
     { "two scripts, two topologies", "compare challenges/broadcast_3b.lua "
@@ -81,7 +101,7 @@ local compare = {
       help = "The figure or metric to minimise" },
     { name = "csv", is_neutral = true, help = "Print the table as CSV" },
     { name = "wide", is_neutral = true,
-      help = "In a terminal: add delivery times and the results under faults. With --csv: add "
+      help = "In a terminal: add all other figures, and the means of the seeds. With --csv: add "
         .. "delivery times, the swept values and the groups of --mix" },
     { name = "json", is_neutral = true, help = "Print the results as JSON and nothing else" },
     { name = "page", takes = "FILE", shown = "none", is_neutral = true,
@@ -92,12 +112,6 @@ local compare = {
   status = "0 all rows are valid (or, if there are limits, at least one row meets them), "
     .. "1 otherwise, 2 interrupted or no verdict, 254 bad options, 255 could not run",
 }
-
---- The tables as text, for rows as --json writes them.
-function compare.render(rows, style, needs_faults)
-  return screen.render({ rows = lists.map(rows, output.decode),
-    goal = { needs_faults = needs_faults, bounds = {} } }, { valid = true }, style)
-end
 
 -- The options of a challenge are defaults.
 compare.presets = challenges.presets_of
@@ -142,6 +156,7 @@ local function goal_of(opts)
     end
   end
   return { bounds = bounds, needs_faults = plan.has_own_faults(opts.run),
+    challenge = not opts.bounds and opts.challenge or nil,
     cost = figures.named(opts.cost or opts.run.payload and "bytes" or "messages") }
 end
 
@@ -153,7 +168,7 @@ local function weigh_faults(goal, opts, rows)
     name = name or parts.challenge(row)
   end
   local task = challenges.tasks[name]
-  goal.shows_faults = task ~= nil
+  goal.names_faults, goal.shows_faults = goal.needs_faults, task ~= nil
   if task and task.also and not goal.needs_faults then
     goal.needs_faults, goal.doubts_faults = true, true
   end
@@ -181,7 +196,8 @@ local function merge(opts, goal)
   local rows = rows_of.merge(opts)
   local names = statistics.measure_names(statistics.of_rows(rows))
   prefer_measures(opts, goal, function(name) return lists.contains(names, name) end)
-  return { rows = rows, goal = goal }
+  return { rows = rows, goal = goal, faults = "faults",
+    facts = lists.map(rows[1].format and rows[1].options or {}, format.clean) }
 end
 
 -- Prints the warnings about settings without effect, each once.
@@ -212,7 +228,7 @@ end
 -- Runs all tests.
 ---@return sim.compare.Result
 local function run(opts, goal)
-  local rows, runs, swept = plan.make(opts)
+  local rows, runs, swept, args = plan.make(opts)
   local source = opts.run.engine.is_script and system.read(opts.run.program.words[1]) or ""
   for _, note in ipairs(sweep.notes(opts.args, opts.parameter_count or 0, source)) do
     say(note)
@@ -221,7 +237,7 @@ local function run(opts, goal)
     threads = opts.threads, data = { challenge = opts.challenge,
       has_own_limits = opts.bounds ~= nil, must_converge = opts.run.converge },
     explain = function(place, why) -- each row has a run without faults, and one with them
-      local name = labels.names(rows)[rows[(place + 1) // 2]]
+      local name = labels.of_rows(rows)[rows[(place + 1) // 2]]
       return rows[2] and ("%s\nThis happened in the row %s"):format(why, name) or why
     end,
     on_interrupt = function(so_far) tell_failures(rows, so_far, opts.seeds) end })
@@ -241,10 +257,15 @@ local function run(opts, goal)
     rows_of.add_run(rows[(i - 1) // (2 * opts.seeds) + 1],
       (i - 1) // opts.seeds % 2 == 0 and "plain" or "faulty", outcome, goal.cost)
   end
+  local firsts, faulty_runs = {}, {}
   for i, row in ipairs(rows) do
     parts.label(row, opts, runs[2 * i - 1], opts.seeds, { "topology", "--", table.unpack(swept) })
+    firsts[i] = { run = runs[2 * i - 1], outcome = outcomes[2 * (i - 1) * opts.seeds + 1] }
+    faulty_runs[row] = runs[2 * i]
   end
-  return { rows = rows, goal = goal, faulty = runs[#runs], swept = swept,
+  return { rows = rows, goal = goal, runs = faulty_runs, seeds = opts.seeds, args = args,
+    facts = shared_facts.of_runs(rows, firsts), sweeps_topology = opts.several.topology[2] ~= nil,
+    faults = table.concat(sources.describe(runs[#runs]), " and "),
     workload = outcomes[1].workload, unit = outcomes[1].figures.unit }
 end
 
@@ -268,43 +289,52 @@ local function why_unknown(rows, goal)
   end
 end
 
+-- Ranks the rows, both all together and under each condition.
+---@param result sim.compare.Result
+local function judge(result)
+  local goal = result.goal
+  result.choices = labels.of_choices(result.rows)
+  result.title = shared_facts.title(result)
+  result.groups = standings.rank(result.rows, goal, result.faults)
+  result.rows = limits.sorted_rows(result.rows, goal)
+  if goal.picks_winner then
+    limits.mark(result.rows, goal)
+    result.valid = limits.validity(result.rows, goal)
+  else
+    result.valid = aggregate.all(lists.map(result.rows, rows_of.validity))
+  end
+end
+
 function compare.main(opts)
   if opts.merge and opts.page then
     return nil, "--page cannot be combined with --merge", failure.BAD_OPTIONS
   end
-  local goal = goal_of(opts)
+  local goal, style = goal_of(opts), terminal.style(opts)
   local result = opts.merge and merge(opts, goal) or run(opts, goal)
-  local rows = result.rows
-  weigh_faults(goal, opts, rows)
-  local unknown = why_unknown(rows, goal)
-  limits.sort(rows, goal)
-  local has_limits = (opts.challenge or opts.bounds) and not unknown
-  local best = has_limits and limits.mark(rows, goal)
-  local valid = has_limits and limits.validity(rows, goal)
-    or not has_limits and aggregate.all(lists.map(rows, rows_of.validity))
+  weigh_faults(goal, opts, result.rows)
+  local unknown = why_unknown(result.rows, goal)
+  goal.picks_winner = (opts.challenge or opts.bounds) ~= nil and not unknown
+  judge(result)
+  local is_wide = opts.wide -- the tables of a pipe have all figures in any case
   if opts.json then
-    io.stdout:write(results.encode(lists.map(rows, output.encode)), "\n")
+    io.stdout:write(results.encode(lists.map(result.rows, output.encode)), "\n")
   elseif opts.csv then
-    io.stdout:write(csv.text(rows, { is_wide = opts.wide }))
+    io.stdout:write(csv.text(result.rows, { is_wide = is_wide }))
+  elseif style.is_terminal then
+    io.stdout:write(screen.text(result, style, is_wide))
   else
-    local style = terminal.style(opts)
-    local is_brief = not opts.wide
-      and not lists.find(named_figures(goal), function(figure) return figure.is_true end)
-    io.stdout:write(screen.render(result, { valid = valid, best = best or nil, is_brief = is_brief,
-      has_limits = has_limits, challenge = not opts.bounds and opts.challenge or nil,
-      seeds = not opts.merge and format.count(opts.seeds, "seed") or nil,
-      names_topology = opts.several.topology[2] ~= nil }, style))
+    io.stdout:write(piped.text(result, style))
   end
-  if opts.json or opts.csv or not terminal.style(opts).is_terminal then
+  if opts.json or opts.csv or not style.is_terminal then
     clone.print_note()
   end
   if opts.page then
-    failure.need(system.write(opts.page, page.render(opts, result)))
+    failure.need(system.write(opts.page, page.render(result, opts.several.bin)))
   end
   if unknown then -- after the output, since the runs may have taken long
     return nil, unknown, failure.BAD_OPTIONS
   end
-  return marks.status(valid)
+  return marks.status(result.valid)
 end
 
 return compare

@@ -1,7 +1,6 @@
 --- Writes the rows of compare as CSV (RFC 4180, with line feeds). Add new columns only at the end,
 --- since users' scripts find columns by position.
 
-local columns = require "sim.compare.columns"
 local escape = require "sim.base.escape"
 local figures = require "sim.compare.figures"
 local format = require "sim.base.format"
@@ -9,9 +8,9 @@ local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local mix = require "sim.options.mix"
 local output = require "sim.compare.output"
+local piped = require "sim.compare.piped"
 local sorted = require "hearsay.sorted"
 local statistics = require "sim.compare.statistics"
-local tables = require "sim.compare.tables"
 
 local csv = {}
 
@@ -108,8 +107,8 @@ end
 ---   the groups of --mix, and all statistics of the custom metrics
 ---@return string
 function csv.text(rows, how)
-  local list = lists.append({ columns.NAMES[1], columns.of_text("topology", "topology") },
-    tables.figure_columns(rows))
+  local list = lists.append({ piped.text_column("script", "script"),
+    piped.text_column("topology", "topology") }, piped.figure_columns(rows))
   if how.is_wide then
     for _, names in ipairs(TRUE_FIGURES) do
       add_true_figures(list, names)
@@ -130,7 +129,7 @@ function csv.text(rows, how)
   if rows[1].limits and rows[1].plain.stats and rows[1].plain.stats.seeds > 1 then
     list[#list + 1] = column("overlaps", function(row) return row.overlaps and #row.overlaps end)
   end
-  list[#list + 1] = tables.policy_column(rows)
+  list[#list + 1] = piped.policy_column(rows)
   local lines = {}
   for r = 0, #rows do
     lines[r + 1] = table.concat(lists.map(list, function(one)

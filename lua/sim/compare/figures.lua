@@ -12,7 +12,8 @@ local figures = {}
 ---@field typed string? the name that users see and type, if it differs from `name`
 ---@field about string? a description for readers, such as "messages per operation"
 ---@field heading string? the heading of its column in a table
----@field title string[]? the two lines of that heading in a terminal
+---@field title string? its name on the screen of `test`, if that is not `about`. "%s" stands for
+---   the workload's kind of latency
 ---@field unit "ms"|"bytes"|"share"|nil
 ---@field is_true boolean? true for a delivery figure, such as the hops of a value. The simulator
 ---   traces those from the messages, whereas the others come from Maelstrom's checkers
@@ -29,35 +30,31 @@ local figures = {}
 ---@type sim.compare.Figure[]
 figures.kept = {
   { name = "messages", from = { "servers" }, output_key = "msgs_per_op",
-    about = "messages per operation", heading = "messages/op",
-    title = { "messages per", "operation" } },
+    about = "messages per operation", heading = "messages/op" },
   { name = "median", from = { "median" }, output_key = "median", about = "median ms",
-    heading = "median ms", unit = "ms", title = { "median", "latency, ms" } },
+    heading = "median ms", unit = "ms", title = "median %s" },
   { name = "max", from = { "most" }, output_key = "most", about = "max ms", heading = "max ms",
-    unit = "ms", title = { "maximum", "latency, ms" } },
+    unit = "ms", title = "maximum %s" },
   { name = "reached", from = { "reached-fraction" }, output_key = "reached", is_true = true,
     about = "nodes that a value reaches", heading = "reached", unit = "share", is_gain = true,
-    title = { "nodes", "reached" } },
+    title = "nodes reached" },
   { name = "reach-ms", from = { "mean-ms" }, output_key = "mean_ms", is_true = true,
     about = "mean delivery time in ms", heading = "mean ms", unit = "ms",
-    title = { "mean time to", "a node, ms" } },
+    title = "mean time to a node" },
   { name = "all-median", from = { "all-ms", "0.5" }, output_key = "all_median", is_true = true,
     about = "median ms to reach all nodes", heading = "all: median ms", unit = "ms",
-    title = { "median time to", "all nodes, ms" } },
+    title = "median time to all nodes" },
   { name = "all", from = { "all-ms", "1" }, output_key = "all_max", is_true = true,
     about = "max ms to reach all nodes", heading = "all: max ms", unit = "ms",
-    title = { "maximum time to", "all nodes, ms" } },
+    title = "maximum time to all nodes" },
   { name = "hops", from = { "hops", "1" }, output_key = "hops", is_true = true, about = "hops",
     heading = "hops" },
   { name = "per-value", from = { "messages-per-value" }, output_key = "msgs_per_value",
-    is_true = true, about = "messages per value", heading = "messages/value",
-    title = { "messages", "per value" } },
+    is_true = true, about = "messages per value", heading = "messages/value" },
   { name = "copies", from = { "redundancy" }, output_key = "redundancy", is_true = true,
-    about = "redundancy", heading = "redundancy", typed = "redundancy",
-    title = { "copies of a value", "per node" } },
+    about = "redundancy", heading = "redundancy", typed = "redundancy" },
   { name = "bytes", from = { "bytes-per-value" }, output_key = "bytes_per_value", is_true = true,
-    about = "bytes per value", heading = "bytes/value", unit = "bytes",
-    title = { "bytes", "per value" } },
+    about = "bytes per value", heading = "bytes/value", unit = "bytes" },
   { name = "busiest", from = { "node-bytes", "busiest" }, output_key = "busiest_bytes",
     is_true = true, about = "bytes at the busiest node", heading = "busiest node", unit = "bytes" },
   { name = "shown", from = { "shown-fraction" }, output_key = "shown", is_true = true,

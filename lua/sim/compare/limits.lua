@@ -1,5 +1,7 @@
---- Marks the rows of compare that stay within the limits of --limits or --challenge, and picks the
---- cheapest of those rows as the best.
+--- Judges runs by the limits of --limits or --challenge, and ranks them by their cost.
+---
+--- sim.compare.standings uses this to find the winner of each condition. limits.mark ranks all rows
+--- together, which decides the exit status and the column `limits` of pipes, CSV and JSON.
 -- @module sim.compare.limits
 
 local aggregate = require "sim.verdict.aggregate"
@@ -24,24 +26,33 @@ local limits = {}
 ---@class sim.compare.Goal the criteria by which the rows of compare are judged
 ---@field bounds sim.compare.Bound[]
 ---@field cost sim.compare.Figure the figure by which the rows are ranked
+---@field picks_winner boolean? true if the user has given --limits or --challenge
+---@field challenge string? the challenge that has set all limits
+---@field names_faults boolean? true if the user or the challenge's command has named the faults
 ---@field needs_faults boolean whether a row's runs under faults must pass too
 ---@field shows_faults boolean? whether to print the means under faults although those runs need not
 ---   pass
 ---@field doubts_faults boolean? true to report a failure under faults as "has a defect" in place of
 ---   "not valid", as challenge 3d does
 
--- Returns the sets of runs ("sides") on which a row's figure is judged. That is usually just the
--- runs without faults. If the goal includes faults, the runs under faults are added for `reached`,
--- and for a custom metric, which may occur only under faults.
+---@class sim.compare.Entry a row in a ranking
+---@field row sim.compare.Row
+---@field sides sim.compare.Side[] the runs that give it its figures. The built-in figures come from
+---   the first set. `reached` and custom metrics, which may occur only under faults, come from all
+
+-- Returns the entry with which a row is ranked among all rows.
 ---@param row sim.compare.Row
----@param figure sim.compare.Figure
 ---@param goal sim.compare.Goal
+---@return sim.compare.Entry
+local function entry_of(row, goal)
+  return { row = row, sides = { row.plain, goal.needs_faults and row.faulty or nil } }
+end
+
+---@param entry sim.compare.Entry
+---@param figure sim.compare.Figure
 ---@return sim.compare.Side[]
-local function sides_of(row, figure, goal)
-  if goal.needs_faults and (figure.measure or figure.is_gain) then
-    return { row.plain, row.faulty }
-  end
-  return { row.plain }
+local function sides_of(entry, figure)
+  return (figure.measure or figure.is_gain) and entry.sides or { entry.sides[1] }
 end
 
 -- Returns the lowest share of the nodes that a value reached, or nil if it is unknown. The share is
@@ -59,64 +70,63 @@ local function reached(sides)
   return share
 end
 
---- The worst value of a figure in a row; nil if the row does not have it.
----@param row sim.compare.Row
+--- The worst value of a figure; nil if the entry does not have it.
+---@param entry sim.compare.Entry
 ---@param figure sim.compare.Figure
----@param goal sim.compare.Goal
 ---@param extreme? "min"|"max" which extreme is the worst; by default "min" if more is better
 ---@return number?
-function limits.worst(row, figure, goal, extreme)
+function limits.worst(entry, figure, extreme)
   extreme = extreme or figure.is_gain and "min" or "max"
-  if row.plain.is_empty and not figure.measure then
+  if entry.sides[1].is_empty and not figure.measure then
     return nil
   elseif figure.is_gain and extreme == "min" then
-    return reached(sides_of(row, figure, goal))
+    return reached(entry.sides)
   elseif not figure.measure and extreme == "max" then
-    return row.plain.worst[figure.name]
+    return entry.sides[1].worst[figure.name]
   end
-  local values = lists.map(sides_of(row, figure, goal), function(side)
+  local values = lists.map(sides_of(entry, figure), function(side)
     return (statistics.get(side.stats, figure) or {})[extreme]
   end)
   return values[1] and math[extreme](table.unpack(values))
 end
 
---- Returns a row's mean cost, and the set of runs that it comes from. If the cost is judged both
+--- Returns an entry's mean cost, and the set of runs that it comes from. If the cost is judged both
 --- without and with faults, this returns the worse of the two means.
----@param row sim.compare.Row
----@param goal sim.compare.Goal
+---@param entry sim.compare.Entry
+---@param cost sim.compare.Figure
 ---@return sim.Estimate?
 ---@return sim.compare.Side? side
-function limits.cost(row, goal)
-  local figure, found, costlier = goal.cost, nil, nil
-  for _, side in ipairs(sides_of(row, figure, goal)) do
-    local estimate = statistics.get(side.stats, figure)
-    if estimate and (not found or (estimate.mean < found.mean) == (figure.is_gain == true)) then
+function limits.cost(entry, cost)
+  local found, costlier = nil, nil
+  for _, side in ipairs(sides_of(entry, cost)) do
+    local estimate = statistics.get(side.stats, cost)
+    if estimate and (not found or (estimate.mean < found.mean) == (cost.is_gain == true)) then
       found, costlier = estimate, side
     end
   end
   return found, costlier
 end
 
---- Sorts rows by the cost of their worst seed, the cheapest first. Ties go to a row whose nodes
+--- Sorts entries by the cost of their worst seed, the cheapest first. Ties go to a row whose nodes
 --- used the given --topology, then to the lower median latency, then to the lower max latency.
----@param rows sim.compare.Row[]
----@param goal sim.compare.Goal
-function limits.sort(rows, goal)
-  local function rank(row, figure)
-    local worst = limits.worst(row, figure, goal)
+---@param entries sim.compare.Entry[]
+---@param cost sim.compare.Figure
+function limits.sort(entries, cost)
+  local function rank(entry, figure)
+    local worst = limits.worst(entry, figure)
     if not worst then
       return math.huge
     end
     return figure.is_gain and -worst or worst
   end
   local keys = {}
-  for _, row in ipairs(rows) do
-    keys[row] = { rank(row, goal.cost),
-      row.unused_topology and 1 or 0, -- a row whose --topology was used comes first
-      rank(row, figures.by_name.median), rank(row, figures.by_name.max),
-      row.script .. row.topology }
+  for _, entry in ipairs(entries) do
+    keys[entry] = { rank(entry, cost),
+      entry.row.unused_topology and 1 or 0, -- a row whose --topology was used comes first
+      rank(entry, figures.by_name.median), rank(entry, figures.by_name.max),
+      entry.row.script .. entry.row.topology }
   end
-  table.sort(rows, function(a, b)
+  table.sort(entries, function(a, b)
     for i, key in ipairs(keys[a]) do
       if key ~= keys[b][i] then
         return key < keys[b][i]
@@ -124,6 +134,16 @@ function limits.sort(rows, goal)
     end
     return false
   end)
+end
+
+--- Returns all rows in one list, the cheapest first.
+---@param rows sim.compare.Row[]
+---@param goal sim.compare.Goal
+---@return sim.compare.Row[]
+function limits.sorted_rows(rows, goal)
+  local entries = lists.map(rows, function(row) return entry_of(row, goal) end)
+  limits.sort(entries, goal.cost)
+  return lists.map(entries, function(entry) return entry.row end)
 end
 
 ---@param figure sim.compare.Figure
@@ -163,36 +183,40 @@ function limits.kind(text)
   return bounds
 end
 
+--- Says why a set of runs cannot win, whatever its figures. Values may miss some nodes if a limit
+--- such as reached=99% judges that.
 ---@param side sim.compare.Side
----@param allowed {misses: boolean} `misses` is true if values may miss some nodes, because a limit
----   such as reached=99% judges that
----@return string? # "not valid" or "has a defect" if these runs disqualify their row
-local function why_out(side, allowed)
-  if allowed.misses and side.stats and side.stats.not_only_misses == 0 then
+---@param goal sim.compare.Goal
+---@return "not valid"|"has a defect"|nil
+function limits.why_out(side, goal)
+  local allows_misses = lists.find(goal.bounds, function(bound)
+    return bound.figure.is_gain and bound.is_floor
+  end)
+  if allows_misses and side.stats and side.stats.not_only_misses == 0 then
     return nil
   end
   return side.valid ~= "valid" and "not valid" or side.defect and "has a defect" or nil
 end
 
---- Returns the limits that a row misses.
----@param row sim.compare.Row
----@param goal sim.compare.Goal
+--- Returns the limits that an entry misses.
+---@param entry sim.compare.Entry
+---@param bounds sim.compare.Bound[]
 ---@return sim.compare.Bound[]
-function limits.missed_bounds(row, goal)
-  return lists.filter(goal.bounds, function(bound)
-    local worst = limits.worst(row, bound.figure, goal, bound.is_floor and "min" or "max")
+function limits.missed_bounds(entry, bounds)
+  return lists.filter(bounds, function(bound)
+    local worst = limits.worst(entry, bound.figure, bound.is_floor and "min" or "max")
     local margin = worst and estimates.gap(bound.number, worst) * (bound.is_floor and 1 or -1)
     return not margin or margin < 0 or margin == 0 and bound.is_open
   end)
 end
 
---- Names the limits that a row misses, as in "over: median max". Returns nil if it misses none.
+-- Names the limits that a row misses, as in "over: median max". Returns nil if it misses none.
 ---@param row sim.compare.Row
 ---@param goal sim.compare.Goal
 ---@return string?
-function limits.missed(row, goal)
+local function missed(row, goal)
   local failed = { over = {}, under = {} }
-  for _, bound in ipairs(limits.missed_bounds(row, goal)) do
+  for _, bound in ipairs(limits.missed_bounds(entry_of(row, goal), goal.bounds)) do
     table.insert(failed[bound.is_floor and "under" or "over"], bound.name)
   end
   local texts = lists.map({ "over", "under" }, function(direction)
@@ -205,52 +229,48 @@ end
 ---@param goal sim.compare.Goal
 ---@return string # "within", or the reason why the row does not qualify
 local function judge(row, goal)
-  local allowed = { misses = lists.find(goal.bounds, function(bound)
-    return bound.figure.is_gain and bound.is_floor
-  end) ~= nil }
-  local plain = why_out(row.plain, allowed)
-  local faulty = goal.needs_faults and why_out(row.faulty, allowed)
+  local plain = limits.why_out(row.plain, goal)
+  local faulty = goal.needs_faults and limits.why_out(row.faulty, goal)
   if faulty and goal.doubts_faults then
     faulty = "has a defect"
   end
   if plain or faulty then
     return faulty == "not valid" and faulty or plain or faulty --[[@as string]]
   end
-  return limits.missed(row, goal) or "within"
+  return missed(row, goal) or "within"
 end
 
--- Whether the seeds fail to prove that a row costs more than the best row. That is the case if its
--- mean cost is lower, or higher by no more than the confidence interval. Returns false if there is
--- no interval, as with a single seed.
----@param row sim.compare.Row
----@param best sim.compare.Row
----@param goal sim.compare.Goal
+--- Whether the seeds fail to prove that an entry costs more than the best entry. That is the case
+--- if its mean cost is lower, or higher by no more than the confidence interval. Returns false if
+--- there is no interval, as with a single seed.
+---@param entry sim.compare.Entry
+---@param best sim.compare.Entry
+---@param cost sim.compare.Figure
 ---@return boolean
-local function overlaps(row, best, goal)
-  local a, b = select(2, limits.cost(best, goal)), select(2, limits.cost(row, goal))
-  local more = a and b and paired.difference(a, b, goal.cost)
+function limits.overlaps(entry, best, cost)
+  local a, b = select(2, limits.cost(best, cost)), select(2, limits.cost(entry, cost))
+  local more = a and b and paired.difference(a, b, cost)
   if not (more and more.ci95) then
     return false
   end
-  return more.mean * (goal.cost.is_gain and -1 or 1) <= more.ci95
+  return more.mean * (cost.is_gain and -1 or 1) <= more.ci95
 end
 
---- Whether two rows have the same figures, as they do if an option or a parameter had no effect.
----@param a sim.compare.Row
----@param b sim.compare.Row
----@param goal sim.compare.Goal
+--- Whether two entries have the same figures, as they do if an option or a parameter had no effect.
+---@param a sim.compare.Entry
+---@param b sim.compare.Entry
+---@param cost sim.compare.Figure
 ---@return boolean
-function limits.are_same(a, b, goal)
-  for _, side in ipairs({ "plain", goal.needs_faults and "faulty" or nil }) do
+function limits.are_same(a, b, cost)
+  for i, side in ipairs(a.sides) do
     for _, figure in ipairs(figures.kept) do
-      if a[side].worst[figure.name] ~= b[side].worst[figure.name] then
+      if side.worst[figure.name] ~= b.sides[i].worst[figure.name] then
         return false
       end
     end
   end
-  local cost, other = limits.cost(a, goal) or {}, limits.cost(b, goal) or {}
-  return cost.mean == other.mean
-    and limits.worst(a, goal.cost, goal) == limits.worst(b, goal.cost, goal)
+  local mean, other = limits.cost(a, cost) or {}, limits.cost(b, cost) or {}
+  return mean.mean == other.mean and limits.worst(a, cost) == limits.worst(b, cost)
 end
 
 --- Judges the rows, and returns the best: the cheapest row within the limits, except for the
@@ -270,10 +290,10 @@ function limits.mark(rows, goal)
     if row.limits == "within" and row.unmixed ~= row.script then
       if not best then
         best, row.limits = row, "best"
-      elseif overlaps(row, best, goal) then
+      elseif limits.overlaps(entry_of(row, goal), entry_of(best, goal), goal.cost) then
         lists.add(best, "overlaps", { script = row.script, topology = row.topology })
       end
-      if row ~= best and limits.are_same(row, best, goal) then
+      if row ~= best and limits.are_same(entry_of(row, goal), entry_of(best, goal), goal.cost) then
         row.is_tied, best.is_tied = true, true
       end
     end
@@ -290,7 +310,7 @@ function limits.validity(rows, goal)
   return aggregate.any(lists.map(rows, function(row)
     local valid = goal.needs_faults and rows_of.validity(row)
       or not goal.needs_faults and row.plain.valid
-    return row.limits == "best" or valid == "unknown" and not limits.missed(row, goal) and "unknown"
+    return row.limits == "best" or valid == "unknown" and not missed(row, goal) and "unknown"
   end))
 end
 

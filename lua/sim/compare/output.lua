@@ -16,7 +16,7 @@ local output = {}
 output.SIDES = { { side = "plain", prefix = "" }, { side = "faulty", prefix = "fault_" } }
 
 -- These fields keep their names in JSON, except that the runs under faults add the prefix `fault_`.
-local UNCHANGED = { "valid", "defect", "is_empty", "stats", "tried", verdicts.KEY }
+local UNCHANGED = { "valid", "defect", "is_empty", "stats", "tried", "standing", verdicts.KEY }
 
 ---@param from table
 ---@return table
@@ -52,6 +52,22 @@ function output.encode(row)
   return data
 end
 
+-- Files of releases up to 0.16.0 do not separate a row's choice from its condition. The row's name
+-- ends with the swept options, and --mix comes last.
+---@param row sim.compare.Row
+local function separate_condition(row)
+  row.choice, row.condition = row.unmixed or row.script, {}
+  for name, value in pairs(row.setting or {}) do
+    if name:find("^%-%-[%l-]+$") and name ~= "--mix" then
+      row.choice = row.choice:gsub(" " .. name:gsub("%-", "%%-") .. " %S+", "")
+      row.condition[name] = value
+    end
+  end
+  if row.unmixed then
+    row.condition["--mix"] = row.script:sub(#row.unmixed + 1):match("^ %-%-mix (.+)") or "none"
+  end
+end
+
 --- Converts a JSON object that matches `output.schema` back to a row.
 ---@param data table
 ---@return sim.compare.Row
@@ -76,6 +92,9 @@ function output.decode(data)
     end
     row[one.side] = side
   end
+  if not (row.choice and row.condition) then
+    separate_condition(row)
+  end
   return row
 end
 
@@ -88,6 +107,8 @@ end
 local SPREAD = schema.object({ graph = schema.text }, nil, function(v, path)
   return (type(v) ~= "number" or v < 0) and path .. " is not a number from 0" or nil
 end)
+
+local SETTING = schema.map(schema.either(schema.number, schema.text, "a number or a string"))
 
 --- The schema of a row in a file for --merge.
 output.schema = schema.object({
@@ -103,7 +124,7 @@ output.schema = schema.object({
   tried = tried.schema, fault_tried = tried.schema,
   [verdicts.KEY] = verdicts.schema, ["fault_" .. verdicts.KEY] = verdicts.schema,
   by_seed = paired.schema, fault_by_seed = paired.schema,
-  setting = schema.map(schema.either(schema.number, schema.text, "a number or a string")),
+  setting = SETTING, choice = schema.text, condition = SETTING,
 }, schema.any)
 
 return output

@@ -1,5 +1,10 @@
 --- Turns the command line of compare into the rows of its table. Each row has two runs, one without
 --- faults and one with them.
+---
+--- A row is one choice under one condition. The user controls the choices: the script, its
+--- parameters and the topology. The user does not control the conditions: the number of nodes, the
+--- rate, the latency, the loss, and which nodes --mix changes. Only rows with the same condition
+--- compete with each other.
 
 local challenge_runs = require "sim.options.challenge_runs"
 local challenges = require "sim.options.challenges"
@@ -16,9 +21,15 @@ local options = require "sim.options"
 local sources = require "sim.nemesis.sources"
 local sweep = require "sim.compare.sweep"
 
+--- The swept conditions of a row, by option, such as `{ ["--loss"] = 5 }`. A share is in percent.
+--- "--mix" has the text of that option without its swept parameters, or "none".
+---@alias sim.compare.Condition table<string, number|string>
+
 --- One value of a swept parameter or option.
----@class sim.compare.Choice
+---@class sim.compare.Value
 ---@field words string[] the words that this value adds to the name of a row
+---@field choice string[]? the words that it adds to the row's choice
+---@field condition sim.compare.Condition? what it adds to the row's condition
 ---@field setting table<string, number|string> the value, by the name of its parameter or option
 ---@field changes sim.Changes
 
@@ -80,11 +91,12 @@ end
 
 ---@param name string
 ---@param values string[]
----@return sim.compare.Choice[]
-local function option_choices(name, values)
+---@return sim.compare.Value[]
+local function option_values(name, values)
   return lists.map(values, function(text)
+    local setting = { ["--" .. name] = setting_of("--" .. name, text) }
     return { words = { "--" .. name, text }, changes = { [name] = parsed(name, text) },
-      setting = { ["--" .. name] = setting_of("--" .. name, text) } }
+      setting = setting, condition = setting }
   end)
 end
 
@@ -93,24 +105,26 @@ end
 -- parameters are swept, because --mix has no other way to pass a string with commas.
 ---@param text string
 ---@param steps integer
----@return {text: string?, setting: table}[] forms
+---@return {text: string?, condition: string?, choice: string[]?, setting: table}[] forms
 ---@return string? axis # the name under which the part's percentage is plotted
 local function part_forms(text, steps)
   local who, command = text:match("^%s*([^:]-)%s*:(.*)$")
   local words, forms = command and kinds.command_words(command), {}
   if not words then
-    return { { text = text, setting = {} } }
+    return { { text = text, condition = text, setting = {} } }
   end
   local swept = lists.filter(words, function(word)
     return word:find(mix.PARAMETER .. "[%d.,eE+-]+$")
   end)
   local settings = sweep.expand(swept, #swept, steps)
-  local axis = who:find("%%") and "share of " .. kinds.command_text(lists.map(words, function(word)
+  local unswept = kinds.command_text(lists.map(words, function(word)
     return settings[2] and lists.contains(swept, word) and word:match("^[^=]*") or word
-  end)) or nil
+  end))
+  local axis = who:find("%%") and "share of " .. unswept or nil
   for _, share in ipairs(axis and sweep.option_values("--mix", who, steps) or { who }) do
     for _, setting in ipairs(kinds.share(share) == 0 and {} or settings) do
-      local form = { setting = settings_of(setting, "mixed ") }
+      local form = { setting = settings_of(setting, "mixed "), condition = share .. ":" .. unswept,
+        choice = lists.map(setting, function(word) return "mixed:" .. word end) }
       form.text = share .. ":" .. kinds.command_text(lists.map(words, function(word)
         local name = word:match(mix.PARAMETER)
         return lists.filter(setting, function(one) return one:match(mix.PARAMETER) == name end)[1]
@@ -158,6 +172,13 @@ local function joined(a, b)
   return both
 end
 
+---@param list string[]
+---@param more string[]
+---@return string[] # a new list
+local function followed(list, more)
+  return lists.append(lists.append({}, list), more)
+end
+
 local function check_count(count)
   if count > MAX_RUNS then
     refuse("that makes %s runs; the limit is %s. Lower --seeds or --steps", format.whole(count),
@@ -165,12 +186,13 @@ local function check_count(count)
   end
 end
 
--- Returns the choices for --mix. The first choice is the unmixed cluster, which is the baseline.
+-- Returns the values of --mix. The first value is the unmixed cluster, which is the baseline.
 ---@param texts string[] the text of each --mix option
 ---@param steps integer
----@return sim.compare.Choice[]
-local function mix_choices(texts, steps)
-  local mixes, plain = { { texts = {}, setting = {} } }, { ["--mix"] = "none" }
+---@return sim.compare.Value[]
+local function mix_values(texts, steps)
+  local mixes = { { texts = {}, conditions = {}, choice = {}, setting = {} } }
+  local plain = { ["--mix"] = "none" }
   local parts = mix.split(table.concat(texts, ";"))
   for _, text in ipairs(parts) do
     local forms, axis = part_forms(text, steps)
@@ -178,7 +200,9 @@ local function mix_choices(texts, steps)
     check_count(#mixes * #forms)
     for _, before in ipairs(mixes) do
       for _, form in ipairs(forms) do
-        longer[#longer + 1] = { texts = lists.append(lists.append({}, before.texts), { form.text }),
+        longer[#longer + 1] = { texts = followed(before.texts, { form.text }),
+          conditions = followed(before.conditions, { form.condition }),
+          choice = followed(before.choice, form.choice or {}),
           setting = joined(before.setting, form.setting) }
       end
     end
@@ -187,57 +211,67 @@ local function mix_choices(texts, steps)
       plain = { [axis] = 0 }
     end
   end
-  return lists.append({ { words = {}, setting = plain, changes = { mix = false } } },
-    lists.map(mixes, function(one)
-      local text = table.concat(one.texts, ";")
-      return one.texts[1] and { words = { "--mix", text }, setting = one.setting,
-        changes = { mix = parsed("mix", text) } }
-    end))
+  local unmixed = { words = {}, setting = plain, condition = { ["--mix"] = "none" },
+    changes = { mix = false } }
+  return lists.append({ unmixed }, lists.map(mixes, function(one)
+    local text = table.concat(one.texts, ";")
+    return one.texts[1] and { words = { "--mix", text }, setting = one.setting, choice = one.choice,
+      condition = { ["--mix"] = table.concat(one.conditions, ";") },
+      changes = { mix = parsed("mix", text) } }
+  end))
 end
 
--- Returns everything that is swept for one script, as lists of choices: one list for the
+-- Returns everything that is swept for one script, as lists of values: one list for the
 -- parameters, one for each swept option, and last one for --mix.
 ---@param opts sim.CommandLine
----@return sim.compare.Choice[][] dimensions
+---@return sim.compare.Value[][] dimensions
 ---@return string[] args # the script's arguments that are the same in all rows
 ---@return string[] swept # the names of the swept options
 local function dimensions_of(opts)
   local settings, args = sweep.expand(opts.args, opts.parameter_count or 0, opts.steps)
   local swept = {}
   local dimensions = { lists.map(settings, function(words)
-    return { words = words, setting = settings_of(words, ""), changes = {} }
+    return { words = words, choice = words, setting = settings_of(words, ""), changes = {} }
   end) }
   for _, name in ipairs(plan.SWEPT) do
     local texts = opts.several[name]
     local values = texts[1] and sweep.option_values("--" .. name, texts[#texts], opts.steps)
     if values then
-      dimensions[#dimensions + 1], swept[#swept + 1] = option_choices(name, values), name
+      dimensions[#dimensions + 1], swept[#swept + 1] = option_values(name, values), name
     end
   end
   if opts.several.mix[1] then
-    table.insert(dimensions, mix_choices(opts.several.mix, opts.steps))
+    table.insert(dimensions, mix_values(opts.several.mix, opts.steps))
     table.insert(swept, "mix")
   end
   return dimensions, args, swept
 end
 
--- Returns every way to pick one choice from each dimension. In each result, `name` labels the row,
+---@param command string
+---@param words string[]
+---@return string
+local function with_words(command, words)
+  return table.concat(followed({ command }, lists.map(words, kinds.quote)), " ")
+end
+
+-- Returns every way to pick one value from each dimension. In each result, `name` labels the row,
 -- and `bin` is the command that its nodes run.
 ---@param bin string
----@param dimensions sim.compare.Choice[][]
+---@param dimensions sim.compare.Value[][]
 ---@return table[]
 local function combinations(bin, dimensions)
-  local all = { { name = bin, setting = {}, changes = {} } }
-  for _, choices in ipairs(dimensions) do
+  local all = { { name = bin, choice = bin, condition = {}, setting = {}, changes = {} } }
+  for _, values in ipairs(dimensions) do
     local longer = {}
     for _, before in ipairs(all) do
-      for _, choice in ipairs(choices) do
-        local words = lists.map(choice.words, kinds.quote)
-        local name = table.concat(lists.append({ before.name }, words), " ")
+      for _, value in ipairs(values) do
+        local name = with_words(before.name, value.words)
         longer[#longer + 1] = { name = name, bin = before.bin or name,
-          unmixed = choice.changes.mix ~= nil and before.name or nil,
-          setting = joined(before.setting, choice.setting),
-          changes = joined(before.changes, choice.changes) }
+          unmixed = value.changes.mix ~= nil and before.name or nil,
+          choice = with_words(before.choice, value.choice or {}),
+          condition = joined(before.condition, value.condition or {}),
+          setting = joined(before.setting, value.setting),
+          changes = joined(before.changes, value.changes) }
       end
     end
     all = longer
@@ -283,17 +317,17 @@ end
 
 --- Plans a comparison. Raises a failure if one of its runs cannot run.
 ---@param opts sim.CommandLine
----@return table[] rows # the rows, each with `script`, `topology` and perhaps `setting`. With
----   --mix, a row's `unmixed` is the `script` of the matching row without --mix
+---@return table[] rows # the rows, still without their results; see sim.compare.Row
 ---@return sim.Description[] runs # two runs for each row: without faults, and with them
 ---@return string[] swept # the names of the options that differ between rows
+---@return string[] args # the script's arguments that are the same in all rows
 function plan.make(opts)
   local rows, runs, topologies = {}, {}, opts.several.topology
   local faulty = plan.has_own_faults(opts.run) and {} or { nemesis = faults.of_maelstrom }
   local dimensions, args, swept = dimensions_of(opts)
   local count = 2.0 * #opts.several.bin * math.max(#topologies, 1) * opts.seeds
-  for _, choices in ipairs(dimensions) do
-    count = count * #choices
+  for _, values in ipairs(dimensions) do
+    count = count * #values
   end
   check_count(count)
   for _, bin in ipairs(opts.several.bin) do
@@ -301,6 +335,7 @@ function plan.make(opts)
       for _, topology in ipairs(topologies[1] and topologies or { opts.run.topology }) do
         interrupts.raise_if_pending()
         rows[#rows + 1] = { script = one.name, topology = topology, unmixed = one.unmixed,
+          choice = one.choice, condition = one.condition,
           setting = next(one.setting) and one.setting or nil }
         local run = description.vary(opts.run, joined(one.changes, { args = args,
           bin = kinds.command_words(one.bin), topology = topologies[1] and topology or false }))
@@ -314,7 +349,7 @@ function plan.make(opts)
   if opts.challenge then
     use_challenge(challenges.tasks[opts.challenge], runs, opts.run)
   end
-  return rows, runs, swept
+  return rows, runs, swept, args
 end
 
 return plan

@@ -24,10 +24,14 @@ local verdicts = require "sim.show.verdict"
 ---   values spread is missing if any seed lacks it, as when values never reached all nodes
 ---@field graph string? the topology that the nodes used; nil unless the spread of values was traced
 ---@field stats sim.compare.Statistics? the means of the seeds. Files from early releases lack them
+---@field standing sim.compare.Standing? how these runs fare against the other choices under the
+---   same condition. The runs under the default partitions have no standing
 ---@field by_seed sim.compare.BySeed? the figures of each seed. Files from early releases lack them
 
 ---@class sim.compare.Row
----@field script string
+---@field script string the command with all swept values
+---@field choice string the command with only the swept values that the user controls
+---@field condition sim.compare.Condition the other swept values
 ---@field topology string the topology that the simulator suggested to the nodes
 ---@field unused_topology string? a warning, if the user gave --topology and the nodes ignored it
 ---@field policy sim.graph.Policy? the policy of hearsay.gossip that the nodes used
@@ -35,7 +39,8 @@ local verdicts = require "sim.show.verdict"
 ---@field faulty sim.compare.Side the runs under faults
 ---@field setting table<string, number|string>? the swept values
 ---@field unmixed string? the `script` of the matching row without --mix
----@field limits string? the verdict against the limits, such as "best", "within" or "over: median"
+---@field limits string? the verdict against the limits, such as "best", "within" or "over: median".
+---   This field and the next two rank all rows together, as pipes, CSV and the exit status do
 ---@field overlaps {script: string, topology: string}[]? in the best row, the other rows within the
 ---   limits that are not clearly more expensive
 ---@field is_tied true? set in the best row and in rows with the same figures, if there are any
@@ -152,6 +157,20 @@ function rows.topology(row)
   return row.unused_topology and ("%s, not %s"):format(used, row.topology) or used
 end
 
+--- Returns a string that identifies a row.
+---@param row sim.compare.Row
+---@return string
+function rows.id(row)
+  return row.script .. "\0" .. row.topology
+end
+
+--- Returns a string that is the same for the rows of one choice.
+---@param row sim.compare.Row
+---@return string
+function rows.choice_id(row)
+  return row.choice .. "\0" .. row.topology
+end
+
 --- For a row with --mix, returns its baseline: the row with the same options but without --mix.
 --- Returns nil for any other row.
 ---@param row sim.compare.Row
@@ -163,14 +182,16 @@ function rows.unmixed(row, all)
   end)[1]
 end
 
---- Returns a copy of the list, sorted by name. Numbers sort by value, so window=2 comes before
+--- Returns a copy of a list, sorted by name. Numbers sort by value, so window=2 comes before
 --- window=10.
----@param all sim.compare.Row[]
----@return table[]
-function rows.by_name(all)
+---@generic T
+---@param all T[]
+---@param name_of? fun(item: T): string by default, the items are rows
+---@return T[]
+function rows.by_name(all, name_of)
   local keys = {}
-  for place, row in ipairs(all) do
-    keys[row] = (row.script .. "\0" .. row.topology):gsub("%d+%.?%d*", function(number)
+  for place, item in ipairs(all) do
+    keys[item] = (name_of or rows.id)(item):gsub("%d+%.?%d*", function(number)
       return ("%030.12f"):format(tonumber(number))
     end) .. ("\0%09d"):format(place)
   end
@@ -201,7 +222,7 @@ function rows.merge(line)
   warn_of_missing_statistics(list)
   local merged, by_name = {}, {}
   for _, part in ipairs(list) do
-    local name = part.data.script .. "\0" .. part.data.topology
+    local name = rows.id(part.data)
     if not by_name[name] then
       merged[#merged + 1] = output.decode(part.data)
     end
@@ -209,12 +230,13 @@ function rows.merge(line)
   end
   local first
   for _, row in ipairs(merged) do
-    local same = by_name[row.script .. "\0" .. row.topology]
+    local same = by_name[rows.id(row)]
     for i = 2, #same do
       local more = output.decode(same[i].data)
       row.plain, row.faulty = add_sides(row.plain, more.plain), add_sides(row.faulty, more.faulty)
     end
     row.limits, row.overlaps, row.is_tied = nil, nil, nil -- limits.mark sets these again
+    row.plain.standing, row.faulty.standing = nil, nil -- and standings.rank these
     parts.join(row, same)
     first = first or row.format and row
     if row.format and json.encode(row["seed-ranges"]) ~= json.encode(first["seed-ranges"]) then

@@ -3,6 +3,7 @@
 
 local estimates = require "sim.base.estimates"
 local figures = require "sim.compare.figures"
+local gauges = require "sim.base.gauges"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local schema = require "sim.base.schema"
@@ -107,6 +108,20 @@ function statistics.measure_names(samples)
     end
   end
   return sorted.keys(is_there)
+end
+
+--- Returns the figure that best summarizes each custom metric: its mean, or its count if every
+--- value recorded for it is 1. Gauges, such as a node's Raft term, are left out.
+---@param samples sim.compare.Sample[]
+---@return sim.compare.Figure[]
+function statistics.main_figures(samples)
+  return lists.map(gauges.without(statistics.measure_names(samples)), function(name)
+    local has_values = lists.find(samples, function(sample)
+      local measure = sample.measures[name]
+      return measure and not (measure.min.min == 1 and measure.max.max == 1)
+    end)
+    return figures.of_measure(name, has_values and "mean" or "count")
+  end)
 end
 
 --- Returns one list with the statistics of all rows: first those without faults, then those with

@@ -74,8 +74,8 @@ describe("./sim compare", function()
       by_name["3b line"].fault_valid, by_name["3d line"].fault_valid })
     assert.is_true(by_name["3b total"].msgs_per_op > 2 * by_name["3b line"].msgs_per_op)
     local page = sh:read("page.html")
-    assert.matches("<title>Messages against latency</title>", page, 1, true)
-    assert.matches('"name":"broadcast_3b.lua, line"', page, 1, true)
+    assert.matches("<title>A comparison</title>", page, 1, true)
+    assert.matches('"labels":["broadcast_3b.lua","line"]', page, 1, true)
   end)
 
   it("has the figures of ./sim test, with the faults of --nemesis", function()
@@ -111,6 +111,25 @@ describe("./sim compare", function()
     end
     assert.matches("part1: expected what ./sim explore --json wrote",
       sh:run("./sim explore --merge " .. quote(sh:path("part1"))).err, 1, true)
+  end)
+
+  it("records each row's choice, its condition and its standing there, also in --merge", function()
+    local function standings(text)
+      local found = {}
+      for _, row in ipairs(json.decode(text)) do
+        assert.equal("challenges/broadcast_3b.lua", row.choice)
+        found[("%s %g"):format(row.topology, row.condition["--latency"])] =
+          row.standing .. " " .. row.fault_standing
+      end
+      return found
+    end
+    local text = compare("challenges/broadcast_3b.lua --topology star,total --latency 10,400 "
+      .. "--time-limit 3 --faults crash:n0@0 --limits all=500 --json")
+    local expected = { ["star 10"] = "cheapest failed", ["total 10"] = "within cheapest",
+      ["star 400"] = "missed failed", ["total 400"] = "cheapest cheapest" }
+    assert.same(expected, standings(text))
+    assert.same(expected,
+      standings((compare("--merge --json --limits all=500 " .. sh:write("rows.json", text)))))
   end)
 
   it("does without operations", function()

@@ -91,9 +91,9 @@ describe("./sim compare", function()
     local text = compare("challenges/broadcast_3e.lua window=1,4 --challenge 3e --time-limit 5 "
       .. "--json --page " .. quote(page))
     assert.same({ ["1"] = "best", ["4"] = "over: median max" }, marks(text))
-    assert.matches('"25 nodes","100 operations/s for 5 s","100 ms latency"',
+    assert.matches('"25 nodes","star","100 operations/s for 5 s","100 ms latency"',
       shell.read(page), 1, true)
-    assert.matches('"limits":"best"', shell.read(page), 1, true)
+    assert.matches('"standing":"cheapest"', shell.read(page), 1, true)
   end)
 
   it("says that it sweeps a string, and how to pass it whole", function()

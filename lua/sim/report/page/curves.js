@@ -130,18 +130,18 @@
   /** @param {Mark} mark */
   const isInvalid = ({ row, side }) => row.sides[side].invalid > 0;
 
-  /** The best row is marked where its cost or a limit is drawn. @param {Plot} plot */
+  /** The winner of each condition is marked where its cost or a limit is drawn. @param {Plot} plot */
   const showsBest = ({ marks, figure, study }) => !marks[0].sample.name
     && [study.cost, ...study.bounds.map((/** @type {any} */ b) => b.name)].includes(figure.name);
 
   /**
-   * Draws the marks and what sets some apart: an invalid run, and the best row.
+   * Draws the marks and what sets some apart: an invalid run, and a winner.
    * @param {any} f @param {Map<Mark, number[]>} places @param {Plot} plot
    */
   function drawMarks(f, places, plot) {
     places.forEach(([x, y], { row, side, series }) => {
       f.area.append(symbol(plot.series.indexOf(series), side, x, y));
-      if (row.isBest && showsBest(plot)) {
+      if (row.isBest[side] && showsBest(plot)) {
         f.area.append(s("circle", { class: "best", cx: x, cy: y, r: 9 }));
       }
       if (row.sides[side].invalid && !plot.marks.every(isInvalid)) {
@@ -233,8 +233,8 @@
       && key([s("path", { class: "invalid", d: "M14 3l6 6m0-6l-6 6" })], "has invalid runs"),
     study.bounds.some((/** @type {any} */ b) => b.name === figure.name) && !marks[0].sample.name
       && key([s("path", { class: "limit", d: "M0 6H24" })], "limit"),
-    marks.some(({ row }) => row.isBest) && showsBest(plot)
-      && key([s("circle", { class: "best", cx: 16, cy: 6, r: 5 })], "best")].filter(Boolean);
+    marks.some(({ row, side }) => row.isBest[side]) && showsBest(plot)
+      && key([s("circle", { class: "best", cx: 16, cy: 6, r: 5 })], "cheapest")].filter(Boolean);
   }
 
   /**

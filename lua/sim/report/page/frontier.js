@@ -3,13 +3,17 @@
 //
 // The data is a list of groups, each with a picture: {title, unit (what the latencies are), options
 // (the conditions, for a person), points, limits, published}. The last two are as in
-// sim.options.challenges. A point is {kind ("ours" or "variant"), name, servers, median, most, verdict,
-// faults: {servers, verdict} under faults, broken: the faults that break it, as text}. It may have
-// `all`, the true time to all nodes, and `limits` as in sim.compare.limits, which is `missed` too if
-// the point exceeds one. If the group has a
-// `cost`, {name, about, unit, isGain}, `servers` is that figure. `axis` is the first latency shown.
-// A point of several seeds has `errors`: half the confidence interval of each figure. `why`, also in
-// `faults`, says why it is not valid; `faults.names` are the faults of that run.
+// sim.options.challenges. A point is {kind ("ours" or "variant"), name, servers, median, most}. It may
+// have `all`, the true time to all nodes. If the group has a `cost`, {name, about, unit, isGain},
+// `servers` is that figure. `axis` is the first latency shown.
+//
+// A point of the table of variants also has its `verdict`, `faults`: {servers, verdict} under faults,
+// and `broken`: the faults that break it, as text.
+//
+// In a comparison, each condition is a group. A point has its `standing` there, as in
+// sim.compare.standings, its `remark`, and `why` it has failed. A point of several seeds has `errors`:
+// half the confidence interval of each figure. If `hasChoices` is false, the points are the conditions
+// of a single choice, so they have no frontier.
 hearsay.panel({
   name: "frontier", title: "Messages against latency", bare: true,
   draw(root, data, { h, s, frame, powers, responsive, ratio, milliseconds, tip, say, choice, table,
@@ -23,7 +27,7 @@ hearsay.panel({
     const WIDE = 12; // figures that differ by this factor get a logarithmic axis
     const RING = 11; // the radius of the ring around the best point
 
-    data.forEach(({ title, unit, options, points, limits = [], axis: first,
+    data.forEach(({ title, unit, options, points, limits = [], axis: first, hasChoices = true,
       cost = { name: "messages", about: "messages per operation" } }, number) => {
       const costText = (p) => p.errors?.servers || cost.name !== "messages"
         ? withInterval(p.servers, p.errors?.servers, cost.unit) : ratio(p.servers);
@@ -33,8 +37,9 @@ hearsay.panel({
       if (telling(first)) axis = first;
       let chosen = null, marks = new Map(); // of the points in the picture
       const isOwn = (p) => p.kind !== "published";
-      const isGood = (p) => !isOwn(p) || p.verdict === "valid"
-        || ["best", "within"].includes(p.limits); // a limit may allow that values miss nodes
+      const isAtlas = points.some((p) => p.broken !== undefined);
+      const isGood = (p) => !isOwn(p) || (isAtlas ? p.verdict === "valid" : p.standing !== "failed");
+      const isBest = (p) => p.standing === "cheapest";
       const ms = (p, name) => p[name] === undefined ? ""
         : p.errors?.[name] ? withInterval(p[name], p.errors[name]) : milliseconds(p[name]);
 
@@ -43,9 +48,8 @@ hearsay.panel({
         p.median !== undefined && `median ${ms(p, "median")} ms`,
         p.most !== undefined && `max ${ms(p, "most")} ms`,
         p.all !== undefined && `all nodes within ${ms(p, "all")} ms`,
-        p.verdict, p.why, p.limits && `limits: ${p.limits}`,
+        p.verdict, p.remark, p.why,
         p.faults && `under faults: ${ratio(p.faults.servers)} messages, ${p.faults.verdict}`,
-        p.faults?.why,
         p.broken !== undefined && `broken by ${p.broken || "none of the faults tried"}`,
       ].filter(Boolean);
 
@@ -62,39 +66,38 @@ hearsay.panel({
 
       const verdictCell = (p) => {
         if (!isOwn(p)) return "";
-        if (p.verdict === "valid" && p.broken !== undefined) return p.broken || "nothing";
-        const { verdict, why, names } = p.verdict === "valid" ? p.faults : p;
-        const when = p.verdict !== "valid" ? "without faults"
-          : names?.length ? `under ${names.join(" and ")}` : "under faults";
-        return verdict === "valid" ? verdict
-          : h("span", { title: why }, h("span", { class: "no" }, verdict), ` ${when}`);
+        if (!isAtlas) return hearsay.remark(p);
+        return p.verdict === "valid" ? p.broken || "nothing"
+          : [h("span", { class: "no" }, p.verdict), " without faults"];
       };
-      const limitsCell = (p) => p.missed && [", ", h("span", { class: "no" }, p.missed)];
       const cheapest = [...points].sort((a, b) => isOwn(b) - isOwn(a) || cheaper(a, b));
-      const isAtlas = points.some((p) => p.broken !== undefined);
       const figures = table(["solution", cost.name,
         ...axis === "all" ? ["delivery ms", "stable ms"] : ["median ms", "max ms"],
-        isAtlas ? "broken by" : "verdict"], cheapest.map((p, i) => [
+        isAtlas ? "broken by" : "remark"], cheapest.map((p, i) => [
         [h("span", { class: `dot ${isGood(p) ? MARKS[p.kind] : "invalid"}`, "aria-hidden": "true" }),
           h("span", { class: "rank", hidden: true }, `${i + 1} `), p.name,
-          p.who && h("span", { class: "muted" }, ` (${p.who})`),
-          p.limits === "best" && h("b", { class: "best" }, " cheapest within the limits"),
-          p.overlaps
-            && `, but not clearly cheaper than ${hearsay.count(p.overlaps.length, "other row")}`],
+          p.who && h("span", { class: "muted" }, ` (${p.who})`)],
         costText(p),
         ...(axis === "all" ? ["all", "most"] : ["median", "most"]).map((name) => ms(p, name)),
-        [verdictCell(p), ...limitsCell(p) || []]]),
+        verdictCell(p)]),
       `${title}: the runs and then the public solutions, cheapest first`, [0, 4]);
       const rows = new Map([...figures.querySelectorAll("tbody tr")].map((row, i) =>
         [cheapest[i], row]));
-      const reasons = cheapest.filter((p) => p.why || p.faults?.why);
+      const reasons = cheapest.filter((p) => p.why);
       const published = cheapest.filter((p) => !isOwn(p)).map((p) => rows.get(p));
-      if (published.length) {
+      if (published.length) { // in a comparison, the user's own rows come first
+        const body = h("tbody", { class: "published", hidden: !isAtlas }, published);
+        const name = `List ${published.length} public solutions`;
+        const toggle = hearsay.button(name, () => {
+          body.hidden = !body.hidden;
+          toggle.setAttribute("aria-expanded", String(!body.hidden));
+          if (redraw) redraw();
+        }, { "aria-expanded": "false" });
         figures.querySelector("table").append(h("tbody", { class: "published" },
           h("tr", {}, h("th", { scope: "rowgroup", colspan: 5, class: "text" },
-            "Public solutions")),
-          published));
+            isAtlas ? "Public solutions" : toggle))), body);
       }
+      const isListed = (p) => !rows.get(p).parentNode.hidden;
       rows.forEach((row, p) => {
         row.addEventListener("pointerenter", () => choose(p));
         row.addEventListener("pointerleave", () => choose(null));
@@ -115,8 +118,8 @@ hearsay.panel({
 
       function draw(width) {
         const shown = points.filter((p) => p[axis] !== undefined);
-        const own = frontierOf(shown.filter(isOwn));
-        const others = frontierOf(shown.filter((p) => !isOwn(p)));
+        const own = hasChoices ? frontierOf(shown.filter(isOwn)) : [];
+        const others = frontierOf(shown.filter((p) => !isOwn(p) && isListed(p)));
         const height = Math.max(320, Math.min(460, width * 0.72));
         const axisOf = (name, unit) => {
           const known = [...shown, ...limits].map((p) => p[name]).filter((v) => v !== undefined);
@@ -165,7 +168,7 @@ hearsay.panel({
         const byKind = (a, b) => order.indexOf(a.kind) - order.indexOf(b.kind);
         marks = new Map([...shown].sort(byKind).map((p) => {
           const x = px(p), y = py(p), attributes = {
-            class: `point ${MARKS[p.kind]}${isGood(p) ? "" : " bad"}`,
+            class: `point ${MARKS[p.kind]}${isGood(p) ? "" : " bad"}${isListed(p) ? "" : " faint"}`,
             onpointermove: (e) => {
               choose(p);
               tip.show(e.clientX, e.clientY, lines(p));
@@ -179,7 +182,7 @@ hearsay.panel({
         }));
         // Each point has its name. Where there is no room for that, it has its number in the table.
         const taken = [...names, ...shown.map((p) => { // boxes where no label may be
-          const r = p.limits === "best" ? RING + 1 : 6;
+          const r = isBest(p) ? RING + 1 : 6;
           return [px(p) - r, py(p) - r, px(p) + r, py(p) + r];
         })];
         const bounds = [f.left + 1, f.top - 8, width, f.bottom + 1], labels = [];
@@ -194,10 +197,11 @@ hearsay.panel({
             y: found.box[3] - 3 }, text));
           return true;
         };
-        const isFirst = (p) => (p.limits === "best") * 4 + isOwn(p) * 2
+        const isFirst = (p) => isBest(p) * 4 + isOwn(p) * 2
           + [...own, ...others].includes(p);
         let hasNumbers = false;
-        for (const p of [...shown].sort((a, b) => isFirst(b) - isFirst(a) || byKind(b, a))) {
+        const named = shown.filter(isListed);
+        for (const p of named.sort((a, b) => isFirst(b) - isFirst(a) || byKind(b, a))) {
           const text = p.who || p.name.replace(/^topology=(\.\/)?/, "");
           const reach = (isOwn(p) ? shown.filter(isOwn) : shown).length > 14 ? 20 : 64;
           // A name may cross a line if there is no other place for it.
@@ -207,7 +211,7 @@ hearsay.panel({
         figures.querySelectorAll(".rank").forEach((rank) => { rank.hidden = !hasNumbers; });
         f.area.append(...shown.flatMap((p) => [["x", axis], ["y", "servers"]].map(([along, name]) =>
           errorBar(f, [px(p), py(p)], along, p[name], p.errors?.[name], ""))),
-        ...shown.filter((p) => p.limits === "best").map((p) =>
+        ...shown.filter(isBest).map((p) =>
           s("circle", { class: "best", cx: px(p), cy: py(p), r: RING })),
         ...labels, ...marks.values());
 
@@ -227,10 +231,11 @@ hearsay.panel({
         const never = points.filter((p) => isOwn(p) && p[axis] === undefined);
         const key = (kind, text) => h("span", {}, h("span", { class: kind }), text);
         picture.replaceChildren(figure([h("b", { class: "unseen" }, title)], f.svg, { keys: [
-          own.length > 0 && key("dot this", isAtlas ? "Hearsay's solution" : "your runs"),
+          shown.some((p) => isOwn(p) && isGood(p)) && key("dot this", isAtlas ? "Hearsay's solution" : "your runs"),
           has("variant") && key("dot variant", "Hearsay's other variants"),
           has("published") && key("dot other", "public solutions"),
-          !shown.every(isGood) && key("dot invalid", "not valid, even without faults"),
+          !shown.every(isGood) && key("dot invalid",
+            isAtlas ? "not valid, even without faults" : "has a failure or a warning"),
           own.length > 1 && key("dash", "best trade-offs (Pareto frontier)"),
           limits.length > 0 && key("dash limits",
             shown.some((p) => p.errors?.servers) ? "limits (for the worst seed)" : "limits"),
@@ -254,7 +259,7 @@ hearsay.panel({
         reasons.length > 0 && h("details", { open: reasons.length <= 4 },
           h("summary", {}, "Why some runs are not valid"), h("dl", { class: "remarks" },
             reasons.map((p) => [h("dt", { class: "muted" }, p.name),
-              h("dd", {}, p.why || p.faults.why)])))));
+              h("dd", {}, p.why)])))));
       const redraw = hasPicture && responsive(picture, draw);
     });
   },

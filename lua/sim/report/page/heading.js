@@ -1,17 +1,67 @@
-// heading.js - the head of a page of many runs: its title, the winner, and what the runs have in
-// common.
-hearsay.panel({
-  name: "heading", title: "Top", bare: true,
-  /** @param {HTMLElement} root @param {any[]} data @param {any} shared */
-  draw(root, [{ facts, study, winner }], { h, themeButton, count }) {
-    root.closest("main")?.classList.add("wide");
-    root.append(h("div", { class: "top muted" }, h("h1", {}, document.title),
-      h("div", { class: "controls no-print" }, themeButton())));
-    if (!facts) return;
-    root.append(h("div", { class: `verdict ${winner.name ? "good" : "bad"}` },
-      h("h2", {}, winner.name ?? "No winner"), h("p", {}, winner.why)));
-    const seeds = study.seeds === 1 ? "1 seed; --seeds gives error bars"
-      : `means of ${count(study.seeds, "seed")} with 95% confidence intervals`;
-    root.append(h("ul", { class: "facts" }, [...facts, seeds].map((fact) => h("li", {}, fact))));
-  },
-});
+// heading.js - the head of a page of many runs. A comparison has its winners there, what its runs
+// have in common, and the table that the terminal shows (sim.compare.comparison_table).
+
+/**
+ * @typedef {{labels: string[], cells: string[], remark: string, standing: string}} ComparedLine
+ * @typedef {object} ComparedTable
+ * @property {string[]} headings of the cells that name a line
+ * @property {{name: string, limit?: string, isNeeded: boolean}[]} columns
+ * @property {string} [limitLabel]
+ * @property {{title: string, lines: ComparedLine[]}[]} sections
+ */
+
+(() => {
+  const { h, themeButton } = /** @type {any} */ (hearsay);
+  /** @type {Record<string, string>} */
+  const TONES = { VALID: "good", INVALID: "bad", UNKNOWN: "unknown", DOUBT: "unknown" };
+
+  /** Shows how a choice fares under its condition. @param {ComparedLine} line */
+  const remark = ({ remark: text, standing }) => h("span", { class: `standing ${standing}` }, text);
+
+  /** @param {ComparedTable} table */
+  function tableOf({ headings, columns, limitLabel, sections }) {
+    const labels = sections[0].lines[0].labels.length;
+    // A narrow screen has only the cost and the figures with limits, and each remark below its name.
+    const kind = (/** @type {number} */ i) =>
+      ({ class: columns[i].isNeeded || i < 3 ? undefined : "extra" });
+    const lineOf = (/** @type {ComparedLine} */ line) => h("tr", {},
+      line.labels.map((text, i) => h("td", { class: "label" }, text, i === 0 && remark(line))),
+      line.cells.map((text, i) => h("td", kind(i), text)),
+      h("td", { class: "extra text" }, remark(line)));
+    return h("div", { class: "scroll" }, h("table", { class: "compared" },
+      h("caption", { class: "unseen" }, "The figures of each choice, by condition"),
+      h("thead", {},
+        h("tr", {}, Array.from({ length: labels }, (_, i) =>
+          h("th", { scope: "col", class: "text" }, headings[i] ?? "")),
+        columns.map(({ name }, i) => h("th", { scope: "col", ...kind(i) }, name)),
+        h("td", { class: "extra" })),
+        limitLabel && h("tr", { class: "muted" }, h("td", { colspan: labels }, limitLabel),
+          columns.map(({ limit }, i) => h("td", kind(i), limit ?? "")), h("td", { class: "extra" }))),
+      sections.map(({ title, lines }) => h("tbody", {},
+        title !== "" && h("tr", {}, h("th", { scope: "rowgroup", class: "text",
+          colspan: labels + columns.length + 1 }, title)),
+        lines.map(lineOf)))));
+  }
+
+  Object.assign(hearsay, { remark });
+  hearsay.panel({
+    name: "heading", title: "Top", bare: true,
+    /** @param {HTMLElement} root @param {any[]} data */
+    draw(root, [{ summary, study }]) {
+      root.closest("main")?.classList.add("wide");
+      root.append(h("div", { class: "top muted" }, h("h1", {}, document.title),
+        h("div", { class: "controls no-print" }, themeButton())));
+      if (!summary) return;
+      /** @type {string[]} */
+      const [first, ...others] = summary.sentences;
+      root.append(
+        h("div", { class: `verdict ${TONES[summary.mark]}` }, h("h2", {}, first),
+          others.map((text) => h("p", {}, text))),
+        h("ul", { class: "facts" },
+          summary.facts.map((/** @type {string} */ fact) => h("li", {}, fact))),
+        tableOf(summary.table),
+        h("p", { class: "muted" }, study.seeds === 1 ? "With --seeds, the plots get error bars."
+          : "The plots below show the means of the seeds, with 95% confidence intervals."));
+    },
+  });
+})();

@@ -1,79 +1,159 @@
--- The table of ./sim compare, on a wide terminal and on a narrow one.
+-- How ./sim compare names, groups and ranks its rows, and how it fits their table into a terminal.
 
-local compare = require "sim.commands.compare"
+local comparison_table = require "sim.compare.comparison_table"
+local conclusion = require "sim.compare.conclusion"
+local figures = require "sim.compare.figures"
+local labels = require "sim.compare.labels"
+local limits = require "sim.compare.limits"
+local lists = require "sim.base.lists"
+local output = require "sim.compare.output"
+local pages = require "sim.show.page"
+local piped = require "sim.compare.piped"
+local standings = require "sim.compare.standings"
+local terminal_table = require "sim.compare.terminal_table"
 
-local ROWS = {
-  { script = "./node a.lua", topology = "grid", msgs_per_op = 1.5, median = 100, most = 2000,
-    valid = "valid", fault_msgs_per_op = 12.25, fault_most = 3, fault_valid = "INVALID" },
-  { script = "b.lua", topology = "tree4", msgs_per_op = 10, median = 1, most = 2, valid = "unknown",
-    fault_msgs_per_op = 1, fault_most = 3, fault_valid = "valid" },
-}
+-- Returns a row as --merge reads it. `more` has further keys of --json.
+local function row_of(script, messages, most, more)
+  local data = { script = script, topology = "grid", valid = "valid", fault_valid = "valid",
+    msgs_per_op = messages, median = 1, most = most,
+    fault_msgs_per_op = messages, fault_median = 1, fault_most = most }
+  for key, value in pairs(more or {}) do
+    data[key] = value
+  end
+  return output.decode(data)
+end
 
-describe("the table of a comparison", function()
-  it("has a line for each row where they fit", function()
-    -- luacheck: push ignore 631
-    local wide = [[
+local function compare(rows, bounds, names_faults)
+  local goal = { cost = figures.named("messages"), bounds = bounds and limits.kind(bounds) or {},
+    picks_winner = bounds ~= nil, names_faults = names_faults, needs_faults = names_faults }
+  return { rows = rows, goal = goal, valid = true, choices = labels.of_choices(rows),
+    groups = standings.rank(rows, goal, "kill:n0@1-2") }
+end
+
+local function verdict(...)
+  local mark, sentences = conclusion.winners(compare(...))
+  return mark .. " " .. table.concat(sentences, " ")
+end
+
+local function lossy(choice, loss, messages, most)
+  return row_of(("a.lua %s --loss %d%%"):format(choice, loss), messages, most,
+    { setting = { ["--loss"] = loss } })
+end
+
+it("a pipe gets one line for each row, with fixed columns", function()
+  local rows = { row_of("./node a.lua", 1.5, 2000, { fault_valid = "INVALID", fault_most = 3 }),
+    row_of("b.lua", 10, 2, { topology = "tree4", valid = "unknown" }) }
+  -- luacheck: push ignore 631
+  assert.equal([[
 script        topology  messages/op  median ms  max ms  verdict  under faults: messages/op  max ms  verdict
-./node a.lua  grid            1.500        100    2000  valid                       12.250       3  INVALID
-b.lua         tree4          10.000          1       2  unknown                      1.000       3  valid
-]]
-    -- luacheck: pop
-    assert.equal(wide, compare.render(ROWS, {}))
+./node a.lua  grid            1.500          1    2000  valid                        1.500       3  INVALID
+b.lua         tree4          10.000          1       2  unknown                     10.000       2  valid
+]], piped.text(compare(rows), {}))
+  -- luacheck: pop
+end)
+
+it("a choice is named only by what varies", function()
+  for expected, case in pairs({
+    ["window: 1, 2"] = { "x/a.lua k=3 window=1", "x/a.lua k=3 window=2" },
+    [": a.lua, b.lua"] = { "./node x/a.lua", "./node y/b.lua" },
+    [": x/a.lua, y/a.lua"] = { "x/a.lua", "y/a.lua" },
+    [": default, k=1"] = { "a.lua", "a.lua k=1" },
+    ["topology: grid, line"] = { "a.lua", "a.lua", "line" },
+    ["j: 1, 2; k: 3, 4"] = { "a.lua j=1 k=3", "a.lua j=2 k=4" },
+    ["k: 1, 2; topology: grid, line"] = { "a.lua k=1", "a.lua k=2", "line" },
+  }) do
+    local a, b = row_of(case[1], 1, 1), row_of(case[2], 1, 1, { topology = case[3] })
+    local choices, texts = labels.of_choices({ a, b }), {}
+    for i, heading in ipairs(choices.headings) do
+      texts[i] = ("%s: %s, %s"):format(heading, choices.cells[a][i], choices.cells[b][i])
+    end
+    assert.equal(expected, table.concat(texts, "; "))
+  end
+end)
+
+it("a condition is named by what it has, and then by what it lacks", function()
+  assert.equal("with 1,000 nodes and 0.5% loss, without latency or faults",
+    labels.of_condition({ ["--node-count"] = 1000, ["--loss"] = 0.5, ["--latency"] = 0 }, false))
+  assert.equal("with 1 node and crash:n0@5",
+    labels.of_condition({ ["--node-count"] = 1 }, "crash:n0@5"))
+end)
+
+it("a row of an earlier release gets its choice and its condition from its name", function()
+  local row = row_of("a.lua k=1 --node-count 10 --loss 5% --mix 20%:k=2", 1, 1,
+    { unmixed = "a.lua k=1 --node-count 10 --loss 5%",
+      setting = { k = 1, ["--node-count"] = 10, ["--loss"] = 5, ["share of k=2"] = 20 } })
+  assert.equal("a.lua k=1", row.choice)
+  assert.same({ ["--node-count"] = 10, ["--loss"] = 5, ["--mix"] = "20%:k=2" }, row.condition)
+end)
+
+describe("the winner", function()
+  it("is the quickest of the rows of equal cost", function()
+    local rows = lists.map({ { "line", 7, 266, 686 }, { "ring", 7, 0, 400 }, { "star", 7, 0, 199 },
+      { "total", 9, 0, 100 } }, function(case)
+      return row_of("a.lua", case[2], case[4], { topology = case[1], median = case[3] })
+    end)
+    local compared = compare(rows, "max=999")
+    local all = limits.sorted_rows(rows, compared.goal)
+    assert.same({ "star", "ring", "line", "total" },
+      lists.map(all, function(row) return row.topology end))
+    assert.equal("star", limits.mark(all, compared.goal).topology)
+    assert.equal("star", compared.groups[1].cheapest[1].row.topology)
   end)
 
-  it("has two lines for each row on a narrow terminal, and a bold heading in colour", function()
-    assert.equal("\27[1m"
-      .. "  msgs/op  median ms  max ms  verdict  faults: msgs/op  max ms  verdict\27[0m" .. [[
-
-./node a.lua  grid
-    1.500        100    2000  valid             12.250       3  INVALID
-b.lua  tree4
-   10.000          1       2  unknown            1.000       3  valid
-]], compare.render(ROWS, { width = 80, color = true }))
+  it("is chosen for each condition, in the order of their values", function()
+    assert.equal("DOUBT With 20% loss, no choice stays within the limits. With 5% loss, k=1 is the "
+      .. "cheapest within the limits. With 10% loss, it is k=2.",
+      verdict({ lossy("k=1", 20, 1, 900), lossy("k=2", 20, 2, 900), lossy("k=1", 10, 1, 900),
+        lossy("k=2", 10, 2, 9), lossy("k=1", 5, 1, 9), lossy("k=2", 5, 2, 9) }, "max=100"))
   end)
 
-  it("keeps the name of a parameter on the line of its own", function()
+  it("is named once for all conditions that it wins, if there are many", function()
     local rows = {}
-    for i, row in ipairs(ROWS) do
-      rows[i] = {}
-      for key, value in pairs(row) do rows[i][key] = value end
-      rows[i].script, rows[i].topology = "a.lua window=" .. i, "grid"
+    for loss = 1, 12 do
+      lists.append(rows, { lossy("k=1", loss, 1, 10 * loss), lossy("k=2", loss, 2, 9) })
     end
-    assert.matches("\nwindow=2\n", compare.render(rows, { width = 60 }))
+    assert.equal("VALID Under 10 of 12 conditions, k=1 is the cheapest within the limits. Under 2 "
+      .. "of 12 conditions, it is k=2.", verdict(rows, "max=100"))
   end)
 
-  it("names a row in a terminal only by what varies", function()
-    for expected, case in pairs({
-      ["window: 1, 2"] = { "x/a.lua k=3 window=1", "x/a.lua k=3 window=2" },
-      [": a.lua, b.lua"] = { "./node x/a.lua", "./node x/b.lua" },
-      [": default, k=1"] = { "a.lua", "a.lua k=1" },
-      [": --rate 5, --rate 9"] = { "a.lua --rate 5 --loss 5", "a.lua --rate 9 --loss 5" },
-      ["graph: grid, line"] = { "a.lua", "a.lua", "line" },
-      ["topology: grid, line"] = { "a.lua topology=grid", "a.lua topology=line", "line" },
-      ["k: 1, 2; graph: grid, line"] = { "a.lua k=1", "a.lua k=2", "line" },
-    }) do
-      local a = { script = case[1], topology = "grid", plain = {} }
-      local b = { script = case[2], topology = case[3] or "grid", plain = {} }
-      local texts = {}
-      for i, column in ipairs(require("sim.compare.labels").columns({ a, b })) do
-        texts[i] = ("%s: %s, %s"):format(column.heading, column.text(a), column.text(b))
-      end
-      assert.equal(expected, table.concat(texts, "; "))
+  it("must be valid and within the limits under a fault that the user has named", function()
+    for _, harm in ipairs({ { fault_valid = "INVALID" }, { fault_most = 900 },
+      { fault_defect = "values are late" } }) do
+      assert.equal("VALID Without faults, a.lua is the cheapest within the limits. With "
+        .. "kill:n0@1-2, it is b.lua.",
+        verdict({ row_of("a.lua", 1, 9, harm), row_of("b.lua", 2, 9) }, "max=100", true))
     end
+  end)
+
+  it("may be slow under the default partitions, and gets a warning if it fails there", function()
+    assert.equal("VALID a.lua is the cheapest within the limits.",
+      verdict({ row_of("a.lua", 1, 9, { fault_most = 900 }), row_of("b.lua", 2, 9) }, "max=100"))
+    assert.matches("^DOUBT a.lua is the cheapest.* It can fail in partitions", verdict(
+      { row_of("a.lua", 1, 9, { fault_valid = "INVALID" }), row_of("b.lua", 2, 9) }, "max=100"))
+  end)
+
+  it("does not exist if there is only one choice", function()
+    local rows = { lossy("k=1", 0, 1, 9), lossy("k=1", 5, 2, 900) }
+    assert.equal("DOUBT It is valid and within the limits only without loss.",
+      verdict(rows, "max=100"))
+    assert.same({ "within", "missed" }, { rows[1].plain.standing, rows[2].plain.standing })
   end)
 end)
 
-it("among rows of equal cost, the quickest is the best", function()
-  local limits = require "sim.compare.limits"
-  local rows = {}
-  for i, case in ipairs({ { "line", 7, 266, 686 }, { "ring", 7, 0, 400 }, { "star", 7, 0, 199 },
-    { "total", 9, 0, 100 } }) do
-    rows[i] = require("sim.compare.output").decode({ script = "a.lua", topology = case[1],
-      msgs_per_op = case[2], median = case[3], most = case[4], valid = "valid" })
+it("the table fits any terminal, and keeps every name, remark and important figure", function()
+  local long = ("long"):rep(8) .. ".lua"
+  local shown = comparison_table.of(compare({ row_of(long, 1234.5, 123456),
+    row_of("b.lua", 2, 9, { defect = "late" }), row_of("c.lua", 3, 9) }, "max=100,messages=20"))
+  for width = 40, 80 do
+    local page = pages.new({ width = width })
+    local missing = terminal_table.add(page, shown)
+    for _, line in ipairs(page.lines) do
+      assert(#line < width, line)
+    end
+    for _, text in ipairs({ long, "1234.5", "123,456 ms", "100 ms", "WARNING", "cheapest",
+      "too slow, too many messages" }) do
+      assert.matches(text, page:text(), 1, true)
+    end
+    assert.equal(page:text():find("median") == nil, missing[1] == "median latency")
   end
-  local goal = { bounds = {}, cost = require("sim.compare.figures").named("messages") }
-  limits.sort(rows, goal)
-  assert.same({ "star", "ring", "line", "total" },
-    require("sim.base.lists").map(rows, function(row) return row.topology end))
-  assert.equal("star", limits.mark(rows, goal).topology)
 end)

@@ -1,0 +1,184 @@
+--- Builds the table of a comparison as text, for both the terminal and the page. It has a section
+--- for each condition, and in it a line for each choice. If there is only one choice, it has a
+--- single section with a line for each condition. Each figure is the worst of all seeds.
+
+local challenges = require "sim.options.challenges"
+local figures = require "sim.compare.figures"
+local format = require "sim.base.format"
+local limits = require "sim.compare.limits"
+local lists = require "sim.base.lists"
+local shown = require "sim.show.spread"
+local standings = require "sim.compare.standings"
+local statistics = require "sim.compare.statistics"
+
+---@class (exact) sim.compare.TableColumn
+---@field figure sim.compare.Figure
+---@field extreme "min"|"max" which of the seeds' values the column shows
+---@field name string the name that `test` gives the figure
+---@field limit string?
+---@field is_needed boolean true for the cost, and for a figure that has a limit
+
+---@class (exact) sim.compare.TableLine
+---@field line sim.compare.Line
+---@field labels string[] the cells that name the line
+---@field cells string[] a cell for each column
+---@field remark string such as "cheapest" or "too slow"; empty if the line does not stand out
+
+---@class (exact) sim.compare.Table
+---@field headings string[] the headings of the cells that name a line
+---@field columns sim.compare.TableColumn[] the most important first
+---@field limit_label string? the name of the line of limits, if there are any
+---@field sections {title: string, lines: sim.compare.TableLine[]}[]
+
+local comparison_table = {}
+
+-- How a line misses the limit on a built-in figure, in the words of `test`.
+local MISSES = { messages = "too many messages", median = "too slow", max = "too slow",
+  all = "too slow", ["all-median"] = "too slow", ["reach-ms"] = "too slow",
+  reached = "misses nodes" }
+
+---@param figure sim.compare.Figure
+---@param value number
+---@return string
+local function text_of(figure, value)
+  if figure.unit == "ms" then
+    return format.milliseconds(value) .. " ms"
+  elseif figure.unit == "share" then
+    return format.percent(value)
+  elseif figure.unit == "bytes" then
+    return shown.bytes(value)
+  end
+  return (figure.name == "messages" and format.ratio or format.number)(value)
+end
+
+---@param bound sim.compare.Bound
+---@return string
+local function limit_text(bound)
+  local text = bound.figure.unit and text_of(bound.figure, bound.number)
+    or format.number(bound.number)
+  return (bound.is_floor and (bound.is_open and "> " or ">= ") or "") .. text:gsub("%.0%%$", "%%")
+end
+
+-- Returns the figures that `test` shows for the workload. The share of the nodes that values reach
+-- is among them only if some run missed nodes. Metrics say more than the time of a reply does.
+---@param compared sim.compare.Result
+---@param lines sim.compare.Line[]
+---@return sim.compare.Figure[]
+local function usual_figures(compared, lines)
+  local known = figures.by_name
+  local misses_nodes = lists.find(lines, function(line)
+    return (limits.worst(line, known.reached) or 1) < 1
+  end)
+  local list = { known.messages, misses_nodes and known.reached }
+  local latencies = { known.median, known.max, known["all-median"] }
+  local metrics = statistics.main_figures(statistics.of_rows(compared.rows))
+  if challenges.has_latency(compared) then
+    return lists.append(lists.append(list, latencies), metrics)
+  end
+  return lists.append(lists.append(list, metrics), latencies)
+end
+
+-- Returns the columns: the cost, the figures that have limits, and then the usual figures.
+---@param compared sim.compare.Result
+---@param lines sim.compare.Line[]
+---@return sim.compare.TableColumn[]
+local function columns_of(compared, lines)
+  local goal, columns = compared.goal, {}
+  local latency = compared.unit and challenges.latency_name(compared) or "latency"
+  local function column_for(figure, is_needed, extreme)
+    extreme = extreme or figure.is_gain and "min" or "max"
+    local column = lists.find(columns, function(other)
+      return other.figure.name == figure.name and other.extreme == extreme
+    end)
+    if not column then
+      column = { figure = figure, extreme = extreme, is_needed = is_needed,
+        name = format.clean(figure.title and figure.title:format(latency) or figure.about) }
+      table.insert(columns, column)
+    end
+    return column
+  end
+  column_for(goal.cost, true)
+  for _, bound in ipairs(goal.picks_winner and goal.bounds or {}) do
+    column_for(bound.figure, true, bound.is_floor and "min" or "max").limit = limit_text(bound)
+  end
+  for _, figure in ipairs(usual_figures(compared, lines)) do
+    if lists.find(lines, function(line) return limits.worst(line, figure) end) then
+      column_for(figure, false)
+    end
+  end
+  return columns
+end
+
+-- Whether a figure is the time to all nodes, and some value never got there.
+---@param line sim.compare.Line
+---@param figure sim.compare.Figure
+---@return boolean
+local function is_never(line, figure)
+  return (figure.name == "all" or figure.name == "all-median") and line.side.worst.hops ~= nil
+    and not (line.side.is_empty or line.side.worst[figure.name])
+end
+
+---@param line sim.compare.Line
+---@param column sim.compare.TableColumn
+---@return string
+local function cell_of(line, column)
+  local value = limits.worst(line, column.figure, column.extreme)
+  return value and text_of(column.figure, value) or is_never(line, column.figure) and "never" or "-"
+end
+
+-- Says how a line misses a limit.
+---@param line sim.compare.Line
+---@param bound sim.compare.Bound
+---@return string
+local function shortfall(line, bound)
+  local figure, name = bound.figure, format.clean(bound.name)
+  if is_never(line, figure) then
+    return MISSES.reached
+  elseif not limits.worst(line, figure) then
+    return name .. " not measured"
+  elseif bound.is_floor then
+    return figure.is_gain and MISSES.reached or name .. " too low"
+  end
+  return not figure.is_gain and MISSES[figure.name] or name .. " too high"
+end
+
+---@param line sim.compare.Line
+---@return string
+local function remark_of(line)
+  local remarks, failed = {}, line.failed
+  if failed then
+    table.insert(remarks, (failed.valid == "valid" and "WARNING" or failed.valid:upper())
+      .. (failed == line.side and "" or " in partitions"))
+  end
+  if failed == line.side and line.side.valid ~= "valid" then
+    return remarks[1] -- the figures of a wrong run mean little
+  elseif line.standing == "cheapest" or line.standing == "tied" then
+    return line.standing == "tied" and "tied for cheapest" or "cheapest"
+  elseif line.is_fragile and not line.missed[1] then
+    return "fails in partitions"
+  end
+  lists.append(remarks, lists.map(line.missed, function(bound) return shortfall(line, bound) end))
+  return table.concat(lists.distinct(remarks), ", ")
+end
+
+--- Returns the table of a comparison.
+---@param compared sim.compare.Result
+---@return sim.compare.Table
+function comparison_table.of(compared)
+  local goal, groups, choices = compared.goal, compared.groups, compared.choices
+  local has_choices, lines = standings.has_choices(groups), standings.lines(groups)
+  local columns = columns_of(compared, lines)
+  local function section_of(group)
+    return { title = group.title, lines = lists.map(group.lines, function(line)
+      return { line = line, remark = remark_of(line),
+        labels = has_choices and choices.cells[line.row] or { line.condition },
+        cells = lists.map(columns, function(column) return cell_of(line, column) end) }
+    end) }
+  end
+  local has_limits = lists.find(columns, function(column) return column.limit end)
+  return { columns = columns, headings = has_choices and choices.headings or {},
+    limit_label = has_limits and (goal.challenge and "limit of " .. goal.challenge or "limit"),
+    sections = lists.map(has_choices and groups or { { title = "", lines = lines } }, section_of) }
+end
+
+return comparison_table

@@ -1,0 +1,179 @@
+--- Says in a few sentences what a comparison has found, for both the terminal and the page.
+
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+local standings = require "sim.compare.standings"
+
+local conclusion = {}
+
+local NAMED = 3 -- the most choices that a sentence names
+local LISTED = 4 -- with more conditions, those with the same outcome share a sentence
+local SENTENCES = 6 -- the most sentences about winners
+
+---@type table<sim.Validity, sim.Mark>
+local MARKS = { [true] = "VALID", [false] = "INVALID", unknown = "UNKNOWN" }
+
+---@param lines sim.compare.Line[]
+---@param compared sim.compare.Result
+---@param last string the word before the last name
+---@return string
+local function names_of(lines, compared, last)
+  local names = lists.distinct(lists.map(lines, function(line)
+    return compared.choices.names[line.row]
+  end))
+  if #names > NAMED then
+    local others = format.count(#names - NAMED, "other")
+    names = lists.append(table.move(names, 1, NAMED, 1, {}), { others })
+  end
+  return format.join(names, last)
+end
+
+-- Says which choice wins under a condition, or why none does. Returns a clause, and for a winner
+-- also a shorter clause that may follow the sentence about another winner.
+---@param group sim.compare.Group
+---@param compared sim.compare.Result
+---@return string
+---@return string?
+local function outcome_of(group, compared)
+  local goal = compared.goal
+  local within = goal.picks_winner and goal.bounds[1] and " within the limits" or ""
+  local names = group.cheapest[1] and names_of(group.cheapest, compared, " and ")
+  if group.cheapest[2] then
+    return ("there is no winner, since %s have the same figures"):format(names)
+  elseif names then
+    local doubt = group.close[1]
+      and ", but not clearly cheaper than " .. names_of(group.close, compared, " or ") or ""
+    return names .. " is the cheapest" .. within .. doubt, "it is " .. names .. doubt
+  elseif lists.find(group.lines, function(line) return line.standing == "within" end) then
+    return ("there is no winner, since %s was not measured"):format(format.clean(goal.cost.about))
+  elseif not lists.find(group.lines, function(line) return line.side.valid ~= "INVALID" end) then
+    return "no choice is valid"
+  elseif lists.find(group.lines, function(line) return not line.missed[1] end) then
+    return ("every choice%s has a failure or a warning"):format(within)
+  end
+  return "no choice stays within the limits"
+end
+
+---@param group sim.compare.Group
+---@return sim.compare.Line? # the cheapest line that is valid and within the limits
+local function best_of(group)
+  return lists.find(group.lines, function(line) return not (line.failed or line.missed[1]) end)
+end
+
+---@param lead string
+---@param clause string
+---@return string
+local function sentence(lead, clause)
+  if lead ~= "" then
+    return ("%s, %s."):format(lead:gsub("^%l", string.upper), clause)
+  end
+  return clause .. "."
+end
+
+-- Returns the sentences about the winners. The conditions under which no choice is good enough come
+-- first, since they explain the mark.
+---@param groups sim.compare.Group[]
+---@param compared sim.compare.Result
+---@return string[]
+local function about_winners(groups, compared)
+  local outcomes, by_clause = {}, {}
+  local lost = lists.filter(groups, function(group) return not best_of(group) end)
+  for _, group in ipairs(lists.append(lost, lists.filter(groups, best_of))) do
+    local clause, short = outcome_of(group, compared)
+    lists.add(by_clause, clause, group)
+    table.insert(outcomes, { clause = clause, short = short, group = group })
+  end
+  local are_merged = #groups > LISTED or #by_clause[outcomes[1].clause] == #groups
+  local sentences, follows_winner = {}, false
+  for _, outcome in ipairs(outcomes) do
+    local same, lead = by_clause[outcome.clause], outcome.group.title
+    if are_merged and same[2] then
+      lead = #same == #compared.groups and "under every condition"
+        or ("under %d of %d conditions"):format(#same, #compared.groups)
+    end
+    if not are_merged or same[1] == outcome.group then
+      local text = sentence(lead, follows_winner and outcome.short or outcome.clause)
+      -- A name such as window=2 keeps its case.
+      table.insert(sentences, outcome.short and text or (text:gsub("^%l", string.upper)))
+      follows_winner = outcome.short ~= nil
+    end
+  end
+  if sentences[SENTENCES + 1] then
+    return lists.append(table.move(sentences, 1, SENTENCES - 1, 1, {}),
+      { "The table marks the other winners." })
+  end
+  return sentences
+end
+
+-- Returns the sentence about a single choice, which has no rival.
+---@param lines sim.compare.Line[]
+---@param goal sim.compare.Goal
+---@return string
+local function about_one_choice(lines, goal)
+  local good = lists.filter(lines, function(line) return line.standing == "within" end)
+  local what = goal.picks_winner and goal.bounds[1] and "valid and within the limits" or "valid"
+  if not good[1] then
+    local has_failure = lists.find(lines, function(line) return line.failed end)
+    return has_failure and ("No row is %s without a warning."):format(what)
+      or "No row stays within the limits."
+  elseif #good == #lines then
+    return ("%s is %s."):format(lines[2] and "Every row" or "The only row", what)
+  elseif not good[2] then
+    return ("It is %s only %s."):format(what, good[1].condition)
+  end
+  return ("It is %s under %d of %d conditions."):format(what, #good, #lines)
+end
+
+--- Returns a mark, and sentences that name the winner of each condition. The mark agrees with the
+--- exit status. It is "!" in place of ✔ if no choice is good enough under some condition, or if the
+--- best choice fails under the default partitions.
+---@param compared sim.compare.Result
+---@return sim.Mark
+---@return string[]
+function conclusion.winners(compared)
+  local groups, lines = compared.groups, standings.lines(compared.groups)
+  local contested = lists.filter(groups, function(group) return group.lines[2] end)
+  local sentences = contested[1] and about_winners(contested, compared)
+    or { about_one_choice(lines, compared.goal) }
+  local best = lists.map(groups, best_of)
+  local fragile = lists.filter(best, function(line) return line.is_fragile end)
+  if fragile[1] then
+    local subject = (not groups[2] or not contested[1]) and "It"
+      or names_of(fragile, compared, " and ")
+    table.insert(sentences, ("%s can fail in partitions, which count only if you name them.")
+      :format(subject))
+  end
+  if compared.valid == true and (fragile[1] or #best < #groups) then
+    return "DOUBT", sentences
+  end
+  return MARKS[compared.valid], sentences
+end
+
+--- Returns the mark and the headline of a comparison without limits, in which every run must be
+--- valid.
+---@param compared sim.compare.Result
+---@return sim.Mark
+---@return string[] # a single sentence
+function conclusion.validity(compared)
+  local lines = standings.lines(compared.groups)
+  local function share(test)
+    local some = lists.filter(lines, function(line)
+      return lists.find({ line.side, not compared.goal.names_faults and line.row.faulty or nil },
+        function(side) return test(side, line.row) end)
+    end)
+    return some[1] and ("%s of %s"):format(format.whole(#some), format.count(#lines, "row"))
+  end
+  local failed = share(function(side) return side.valid == "INVALID" end)
+  local unknown = share(function(side) return side.valid == "unknown" end)
+  local warned = share(function(side, row) return side.defect or row.unused_topology end)
+  if failed then
+    return "INVALID", { failed .. " failed" }
+  elseif unknown then
+    return "UNKNOWN", { unknown .. " could not be judged" }
+  elseif warned then
+    return "DOUBT", { ("No row failed, but %s got a warning"):format(warned) }
+  end
+  return "VALID", { "Every row is valid, with and without faults" }
+end
+
+return conclusion

@@ -1,0 +1,80 @@
+--- Lists the notes below the table of compare. They say why a row is invalid or doubtful, which
+--- faults had no effect, and which rows ignored --topology.
+
+local effects = require "sim.nemesis.effects"
+local format = require "sim.base.format"
+local lists = require "sim.base.lists"
+local statistics = require "sim.compare.statistics"
+local verdicts = require "sim.show.verdict"
+
+---@class (exact) sim.compare.Note
+---@field sign "INVALID"|"unknown"|"!"|"note:" the word that begins the note in a pipe
+---@field text string
+---@field row sim.compare.Row
+
+local notes = {
+  SHOWN = 12, -- the most notes that are printed
+}
+
+local NOTE_COLUMNS = 400 -- a longer note is cut
+
+---@param side sim.compare.Side
+---@param prefix string
+---@return string?
+local function why_unknown(side, prefix)
+  local verdict = side[verdicts.KEY]
+  return verdict and verdict.mark == "UNKNOWN"
+    and ("%sseed %d: %s"):format(prefix, verdict.seed, verdict.headline) or nil
+end
+
+---@param side sim.compare.Side
+---@return string?
+local function idle_faults(side)
+  local names = lists.map(side.tried and side.tried.faults or {}, function(sum)
+    return not effects.has_any(sum) and sum.fault or nil
+  end)
+  return names[1] and "these faults had no effect: " .. table.concat(names, ", ")
+end
+
+--- Returns the notes of all rows, in the order of the rows.
+---@param compared sim.compare.Result
+---@param name_of fun(row: sim.compare.Row): string
+---@return sim.compare.Note[]
+function notes.of(compared, name_of)
+  -- If the challenge has no faults, a failure under faults is only a note.
+  local all, ignores_faults = {}, compared.goal.shows_faults and not compared.goal.needs_faults
+  local function add(row, sign, text)
+    lists.append(all, { text and { row = row, sign = sign,
+      text = format.cut(format.clean(name_of(row) .. ": " .. text), NOTE_COLUMNS) } or nil })
+  end
+  for _, row in ipairs(compared.rows) do
+    local plain = statistics.why_invalid(row.plain.stats)
+    local faulty = statistics.why_invalid(row.faulty.stats)
+    local faulty_defect = row.faulty.defect and "under faults, " .. row.faulty.defect
+    if ignores_faults and not plain and (faulty or faulty_defect) then
+      add(row, "note:", "the challenge has no faults, so this does not count: "
+        .. (faulty or faulty_defect))
+    end
+    if not plain then
+      add(row, "!", row.plain.defect or not (faulty or ignores_faults) and faulty_defect)
+    end
+    add(row, "INVALID", plain or not ignores_faults and faulty)
+    add(row, "unknown", why_unknown(row.plain, "") or why_unknown(row.faulty, "under faults, "))
+    add(row, "note:", row.faulty.valid == "valid" and idle_faults(row.faulty))
+    if row.unused_topology then
+      table.insert(all,
+        { row = row, sign = "!", text = row.script .. " " .. row.unused_topology })
+    end
+  end
+  return all
+end
+
+--- Says how many notes are not printed. Returns "" if all are.
+---@param all sim.compare.Note[]
+---@return string
+function notes.further(all)
+  local more = #all - notes.SHOWN
+  return more > 0 and ("and %d more; --json has them all"):format(more) or ""
+end
+
+return notes
