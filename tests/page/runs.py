@@ -46,6 +46,8 @@ COMMANDS = {
                "--rate", "10", "--time-limit", "2"],
     "crashed": ["--bin", "challenges/broadcast_3c.lua", "--node-count", "4", "--rate", "10",
                 "--latency", "50", "--time-limit", "3", "--faults", "crash:n1@0-0.1"],
+    "hubless": ["challenges/broadcast_3e.lua", "--challenge", "3e", "--time-limit", "6",
+                 "--faults", "crash:n0@2"],
     "measured": ["--bin", "tests/sim/programs/teller.lua", "--rate", "20", "--time-limit", "3",
                  "--latency", "10", "--mix", "40%:share=0.5"],
     "shrunk": ["--bin", "tests/sim/broken/broadcast_fire_and_forget.lua", "--node-count", "2",

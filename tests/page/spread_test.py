@@ -126,6 +126,23 @@ class SpreadTest(DiagramCase):
         self.assertEqual({True, False}, cut)
         self.assertGreater(crossed, 0)
 
+    def test_the_name_of_a_dead_hub_stands_out_from_its_disc(self):
+        self.open("hubless")
+        self.assertEqual(["n0"], self.all("#spread .node.silent .id"))
+        [name], [disc], [outline] = (
+            self.all("#spread .node.silent " + part, "getComputedStyle(e)." + paint)
+            for part, paint in ((".id", "fill"), (".disc", "fill"), (".disc", "stroke")))
+        self.assertEqual(outline, name)
+        self.assertNotEqual(disc, name)
+        self.assertIn("down", self.text(".graph-legend"))
+
+    def test_a_ring_on_a_telephone_shows_its_links_and_all_columns_of_its_tables(self):
+        self.open("ring", 420, 900)
+        first, second = self.boxes("#spread .node .disc")[:2]
+        apart = ((second[0] - first[0]) ** 2 + (second[1] - first[1]) ** 2) ** 0.5
+        self.assertLess(first[2] - first[0], 0.6 * apart)
+        self.assertEqual([0, 0, 0], self.all("#overview .scroll", "e.scrollWidth - e.clientWidth"))
+
     def test_a_node_that_has_crashed_stays_down(self):
         self.open("crashed")
         self.assertEqual(["down"], self.all("#spread .node.silent", "e.lastChild.textContent"))

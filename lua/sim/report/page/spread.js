@@ -134,9 +134,11 @@ hearsay.panel({
       const nearest = Math.min(...spots.flatMap((p, i) =>
         spots.slice(0, i).map((q) => Math.hypot(p.x - q.x, p.y - q.y))));
       const fill = layout.regions.length ? 0.42 : 0.36; // in a region, names can only be inside
-      const radius = Math.max(3, Math.min(16, nearest * fill));
+      const radiusAt = (share) => Math.max(3, Math.min(16, nearest * share));
       const room = (id) => 3.6 * id.length; // the radius of a circle that has room for a name
-      const areInside = data.nodes.slice(0, servers).every((_, i) => radius >= room(name(i)));
+      const areInside = data.nodes.slice(0, servers).every((_, i) => radiusAt(fill) >= room(name(i)));
+      // A node whose name is outside is a small dot, so that the links to close neighbours show.
+      const radius = radiusAt(areInside || layout.regions.length ? fill : 0.22);
       // The place of a node's texts: below it, or outside of the circle.
       function beside(i) {
         const dx = places[i].x - 0.5, dy = places[i].y - 0.5, far = Math.hypot(dx, dy);
@@ -230,6 +232,7 @@ hearsay.panel({
         lines.forEach((line, i) => {
           const { a, b, weight } = layout.edges[i];
           classify(line, "link", !weight && "unused", isCut(a, b) && "cut",
+            (silent.has(a) || silent.has(b)) && "to-silent",
             (taught(a, b) || taught(b, a)) && "taught",
             (leadsToLast(a, b) || leadsToLast(b, a)) && "to-last");
         });
@@ -367,6 +370,7 @@ hearsay.panel({
         key("taught", "first delivery")],
       key("other", hasValues ? "other link" : "link"),
       values.some((v) => v.missing) && key("lacks", "lacks the value"),
+      data.faults.some((f) => f.silenced.length > 0) && key("silent", "down or paused"),
       data.faults.some((f) => f.cut.length > 0) && key("cut", "partitioned"));
 
     root.append(h("div", { class: "spread" },
