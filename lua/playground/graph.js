@@ -37,9 +37,12 @@ export function createGraph({ h, choice }, scriptBox, completions, use) {
     scriptBox.hidden = i === 1;
     box.hidden = label.hidden = i === 0;
   });
+  const unused = h("p", { class: "unused-graph", role: "status", hidden: true },
+    `This run did not use ${GRAPH_FILE}, since the script ignores the topology message. `
+    + "The examples 3b and 3c use it.");
   tabs.classList.add("tabs");
   tabs.append(label);
-  scriptBox.before(tabs);
+  scriptBox.before(tabs, unused);
   scriptBox.after(box);
   const editor = createEditor(box, completions,
     (/** @type {string} */ _, /** @type {boolean} */ isTyped) => isTyped && use(true, true),
@@ -55,6 +58,10 @@ export function createGraph({ h, choice }, scriptBox, completions, use) {
     /** @param {boolean} is whether the options name the graph */
     show(is) {
       isUsed.checked = is;
+    },
+    /** @param {boolean} is whether the last run ignored the topology that its options name */
+    showUnused(is) {
+      unused.hidden = !(is && isUsed.checked);
     },
     mark: editor.mark,
   };

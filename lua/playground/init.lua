@@ -10,6 +10,7 @@ local follow_up = require "sim.run.follow_up"
 local json = require "hearsay.json"
 local keys = require "sim.store.keys"
 local lists = require "sim.base.lists"
+local own_topology = require "sim.run.own_topology"
 local report = require "sim.report"
 local results = require "sim.run.results"
 local runner = require "sim.run.runner"
@@ -63,6 +64,7 @@ local function test(name, words)
   return {
     isShown = opts.report, passes = task and is_passed, rows = rows,
     figures = of, fingerprint = run.fingerprint, complaint = complaint_of(run),
+    ignoresGraph = not run.rules.has_topology or own_topology.warning(run) ~= nil,
   }
 end
 
@@ -81,6 +83,7 @@ end
 --     sim.options.challenges
 --   - fingerprint
 --   - complaint: what ended the run, or an error in the script
+--   - ignoresGraph: whether the nodes made no use of --topology
 --   - isShown: whether it has a page, which `--no-report` prevents
 --
 -- Without arguments it writes the page of the last test, `run/report.html`.

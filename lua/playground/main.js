@@ -117,10 +117,13 @@ function draw(root, data, shared) {
 
   /* --- running ------------------------------------------------------------------------------- */
 
+  // The options without those that a challenge leaves to the user: the seed, and the graph.
+  const fixedOptions = () => withOption(withOption(options.value, "seed"), "topology");
+
   // The test that the texts describe, see bench.js. A challenge counts only with its own options.
   const test = () => ({ script: editor.text(), words: options.value.trim().split(/\s+/),
     graph: graph.text(),
-    task: withOption(options.value, "seed") === example.options ? example.task : "" });
+    task: fixedOptions() === withOption(example.options || "", "topology") ? example.task : "" });
 
   function showBusy() {
     const isBusy = full.isBusy();
@@ -136,6 +139,7 @@ function draw(root, data, shared) {
     editor.mark(Number(line), what);
     const [, graphLine, graphWhat] = /graph\.lua:(\d+): ([^\n]*)/.exec(said) || [];
     graph.mark(Number(graphLine), graphWhat);
+    graph.showUnused(Boolean(results.ignoresGraph));
     problem.textContent = said;
     problem.hidden = !said;
     [scoreBox, resultBox].forEach((box) => box.classList.toggle("old", Boolean(results.problem)));

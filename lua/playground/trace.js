@@ -1,6 +1,7 @@
 // trace.js - messages against latency: the current and earlier runs, published results, and the
 // limits of the challenge.
 const HEIGHT = 218, MARGIN = [22, 14, 40, 44], KEPT = 300; // points
+const NARROW = 300; // pixels; a narrower plot has a shorter legend and fewer ticks
 
 export function createTrace({ s, frame, powers, responsive, tip, latencyName }, root) {
   let example = {}, trail = [], way = [], unit = "", width = 0, hasLimits = true;
@@ -12,13 +13,15 @@ export function createTrace({ s, frame, powers, responsive, tip, latencyName }, 
     const published = (example.published || []).filter((p) => p.median > 0);
     const limits = hasLimits && example.limits ? [example.limits] : [];
     const all = [...trail, ...way, ...published, ...limits];
-    const f = frame({ width, height: HEIGHT, margin: MARGIN,
-      x: { ...powers(all.map((p) => p.median)), grid: true },
+    const x = { ...powers(all.map((p) => p.median)), grid: true };
+    if (width < NARROW) x.values = x.values.filter((_, i) => i % 2 === 0);
+    const f = frame({ width, height: HEIGHT, margin: MARGIN, x,
       y: powers(all.map((p) => p.servers)),
       label: "Messages per operation against median latency" });
     const atRight = { x: f.right, "text-anchor": "end" };
     f.back.append(s("text", { x: 0, y: 12 }, "messages per operation"),
-      s("text", { ...atRight, y: 12 }, published.length ? "○ public solutions" : ""),
+      s("text", { ...atRight, y: 12 },
+        !published.length ? "" : width < NARROW ? "○ public" : "○ public solutions"),
       s("text", { ...atRight, y: HEIGHT - 6 }, `median ${latencyName(unit)} (ms)`));
     for (const l of limits) {
       f.back.append(s("rect", { class: "allowed", x: f.left, y: f.y(l.servers),

@@ -118,7 +118,7 @@ class PlaygroundTest(PageCase):
                               if not u.startswith(("file://" + PAGE, "data:", "blob:", "about:"))])
 
     def test_a_slider_changes_the_script_until_it_passes_the_challenge(self):
-        b = self.open()
+        b = self.open(width=1366)
         self.assertRegex(self.text(".scores"), r"^Does not pass challenge 3e yet\n")
         b.run("document.querySelector('.slider input').focus()")
         b.keys(*["left"] * 8)
@@ -248,6 +248,7 @@ class PlaygroundTest(PageCase):
         self.assertIn("--topology graph.lua", self.options())
         own = self.shown_fingerprint()
         self.assertNotEqual(grid, own)
+        self.assertEqual([True], self.all(".unused-graph", "e.hidden"))
         b = self.open(b.run("return location.hash"))
         self.assertEqual(own, self.shown_fingerprint())
         b.click(".tabs button:nth-child(2)")
@@ -255,6 +256,30 @@ class PlaygroundTest(PageCase):
         b.click(".tabs input")
         self.wait_for_run(2)
         self.assertEqual(grid, self.shown_fingerprint())
+
+    def test_a_graph_that_the_script_ignores_is_called_unused_and_keeps_the_verdict(self):
+        b = self.open()
+        scores = self.text(".scores")
+        b.click(".tabs button:nth-child(2)")
+        b.click(".graph .cm-content")
+        b.keys("end", "-", "-", "x")
+        self.wait_for_run(2)
+        self.assertIn("--topology graph.lua", self.options())
+        self.assertEqual([False], self.all(".unused-graph", "e.hidden"))
+        self.assertEqual(scores, self.text(".scores"))
+        self.assertIn("too slow for 3e", self.in_result("return page.querySelector('h1').innerText"))
+        b.click(".tabs input")
+        self.wait_for_run(3)
+        self.assertEqual([True], self.all(".unused-graph", "e.hidden"))
+
+    def test_a_laptop_shows_the_figures_and_gives_the_editor_half_of_its_height(self):
+        self.open(width=1366, height=768)
+        _, top, _, bottom = self.boxes(".editor")[0]
+        self.assertGreaterEqual(bottom - top, 768 / 2)
+        self.assertLessEqual(bottom, 768)
+        [toy] = self.boxes(".toy")
+        for box in self.boxes(".slider, .scores table, .trace svg"):
+            self.assertLessEqual(box[3], toy[3])
 
     def test_a_link_of_format_1_opens(self):
         self.open("#~JcxRCsIwEIThqwz71EJT6AF6EiNSk5UGk92apkgRD-Q5vJjEvs0PH3OiqG6KEPWMEZkfW8gMSzNPeZ1"
