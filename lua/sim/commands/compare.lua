@@ -257,6 +257,8 @@ local function run(opts, goal)
     rows_of.add_run(rows[(i - 1) // (2 * opts.seeds) + 1],
       (i - 1) // opts.seeds % 2 == 0 and "plain" or "faulty", outcome, goal.cost)
   end
+  -- A run that fails early has no latency of its workload, only the time of its replies.
+  local timed = lists.find(outcomes, function(one) return challenges.has_latency(one.figures) end)
   local firsts, faulty_runs = {}, {}
   for i, row in ipairs(rows) do
     parts.label(row, opts, runs[2 * i - 1], opts.seeds, { "topology", "--", table.unpack(swept) })
@@ -266,7 +268,7 @@ local function run(opts, goal)
   return { rows = rows, goal = goal, runs = faulty_runs, seeds = opts.seeds, args = args,
     facts = shared_facts.of_runs(rows, firsts), sweeps_topology = opts.several.topology[2] ~= nil,
     faults = table.concat(sources.describe(runs[#runs]), " and "),
-    workload = outcomes[1].workload, unit = outcomes[1].figures.unit }
+    workload = outcomes[1].workload, unit = (timed or outcomes[1]).figures.unit }
 end
 
 -- Says if --cost or --limits names a measure that no run has. An event that never happened has a

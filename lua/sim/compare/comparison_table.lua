@@ -48,7 +48,8 @@ local function text_of(figure, value)
   elseif figure.unit == "bytes" then
     return shown.bytes(value)
   end
-  return (figure.name == "messages" and format.ratio or format.number)(value)
+  local is_ratio = figure.name == "messages" or figure.name == "copies"
+  return (is_ratio and format.ratio or format.number)(value)
 end
 
 ---@param bound sim.compare.Bound
@@ -60,14 +61,15 @@ local function limit_text(bound)
 end
 
 -- Returns the figures that `test` shows for the workload. The share of the nodes that values reach
--- is among them only if some run missed nodes. Metrics say more than the time of a reply does.
+-- is among them only if a run missed nodes without being INVALID, which would say so already.
+-- Metrics say more than the time of a reply does.
 ---@param compared sim.compare.Result
 ---@param lines sim.compare.Line[]
 ---@return sim.compare.Figure[]
 local function usual_figures(compared, lines)
   local known = figures.by_name
   local misses_nodes = lists.find(lines, function(line)
-    return (limits.worst(line, known.reached) or 1) < 1
+    return line.side.valid ~= "INVALID" and (limits.worst(line, known.reached) or 1) < 1
   end)
   local list = { known.messages, misses_nodes and known.reached }
   local latencies = { known.median, known.max, known["all-median"] }

@@ -48,6 +48,8 @@ local function outcome_of(group, compared)
     return ("there is no winner, since %s was not measured"):format(format.clean(goal.cost.about))
   elseif not lists.find(group.lines, function(line) return line.side.valid ~= "INVALID" end) then
     return "no choice is valid"
+  elseif not lists.find(group.lines, function(line) return line.side.valid ~= "unknown" end) then
+    return "no choice could be judged"
   elseif lists.find(group.lines, function(line) return not line.missed[1] end) then
     return ("every choice%s has a failure or a warning"):format(within)
   end
@@ -113,9 +115,12 @@ local function about_one_choice(lines, goal)
   local good = lists.filter(lines, function(line) return line.standing == "within" end)
   local what = goal.picks_winner and goal.bounds[1] and "valid and within the limits" or "valid"
   if not good[1] then
-    local has_failure = lists.find(lines, function(line) return line.failed end)
-    return has_failure and ("No row is %s without a warning."):format(what)
-      or "No row stays within the limits."
+    local missed = lists.filter(lines, function(line) return line.missed[1] end)
+    if #missed == #lines then
+      return "No row stays within the limits."
+    end
+    return ("Every row%s has a failure or a warning.")
+      :format(missed[1] and " within the limits" or "")
   elseif #good == #lines then
     return ("%s is %s."):format(lines[2] and "Every row" or "The only row", what)
   elseif not good[2] then
