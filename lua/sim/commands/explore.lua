@@ -300,7 +300,7 @@ function explore.main(opts)
   local caveat = not opts.merge and opts.run.program.caveat or nil
   if opts.json then
     clone.print_note()
-    io.stdout:write(results.encode(totals), "\n")
+    io.stdout:write(results.encode(totals_of.for_file(totals)), "\n")
   else
     screen.totals(totals, verdict, opts, { workload = workload, caveat = caveat })
   end

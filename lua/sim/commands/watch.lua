@@ -100,10 +100,10 @@ local function outcome_of(run, opts)
   local logs = lists.map(run.opts.nodes, function(id) return run.logs[id] end)
   local account = accounts.plain(accounts.of(run))
   local kind = account.next_kind
-  local is_on_page = opts.open and kind == "report"
+  local is_at_hand = kind == "watch" or opts.open and kind == "report"
   return {
     account = account, figures = changes.figures(run),
-    step = not is_on_page and next_step.of(kind, run.opts, { challenge = opts.challenge }) or nil,
+    step = not is_at_hand and next_step.of(kind, run.opts, { challenge = opts.challenge }) or nil,
     additions = opts.challenge and run.decision.mark == "VALID"
       and challenge_runs.additions(opts.challenge, run.opts) or nil,
     graph = run.history[1] and run.spread and run.spread.graph, fingerprint = run.fingerprint,

@@ -236,6 +236,8 @@ function replies.add_headline(run, problem, message)
     clause = ("%s; its stderr has: %s"):format(clause, crash or last)
   end
   problem.headline = format.cut(format.clean(clause), HEADLINE)
+  local answer = (run.cluster.failed or {}).error or {}
+  problem.follows_error = (crash ~= nil or answer.name == "crash") or nil
   problem.log = log ~= "" and ("node-logs/%s.log"):format(id) or nil
 end
 

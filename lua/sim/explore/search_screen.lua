@@ -15,7 +15,6 @@ local shrunk = require "sim.show.shrunk"
 local summary = require "sim.explore.summary"
 local terminal = require "cli.terminal"
 local totals_of = require "sim.explore.totals"
-local verdicts = require "sim.show.verdict"
 
 local screen = {}
 
@@ -43,12 +42,6 @@ local function caveats_of(failed, opts)
   return items
 end
 
----@param failed sim.Failure
----@return sim.Account
-local function account_of(failed)
-  return accounts.of_record(failed[verdicts.KEY], failed.verdict)
-end
-
 --- Prints a failure as soon as it is found. If the search lists its failures, each also gets its
 --- caveats, since the screen ends with the first failure alone.
 ---@param failed sim.Failure
@@ -58,7 +51,7 @@ function screen.failure(failed, opts, has_command)
   if opts.json then
     return
   end
-  local page, account = pages.plain(terminal.style(opts)), account_of(failed)
+  local page, account = pages.plain(terminal.style(opts)), failed.account
   for _, notice in ipairs(failed["our-limits"] or {}) do
     page:paragraph("A simulator limit may be the cause. " .. notice, { indent = 2 })
   end
@@ -196,8 +189,8 @@ function screen.totals(totals, verdict, opts, about)
   lists.append(items, { about.caveat and items_of.new("condition", "Note", about.caveat) })
   if failed and failed.shrunk then
     summary.add(page, totals)
-    if not verdicts.remedies(failed.shrunk[verdicts.KEY] or {})[1] then
-      lists.append(items, { accounts.find(account_of(failed), "remedy")
+    if not accounts.find(failed.shrunk.account, "remedy") then
+      lists.append(items, { accounts.find(failed.account, "remedy")
         or not opts.challenge and one_node_hint(failed.shrunk, about.workload) or nil })
     end
     io.stdout:write(page:text(), "\n", shrunk.render(failed.shrunk, style,
@@ -211,7 +204,7 @@ function screen.totals(totals, verdict, opts, about)
   local account
   if failed then
     lists.append(page.lines, { page.is_terminal and "" or nil }) -- ends the list of failures
-    account = account_of(failed)
+    account = failed.account
     view.step = next_step.after_failure(failed, totals_of.can_shrink(failed))
   else
     account, view.step = without_failure(totals, verdict, opts,

@@ -1,6 +1,7 @@
 --- The task that each thread of a search runs (see sim.batch.worker). It generates the run for a
 --- seed, and turns the finished run into an outcome.
 
+local accounts = require "sim.show.account"
 local cells = require "sim.verdict.cells"
 local schedule = require "sim.explore.schedule"
 local decide = require "sim.verdict.decide"
@@ -26,6 +27,8 @@ local warnings = require "sim.base.warnings"
 ---@class sim.Outcome
 ---@field verdict sim.Verdict the verdict by the rules of a search, which may differ from that of
 ---   `test`
+---@field account sim.Account? the same verdict with all its evidence; set only for an invalid run
+---@field words string[]? `command` in words; set only for an invalid run
 ---@field workload string? nil if the run was stopped for taking too long
 ---@field doubt string? why the run's mark is "!"
 ---@field outage integer? the longest time for which nodes were down or cut off, in seconds
@@ -168,10 +171,16 @@ end
 -- A search sets --topology and --key-count for every workload. The printed command leaves out the
 -- options that the workload does not read, since `test` would warn about them.
 ---@param run sim.Run
+---@return string[]
+local function words_of(run)
+  return printer.shell_words(search and unused.without_unread(run.opts, run.workload, search.fixed)
+    or run.opts)
+end
+
+---@param run sim.Run
 ---@return string
 local function command_of(run)
-  return search and printer.command(unused.without_unread(run.opts, run.workload, search.fixed))
-    or run.command
+  return table.concat(words_of(run), " ")
 end
 
 ---@param run sim.Run
@@ -184,6 +193,9 @@ local function outcome_of(run, summary)
     outcome[key] = field
   end
   outcome.command, outcome.doubt = command_of(run), headline.reservation(run, decision)
+  if decision.valid == false then
+    outcome.account, outcome.words = accounts.plain(accounts.of(run, decision)), words_of(run)
+  end
   outcome.is_invalid_in_test = run.decision.valid == false or nil
   local added = search and finding.first({ decision.cause }, "slow reply") and added_to(run, search)
   if outcome.doubt and added then

@@ -17,7 +17,9 @@ local verdicts = require "sim.show.verdict"
 ---@class sim.Failure
 ---@field seed integer
 ---@field verdict string the verdict, as one line of text
+---@field account sim.Account the verdict with its evidence; a file has only its verdict record
 ---@field command string
+---@field words string[] the command in words; a file has only the command
 ---@field style string? the name of the strategy that generated the run
 ---@field our-limits string[]? the simulator limits that the run hit, see sim.diagnosis.our_limits
 ---@field provenance sim.Provenance?
@@ -219,7 +221,8 @@ function totals.add(self, seed, outcome, origin)
   tried.add_run(self.tried, verdict, seed, outcome.command, outcome.is_invalid_in_test)
   local failed = verdict.valid == false
     and { seed = seed, verdict = verdicts.line(verdict), [verdicts.KEY] = verdict,
-      style = origin.style, command = outcome.command, suspects = outcome.suspects,
+      account = outcome.account, style = origin.style, command = outcome.command,
+      words = outcome.words, suspects = outcome.suspects,
       parting = outcome.parting, provenance = outcome.provenance,
       ["may-not-repeat"] = outcome.may_not_repeat, ["our-limits"] = limits[1] and limits } or nil
   local reason = verdict.valid == "unknown"
@@ -269,11 +272,13 @@ function totals.add_grade(self, graded)
     shown = assert(graded.faulty)
   end
   if shown.passes == false then
+    local account = accounts.new(verdict.mark, verdict.kind, verdict.headline) -- a missed limit
     if shown.account.valid == false then
-      verdict = verdicts.plain(verdicts.of_account(shown.account))
+      account, verdict = shown.account, verdicts.plain(verdicts.of_account(shown.account))
     end
     table.insert(self.failures, { seed = shown.seed, style = "challenge", command = shown.command,
-      verdict = verdicts.line(verdict), [verdicts.KEY] = verdict })
+      words = shown.words, account = account, verdict = verdicts.line(verdict),
+      [verdicts.KEY] = verdict })
     return self.failures[#self.failures]
   elseif verdict.mark ~= "VALID" then
     local words = "in the challenge's own test, " .. verdict.headline
@@ -282,6 +287,40 @@ function totals.add_grade(self, graded)
       command = (doubt or shown).command })
   end
   return nil
+end
+
+---@param record table
+---@param changes table
+---@return table # a copy of the record; a change to `false` removes a field
+local function changed(record, changes)
+  local copy = {}
+  for key, field in pairs(record) do
+    copy[key] = field
+  end
+  for key, field in pairs(changes) do
+    copy[key] = field or nil
+  end
+  return copy
+end
+
+--- Returns the totals as --json prints them, without the fields that only a screen needs.
+---@param self sim.Totals
+---@return table
+function totals.for_file(self)
+  return changed(self, { failures = lists.map(self.failures, function(failed)
+    return changed(failed, { account = false, words = false,
+      shrunk = failed.shrunk and changed(failed.shrunk, { account = false }) })
+  end) })
+end
+
+-- Restores the fields of a failure that totals.for_file has left out, as far as its file allows.
+---@param failed sim.Failure
+local function restore(failed)
+  local program, arguments = failed.command:match("^(.-) test (.*)$")
+  failed.words = { program or failed.command, "test", arguments }
+  for _, result in ipairs({ failed, failed.shrunk }) do
+    result.account = accounts.of_record(result[verdicts.KEY], result.verdict)
+  end
 end
 
 --- Adds up the result files of a search that was split over several machines. Raises a failure if
@@ -299,6 +338,9 @@ function totals.merge(line)
   table.sort(self.failures, function(a, b) return a.seed < b.seed end)
   for i = 2, #self.failures do
     self.failures[i].shrunk = nil
+  end
+  for _, failed in ipairs(self.failures) do
+    restore(failed)
   end
   return self
 end

@@ -22,16 +22,6 @@ local screen = {}
 
 local LIGHT = "at a tenth of the challenge's rate, "
 
--- Returns why a program cannot run, with the program's name removed. So programs that lack the same
--- compiler, for example, get equal texts and can be reported together.
----@param state sim.GradeState
----@return string
-local function generic_problem(state)
-  local problem = state.problem or ""
-  local from, to = problem:find(state.entry.bin, 1, true)
-  return from and problem:sub(1, from - 1) .. problem:sub(to + 1) or problem
-end
-
 -- Returns the states after position `at` whose programs cannot run for the same reason.
 ---@param states sim.GradeState[]
 ---@param at integer
@@ -39,7 +29,7 @@ end
 local function with_same_problem(states, at)
   local others = {}
   for i = at + 1, states[at].problem and #states or 0 do
-    if generic_problem(states[i]) == generic_problem(states[at]) then
+    if grade.have_same_problem(states[at], states[i]) then
       table.insert(others, states[i])
     end
   end

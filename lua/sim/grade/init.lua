@@ -149,6 +149,18 @@ function grade.needs_build(entry)
   return path ~= nil and failure.catch(build.is_pending, path) == true
 end
 
+--- Returns whether two programs cannot run for the same reason, such as a missing compiler.
+---@param a sim.GradeState a state with a problem
+---@param b sim.GradeState
+---@return boolean
+function grade.have_same_problem(a, b)
+  local function missing_tool(state)
+    return state.problem and obstacles.missing_tool(path_of(state.entry) or state.entry.bin)
+  end
+  local tool = missing_tool(a)
+  return a.problem == b.problem or tool ~= nil and tool == missing_tool(b)
+end
+
 --- Runs a batch of tests in worker threads, and returns their outcomes.
 ---@param runs sim.Description[]
 ---@param how? {seeds: integer?, threads: integer?}

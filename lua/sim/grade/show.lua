@@ -173,7 +173,7 @@ local function items_of_failure(result)
   local has_cause = lists.find(items, function(item) return item.role == "cause" end)
   if shown.has_printed and not has_cause then
     table.insert(items,
-      { topic = "output", rows = {}, step = next_step.show_output(shown.command) })
+      { topic = "output", rows = {}, step = next_step.show_output(shown.words) })
   end
   -- The next step is to shrink, which can take minutes for a program.
   if not result.opts.engine.is_script and reasons.next_kind(account) ~= "report" then

@@ -61,6 +61,7 @@ local OVERLOADED = "It failed in real time, but this machine was overloaded. Try
 ---@field is_cut_short boolean? true if the run was stopped early and fails, as when it sends far
 ---   too many messages. Its figures are then incomplete
 ---@field command string the command that repeats the run
+---@field words string[] the same command in words, each quoted for a shell
 ---@field arguments string[] the arguments of `test` that repeat the run
 
 local is_slow -- whether on_start stopped this thread's latest run for exceeding MAX_WORK
@@ -190,6 +191,7 @@ local function attempt_of(run, has_fallen_back)
     operations = counts.operations, ok = counts.ok, served = counts.served,
     messages = run.results.net.all["msg-count"],
     command = results.command(run, again, decision), arguments = printer.words(again),
+    words = results.command_words(run, again, decision),
     passes = given_up and "unknown" or passes(decision),
     is_cut_short = run.interrupted and decision.valid == false or nil,
     account = given_up and accounts.given_up("cannot judge", given_up)

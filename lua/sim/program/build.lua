@@ -185,7 +185,8 @@ end
 
 local function build_native(language, source, path)
   obstacles.need(languages.has_compiler(language), path,
-    ("%s is in %s, and %s is not installed"):format(path, language.name, language.compiler))
+    ("%s is in %s, and %s is not installed"):format(path, language.name, language.compiler),
+    language.compiler)
   local program, errors = compile(language, source, language.native, name_for(path, ".bin"))
   if program then
     return program

@@ -51,7 +51,8 @@ local function read_first_line(path, line)
     local instead = type(usual) == "table" and tree.has_command(usual[1]) and usual[1]
     obstacles.need(false, path, ("the first line of %s names the interpreter %s, which is not "
       .. "installed; %s"):format(kinds.quote(path), kinds.quote(needed), instead
-        and "write #!/usr/bin/env " .. instead .. " there" or "install it, or correct that line"))
+        and "write #!/usr/bin/env " .. instead .. " there" or "install it, or correct that line"),
+      needed)
   end
   return words
 end
@@ -63,7 +64,7 @@ local function interpreter_of(path)
   end
   if words then
     obstacles.need(tree.has_command(words[1]), path,
-      ("%s needs %s, which is not installed"):format(kinds.quote(path), words[1]))
+      ("%s needs %s, which is not installed"):format(kinds.quote(path), words[1]), words[1])
   end
   return words
 end

@@ -238,10 +238,16 @@ function results.for_challenge(run, name)
   return records.extend(held, { command = results.command(held, run.opts, held.decision) })
 end
 
---- The command for some options. It names the run's challenge if only that shows the finding.
-function results.command(run, opts, decision)
+--- The words of the command for some options. It names the run's challenge if only that shows the
+-- finding.
+function results.command_words(run, opts, decision)
   local is_missed = finding.first({ decision.cause }, "over the limits")
-  return printer.command(opts, { challenge = is_missed and run.challenge })
+  return printer.shell_words(opts, { challenge = is_missed and run.challenge })
+end
+
+--- The same command as one text.
+function results.command(run, opts, decision)
+  return table.concat(results.command_words(run, opts, decision), " ")
 end
 
 local function has_tables(t)

@@ -46,6 +46,8 @@
 ---@field crash string? the error with which the node ended, as "file:line: message"
 ---@field brief string? the same as `text`, but without the error in `crash`
 ---@field log string? the path of the node's log, relative to the run's folder
+---@field follows_error true? true if the node answered with the error "crash", or has logged an
+---   uncaught error that `headline` quotes
 ---@field is_clean true? true if the node exited with status 0
 ---@field is_refusal true? true if the stuck node refuses an operation that another node answers
 ---@field needs_no_fault true? true if the same run without faults gets stuck too

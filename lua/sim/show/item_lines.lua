@@ -87,12 +87,12 @@ end
 ---@param has_label_column boolean? true for a heading without a colon, like the other labels
 function item_lines.step(page, step, has_label_column)
   local heading = step.heading and step.heading .. (has_label_column and "" or ":")
-  local command = table.concat(step.words, " ")
+  local command = step.command
   local is_short = heading and format.columns(heading .. "  " .. command) <= page.room
   if is_short and page.is_terminal and not has_label_column then
     page:paragraph(command, { lead = heading .. "  ", lead_color = "dim" })
   else
-    page:command({ heading = heading, words = step.words })
+    page:command({ heading = heading, command = command })
   end
 end
 

@@ -1,5 +1,4 @@
---- Chooses every command that a screen suggests after its result. A command is a list of words,
---- each quoted for a shell, and sim.show.page lays it out.
+--- Chooses every command that a screen suggests after its result. sim.show.page lays it out.
 
 local challenges = require "sim.options.challenges"
 local description = require "sim.options.description"
@@ -11,19 +10,44 @@ local program = require "cli.program"
 local wordings = require "sim.show.account.wordings"
 
 --- The kind of command to suggest after a run. "story" shrinks the run to show the steps that led
---- to its failure. "inside" dumps the state of its nodes. "report" opens its report. "pass" runs
---- the program under Go's race detector if that is possible, and otherwise opens the report.
----@alias sim.StepKind "story"|"inside"|"report"|"pass"
+--- to its failure. "inside" dumps the state of its nodes. "report" opens its report. "watch"
+--- repeats the run whenever the user saves a fix. "pass" runs the program under Go's race detector
+--- if that is possible, and otherwise opens the report.
+---@alias sim.StepKind "story"|"inside"|"report"|"watch"|"pass"
 
 ---@class (exact) sim.NextStep
 ---@field heading string?
----@field words string[]
+---@field command string the command, quoted for a shell
 
 local next_step = {}
 
 local LOOK_INSIDE = "To look inside the nodes"
 -- The suggested longer search takes LONGER times the user's --for, and at least LONG seconds.
 local LONGER, LONG = 4, 600
+
+--- Returns a step with a command that a result has recorded.
+---@param heading string?
+---@param command string
+---@return sim.NextStep
+function next_step.recorded(heading, command)
+  return { heading = heading, command = command }
+end
+
+---@param heading string
+---@param words string[] each quoted for a shell
+---@return sim.NextStep
+local function step_of(heading, words)
+  return next_step.recorded(heading, table.concat(words, " "))
+end
+
+-- Returns a step that gives the run of a `test` command to another subcommand.
+---@param heading string
+---@param words string[] the words of the `test` command, from printer.shell_words
+---@param subcommand string
+---@return sim.NextStep
+local function step_with(heading, words, subcommand)
+  return step_of(heading, { words[1], subcommand, table.unpack(words, 3) })
+end
 
 -- After a run -------------------------------------------------------------------------------------
 
@@ -50,8 +74,8 @@ local function shows_faulty_line(run, decision)
     and (run.opts.engine or {}).is_script == true
 end
 
---- Chooses the kind of command to suggest. Returns nil after an interrupt or a data race. It also
---- returns nil if the screen shows the line of an error, and that error explains all else.
+--- Chooses the kind of command to suggest. If the screen shows the line of an error, and that error
+--- explains all else, the next thing to do is to fix that line.
 ---@param run sim.Run
 ---@param decision sim.Decision
 ---@param items sim.AccountItem[]
@@ -65,7 +89,7 @@ function next_step.kind(run, decision, items)
     local has_more = lists.find(items, function(item)
       return not item.explained_by and (item.role == "symptom" or item.role == "limit")
     end)
-    return has_more and "report" or nil
+    return has_more and "report" or "watch"
   elseif not cause then
     return "pass"
   elseif not (engine.is_virtual and next_step.is_worth_a_look(run)) or run.interrupted then
@@ -87,9 +111,9 @@ function next_step.race_detector(opts, form)
   if source then
     variables, has_compiler = require("sim.program.races").variables(source)
   end
-  return variables and { words = lists.append({ variables }, printer.shell_words(opts, form)),
-    heading = "To check for data races"
-      .. (has_compiler and "" or ", install a C compiler for Go's detector, and run") }
+  return variables and step_of("To check for data races"
+    .. (has_compiler and "" or ", install a C compiler for Go's detector, and run"),
+    lists.append({ variables }, printer.shell_words(opts, form)))
 end
 
 --- Returns the command that replays a run and dumps its nodes; see sim.dump. Returns nil for a run
@@ -101,11 +125,10 @@ function next_step.look_inside(opts, stored)
   if not (opts.engine and opts.engine.is_virtual) then
     return nil
   elseif stored then
-    return { heading = LOOK_INSIDE, words = { program.sim, "replay", escape.path(stored), "--dump",
-      escape.path(stored .. "/dump") } }
+    return step_of(LOOK_INSIDE,
+      { program.sim, "replay", escape.path(stored), "--dump", escape.path(stored .. "/dump") })
   end
-  return { heading = LOOK_INSIDE,
-    words = printer.shell_words(opts, { command = "replay --dump dump" }) }
+  return step_of(LOOK_INSIDE, printer.shell_words(opts, { command = "replay --dump dump" }))
 end
 
 --- Returns the command to try after a run.
@@ -122,40 +145,18 @@ function next_step.of(kind, opts, where)
   if detector then
     return detector
   elseif kind == "story" then
-    return { heading = "See the steps that lead to this",
-      words = printer.shell_words(opts, form("shrink")) }
+    return step_of("See the steps that lead to this", printer.shell_words(opts, form("shrink")))
+  elseif kind == "watch" then
+    return step_of("To run it again whenever you save", printer.shell_words(opts, form("watch")))
   elseif kind == "inside" then
     return next_step.look_inside(opts, where.store)
   elseif kind and where.store then
-    return { heading = "Open the report",
-      words = { program.sim, "report", "--open", escape.path(where.store) } }
+    return step_of("Open the report", { program.sim, "report", "--open", escape.path(where.store) })
   end
-  return kind
-    and { heading = "Open the report", words = printer.shell_words(opts, form("test --open")) }
+  return kind and step_of("Open the report", printer.shell_words(opts, form("test --open")))
 end
 
 -- After several runs ------------------------------------------------------------------------------
-
---- Returns a command that a result has recorded as text, as the files of a search do.
----@param heading string?
----@param command string
----@return sim.NextStep
-function next_step.recorded(heading, command)
-  local words, quote = { "" }, nil
-  for character in command:gmatch(".") do
-    if character == " " and not quote then
-      table.insert(words, "")
-    else
-      words[#words] = words[#words] .. character
-    end
-    if character == quote then
-      quote = nil
-    elseif not quote and (character == "'" or character == '"') then
-      quote = character
-    end
-  end
-  return { heading = heading, words = words }
-end
 
 --- Returns the command to try after a challenge that passed without a warning. It looks for more
 --- bugs.
@@ -166,29 +167,21 @@ function next_step.after_pass(opts, challenge)
   local bare = description.only(opts, { "bin", "native", "wasm", "real-time" })
   return next_step.race_detector(bare,
     { command = "challenge " .. challenge .. " --seeds 1", any_seed = true })
-    or { heading = "Other seeds or faults may still break it. To search for a failure",
-      words = printer.shell_words(bare,
-        { command = "explore --challenge " .. challenge, any_seed = true }) }
+    or step_of("Other seeds or faults may still break it. To search for a failure",
+      printer.shell_words(bare, { command = "explore --challenge " .. challenge, any_seed = true }))
 end
 
 --- Returns the command that repeats a run, and shows what its nodes print.
----@param command string the `test` command that repeats the run
+---@param words string[] the words of the `test` command that repeats the run
 ---@return sim.NextStep
-function next_step.show_output(command)
-  local step = next_step.recorded("To see what the nodes printed", command)
-  local at = 1
-  while step.words[at] ~= "test" and step.words[at + 1] do
-    at = at + 1
-  end
-  table.insert(step.words, at + 1, "--log-stderr")
-  return step
+function next_step.show_output(words)
+  return step_with("To see what the nodes printed", words, "test --log-stderr")
 end
 
 --- Returns the command that shows our variants of a solution, which cost less or are faster.
 ---@return sim.NextStep
 function next_step.variants()
-  return { heading = "For ways to cut messages and latency",
-    words = { program.sim, "help", "variants" } }
+  return step_of("For ways to cut messages and latency", { program.sim, "help", "variants" })
 end
 
 --- Returns the user's own search again, with more time.
@@ -203,9 +196,9 @@ function next_step.longer_search(line)
     end
   end
   local asked = setmetatable({ given = line.asked }, { __index = line.run })
-  return { heading = "To search longer", words = printer.shell_words(asked, {
+  return step_of("To search longer", printer.shell_words(asked, {
     command = escape.command(words), any_seed = true, challenge = line.challenge,
-    presets = line.challenge and challenges.search_presets(line.challenge, line.asked) }) }
+    presets = line.challenge and challenges.search_presets(line.challenge, line.asked) }))
 end
 
 --- Returns the command to try after a search has found a failure, but has not shrunk it.
@@ -219,11 +212,7 @@ function next_step.after_failure(failed, can_shrink)
   elseif not can_shrink then
     heading, command = "This run may not repeat exactly, so it cannot be shrunk. Rerun it", "test"
   end
-  local step = next_step.recorded(heading, failed.command)
-  if step.words[2] == "test" then
-    step.words[2] = command
-  end
-  return step
+  return step_with(heading, failed.words, command)
 end
 
 --- Returns the command to try after a failure was shrunk, and before it any other commands that may

@@ -200,8 +200,7 @@ end
 ---@param step sim.NextStep
 function Page:command(step)
   self:paragraph(step.heading or "", { color = "dim" })
-  local command = format.clean(table.concat(step.words, " "))
-  for _, part in ipairs(format.shell_lines(command, self.room - 1)) do
+  for _, part in ipairs(format.shell_lines(format.clean(step.command), self.room - 1)) do
     self:line("  " .. part)
   end
 end

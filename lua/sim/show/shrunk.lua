@@ -48,14 +48,6 @@ local function cause_of(found)
     :format(found.causes[1], failing, seeds)
 end
 
--- Returns whether a run was judged by rules that Maelstrom does not have, as a server's run is.
----@param found sim.Shrunk
----@return boolean
-local function is_beyond_maelstrom(found)
-  local record = found[verdicts.KEY]
-  return type(record) == "table" and record.policy == "hearsay"
-end
-
 local function reach_of(found)
   local challenge = found["in-challenge"]
   if found.maelstrom then
@@ -72,7 +64,7 @@ end
 ---@param found sim.Shrunk
 ---@return string
 local function reason_of(found)
-  if is_beyond_maelstrom(found) then
+  if found.account.policy == "hearsay" then -- Maelstrom does not have these rules
     return cause_of(found)
   elseif found.faults == 0 and found.maelstrom and not found.swallowed then
     return "This needs no faults, and can also happen under Maelstrom."
@@ -171,8 +163,7 @@ function shrunk.render(found, style, how)
   for _, other in ipairs(others) do
     table.insert(items, { topic = "condition", rows = {}, step = other })
   end
-  local account = accounts.after_story(accounts.of_record(found[verdicts.KEY], found.verdict))
-  result.add(page, accounts.with(account, items),
+  result.add(page, accounts.with(accounts.after_story(found.account), items),
     { form = result.form(page, "signed"), step = step })
   return page:text()
 end

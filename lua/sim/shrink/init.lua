@@ -1,6 +1,7 @@
 --- Shrinks a failing run to the few nodes, faults and operations that matter, and builds its story.
 
 local ablation = require "sim.shrink.ablation"
+local accounts = require "sim.show.account"
 local cells = require "sim.verdict.cells"
 local challenge_run = require "sim.shrink.challenge_run"
 local description = require "sim.options.description"
@@ -33,6 +34,7 @@ local verdicts = require "sim.show.verdict"
 ---@field look-inside string? the command that dumps the state of the run's nodes
 ---@field provenance sim.Provenance?
 ---@field verdict string
+---@field account sim.Account the result of the smallest run; a file has only its verdict record
 ---@field nodes integer
 ---@field faults integer
 ---@field operations integer
@@ -227,13 +229,14 @@ function shrinker.run(opts, limits, shown)
   if not found.beyond[1] and timeline.longest(run.faults) > MAX_PARTITION then
     table.insert(found.beyond, "outage that long by default")
   end
-  local verdict = verdicts.plain(verdicts.of(run))
+  local account = accounts.plain(accounts.of(run))
+  local verdict = verdicts.plain(verdicts.of_account(account))
   local notices = verdicts.limits(verdict)
   local inside = next_step.look_inside(run.opts)
   local swallowed = run.cluster.servers and run.cluster.servers.swallowed[1]
   return {
     command = run.command, verdict = verdicts.line(verdict), [verdicts.KEY] = verdict,
-    nodes = #run.opts.nodes, provenance = provenance.of(run),
+    account = account, nodes = #run.opts.nodes, provenance = provenance.of(run),
     faults = #run.faults,
     ["our-limits"] = notices[1] and notices or nil,
     operations = #scenario.load_of(run), runs = trials.runs, story = json.array(events),
@@ -247,7 +250,7 @@ function shrinker.run(opts, limits, shown)
     ["out-of-time"] = why and not interrupts.is_pending() or nil,
     ["server-messages"] = run.counts.servers.sent,
     ["out-of-budget"] = found.is_complete == false or nil,
-    ["look-inside"] = inside and table.concat(inside.words, " "),
+    ["look-inside"] = inside and inside.command,
     minimal = found.is_complete and is_listed(trials) or false,
     ["go-on"] = not found.is_complete and printer.command(run.opts, { command = "shrink" }) or nil,
   }, run.opts, run.workload

@@ -139,7 +139,7 @@ function rust.find(path)
   end
   local folder = tree.parent(manifest)
   obstacles.need(tree.has_command("cargo"), path,
-    path .. " is in Rust, and cargo is not installed")
+    path .. " is in Rust, and cargo is not installed", "cargo")
   local found, why = programs_of(folder)
   found = failure.need(found, why and ("%s does not compile:\n%s"):format(path, why))
   local chosen = lists.filter(found, function(program)

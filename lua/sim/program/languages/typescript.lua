@@ -88,7 +88,7 @@ local function interpreter(path)
   end
   obstacles.need(false, path, ("%s is TypeScript, which needs tsx, ts-node, bun, deno or Node.js "
     .. "%d. Type npm install tsx, and then this command again"):format(kinds.quote(path),
-    STRIPS_TYPES))
+    STRIPS_TYPES), "tsx")
 end
 
 ---@type sim.Language

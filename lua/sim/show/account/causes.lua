@@ -19,7 +19,7 @@ local wordings = require "sim.show.account.wordings"
 ---@field found sim.Finding? the finding of a script's error; a graph in several parts is no finding
 ---@field phrase string the start of the headline
 ---@field known sim.KnownCause
----@field explains sim.Problem? the problem that ended the run, if its text only repeats the error
+---@field explains sim.Problem? the problem that ended the run, if it only follows from the error
 
 local causes = {}
 
@@ -48,11 +48,12 @@ local function script_error(run, decision)
   end
   local located, origin = script_errors.split(incident.text)
   local subject = origin and origin:gsub("^%l", string.upper) .. " failed" or "This error occurred"
+  local is_only_error = incident.count == incident.node_count -- no node has logged another
   return { incident = incident, found = found, phrase = located or assert(found.evidence.summary),
     known = { source = incident.excerpt or json.array(),
       sentence = ("%s on %s."):format(subject, where_raised(run, incident)),
       log = ("node-logs/%s.log"):format(incident.node) },
-    explains = problem and problem.text:find(incident.text, 1, true) and problem or nil }
+    explains = problem and problem.follows_error and is_only_error and problem or nil }
 end
 
 ---@param run sim.Run

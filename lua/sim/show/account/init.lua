@@ -125,9 +125,8 @@ function accounts.with(account, items)
   return copy
 end
 
---- Returns the account of a failure in a search, from its verdict record. The record may come from
---- a file of an earlier release. Releases up to 0.4.0 wrote only a line such as "INVALID: 3 values
---- lost".
+--- Returns the account of a failure that a file has as a verdict record. Releases up to 0.4.0 wrote
+--- only a line such as "INVALID: 3 values lost".
 ---@param record sim.Verdict?
 ---@param line string
 ---@return sim.Account
@@ -148,6 +147,13 @@ function accounts.only(account, is_kept)
   local copy = copy_of(account)
   copy.items = lists.filter(account.items, is_kept)
   return copy
+end
+
+--- Returns a copy of an account with only the items that its story may quote.
+---@param account sim.Account
+---@return sim.Account
+function accounts.in_story(account)
+  return accounts.only(account, function(item) return not order.entry(item.topic).follows_story end)
 end
 
 --- Returns a copy of an account without the items that its story tells.

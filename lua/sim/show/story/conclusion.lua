@@ -1,5 +1,6 @@
 --- Adds the end of a story: the rule that was broken, and the evidence that explains it.
 
+local accounts = require "sim.show.account"
 local facts = require "sim.diagnosis.facts"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
@@ -43,15 +44,15 @@ local function text_of(run, row)
     known.node, known.f == "read" and "showed" or "acknowledged", format.seconds(known.time))
 end
 
--- Returns the verdict's rows that explain the failure, apart from the checker's individual cases
--- and the row that the story already shows.
+-- Returns the verdict's rows that explain the failure, apart from the checker's individual cases,
+-- the row that the story already shows, and the items that follow the story.
 ---@param run sim.Run
 ---@param listed sim.Row?
 ---@return sim.Row[]
 local function explanations(run, listed)
-  return lists.map(verdicts.of(run).rows, function(row)
+  return lists.map(accounts.rows(accounts.in_story(accounts.of(run))), function(row)
     local is_of_nodes = row.about == "nodes" and row.severity ~= "remark"
-      and not lists.contains({ "no success", "journal", "node warnings", "pending" }, row.kind)
+      and not lists.contains({ "no success", "journal", "node warnings" }, row.kind)
     local is_of_history = row.about == "history" and row.severity == "error"
       and (type(row.case) ~= "table" or row.case.stale)
     return row ~= listed and row.label ~= "" and (is_of_nodes or is_of_history) and row or nil

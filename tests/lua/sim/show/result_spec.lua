@@ -6,7 +6,7 @@ local lists = require "sim.base.lists"
 local pages = require "sim.show.page"
 local result = require "sim.show.result"
 
-local STEP = { heading = "Next", words = { "./sim", "shrink", "mine.lua" } }
+local STEP = { heading = "Next", command = "./sim shrink mine.lua" }
 
 local function failure(...)
   return accounts.with(accounts.new("INVALID", "history", "1 value lost"), { ... })
