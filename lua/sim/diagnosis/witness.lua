@@ -6,6 +6,7 @@
 --- otherwise all operations that it names anywhere are its witness.
 
 local frozen = require "sim.record.frozen"
+local lists = require "sim.base.lists"
 local sorted = require "hearsay.sorted"
 
 local witness = {}
@@ -71,6 +72,16 @@ function witness.places(case, find)
   end
   collect(case)
   return sorted.keys(places)
+end
+
+--- Returns all operations that the result of a run's checker names.
+---@param run sim.Run
+---@return sim.Operation[]
+function witness.operations(run)
+  local history = frozen.original(run.history)
+  return lists.map(witness.places(run.results.workload, witness.finder(history)), function(place)
+    return history[place]
+  end)
 end
 
 return witness

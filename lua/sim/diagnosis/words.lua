@@ -11,6 +11,8 @@
 --                          see sim.diagnosis.rows. The case is the part of the result that the
 --                          text is about. page.run is the run, see sim.run.runner, and
 --                          page.why_lost is text of sim.diagnosis.loss_timeline for it
+--   direct_case(result)    only for our workloads, if each heading of `explain` is a symptom of its
+--                          own: the case of the symptom from which the others follow, or nil
 --   note(result, page)     shows what is legal or only suspect; may be missing
 --
 -- `words[name]` has the words of a workload.

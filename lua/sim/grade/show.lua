@@ -163,10 +163,7 @@ end
 local function items_of_failure(result)
   local shown = assert(result.shown)
   local account = shown.account
-  local items = lists.filter(account.items, function(item)
-    local is_incidental = item.topic == "remark" or item.topic == "aside" and not item.code
-    return item.role ~= "figure" and not is_incidental
-  end)
+  local items = accounts.focused(account).items
   if account.valid == true and account.kind ~= result.verdict.kind then
     table.insert(items, items_of.new("doubt", "Warning", reasons.doubt(account)))
   end

@@ -44,6 +44,7 @@ local sorted = require "hearsay.sorted"
 local stale = require "sim.services.stale"
 local timers = require "sim.run.recovery.timers"
 local warnings = require "sim.base.warnings"
+local witness = require "sim.diagnosis.witness"
 local workloads = require "sim.workloads"
 
 local OPERATION_TIMEOUT = 5 -- seconds
@@ -331,7 +332,7 @@ function runner.run(opts, how)
   if run.has_whole_probes and record.decision.valid ~= false and not record.interrupted then
     record = judge_probes(run, record)
   end
-  record.overwrites = overwrites.blame(cluster.overwrites, record)
+  record.overwrites = overwrites.blame(cluster.overwrites, record, witness.operations)
   record.stale_reads = stale.blame(cluster.stale_answers or {}, record)
   if opts.engine.is_virtual and (record.findings[1] or run.round) then -- see sim.run.follow_up
     record.timers, record.turns, record.work = timers.of(run), timers.turns(run), world:work()

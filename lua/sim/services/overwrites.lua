@@ -1,8 +1,10 @@
 --- Records the lost updates of lin-kv and seq-kv: a node reads a key, another node changes it, and
 --- the first node then writes it without a cas. Some programs do that on purpose, so it never
---- changes a verdict. It counts as a cause only if the checker misses the data that it dropped.
+--- changes a verdict. It counts as a cause only if the checker misses the data that it dropped, or
+--- if both nodes then gave out the same offset or id.
 
 local format = require "sim.base.format"
+local frozen = require "sim.record.frozen"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local schema = require "sim.base.schema"
@@ -27,7 +29,15 @@ local value = require "sim.base.value"
 ---@field service string the service of the example
 ---@field key string its key, as JSON
 ---@field steps sim.OverwriteStep[] its two reads and two writes, in the order of the service
----@field is_cause boolean? true if the checker misses the data that the key has lost
+---@field is_cause boolean? true if the checker misses the data that the key has lost, or if
+---   `shared` is set
+---@field shared sim.SharedResult? set if both nodes gave their clients the same offset or id
+---@field is_tied boolean? true if one of the nodes wrote while it was handling an operation that
+---   the failure concerns
+
+---@class (exact) sim.SharedResult
+---@field time_us integer when the later client got the result, since the load began
+---@field result string a short form of the offset or id
 
 ---@class (exact) sim.WatchedKey a key of a service that some node has read
 ---@field service string
@@ -56,10 +66,16 @@ local HAS_ONE_COPY = { ["lin-kv"] = true, ["seq-kv"] = true }
 local ACCUMULATING = { "g-counter", "pn-counter", "kafka", "g-set", "broadcast", "unique-ids",
   "txn-list-append" }
 
+-- The operation of a workload whose result must differ each time, within its key if it has a key.
+local HANDS_OUT = { kafka = "send", ["unique-ids"] = "generate" }
+
+local EXAMINED = 32 -- the number of keys whose examples are compared with the history
+
 overwrites.schema = schema.object({ count = schema.integer, service = schema.text,
   key = schema.text, steps = schema.list(schema.object({ node = schema.text,
     time_us = schema.integer, verb = schema.text, value = schema.text })) },
-  { is_cause = schema.boolean })
+  { is_cause = schema.boolean, is_tied = schema.boolean,
+    shared = schema.object({ time_us = schema.integer, result = schema.text }) })
 
 -- Returns the position of the last comma in the beginning that all texts share, or nil.
 ---@param texts string[]
@@ -204,25 +220,85 @@ local function missing_values(result)
   return is_missing
 end
 
---- Chooses the example for a run: the first key that has lost data which the checker misses, or
---- else the first key.
+-- Returns the operations that a node was handling all the time from its read to its write.
+---@param key sim.WatchedKey
+---@param write sim.OverwriteStep
+---@param run sim.Run
+---@return sim.Operation[]
+local function handled_during(key, write, run)
+  local read = assert(lists.find(key.steps, function(step) return step.node == write.node end))
+  return lists.filter(frozen.original(run.history), function(op)
+    return op.node == write.node and op.invoke_us <= read.time_us - run.start_us
+      and (op.complete_us or math.huge) >= write.time_us - run.start_us
+  end)
+end
+
+-- Returns the offset or id that both nodes of a key's example gave out after they had read the same
+-- value, or nil.
+---@param key sim.WatchedKey
+---@param run sim.Run
+---@return sim.SharedResult?
+local function shared_result(key, run)
+  local f, steps = HANDS_OUT[run.workload], assert(key.steps)
+  if not f or steps[1].value ~= steps[2].value then
+    return nil
+  end
+  local function given_out(op)
+    return op.f == f and op.outcome == "ok"
+      and value.text({ op.result, type(op.value) == "table" and op.value.key or nil })
+  end
+  local others = handled_during(key, steps[4], run)
+  for _, op in ipairs(lists.filter(handled_during(key, steps[3], run), given_out)) do
+    local other = lists.find(others, function(one) return given_out(one) == given_out(op) end)
+    if other then
+      return { time_us = math.max(op.complete_us, other.complete_us),
+        result = format.short(op.result) }
+    end
+  end
+  return nil
+end
+
+-- Returns a function that says whether a failure concerns an operation: the checker names the
+-- operation or misses its value, or the operation is an add to a counter whose sum is wrong.
+---@param run sim.Run
+---@param named sim.Operation[] the operations that the checker names
+---@param is_missing table<any, true>
+---@return fun(op: sim.Operation): any
+local function concern_of(run, named, is_missing)
+  return function(op)
+    local added = type(op.value) == "table" and op.value.msg or op.value
+    return lists.contains(named, op) or added ~= nil and is_missing[value.key(added)]
+      or run.results.workload.acceptable and op.f == "add"
+  end
+end
+
+--- Chooses the example for a run. It prefers a key that has caused the failure, and then a key that
+--- a node overwrote while it was handling an operation which the failure concerns.
 ---@param record sim.OverwriteRecord?
 ---@param run sim.Run a judged run
+---@param named_by fun(run: sim.Run): sim.Operation[] returns the operations that its checker names
 ---@return sim.Overwrites? # nil if no key has an example, or if the workload may overwrite
-function overwrites.blame(record, run)
+function overwrites.blame(record, run, named_by)
   if not (record and record.keys[1] and lists.contains(ACCUMULATING, run.workload)) then
     return nil
   end
   local result = run.results.workload
   local is_missing = missing_values(result)
+  local examined = result["valid?"] == true and {} or { table.unpack(record.keys, 1, EXAMINED) }
   local cause = lists.find(record.keys, function(key)
     return explains_sum(key, result) or lists.find(key.dropped, function(element)
       return is_missing[value.key(element)]
     end) ~= nil
+  end) or lists.find(examined, function(key) return shared_result(key, run) end)
+  local is_concerned = examined[1] and concern_of(run, named_by(run), is_missing)
+  local tied = cause or lists.find(examined, function(key)
+    return lists.find(handled_during(key, key.steps[3], run), is_concerned)
+      or lists.find(handled_during(key, key.steps[4], run), is_concerned)
   end)
-  local key = cause or record.keys[1]
+  local key = tied or record.keys[1]
   return { count = record.count, service = key.service, steps = key.steps,
-    key = format.cut(format.clean(key.name), WIDTH), is_cause = cause and true or nil }
+    key = format.cut(format.clean(key.name), WIDTH), is_cause = cause and true or nil,
+    shared = cause and shared_result(cause, run), is_tied = tied and true or nil }
 end
 
 return overwrites

@@ -251,7 +251,7 @@ function changes.render(before, now, style)
       add_table(part, before, shown_figures(page, before, now), has_limits)
     end
   end)
-  local account = accounts.only(now.account, function(item) return item.role ~= "figure" end)
+  local account = accounts.focused(now.account)
   result.add(page, accounts.with(account, own_items(before, now)), {
     form = result.form(page, "spaced"), depth = "essential", head = head, figures = figures,
     needs_figures = true, shows_limits = has_limits, step = now.step, reserved = AROUND + #head,

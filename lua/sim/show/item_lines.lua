@@ -35,18 +35,19 @@ end
 
 ---@param page sim.ScreenPage
 ---@param row sim.Row
+---@param label string
 ---@param is_first boolean
 ---@param form sim.ItemForm
-local function add_row(page, row, is_first, form)
+local function add_row(page, row, label, is_first, form)
   local text = rows_of.text(row)
   local log = form.store and row.log and ("(%s/%s)"):format(form.store, row.log) or nil
   if row.event then
     add_event(page, row.event, form)
   elseif form.has_label_column then
-    page:row(row.label, text,
+    page:row(label, text,
       { color = TEXT_COLORS[row.color or row.severity] or row.color, last_word = log })
-  elseif row.label ~= "" then
-    page:paragraph(text, { lead = row.label .. ": ", indent = INDENT, last_word = log,
+  elseif label ~= "" then
+    page:paragraph(text, { lead = label .. ": ", indent = INDENT, last_word = log,
       lead_color = LABEL_COLORS[row.severity] or "dim" })
   else
     local indent = is_first and 0 or INDENT
@@ -103,8 +104,8 @@ local function add_rows(page, item, form)
   local rows = lists.filter(item.rows, function(row)
     return DEPTHS[row.depth or "essential"] <= DEPTHS[form.depth]
   end)
-  for i, row in ipairs(rows) do
-    add_row(page, row, i == 1, form)
+  for i, row in ipairs(rows) do -- the first row that is shown gets the item's label
+    add_row(page, row, (i == 1 and item.rows[1] or row).label, i == 1, form)
   end
   for _, line in ipairs(item.lines or {}) do
     page:paragraph(line, { lead = (" "):rep(rows[1] and INDENT or 0), indent = 2 * INDENT })

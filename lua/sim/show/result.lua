@@ -11,6 +11,7 @@ local clone = require "sim.program.clone"
 local format = require "sim.base.format"
 local item_lines = require "sim.show.item_lines"
 local lists = require "sim.base.lists"
+local order = require "sim.show.account.order"
 local pages = require "sim.show.page"
 
 --- The ways to write the line of a verdict. A terminal gets "aligned". The others are the forms
@@ -94,6 +95,7 @@ end
 function result.add_verdict(page, account, view)
   local form = FORMS[view.form]
   local word, text = accounts.words(account, view.shows_limits)
+  text = page.is_terminal and account.defect_headline or text
   if view.form == "sentence" then
     text = text:gsub("[^.?]$", "%0.")
   end
@@ -133,8 +135,7 @@ end
 ---@return sim.ScreenPart[]
 local function parts_above(page, account, view)
   local missed = accounts.find(account, "missed limit")
-  local do_figures_matter = view.needs_figures or account.mark == "VALID"
-    or missed and account.valid == true
+  local do_figures_matter = view.needs_figures or account.valid == true
   local low_rank = view.verbose_option and RANKS.detail or RANKS.evidence
   local parts = { { lines = view.figures or {}, name = missed and "the missed limits" or "figures",
     rank = do_figures_matter and RANKS.figures or low_rank } }
@@ -149,29 +150,34 @@ local function parts_above(page, account, view)
 end
 
 -- Returns a part for each item. Unless the run is a clean pass, the leading item is the cause.
+-- A terminal shows one symptom, and leaves to the report what cannot explain a result.
 ---@param page sim.ScreenPage
 ---@param account sim.Account
 ---@param view sim.View
 ---@return sim.ScreenPart[] parts
 ---@return sim.ScreenPart? attached # the part that continues the headline, without an empty line
+---@return string? others # counts the symptoms that are left out
 local function parts_below(page, account, view)
   local form = { depth = view.depth or page.is_terminal and "essential" or "full",
     has_label_column = view.form == "table", store = view.store,
     indent = view.form == "aligned" and WORD or 0 }
   local parts, attached, lead = {}, nil, account.mark ~= "VALID" and accounts.lead(account)
-  for _, item in ipairs(account.items) do
+  local is_brief = page.is_terminal and form.depth == "essential"
+  local others = is_brief and order.other_symptoms(account.items) or {}
+  local shown = is_brief and account.mark ~= "VALID" and accounts.focused(account) or account
+  for _, item in ipairs(shown.items) do
     local role = ROLES[item.role]
     local name = item.timeline and "how a value was lost"
       or item.topic == "condition" and ROLES.note.name or role.name
     local part = { rank = role.rank, name = name,
       lines = page:lines_of(function(lines) item_lines.add(lines, item, form) end) }
-    if part.lines[1] then
+    if part.lines[1] and not lists.contains(others, item.symptom) then
       part.rank = item == lead and role.rank == RANKS.evidence and RANKS.cause or role.rank
       attached = attached or not parts[1] and item_lines.continues_headline(item, form) and part
       table.insert(parts, part)
     end
   end
-  return parts, attached or nil
+  return parts, attached or nil, others[1] and format.count(#others, "more symptom")
 end
 
 -- Returns the first rank whose parts are left out if they do not fit. The parts before it move
@@ -268,7 +274,7 @@ function result.add(page, account, view)
   local is_framed, head = FORMS[view.form].is_framed, lists.append({}, view.head or {})
   local verdict, is_cut = verdict_lines(page, account, view)
   local above = parts_above(page, account, view)
-  local below, attached = parts_below(page, account, view)
+  local below, attached, others = parts_below(page, account, view)
   local is_long_form = first_optional_rank(page, view) == math.huge
   if is_long_form then -- the figures may scroll away
     for _, part in ipairs(above) do
@@ -290,8 +296,8 @@ function result.add(page, account, view)
     step = {}
   end
   local fitted = fit(page, view, lists.append(lists.append({}, below), above),
-    room - page:rows(step), lists.append({ is_cut and "the whole verdict" or nil },
-      { view.omitted }))
+    room - page:rows(step), lists.append(lists.append({ is_cut and "the whole verdict" or nil },
+      { others }), { view.omitted }))
 
   -- Spare rows become empty lines, first before the next command and then before the evidence.
   local function gap(is_wanted)

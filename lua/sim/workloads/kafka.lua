@@ -440,6 +440,11 @@ kafka.words = {
       .. "fails; leave such keys out of poll_ok" or "no message was both acknowledged and polled"
   end,
   bad = count_errors,
+  -- If two messages share an offset, polls show only one of them, and the other counts as lost.
+  direct_case = function(result)
+    local shared = errors_of(result, "inconsistent-offsets")
+    return shared and shared.errs[1]
+  end,
   known = function(result, wrong)
     count_errors(result, wrong)
     wrong[#wrong + 1] = result["never-sent"] and format.count(result["never-sent"].count,

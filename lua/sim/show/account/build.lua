@@ -91,6 +91,9 @@ return function(run, decision, line)
     local wording = wordings[found.code]
     item.topic, item.code = item.topic or wording.topic or "warning", found.code
     item.explains, item.is_named = wording.explains, line.named[found]
+    if item.symptom == nil and order.entry(item.topic).role == "symptom" then
+      item.symptom = found.code .. " " .. (found.location or "")
+    end
   end
   -- A command may decide by a finding of its own, as `challenge` does for a run that it stopped.
   local own = not lists.contains(run.findings, decision.cause) and decision.cause or nil

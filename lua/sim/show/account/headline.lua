@@ -19,6 +19,7 @@ local workloads = require "sim.workloads"
 ---@class (exact) sim.Headline
 ---@field text string the text that follows the word VALID, INVALID or UNKNOWN
 ---@field short string? the same without the figures of missed limits, if it has any
+---@field defect string? the same beginning with the defect, if the checker overlooks one
 ---@field named table<sim.Finding, true> the findings that it names
 
 --- A headline that is being written.
@@ -248,6 +249,7 @@ end
 ---@param draft sim.Draft
 ---@return string text
 ---@return string? short
+---@return string? defect
 local function write(draft)
   local run, decision = draft.run, draft.decision
   if decision.mark == "VALID" then
@@ -260,7 +262,10 @@ local function write(draft)
   local reservation = assert(reservation_of(draft))
   local missed = finding.first(decision.findings, "over the limits")
   if not missed then
-    return qualified(run, decision, reservation)
+    local is_overlooked = decision.mark == "DEFECT" and decision.valid == true
+    return qualified(run, decision, reservation), nil, is_overlooked
+      and ("%s %s would not notice."):format(reservation:gsub("[^.?]$", "%0."),
+        run.policy == "maelstrom" and "Maelstrom" or "The checker") or nil
   end
   local before = missed == decision.cause and "" or reservation .. "; "
   return qualified(run, decision, before .. timing.limits(missed)),
@@ -272,8 +277,8 @@ end
 ---@return sim.Headline
 function headline.of(run, decision)
   local draft = { run = run, decision = decision, named = {} }
-  local text, short = write(draft)
-  return { text = text, short = short, named = draft.named }
+  local text, short, defect = write(draft)
+  return { text = text, short = short, defect = defect, named = draft.named }
 end
 
 return headline

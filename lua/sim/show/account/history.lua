@@ -54,7 +54,9 @@ local function items_on_page(judged, write)
   write(page)
   local items = items_of.of_rows(page.rows)
   for _, item in ipairs(items) do
-    if not extension.is_file(judged.run.workload) then
+    if extension.is_file(judged.run.workload) then
+      item.symptom = false
+    else
       mark_further_examples(item.rows)
     end
     if is_lost_value(item.rows[1].case) then
@@ -77,22 +79,41 @@ local function mark_of(found, decision)
   return lists.contains(decision.findings, found) and decision.policy[found.code] or nil
 end
 
---- Explains the result of the workload's checker.
+--- Explains the result of the workload's checker. That is one symptom, unless the workload says
+--- which of its kinds of errors is the most direct.
 ---@type sim.Items
 function history.checked(found, judged)
   local run, mark = judged.run, mark_of(found, judged.decision)
-  return (not mark or mark == "VALID") and {} or items_on_page(judged, function(page)
-    words[run.workload].explain(found.evidence.result, page)
-    if stale.blamed(run) then
-      stale.explain(run.stale_reads, page)
+  if not mark or mark == "VALID" then
+    return {}
+  end
+  local result, own = found.evidence.result, words[run.workload]
+  local items = items_on_page(judged, function(page) own.explain(result, page) end)
+  if own.direct_case and not (extension.is_file(run.workload) or found.evidence.summary) then
+    local direct = own.direct_case(result)
+    for i, item in ipairs(items) do
+      item.symptom, item.is_direct = "error " .. i, direct and item.rows[1].case == direct or nil
     end
-  end)
+  end
+  for _, item in ipairs(stale.blamed(run) and items_on_page(judged, function(page)
+    stale.explain(run.stale_reads, page)
+  end) or {}) do
+    item.symptom = false -- a stale read explains the symptom
+    table.insert(items, item)
+  end
+  return items
 end
 
 ---@type sim.Items
 function history.refuted(found, judged)
-  return lists.append(history.checked(found, judged),
-    { mark_of(found, judged.decision) and lost_update.item(judged.run) })
+  local items = history.checked(found, judged)
+  local update = mark_of(found, judged.decision) and lost_update.item(judged.run)
+  local direct = lists.find(items, function(item) return item.is_direct end)
+  -- If the timeline of the lost update ends with the direct symptom, a terminal needs no example.
+  for _, row in ipairs(update and direct and judged.run.overwrites.shared and direct.rows or {}) do
+    row.depth = row.depth or "full"
+  end
+  return lists.append(items, { update })
 end
 
 ---@type sim.Items

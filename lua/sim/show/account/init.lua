@@ -26,6 +26,8 @@ local wordings = require "sim.show.account.wordings"
 ---@field kind string a code for the reason; lua/docs/results.md lists them
 ---@field headline string the reason, in one line
 ---@field short_headline string? the headline for a screen whose table shows the missed limits
+---@field defect_headline string? the headline for a terminal, if the run is valid but has a defect.
+---   It begins with the defect
 ---@field is_qualified boolean? true if the headline continues the word VALID, as in "VALID in
 ---   Maelstrom, but too slow"
 ---@field reservation string? the reason for the mark "!"
@@ -67,6 +69,7 @@ local function build(run, decision)
   return { mark = decision.mark, valid = decision.valid, policy = run.policy,
     kind = cause and (wordings[cause.code].old_kind or cause.code) or "valid",
     headline = headline.text, short_headline = headline.short,
+    defect_headline = headline.defect,
     is_qualified = decision.valid == true and decision.mark ~= "VALID",
     reservation = headlines.reservation(run, decision),
     standing = headlines.standing(run, decision), challenge = task and task.name,
@@ -147,6 +150,13 @@ function accounts.only(account, is_kept)
   local copy = copy_of(account)
   copy.items = lists.filter(account.items, is_kept)
   return copy
+end
+
+--- Returns a copy of an account without the items that never help to explain a failure.
+---@param account sim.Account
+---@return sim.Account
+function accounts.focused(account)
+  return accounts.only(account, function(item) return not order.entry(item.topic).is_incidental end)
 end
 
 --- Returns a copy of an account with only the items that its story may quote.

@@ -14,6 +14,9 @@ local misreads = require "sim.diagnosis.misreads"
 ---@field code sim.Code? the finding that this item supports
 ---@field is_named true? true if the headline names that finding
 ---@field explains sim.Code[]? the findings whose items this item makes redundant
+---@field symptom string|false|nil names the symptom that the item shows, since several items may
+---   show one symptom together. An item without this name is never left out for another symptom
+---@field is_direct true? true for the symptom from which the others follow
 ---@field rows sim.Row[] the item in sentences; only the first row has a label
 ---@field phrase string? the item's finding in a few words
 ---@field short_phrase string? the same without figures, for a screen whose table has them
@@ -43,7 +46,7 @@ local KINDS = {
   { "unfinished", "unfinished" },
   { "lost update", "lost update" },
   { "overwrites", "overwrites" },
-  { "journal", "aside" },
+  { "journal", "journal" },
   { "node warnings", "node warning" },
   { "dead tasks", "dead tasks" },
   { "pending", "pending" },

@@ -19,7 +19,7 @@ end
 
 --- Returns the item about the lost updates of a run whose history is wrong. There is none if a
 --- stale read is known to explain the failure. It is only a note if the run does not show that
---- the overwrites caused the failure.
+--- the overwrites caused the failure, and only the report has it if nothing ties them to it.
 ---@param run sim.Run
 ---@return sim.AccountItem?
 function lost_update.item(run)
@@ -38,6 +38,15 @@ function lost_update.item(run)
     return rows_of.event(first, { time_us = step.time_us - run.start_us,
       text = ("%s %s %s"):format(step.node, step.verb, step.value) })
   end))
+  if found.shared then
+    table.insert(rows, rows_of.event(first, { time_us = found.shared.time_us,
+      text = (run.workload == "kafka" and "%s and %s both acknowledge a message with offset %s"
+        or "%s and %s both return the id %s"):format(found.steps[3].node, found.steps[4].node,
+        found.shared.result) }))
+  end
+  for _, row in ipairs((found.is_cause or found.is_tied) and {} or rows) do
+    row.depth = "all"
+  end
   if found.is_cause then
     table.insert(rows, { label = "To fix it", severity = "remark", about = "nodes",
       kind = first.kind,

@@ -9,6 +9,7 @@ local items_of = require "sim.show.account.items"
 local lists = require "sim.base.lists"
 local pending = require "sim.diagnosis.pending"
 local replies = require "sim.diagnosis.replies"
+local timing = require "sim.record.timing"
 local unanswered = require "sim.diagnosis.unanswered"
 local workloads = require "sim.workloads"
 
@@ -87,9 +88,26 @@ local function unfinished_handlers(run)
   return { rows[1] and { topic = "unfinished", rows = rows } }
 end
 
+-- Returns whether a timer or a task could still deliver what a run lacks. It could not if a longer
+-- wait has outlasted it in vain. The library's timers tick in every run, so they count only if they
+-- are too slow to fire between the load and the final reads.
+---@param of sim.Pending
+---@param wait sim.Wait?
+---@return boolean
+local function could_deliver(of, wait)
+  local length_us = of.period_us or of.left_us
+  if of.kind == "handler" then
+    return true
+  elseif of.is_library then
+    return (length_us or 0) > timing.QUIET * 1e6
+  end
+  local in_vain = wait and not (wait.delay or wait.gap) and (wait.options or {})["quiet-time"]
+  return not (in_vain and length_us and length_us < in_vain * 1e6)
+end
+
 -- Lists the timers and tasks that were still waiting when the run ended. They are shown only if the
 -- run lost values or left requests unanswered, since they may explain that. Any other run gets
--- only the handlers of clients' requests.
+-- only the handlers of clients' requests. A terminal shows those that could still deliver.
 ---@type sim.Observation
 local function waiting_tasks(judged)
   local run, rows = judged.run, {}
@@ -100,7 +118,8 @@ local function waiting_tasks(judged)
     local rest = i == PENDING and run.pending[i + 1]
       and (", and more at %s"):format(format.count(#run.pending - i, "line")) or ""
     rows[i] = row(i == 1 and "Timers and tasks still waiting at the end" or "", "remark",
-      pending.describe(of) .. rest, { about = "scripts", kind = "pending" })
+      pending.describe(of) .. rest, { about = "scripts", kind = "pending",
+        depth = not could_deliver(of, run.wait) and "full" or nil })
   end
   return { rows[1] and { topic = "pending", rows = rows } }
 end

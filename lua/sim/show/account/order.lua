@@ -37,6 +37,7 @@ local lists = require "sim.base.lists"
 ---| "defect" # a wrong result that does not refute the history, such as a value that is read twice
 ---| "history warning"
 ---| "aside" # a warning that does not count against a pass
+---| "journal" # the log of messages is full
 ---| "difference" # the nodes' data differ in the end
 ---| "stack"
 ---| "condition" # a condition of the run that the user must know, such as a check that was off
@@ -65,6 +66,8 @@ local lists = require "sim.base.lists"
 ---@field after_pass "warning"|"hint"|nil how `challenge` treats a warning of this topic in a run
 ---   that passes. A "warning" gives the challenge the mark "!", and a "hint" is only printed
 ---@field follows_story boolean? true if a story does not tell this topic, so it is shown after one
+---@field is_incidental boolean? true if it never helps to explain a failure. A terminal then leaves
+---   it to the report, and `challenge` and `watch` always do
 
 local order = {}
 
@@ -100,6 +103,7 @@ local TOPICS = {
   { topic = "defect", role = "symptom" },
   { topic = "history warning", role = "warning", after_pass = "warning" },
   { topic = "aside", role = "warning" },
+  { topic = "journal", role = "warning", is_incidental = true },
   { topic = "difference", role = "warning" },
   { topic = "stack", role = "warning" },
   { topic = "condition", role = "warning", follows_story = true },
@@ -113,7 +117,7 @@ local TOPICS = {
   { topic = "pending", role = "note", follows_story = true },
   { topic = "waited", role = "note" },
   { topic = "remark", role = "note" },
-  { topic = "figure", role = "figure" },
+  { topic = "figure", role = "figure", is_incidental = true },
 }
 
 ---@type table<sim.Topic, sim.TopicEntry>
@@ -164,6 +168,20 @@ function order.arrange(items)
     end
   end
   return arranged
+end
+
+--- Chooses the one symptom that a terminal shows: the symptom from which the others follow, or else
+--- the first. Returns the other symptoms.
+---@param items sim.AccountItem[] arranged items
+---@return string[] # the `symptom` of their items
+function order.other_symptoms(items)
+  local symptoms = lists.filter(items, function(item)
+    return item.symptom and not item.explained_by
+  end)
+  local shown = lists.find(symptoms, function(item) return item.is_direct end) or symptoms[1]
+  return lists.distinct(lists.map(symptoms, function(item)
+    return item.symptom ~= shown.symptom and item.symptom or nil
+  end))
 end
 
 return order

@@ -80,13 +80,21 @@ function reasons.next_kind(account)
 end
 
 --- Returns the lines to show below a warning: the script's lines that raised an error, and the
---- timers and tasks that were still waiting.
+--- timers and tasks that could still deliver what is missing.
 ---@param account sim.Account
 ---@return string[]
 function reasons.quoted_lines(account)
-  return lists.map(accounts.rows(account), function(row)
-    return (row.kind == "excerpt" or row.kind == "pending") and rows_of.sentence(row) or nil
-  end)
+  local lines = {}
+  for _, item in ipairs(account.items) do
+    local label = item.topic == "pending" and item.rows[1].label .. ": "
+    for _, row in ipairs(item.rows) do
+      if row.kind == "excerpt" or row.kind == "pending" and not row.depth then
+        table.insert(lines, (label or "") .. row.text)
+        label = false
+      end
+    end
+  end
+  return lines
 end
 
 --- Says how the nodes' data differ in the end, unless another finding already reports that.
@@ -113,6 +121,7 @@ end
 function reasons.hints(account)
   return lists.filter(account.items, function(item)
     return order.entry(item.topic).after_pass == "hint"
+      or item.role == "cause" and not counts_against_pass(item)
   end)
 end
 

@@ -26,12 +26,12 @@ local GAPS = {
 ---@return string
 function words.delay(_, run)
   local delay = assert(run.wait.delay)
-  local what = delay.is_of_values and "values are late: they arrive"
-    or "the nodes recover late: they serve"
   if delay.is_at_most then
-    return what .. " only if the run waits longer"
+    return delay.is_of_values and "some values arrived only after the final reads"
+      or "the nodes recover late: they serve only if the run waits longer"
   end
-  local text = ("%s about %s s after the load, %s"):format(what,
+  local text = ("%s about %s s after the load, %s"):format(
+    delay.is_of_values and "some values arrived only" or "the nodes recover late: they serve",
     format.whole(math.floor(delay.seconds + 0.5)),
     timeline.is_fault_free(run) and "without any fault"
       or ("which had an outage of %g s"):format(math.ceil(timing.outage(run) * 10) / 10))

@@ -52,13 +52,45 @@ describe("the record of lost updates", function()
   end)
 
   -- Two nodes race for the key "sync", and then for the key "k".
-  local function blamed(workload, result, first, second)
+  local function blame(workload, result, first, second, history, named)
     local steps = lists.map(RACE, function(step) return { key = "sync", table.unpack(step) } end)
-    local found = overwrites.blame(found_in(lists.append(steps, { { "n1", "read" },
-      { "n0", "read" }, { "n0", "write", first }, { "n1", "write", second } })),
-      { workload = workload, results = { workload = result } })
+    return overwrites.blame(found_in(lists.append(steps, { { "n1", "read" }, { "n0", "read" },
+      { "n0", "write", first }, { "n1", "write", second } })),
+      { workload = workload, results = { workload = result }, history = history or {},
+        start_us = 0 }, function() return named or {} end)
+  end
+
+  local function blamed(...)
+    local found = blame(...)
     return { found.key, found.is_cause }
   end
+
+  -- All accesses happen at the time 0.
+  local function send(node, key, offset, invoke_us)
+    return { f = "send", outcome = "ok", node = node, value = { key = key, msg = node },
+      result = offset, invoke_us = invoke_us or 0, complete_us = 9 }
+  end
+
+  it("blames a race after which both nodes give out the same offset", function()
+    local function shared(other)
+      return blame("kafka", {}, 1, 1, { send("n0", "a", 7), other }).shared
+    end
+    assert.same({ time_us = 9, result = "7" }, shared(send("n1", "a", 7)))
+    assert.is_nil(shared(send("n1", "a", 8)))
+    assert.is_nil(shared(send("n1", "b", 7)))
+    assert.is_nil(shared(send("n1", "a", 7, 1))) -- it began after the race
+  end)
+
+  it("ties a race to the failure only through an operation that a writer was handling", function()
+    local function is_tied(op, is_named, result)
+      return blame("kafka", result or {}, 1, 1, { op }, { is_named and op or nil }).is_tied
+    end
+    assert.is_true(is_tied(send("n0", "a", 7), true))
+    assert.is_true(is_tied(send("n0", "a", 7), false, { unseen = { messages = { a = { "n0" } } } }))
+    assert.is_nil(is_tied(send("n0", "a", 7), false))
+    assert.is_nil(is_tied(send("n2", "a", 7), true))
+    assert.is_nil(is_tied(send("n0", "a", 7, 1), true))
+  end)
 
   it("blames the key whose lost increments a counter lacks", function()
     local function result(read, sum)
