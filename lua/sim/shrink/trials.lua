@@ -90,6 +90,14 @@ function Trials:shows_bug(run)
   return self:is_bug(trial.failure_of(run, self:needs_success()))
 end
 
+-- Whether a lost update between two nodes is known to cause a run's failure. A smaller run must
+-- keep that cause. Otherwise its story might show two handlers of one node, which a lock would fix.
+---@param run sim.Run?
+---@return boolean
+local function has_lost_update(run)
+  return run ~= nil and run.overwrites ~= nil and run.overwrites.is_cause == true
+end
+
 -- Leaves out the faults and operations that come after the end of a run.
 local function trimmed(candidate, run)
   local end_us = scenario.end_us(run) or math.huge
@@ -129,6 +137,7 @@ function Trials:try(candidate)
   end
   self.runs, self.work = self.runs + 1, self.work + tried.work
   local is_kept = self:is_bug(tried.found)
+    and (has_lost_update(tried.run) or not has_lost_update(self.run))
   if is_kept then
     local run = assert(tried.run)
     self.best, self.run, self.bug = trimmed(candidate, run), run, self.bug or tried.found

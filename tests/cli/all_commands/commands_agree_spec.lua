@@ -107,7 +107,7 @@ describe("one judge:", function()
         node.sleep(20 * round)
         for _, id in ipairs(node.peers) do tell(id, values) end
       end end) end)]]))
-    assert.matches("values are late.*grows.lua:14: a task waiting up to 7.%d+ s more",
+    assert.matches("values arrived only.*grows.lua:14: a task waiting up to 7.%d+ s more",
       sim("test --no-report grows.lua --time-limit 2").out)
   end)
 

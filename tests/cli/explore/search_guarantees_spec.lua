@@ -303,7 +303,7 @@ describe("the judgement", function()
       node.on("add", function(msg) values:add(msg.body.element) return { type = "add_ok" } end)
       node.on("read", function() return { type = "read_ok", value = shown } end)]],
       "-w g-set --node-count 1 --seeds 1")
-    assert.matches("values are late", found.failures[1].verdict)
+    assert.matches("values arrived only", found.failures[1].verdict)
     assert.matches("mine.lua:3: a timer every 1 s", json.encode(found.failures[1]))
   end)
 
@@ -329,9 +329,9 @@ describe("the judgement", function()
       local found = json.decode((sim("explore", SLOW_TO_RETRY, "--challenge 3c --seeds 1 --json")))
       local failed = found.failures[1]
       assert.equal("challenge", failed.style)
-      assert.matches("values are late", failed.verdict)
+      assert.matches("values arrived only", failed.verdict)
       assert.matches("mine.lua:7: %d+ tasks waiting", json.encode(failed["verdict-record"]))
-      assert.matches("INVALID: values are late", failed.shrunk.verdict)
+      assert.matches("INVALID: some values arrived only", failed.shrunk.verdict)
       assert.equal(1, sh:run(sh.root .. "/" .. failed.shrunk.command, { cwd = sh.folder }).status)
     end)
 

@@ -142,11 +142,11 @@ function accounts.of_record(record, line)
   return accounts.with(account, items_of.of_rows(record.rows or {}))
 end
 
---- Returns a copy of an account with only some of its items.
+-- Returns a copy of an account with only some of its items.
 ---@param account sim.Account
 ---@param is_kept fun(item: sim.AccountItem): any
 ---@return sim.Account
-function accounts.only(account, is_kept)
+local function only(account, is_kept)
   local copy = copy_of(account)
   copy.items = lists.filter(account.items, is_kept)
   return copy
@@ -156,21 +156,24 @@ end
 ---@param account sim.Account
 ---@return sim.Account
 function accounts.focused(account)
-  return accounts.only(account, function(item) return not order.entry(item.topic).is_incidental end)
+  return only(account, function(item)
+    return not (order.entry(item.topic).is_incidental
+      or item.qualifies_pass and account.valid == false)
+  end)
 end
 
 --- Returns a copy of an account with only the items that its story may quote.
 ---@param account sim.Account
 ---@return sim.Account
 function accounts.in_story(account)
-  return accounts.only(account, function(item) return not order.entry(item.topic).follows_story end)
+  return only(account, function(item) return not order.entry(item.topic).follows_story end)
 end
 
 --- Returns a copy of an account without the items that its story tells.
 ---@param account sim.Account
 ---@return sim.Account
 function accounts.after_story(account)
-  return accounts.only(account, function(item) return order.entry(item.topic).follows_story end)
+  return only(account, function(item) return order.entry(item.topic).follows_story end)
 end
 
 --- Returns a copy of an account that can be sent to another thread. Its rows do not refer to the

@@ -16,6 +16,7 @@ local misreads = require "sim.diagnosis.misreads"
 ---@field explains sim.Code[]? the findings whose items this item makes redundant
 ---@field symptom string|false|nil names the symptom that the item shows, since several items may
 ---   show one symptom together. An item without this name is never left out for another symptom
+---@field qualifies_pass true? true if the item only says that a pass proves less than it seems to
 ---@field is_direct true? true for the symptom from which the others follow
 ---@field rows sim.Row[] the item in sentences; only the first row has a label
 ---@field phrase string? the item's finding in a few words

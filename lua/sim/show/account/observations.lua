@@ -88,21 +88,19 @@ local function unfinished_handlers(run)
   return { rows[1] and { topic = "unfinished", rows = rows } }
 end
 
--- Returns whether a timer or a task could still deliver what a run lacks. It could not if a longer
--- wait has outlasted it in vain. The library's timers tick in every run, so they count only if they
--- are too slow to fire between the load and the final reads.
+-- Returns whether a timer or a task could still deliver what a run lacks. It could if it is too
+-- slow to end between the load and the final reads. A quicker one could not if a longer wait was in
+-- vain, or if it belongs to the library, whose timers tick in every run.
 ---@param of sim.Pending
 ---@param wait sim.Wait?
 ---@return boolean
 local function could_deliver(of, wait)
   local length_us = of.period_us or of.left_us
-  if of.kind == "handler" then
+  if of.kind == "handler" or (length_us or 0) > timing.QUIET * 1e6 then
     return true
-  elseif of.is_library then
-    return (length_us or 0) > timing.QUIET * 1e6
   end
-  local in_vain = wait and not (wait.delay or wait.gap) and (wait.options or {})["quiet-time"]
-  return not (in_vain and length_us and length_us < in_vain * 1e6)
+  local was_in_vain = wait and wait.options and not (wait.delay or wait.gap)
+  return not (of.is_library or was_in_vain and length_us)
 end
 
 -- Lists the timers and tasks that were still waiting when the run ended. They are shown only if the

@@ -12,6 +12,8 @@ local script_errors = require "sim.diagnosis.script_errors"
 -- The kinds of warnings that do not indicate a bug, and so are shown as remarks.
 local REMARKS = { "idle faults", "lower rate", "checks off", "logged errors", "late values",
   "slow start" }
+-- The remarks that say that a run tested less than was asked for, which no failure needs.
+local SHORTFALLS = { "idle faults", "lower rate" }
 local FROM_LOGS = { "script errors", "logged errors", "restarts", "exits", "crashes",
   "data races" }
 
@@ -78,6 +80,7 @@ return function(judged, attribute)
     end)
     if not found then
       item.topic = items_of.topic_of_warning(item.rows[1])
+      item.qualifies_pass = lists.contains(SHORTFALLS, warning.kind) or nil
       return item
     elseif root and root.found == found then
       item.topic, item.known = "script error", root.known
