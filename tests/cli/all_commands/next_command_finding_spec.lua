@@ -267,6 +267,7 @@ describe("the next command", function()
       assert.matches(case.says or "", stored_verdict().headline)
       if lists.contains(QUOTES_ITS_LINE, code) then
         assert.matches("mine.lua:4", ran.out)
+        assert.matches("^%S+ watch mine.lua ", last_command(ran))
       else
         expect_finding(last_command(ran), found)
       end

@@ -188,7 +188,7 @@ describe("the next command shows the same finding #full", function()
       local verdict = verdict_of(command)
       local ending = ending_of(run(command .. " --no-report").out)
       local step = next_steps.find(ending)[1]
-      if not step then
+      if step:find("^./sim watch") then
         assert.matches("%.lua:%d+ |", ending)
       elseif step:find("^./sim shrink") then
         local commands = next_steps.find(run(step).out)
