@@ -73,7 +73,7 @@ describe("a search", function()
 
   it("waits for a long sleep too, or says that it cannot", function()
     local late = failure_of(explore(SLEEPER, ALONE))
-    assert.matches("late: they arrive about [89]%d%d s", late.headline)
+    assert.matches("arrived only about [89]%d%d s", late.headline)
     assert.matches("mine.lua:4: a task waiting up to 8%d%d s more", pending_of(late))
     local busy = explore(SLEEPER .. " node.on_init(function() node.every(0.005, node.now) end)",
       ALONE)
