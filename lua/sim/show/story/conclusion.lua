@@ -39,7 +39,7 @@ local function text_of(run, row)
     return row.text
   end
   local known = row.case.known
-  local is_late = finding.first(run.decision.findings, "late", "late recovery") ~= nil
+  local is_late = finding.with(run.decision.findings, "delay") ~= nil
   return ("%s, although %s %s it at %s."):format(loss_timeline.of(run, row.case, is_late).outcome,
     known.node, known.f == "read" and "showed" or "acknowledged", format.seconds(known.time))
 end
