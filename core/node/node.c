@@ -325,6 +325,15 @@ static int end_handler(lua_State *L, int status, lua_KContext ctx)
   return 0;
 }
 
+/* Returns the task that waits for a reply, or NULL. */
+static struct task *take_asker(struct node *n, int64_t in_reply_to)
+{
+  struct task *asker = map_remove(&n->rpcs, (uint64_t)in_reply_to);
+  if (n->platform.vtable->reply_came != NULL)
+    n->platform.vtable->reply_came(n->platform.ctx, asker, in_reply_to);
+  return asker;
+}
+
 /* Decodes the line in the coroutine of its handler, so one lua_resume protects both. */
 static int take_line(lua_State *L)
 {
@@ -338,8 +347,7 @@ static int take_line(lua_State *L)
   struct figure *figure = n->current->figure = figures_find(&n->received, m->type);
   if (figure != NULL)
     figure->count++;
-  struct task *asker =
-    m->in_reply_to.is_there ? map_remove(&n->rpcs, (uint64_t)m->in_reply_to.number) : NULL;
+  struct task *asker = m->in_reply_to.is_there ? take_asker(n, m->in_reply_to.number) : NULL;
   if (asker != NULL) {
     lua_pushvalue(L, m->body);
     lua_xmove(L, asker->co, 1);

@@ -10,6 +10,8 @@
 
 #include <stdint.h>
 
+struct task;
+
 struct platform_vtable {
   /* Never goes back. Starts at an arbitrary value, which differs between nodes. */
   int64_t (*monotonic_us)(void *ctx);
@@ -66,8 +68,12 @@ struct platform_vtable {
   /* Hears that the running handler has returned nothing for a request. May be NULL. */
   void (*returned_nothing)(void *ctx, struct slice type);
 
-  /* Hears that a request of this node has timed out. May be NULL. */
-  void (*request_timed_out)(void *ctx, int64_t msg_id);
+  /* Hears that the request for which a task waits has timed out. May be NULL. */
+  void (*request_timed_out)(void *ctx, const struct task *asker);
+
+  /* Hears that the node has read a reply. `asker` is the task that waits for it, or NULL if no task
+   * does. May be NULL. */
+  void (*reply_came)(void *ctx, const struct task *asker, int64_t in_reply_to);
 };
 
 struct platform {

@@ -371,7 +371,7 @@ static void time_out(struct waiter *self)
   t->node->timed_out_requests++;
   WAIT_OBSERVER_NOTE(t->node, rpc_expires, t);
   if (t->node->platform.vtable->request_timed_out != NULL)
-    t->node->platform.vtable->request_timed_out(t->node->platform.ctx, t->rpc_id);
+    t->node->platform.vtable->request_timed_out(t->node->platform.ctx, t);
   lua_pushnil(t->co);
   lua_pushboolean(t->co, t->node->input_is_closed);
   observer_note(t->node, NODE_WAIT_EXPIRES, t);
@@ -390,6 +390,7 @@ int task_request(struct task *t, struct slice dest, int index, int64_t timeout_u
     if (message_send(n, t->co, dest, index, SLICE("msg_id"), n->next_msg_id, e) != 0)
       return -1;
     t->rpc_id = n->next_msg_id++;
+    t->rpc_timeout_us = timeout_us;
     if (map_set(&n->rpcs, (uint64_t)t->rpc_id, t) != 0)
       return error_set(e, "out of memory");
   }

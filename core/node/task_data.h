@@ -25,6 +25,7 @@ struct task {
   uint32_t stands_for;          /* its part of the node's `ready_requests`: see handover.h */
   int is_known;                 /* the script has seen its coroutine */
   int64_t rpc_id;               /* msg_id of the request whose reply it waits for */
+  int64_t rpc_timeout_us;       /* the time-out of that request */
   struct value_message message; /* the message that it handles */
   struct figure *figure;        /* the statistics of that message's type; may be NULL */
   int64_t began_us;

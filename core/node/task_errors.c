@@ -126,9 +126,8 @@ void task_report_unheard(struct node *n, const char *text, int was_raised)
 
 /* We need this because a tail call, `return f()`, leaves no frame of the handler on the stack. We
  * iterate over the handlers, since a lookup by name would allocate a string in the Lua state. */
-int task_find_handler(lua_State *L, lua_Debug *handler)
+static int find_handler(lua_State *L, const struct task *t, lua_Debug *handler)
 {
-  const struct task *t = node_of(L)->current;
   const int top = lua_gettop(L);
   int is_found = 0;
   if (t == NULL || t->kind != TASK_MESSAGE || t->figure == NULL)
@@ -142,6 +141,23 @@ int task_find_handler(lua_State *L, lua_Debug *handler)
     }
   lua_settop(L, top);
   return is_found;
+}
+
+int task_find_handler(lua_State *L, lua_Debug *handler)
+{
+  return find_handler(L, node_of(L)->current, handler);
+}
+
+int task_find_place(const struct task *t, struct error *place)
+{
+  lua_Debug frame;
+  if (frames_find_script(t->co, 0, &frame) || find_handler(t->co, t, &frame))
+    error_set(place, "%s:%d", frame.short_src, frame.currentline);
+  else if (t->spawned_at > 0)
+    error_set(place, "%s:%d", t->spawned_in, t->spawned_at);
+  else
+    return 0;
+  return 1;
 }
 
 /* Logs a traceback, with an excerpt of the source line of the error, and the place where the task

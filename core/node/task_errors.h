@@ -29,4 +29,9 @@ void task_note_waiting_close(struct task *t);
  * Returns whether the handler is the script's own. */
 int task_find_handler(lua_State *L, lua_Debug *handler);
 
+/* Finds the script's file and line at which a task waits for a reply. After a tail call, that is
+ * the first line of its handler, or the line that has spawned it. Returns 0 for a task of the
+ * library. */
+int task_find_place(const struct task *t, struct error *place);
+
 #endif

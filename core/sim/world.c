@@ -70,6 +70,8 @@ void world_free(struct world *w)
   facts_free(&w->facts);
   measures_free(&w->measures);
   unanswered_free(&w->unanswered);
+  late_replies_free(&w->late_replies);
+  ignored_cas_free(&w->ignored_cas);
   holds_free(&w->holds);
   lookout_free(&w->lookout);
   tap_stop(&w->tap, &w->network);

@@ -17,6 +17,8 @@
 #include "sim/observers/dead_tasks.h"
 #include "sim/observers/facts.h"
 #include "sim/observers/growth.h"
+#include "sim/observers/ignored_cas.h"
+#include "sim/observers/late_replies.h"
 #include "sim/observers/measures.h"
 #include "sim/observers/samples.h"
 #include "sim/observers/unanswered.h"
@@ -57,6 +59,8 @@ struct world {
   struct dead_tasks dead_tasks;
   struct wakes wakes;
   struct unanswered unanswered;
+  struct late_replies late_replies;
+  struct ignored_cas ignored_cas;
   struct facts facts;
   struct measures measures;
   int is_strict;    /* a statement that breaks a rule ends the run */

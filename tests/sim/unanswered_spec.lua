@@ -24,7 +24,8 @@ end
 describe("a handler that returns nothing", function()
   it("is named if an RPC waits for it, and the run still passes", function()
     assert.matches('^%d+ "ping" requests arrived, and none got a reply, so %d+ RPCs timed out%. '
-      .. "The handler at %S+:%d+ returned nothing each time%.$", rows("no reply", ASKS, "")[1])
+      .. "The handler at %S+:%d+ returned nothing each time%. That is fine if it is meant to reply "
+      .. "later, as in a long poll%.$", rows("no reply", ASKS, "")[1])
   end)
 
   it("is not named if nobody waits", function()

@@ -230,8 +230,84 @@ static int unanswered(lua_State *L)
   return 1;
 }
 
-const luaL_Reg world_dump_methods[] = {
-  {"describe", description},  {"disk_trace", disk_trace},     {"dump", dump},
-  {"inspect", inspect},       {"modules", modules},           {"profile", profile},
-  {"stacks", stacks},         {"record_steps", record_steps}, {"steps", steps},
-  {"dead_tasks", dead_tasks}, {"unanswered", unanswered},     {NULL, NULL}};
+/*** Returns how often the handler of a script has returned nothing for the requests of clients.
+ * @tparam string id the node
+ * @tparam string type the type of the requests
+ * @treturn integer the count
+ * @treturn string the handler's file and line; empty if the handler is not the script's own */
+static int empty_returns(lua_State *L)
+{
+  const struct slice node = bind_check_slice(L, 2), name = bind_check_slice(L, 3);
+  const struct request_type *type = unanswered_find(&world_check(L)->world->unanswered, name);
+  lua_pushinteger(L, type == NULL ? 0 : (lua_Integer)unanswered_empty_returns(type, node));
+  lua_pushstring(L, type == NULL ? "" : type->place.text);
+  return 2;
+}
+
+static void set_late_call(lua_State *L, const char *field, struct late_call call)
+{
+  lua_newtable(L);
+  set_integer(L, "sent_us", call.sent_us);
+  set_integer(L, "replied_us", call.replied_us);
+  lua_setfield(L, -2, field);
+}
+
+/*** Returns the lines of scripts whose calls got replies after their time-outs.
+ * @treturn {table,...} for each, its `place`, the ranges `min_timeout_us` to `max_timeout_us` and
+ *   `min_reply_us` to `max_reply_us`, and the `first` and `last` call, with `sent_us` and
+ *   `replied_us`; see core/sim/observers/late_replies.h
+ * @treturn integer the shortest time-out that any reply has met, in microseconds; or 0 */
+static int late_replies(lua_State *L)
+{
+  const struct late_replies *l = &world_check(L)->world->late_replies;
+  lua_newtable(L);
+  for (const struct late_line *line = l->lines; line < l->lines + l->count; line++) {
+    if (line->count == 0)
+      continue;
+    lua_newtable(L);
+    set_string(L, "place", line->place.text);
+    set_integer(L, "min_timeout_us", line->min_timeout_us);
+    set_integer(L, "max_timeout_us", line->max_timeout_us);
+    set_integer(L, "min_reply_us", line->min_reply_us);
+    set_integer(L, "max_reply_us", line->max_reply_us);
+    set_late_call(L, "first", line->first);
+    set_late_call(L, "last", line->last);
+    lua_rawseti(L, -2, (lua_Integer)lua_rawlen(L, -2) + 1);
+  }
+  lua_pushinteger(L, l->min_met_us);
+  return 2;
+}
+
+/*** Returns the lines of scripts whose failed cas was the last before a handler's acknowledgement.
+ * @treturn {table,...} for each, its `place`, and the `type` and `count` of those requests */
+static int ignored_cas(lua_State *L)
+{
+  const struct ignored_cas *c = &world_check(L)->world->ignored_cas;
+  lua_newtable(L);
+  for (const struct failed_cas *line = c->lines; line < c->lines + c->count; line++) {
+    if (line->acknowledged == 0)
+      continue;
+    lua_newtable(L);
+    set_string(L, "place", line->place.text);
+    set_string(L, "type", line->type);
+    set_integer(L, "count", (int64_t)line->acknowledged);
+    lua_rawseti(L, -2, (lua_Integer)lua_rawlen(L, -2) + 1);
+  }
+  return 1;
+}
+
+const luaL_Reg world_dump_methods[] = {{"describe", description},
+                                       {"disk_trace", disk_trace},
+                                       {"dump", dump},
+                                       {"inspect", inspect},
+                                       {"modules", modules},
+                                       {"profile", profile},
+                                       {"stacks", stacks},
+                                       {"record_steps", record_steps},
+                                       {"steps", steps},
+                                       {"dead_tasks", dead_tasks},
+                                       {"unanswered", unanswered},
+                                       {"empty_returns", empty_returns},
+                                       {"late_replies", late_replies},
+                                       {"ignored_cas", ignored_cas},
+                                       {NULL, NULL}};

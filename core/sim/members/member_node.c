@@ -2,8 +2,8 @@
  * and a monotonic clock with a random offset, as if each machine had booted at another time. */
 #include "base/hash.h"
 #include "node/node.h"
-#include "node/task_errors.h"
 #include "sim/members/disk.h"
+#include "sim/members/requests.h"
 #include "sim/recorder/profile.h"
 #include "sim/recorder/task_dump.h"
 #include "sim/recorder/variables.h"
@@ -56,7 +56,7 @@ static uint64_t random_bits(void *ctx)
 static int send_line(void *ctx, struct slice dest, struct slice line)
 {
   struct virtual_node *v = ctx;
-  unanswered_note_sent(&v->member.world->unanswered, line);
+  requests_note_sent(&v->member, v->node, dest, line);
   const struct network *network = &v->member.world->network;
   const uint64_t id = network->next_message_id;
   const int result = world_send(&v->member, dest, line);
@@ -101,33 +101,27 @@ static void task_died(void *ctx, const char *place, const char *text)
   dead_tasks_add(&v->member.world->dead_tasks, v->member.name, now_us(v), place, text);
 }
 
-static void request_taken(void *ctx, struct slice name, struct slice src, int64_t msg_id)
-{
-  struct world *w = ((struct virtual_node *)ctx)->member.world;
-  struct request_type *type = unanswered_type(&w->unanswered, name);
-  if (type == NULL)
-    return;
-  const struct endpoint *sender = network_find(&w->network, src);
-  type->from_clients += sender != NULL && sender->kind == ENDPOINT_CLIENT;
-  unanswered_take(&w->unanswered, type, src, msg_id);
-}
-
-static void returned_nothing(void *ctx, struct slice name)
+static void request_taken(void *ctx, struct slice type, struct slice src, int64_t msg_id)
 {
   struct virtual_node *v = ctx;
-  struct request_type *type = unanswered_type(&v->member.world->unanswered, name);
-  lua_Debug handler;
-  if (type == NULL)
-    return;
-  if (type->empty_returns == 0 && task_find_handler(v->node->current->co, &handler))
-    (void)error_set(&type->place, "%s:%d", handler.short_src, handler.currentline);
-  type->empty_returns++;
+  requests_note_taken(&v->member, v->node->current, type, src, msg_id);
 }
 
-static void request_timed_out(void *ctx, int64_t msg_id)
+static void returned_nothing(void *ctx, struct slice type)
 {
-  const struct member *m = &((struct virtual_node *)ctx)->member;
-  unanswered_note_time_out(&m->world->unanswered, slice_of(m->name), msg_id);
+  struct virtual_node *v = ctx;
+  requests_note_empty_return(&v->member, v->node->current, type);
+}
+
+static void request_timed_out(void *ctx, const struct task *asker)
+{
+  requests_note_time_out(&((struct virtual_node *)ctx)->member, asker);
+}
+
+static void reply_came(void *ctx, const struct task *asker, int64_t in_reply_to)
+{
+  struct virtual_node *v = ctx;
+  requests_note_reply(&v->member, v->node, asker, in_reply_to);
 }
 
 static void report_disk_call(void *ctx, enum disk_call call, enum disk_outcome outcome,
@@ -178,6 +172,7 @@ static const struct platform_vtable platform_vtable = {
   .request_taken = request_taken,
   .returned_nothing = returned_nothing,
   .request_timed_out = request_timed_out,
+  .reply_came = reply_came,
   .open = open_file,
   .list = list_files,
   .remove = remove_file,

@@ -6,6 +6,8 @@
 
 void unanswered_free(struct unanswered *u)
 {
+  for (size_t i = 0; i < u->count; i++)
+    map_free(&u->types[i].empty_by_node);
   map_free(&u->requests);
   envelope_free(&u->sent);
 }
@@ -22,16 +24,33 @@ static void settle(struct unanswered *u, struct request_type *type)
   type->is_settled = 1;
 }
 
+struct request_type *unanswered_find(struct unanswered *u, struct slice name)
+{
+  for (size_t i = 0; i < u->count; i++)
+    if (slice_equal(name, (struct slice){u->types[i].name, u->types[i].name_length}))
+      return &u->types[i];
+  return NULL;
+}
+
+uint64_t unanswered_empty_returns(const struct request_type *type, struct slice node)
+{
+  return (uintptr_t)map_get(&type->empty_by_node, key_of(node, 0));
+}
+
+void unanswered_note_empty_return(struct request_type *type, struct slice node)
+{
+  const uintptr_t count = (uintptr_t)unanswered_empty_returns(type, node) + 1;
+  (void)map_set(&type->empty_by_node, key_of(node, 0), (void *)count); // NOLINT: it is a count
+}
+
 struct request_type *unanswered_type(struct unanswered *u, struct slice name)
 {
-  for (size_t i = 0; i < u->count; i++) {
-    struct request_type *type = &u->types[i];
-    if (slice_equal(name, (struct slice){type->name, type->name_length}))
-      return type->is_settled ? NULL : type;
-  }
+  struct request_type *type = unanswered_find(u, name);
+  if (type != NULL)
+    return type->is_settled ? NULL : type;
   if (u->count == UNANSWERED_TYPES || name.length == 0 || name.length >= UNANSWERED_NAME_BYTES)
     return NULL;
-  struct request_type *type = &u->types[u->count++];
+  type = &u->types[u->count++];
   memcpy(type->name, name.data, name.length);
   type->name_length = name.length;
   u->open_count++;

@@ -22,7 +22,10 @@
 ---   reach      whether Maelstrom could produce the run
 ---   steps      what scripts did, line by line; `dead_tasks`: where their tasks have died
 ---   pending    their timers and waiting tasks
----   unanswered which of their handlers never reply
+---   unanswered which of their handlers never reply; `mute_nodes`: at which nodes
+---   late_replies   which of their calls time out before the reply arrives
+---   ignored_cas    which of their handlers acknowledge a write after a failed cas
+---   undisturbed    whether no fault was in effect at some time
 ---   storms     which messages a storm consists of
 ---   witness    which operations prove a case
 ---   words      what a workload says of its result, in `rows`
@@ -36,9 +39,12 @@ local fidelity = require "sim.diagnosis.fidelity"
 local find_disconnected_graph = require "sim.diagnosis.disconnected"
 local format = require "sim.base.format"
 local ignored = require "sim.diagnosis.ignored"
+local ignored_cas = require "sim.diagnosis.ignored_cas"
 local incidents = require "sim.record.incidents"
+local late_replies = require "sim.diagnosis.late_replies"
 local lists = require "sim.base.lists"
 local misreads = require "sim.diagnosis.misreads"
+local mute_nodes = require "sim.diagnosis.mute_nodes"
 local our_limits = require "sim.diagnosis.our_limits"
 local refusals = require "sim.diagnosis.refusals"
 local reloads = require "sim.diagnosis.reloads"
@@ -179,6 +185,9 @@ function diagnosis.conclude(run, message)
   run.reloads = reloads.read(run.world)
   run.dead_tasks = dead_tasks.read(run)
   run.unanswered = unanswered.read(run)
+  run.mute_nodes = mute_nodes.read(run)
+  run.late_replies = late_replies.read(run)
+  run.ignored_cas = ignored_cas.read(run)
   run.has_no_handlers = refusals.has_no_handlers(run) or nil
   refusals.collect(run)
   misreads.collect(run)

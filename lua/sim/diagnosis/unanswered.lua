@@ -2,11 +2,11 @@
 --- for every request of its type, nothing else answered such a request, and a client or a call of
 --- node.rpc waited for the answer. That is never a finding, so it changes no mark.
 
-local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local frozen = require "sim.record.frozen"
 local lists = require "sim.base.lists"
 local schema = require "sim.base.schema"
+local undisturbed = require "sim.diagnosis.undisturbed"
 local workloads = require "sim.workloads"
 
 ---@class (exact) sim.Unanswered a type of request that never got a reply
@@ -56,9 +56,7 @@ end
 function unanswered.is_without_faults(run, of)
   return lists.find(frozen.original(run.history), function(op)
     return workloads.message(run.workload, op.f) == of.type
-      and not lists.find(run.faults, function(fault)
-        return fault.from_us <= op.invoke_us and op.invoke_us <= faults.end_us(fault)
-      end)
+      and undisturbed(run, op.invoke_us, op.invoke_us)
   end) ~= nil
 end
 

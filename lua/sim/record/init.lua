@@ -16,7 +16,7 @@ local FACTS = {
   "has_recovered", "has_no_read_back", "contents", "census", "views", "reloads", "leniencies",
   "start_us", "duration_us", "counts", "journal", "drops", "fingerprint", "waited", "dead_tasks",
   "spread", "picture", "measures", "measure_pictures", "groups", "pending", "services",
-  "unanswered", "content_reads", "has_no_handlers",
+  "unanswered", "mute_nodes", "late_replies", "ignored_cas", "content_reads", "has_no_handlers",
 }
 
 local IS_FACT = {}

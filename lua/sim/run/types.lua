@@ -148,6 +148,9 @@
 ---@field fingerprint string? a hash of all messages and their times; nil for a run in real time
 ---@field dead_tasks sim.DeadTask[]?
 ---@field unanswered sim.Unanswered[]? the handlers that never replied
+---@field mute_nodes sim.MuteNodes[]? the nodes at which a handler never replied to a client
+---@field late_replies sim.LateReplies[]? the calls whose replies came after their time-outs
+---@field ignored_cas sim.IgnoredCas[]? the writes that were acknowledged after a failed cas
 ---@field story sim.Event[]? the timeline that explains a failure
 ---@field store string? the folder in which the run is stored
 ---@field has_report boolean? whether its HTML report was written

@@ -272,7 +272,8 @@ local function sum_of(types, key)
   return sum
 end
 
--- Says how soon values were resent, so that the reader can compare it with the round trip.
+-- Says how soon values were resent, if that was before a reply could arrive. A later resend proves
+-- nothing: the sender may have timed out early, and then paused.
 ---@param types table[] the entries of `message-types` that are shown with percentages
 ---@param round_trip_ms number?
 ---@return string?
@@ -283,7 +284,7 @@ local function resend_note(types, round_trip_ms)
       soonest = math.min(soonest, row["resent-after-ms"] or math.huge)
     end
   end
-  return round_trip_ms and soonest < math.huge
+  return round_trip_ms and soonest < round_trip_ms
     and ("The quickest resend came after %s ms, and the mean round trip is %s ms."):format(
       format.milliseconds(soonest), format.milliseconds(round_trip_ms)) or nil
 end

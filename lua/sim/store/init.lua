@@ -15,15 +15,18 @@ local folders = require "sim.store.folder"
 local format = require "sim.base.format"
 local frozen = require "sim.record.frozen"
 local groups = require "sim.run.groups"
+local ignored_cas = require "sim.diagnosis.ignored_cas"
 local incidents = require "sim.record.incidents"
 local jepsen = require "sim.store.jepsen"
 local jepsen_history = require "sim.store.jepsen_history"
 local json = require "hearsay.json"
 local keys = require "sim.store.keys"
 local kinds = require "sim.base.kinds"
+local late_replies = require "sim.diagnosis.late_replies"
 local lists = require "sim.base.lists"
 local measures = require "sim.run.measures"
 local membership = require "sim.checkers.membership"
+local mute_nodes = require "sim.diagnosis.mute_nodes"
 local node_events = require "sim.record.events"
 local partition = require "sim.nemesis.partition"
 local overwrites = require "sim.services.overwrites"
@@ -111,7 +114,8 @@ local KEPT_IF_THERE = {
   provenance = provenance.schema, events = node_events.schema, incidents = incidents.schema,
   wait = timing.wait_schema, slow_reply = timing.slow_reply_schema, challenge = text,
   pending = pending.schema, services = declared.schema, overwrites = overwrites.schema,
-  unanswered = unanswered.schema,
+  unanswered = unanswered.schema, mute_nodes = mute_nodes.schema,
+  late_replies = late_replies.schema, ignored_cas = ignored_cas.schema,
   date = text, verdict = text, fingerprint = text, interrupted = schema.exactly(true),
   has_recovered = schema.exactly(true), has_no_read_back = schema.exactly(true),
   stale_reads = schema.list(object({ node = text, time_us = integer, key = text, seen = text,

@@ -1,6 +1,7 @@
 --- Builds the items for what a run has recorded, but which is no finding and so changes no mark: a
 --- handler that never replies, for example, or the timers that still waited at the end.
 
+local calls = require "sim.show.account.calls"
 local dead_tasks = require "sim.diagnosis.dead_tasks"
 local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
@@ -15,6 +16,7 @@ local workloads = require "sim.workloads"
 
 local PENDING = 10 -- the maximum rows for waiting tasks
 local UNFINISHED = 3 -- the maximum rows for the handlers that keep clients waiting
+local MAY_BE_MEANT = " That is fine if it is meant to reply later, as in a long poll."
 
 local row = items_of.row
 
@@ -42,8 +44,10 @@ local function handlers_without_reply(judged)
     if failed and not unanswered.is_without_faults(run, of) then
       return { topic = "remark", rows = { row("No reply", "remark", unanswered.describe(of)) } }
     end
+    -- Clients need their answers, but a node may wait for a reply that is not due yet.
+    local may_be_meant = judged.decision.mark == "VALID" and of.timed_out > 0
     return { topic = "no reply", rows = { row("No reply", failed and "error" or "warning",
-      unanswered.describe(of), { kind = "no reply" }) } }
+      unanswered.describe(of) .. (may_be_meant and MAY_BE_MEANT or ""), { kind = "no reply" }) } }
   end)
 end
 
@@ -123,8 +127,8 @@ local function waiting_tasks(judged)
 end
 
 ---@type sim.Observation[]
-local OBSERVATIONS = { disconnected_graph, handlers_without_reply, faulty_replies, tasks_that_died,
-  waiting_tasks }
+local OBSERVATIONS = { disconnected_graph, handlers_without_reply, calls.mute_nodes,
+  calls.ignored_cas, calls.late_replies, faulty_replies, tasks_that_died, waiting_tasks }
 
 ---@type sim.Observation
 return function(judged)

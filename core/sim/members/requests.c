@@ -1,0 +1,87 @@
+#include "sim/members/requests.h"
+
+#include "node/task_data.h"
+#include "node/task_errors.h"
+#include "sim/world.h"
+
+static int is_client(const struct world *w, struct slice name)
+{
+  const struct endpoint *endpoint = network_find(&w->network, name);
+  return endpoint != NULL && endpoint->kind == ENDPOINT_CLIENT;
+}
+
+static int handles_request(const struct task *t)
+{
+  return t != NULL && t->kind == TASK_MESSAGE && t->figure != NULL && t->message.msg_id.is_there &&
+         !t->message.in_reply_to.is_there;
+}
+
+void requests_note_sent(struct member *m, const struct node *n, struct slice dest,
+                        struct slice line)
+{
+  unanswered_note_sent(&m->world->unanswered, line);
+  if (handles_request(n->current))
+    ignored_cas_note_sent(&m->world->ignored_cas, n->current, dest, line);
+}
+
+void requests_note_taken(struct member *m, const struct task *handler, struct slice type,
+                         struct slice src, int64_t msg_id)
+{
+  struct world *w = m->world;
+  ignored_cas_forget(&w->ignored_cas, handler);
+  struct request_type *counts = unanswered_type(&w->unanswered, type);
+  if (counts == NULL)
+    return;
+  counts->from_clients += (uint64_t)is_client(w, src);
+  unanswered_take(&w->unanswered, counts, src, msg_id);
+}
+
+void requests_note_empty_return(struct member *m, const struct task *handler, struct slice type)
+{
+  struct request_type *counts = unanswered_find(&m->world->unanswered, type);
+  struct slice src;
+  lua_Debug function;
+  if (counts == NULL)
+    return;
+  if (counts->empty_returns == 0 && task_find_handler(handler->co, &function))
+    (void)error_set(&counts->place, "%s:%d", function.short_src, function.currentline);
+  counts->empty_returns++;
+  src.data = lua_tolstring(handler->co, handler->message.src, &src.length);
+  if (is_client(m->world, src))
+    unanswered_note_empty_return(counts, slice_of(m->name));
+}
+
+void requests_note_time_out(struct member *m, const struct task *asker)
+{
+  struct world *w = m->world;
+  struct error place;
+  unanswered_note_time_out(&w->unanswered, slice_of(m->name), asker->rpc_id);
+  ignored_cas_forget(&w->ignored_cas, asker);
+  if (!task_find_place(asker, &place))
+    return;
+  const struct timed_out_call call = {.node = slice_of(m->name),
+                                      .msg_id = asker->rpc_id,
+                                      .place = place.text,
+                                      .timeout_us = asker->rpc_timeout_us,
+                                      .sent_us =
+                                        asker->waiter.item.deadline_us - asker->rpc_timeout_us};
+  late_replies_note_time_out(&w->late_replies, &call);
+}
+
+void requests_note_reply(struct member *m, const struct node *n, const struct task *asker,
+                         int64_t in_reply_to)
+{
+  struct world *w = m->world;
+  struct error place;
+  if (asker == NULL) {
+    late_replies_note_stray(&w->late_replies, slice_of(m->name), in_reply_to, n->now_us,
+                            w->schedule.now_us);
+    return;
+  }
+  late_replies_note_in_time(&w->late_replies, asker->rpc_timeout_us);
+  if (handles_request(asker) && ignored_cas_has_failed(&w->ignored_cas, asker, n->line) &&
+      task_find_place(asker, &place))
+    ignored_cas_note_failure(&w->ignored_cas, asker,
+                             (struct slice){asker->figure->name, asker->figure->length},
+                             place.text);
+}

@@ -1,0 +1,84 @@
+#include "sim/observers/late_replies.h"
+
+#include "base/hash.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+enum { EXPIRED_CALLS = 1 << 14 };
+
+struct expired_call {
+  uint64_t key;
+  struct late_line *line; /* NULL if the slot is free */
+  int64_t timeout_us, sent_us;
+};
+
+void late_replies_free(struct late_replies *l)
+{
+  free(l->expired);
+  l->expired = NULL;
+}
+
+static uint64_t key_of(struct slice node, int64_t msg_id)
+{
+  return hash_bytes(node.data, node.length, 0) + (uint64_t)msg_id;
+}
+
+/* Returns the entry of a place, and adds the place if it is new. Returns NULL if there is no room. */
+static struct late_line *line_at(struct late_replies *l, const char *place)
+{
+  for (size_t i = 0; i < l->count; i++)
+    if (strcmp(l->lines[i].place.text, place) == 0)
+      return &l->lines[i];
+  if (l->count == LATE_REPLIES_LINES)
+    return NULL;
+  (void)error_set(&l->lines[l->count].place, "%s", place);
+  return &l->lines[l->count++];
+}
+
+void late_replies_note_time_out(struct late_replies *l, const struct timed_out_call *call)
+{
+  if (l->expired == NULL)
+    l->expired = calloc(EXPIRED_CALLS, sizeof *l->expired);
+  if (l->expired == NULL)
+    return;
+  const uint64_t key = key_of(call->node, call->msg_id);
+  l->expired[key % EXPIRED_CALLS] = (struct expired_call){.key = key,
+                                                          .line = line_at(l, call->place),
+                                                          .timeout_us = call->timeout_us,
+                                                          .sent_us = call->sent_us};
+}
+
+void late_replies_note_in_time(struct late_replies *l, int64_t timeout_us)
+{
+  if (l->min_met_us == 0 || timeout_us < l->min_met_us)
+    l->min_met_us = timeout_us;
+}
+
+static void widen(int64_t *min, int64_t *max, int64_t value)
+{
+  *min = value < *min ? value : *min;
+  *max = value > *max ? value : *max;
+}
+
+void late_replies_note_stray(struct late_replies *l, struct slice node, int64_t in_reply_to,
+                             int64_t node_us, int64_t world_us)
+{
+  if (l->expired == NULL)
+    return;
+  const uint64_t key = key_of(node, in_reply_to);
+  struct expired_call *call = &l->expired[key % EXPIRED_CALLS];
+  struct late_line *line = call->line;
+  if (line == NULL || call->key != key)
+    return;
+  call->line = NULL; /* a copy of this reply does not count again */
+  const int64_t reply_us = node_us - call->sent_us;
+  line->last = (struct late_call){.sent_us = world_us - reply_us, .replied_us = world_us};
+  if (line->count++ == 0) {
+    line->first = line->last;
+    line->min_timeout_us = call->timeout_us;
+    line->min_reply_us = reply_us;
+  }
+  widen(&line->min_timeout_us, &line->max_timeout_us, call->timeout_us);
+  widen(&line->min_reply_us, &line->max_reply_us, reply_us);
+}

@@ -1,0 +1,140 @@
+-- Late replies, nodes that answer no client and ignored failures of a cas are named, but only where
+-- the run proves them. tests/screens has the screens.
+
+local bench = dofile("tests/sim/bench.lua")
+local lists = require "sim.base.lists"
+local verdicts = require "sim.show.verdict"
+
+-- Runs a script, and returns its rows with one label as a single text, and the run.
+local function said(label, script, options)
+  local run = bench.run(script, "--time-limit 4 " .. options)
+  return table.concat(lists.map(verdicts.of(run).rows, function(row)
+    return row.label == label and row.text or nil
+  end), "\n"), run
+end
+
+describe("a call that times out", function()
+  local PING = 'node.on("ping", function() return { type = "pong" } end)\n'
+  local CALL = 'node.rpc(node.peers[1], { type = "ping" }, %s)'
+
+  -- The node's echoes are wrong, unless `echo` says otherwise.
+  local function time_outs(statement, options, echo)
+    return said("Time-outs", PING .. ([[node.on("echo", function(msg)
+      %s
+      return { type = "echo_ok", echo = %s }
+    end)]]):format(statement, echo or '"wrong"'), "-w echo --node-count 2 " .. options)
+  end
+
+  it("is named with its line if its reply arrives later", function()
+    assert.matches("^The calls at %S+:%d+ time out after 100 ms, but their replies take 200 ms%.$",
+      (time_outs(CALL:format(0.1), "--latency 100")))
+  end)
+
+  it("is found behind a tail call, and in a task of its own", function()
+    for _, statement in ipairs({ "do return " .. CALL:format(0.1) .. " end",
+      'node.spawn(node.rpc, node.peers[1], { type = "ping" }, 0.1)' }) do
+      assert.matches("^The calls at %S+:%d+ time out", (time_outs(statement, "--latency 100")))
+    end
+  end)
+
+  it("is one of some calls if other replies come in time", function()
+    assert.matches("^Some calls at %S+:%d+ timed out after 200 ms, but their replies came after "
+      .. "%d+ to [%d,]+ ms%.$", (time_outs(CALL:format(0.2),
+      "--rate 20 --latency 100 --latency-dist exponential")))
+  end)
+
+  it("is not named if no reply arrives", function()
+    assert.equal("", (time_outs(CALL:format(0.1), "--loss 100%")))
+  end)
+
+  it("is not named if a fault has delayed the reply", function()
+    local text, run = time_outs(CALL:format(0.1), "--faults pause:n1@1-3")
+    assert.is_not_nil(run.world:late_replies()[1])
+    assert.equal("", text)
+  end)
+
+  it("is not named in a run that passes", function()
+    local text, run = time_outs(CALL:format(0.1), "--latency 100", "msg.body.echo")
+    assert.same({ "", "VALID", 1 }, { text, run.decision.mark, #run.late_replies })
+  end)
+end)
+
+describe("a node whose handler returns nothing to clients", function()
+  -- The first node answers, and the other nodes run a statement.
+  local function no_reply(statement, options)
+    return (said("No reply", ([[node.on("echo", function(msg)
+      local reply = { type = "echo_ok", echo = msg.body.echo }
+      if node.id == node.ids[1] then return reply end
+      %s
+    end)]]):format(statement), "-w echo --concurrency 2n " .. (options or "--node-count 2")))
+  end
+
+  it("is named with the handler, together with the nodes that do the same", function()
+    assert.matches('^n1 answered none of the "echo" requests of its clients%. The handler at '
+      .. "%S+:%d+ returned nothing there each time%.$", no_reply(""))
+    assert.matches("^n1 and n2 answered none .* of their clients", no_reply("", "--node-count 3"))
+  end)
+
+  it("is not named if it answers in another way, or only some requests", function()
+    assert.equal("", no_reply("node.spawn(node.reply, msg, reply)"))
+    assert.equal("", no_reply("package.loaded.has_run = package.loaded.has_run "
+      .. "or node.reply(msg, reply) or true"))
+  end)
+
+  it("is not named if the handler still waits", function()
+    assert.equal("", no_reply("node.sleep(100)"))
+  end)
+
+  it("is not named if a fault may have kept it from replying later", function()
+    assert.equal("", no_reply([[node.spawn(function()
+      if node.rpc(node.ids[1], msg.body) then node.reply(msg, reply) end end)]],
+      "--node-count 2 --faults partition:n1@0-4"))
+  end)
+end)
+
+describe("a cas that fails", function()
+  local CAS = 'kv.lin:cas("sum", old, old + msg.body.delta, true)'
+
+  -- Runs a counter whose reads are off by `wrong_by`.
+  local function failed_cas(statement, wrong_by)
+    return said("Failed cas", ([[local kv = require "hearsay.kv"
+      node.on("add", function(msg)
+        local old = kv.lin:read("sum", 0)
+        %s
+        return { type = "add_ok" }
+      end)
+      node.on("read", function()
+        kv.lin:cas("sum", -1, -1)
+        return { type = "read_ok", value = kv.lin:read("sum", 0) + %d }
+      end)]]):format(statement, wrong_by or 0),
+      "-w g-counter --node-count 3 --rate 100 --latency 10")
+  end
+
+  it("is named if the add is acknowledged, also for a plain call and a missing key", function()
+    for _, statement in ipairs({ CAS,
+      'node.rpc("lin-kv", { type = "cas", key = "sum", from = old, to = old + 1 })' }) do
+      assert.matches('^%d+ "add" requests were acknowledged although their last cas, at %S+:%d+, '
+        .. "had failed%.$", (failed_cas(statement)))
+    end
+  end)
+
+  for how, statement in pairs({
+    ["retries it"] = ('while not %s do old = kv.lin:read("sum", 0) end'):format(CAS),
+    ["refuses the add"] = ("local ok, err = %s if not ok then return nil, err end"):format(CAS),
+    ["writes the key instead"] = ('if not %s then kv.lin:write("sum", old) end'):format(CAS),
+  }) do
+    it("is not named if the handler " .. how, function()
+      local text, run = failed_cas(statement, -1)
+      assert.same({ "", "INVALID" }, { text, run.decision.mark })
+    end)
+  end
+
+  it("is not named unless a write is missing", function()
+    local harmless = 'kv.lin:update("sum", function(n) return n + msg.body.delta end, 0) '
+      .. 'kv.lin:cas("sum", -1, -1)'
+    for wrong_by, mark in pairs({ [0] = "VALID", [1000] = "INVALID" }) do
+      local text, run = failed_cas(harmless, wrong_by)
+      assert.same({ "", mark, 1 }, { text, run.decision.mark, #run.ignored_cas })
+    end
+  end)
+end)
