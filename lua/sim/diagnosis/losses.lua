@@ -218,9 +218,4 @@ function causes.messages(run, lost)
   return last[1] and with_way(way.got, last) or nil
 end
 
---- The same as `text` of sim.diagnosis.loss_timeline.
-function causes.find(run, lost)
-  return require("sim.diagnosis.loss_timeline").text(run, lost)
-end
-
 return causes

@@ -8,7 +8,7 @@ local finding = require "sim.verdict.finding"
 local format = require "sim.base.format"
 local items_of = require "sim.show.account.items"
 local lists = require "sim.base.lists"
-local loss_timeline = require "sim.show.loss_timeline"
+local loss_timeline = require "sim.diagnosis.loss_timeline"
 local lost_update = require "sim.show.account.lost_update"
 local pages = require "sim.diagnosis.rows"
 local silence = require "sim.diagnosis.silence"
@@ -20,14 +20,6 @@ local history = {}
 
 ---@type table<sim.LossFate, sim.Topic>
 local LOSSES = { dropped = "dropped value", late = "late value", unknown = "lost value" }
-
--- Returns whether a case is a lost value, as reported by sim.checkers.set_full.
----@param case any
----@return boolean
-local function is_lost_value(case)
-  return type(case) == "table" and type(case["last-absent"]) == "table"
-    and type(case.known) == "table"
-end
 
 -- If one of our checkers has found several examples of one kind of failure, screens show only the
 -- first example. A user's workload keeps all its rows.
@@ -59,7 +51,7 @@ local function items_on_page(judged, write)
     else
       mark_further_examples(item.rows)
     end
-    if is_lost_value(item.rows[1].case) then
+    if loss_timeline.is_lost_value(item.rows[1].case) then
       if not judged.loss then
         item.timeline = loss_timeline.of(judged.run, item.rows[1].case, page.is_late)
         judged.loss = item.timeline.fate

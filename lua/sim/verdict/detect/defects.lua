@@ -10,7 +10,7 @@ local format = require "sim.base.format"
 local histories = require "sim.record.history"
 local incidents = require "sim.record.incidents"
 local lists = require "sim.base.lists"
-local losses = require "sim.diagnosis.losses"
+local loss_timeline = require "sim.diagnosis.loss_timeline"
 local records = require "sim.record"
 local replies = require "sim.diagnosis.replies"
 local timeline = require "sim.record.timeline"
@@ -127,7 +127,7 @@ return function(run, report, checked)
   local history = histories.for_checker(records.for_workload(run).history)
   local seen = setmetatable({ history = history }, { __index = run })
   local proof = setmetatable({ run = seen, details = checked.details, found = {},
-    why_lost = function(lost) return losses.find(run, lost) end }, Proof)
+    why_lost = function(lost) return loss_timeline.text(run, lost) end }, Proof)
   find_in_history(proof, checked.workload, report)
   for _, defect in ipairs(proof.found) do
     report("defect", { location = defect.kind,
