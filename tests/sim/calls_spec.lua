@@ -1,6 +1,7 @@
 -- Late replies, nodes that answer no client and ignored failures of a cas are named, but only where
 -- the run proves them. tests/screens has the screens.
 
+local accounts = require "sim.show.account"
 local bench = dofile("tests/sim/bench.lua")
 local lists = require "sim.base.lists"
 local verdicts = require "sim.show.verdict"
@@ -128,6 +129,16 @@ describe("a cas that fails", function()
       assert.same({ "", "INVALID" }, { text, run.decision.mark })
     end)
   end
+
+  it("is only a remark if an earlier cas of the request has succeeded", function()
+    local stored = 'kv.lin:update("other", function(n) return n + 1 end, 0) '
+    for role, statement in pairs({ cause = CAS, note = stored .. CAS }) do
+      local _, run = failed_cas(statement)
+      assert.equal(role, lists.find(accounts.of(run).items, function(item)
+        return item.rows[1] and item.rows[1].label == "Failed cas"
+      end).role)
+    end
+  end)
 
   it("is not named unless a write is missing", function()
     local harmless = 'kv.lin:update("sum", function(n) return n + msg.body.delta end, 0) '

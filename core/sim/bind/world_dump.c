@@ -279,7 +279,8 @@ static int late_replies(lua_State *L)
 }
 
 /*** Returns the lines of scripts whose failed cas was the last before a handler's acknowledgement.
- * @treturn {table,...} for each, its `place`, and the `type` and `count` of those requests */
+ * @treturn {table,...} for each, its `place`, and the `type` and `count` of those requests.
+ *   `unwritten` counts those in which no earlier cas had succeeded either */
 static int ignored_cas(lua_State *L)
 {
   const struct ignored_cas *c = &world_check(L)->world->ignored_cas;
@@ -291,6 +292,7 @@ static int ignored_cas(lua_State *L)
     set_string(L, "place", line->place.text);
     set_string(L, "type", line->type);
     set_integer(L, "count", (int64_t)line->acknowledged);
+    set_integer(L, "unwritten", (int64_t)line->unwritten);
     lua_rawseti(L, -2, (lua_Integer)lua_rawlen(L, -2) + 1);
   }
   return 1;

@@ -28,7 +28,7 @@ void requests_note_taken(struct member *m, const struct task *handler, struct sl
                          struct slice src, int64_t msg_id)
 {
   struct world *w = m->world;
-  ignored_cas_forget(&w->ignored_cas, handler);
+  ignored_cas_note_request(&w->ignored_cas, handler);
   struct request_type *counts = unanswered_type(&w->unanswered, type);
   if (counts == NULL)
     return;

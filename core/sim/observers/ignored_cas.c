@@ -13,12 +13,20 @@ static void *open_state(struct ignored_cas *c)
 void ignored_cas_free(struct ignored_cas *c)
 {
   map_free(&c->tasks);
+  map_free(&c->writers);
 }
 
 void ignored_cas_forget(struct ignored_cas *c, const void *task)
 {
   if (c->tasks.count > 0)
     (void)map_remove(&c->tasks, (uintptr_t)task);
+}
+
+void ignored_cas_note_request(struct ignored_cas *c, const void *task)
+{
+  ignored_cas_forget(c, task);
+  if (c->writers.count > 0)
+    (void)map_remove(&c->writers, (uintptr_t)task);
 }
 
 /* Scripts and services write their messages without blanks, so a search finds a field. */
@@ -55,6 +63,7 @@ void ignored_cas_note_sent(struct ignored_cas *c, const void *task, struct slice
   struct failed_cas *failed = state;
   if (is_acknowledgement(line, failed->type)) {
     failed->acknowledged++;
+    failed->unwritten += map_get(&c->writers, (uintptr_t)task) == NULL;
     ignored_cas_forget(c, task);
   }
 }
@@ -64,7 +73,10 @@ int ignored_cas_has_failed(struct ignored_cas *c, const void *task, struct slice
   if (c->tasks.count == 0 || map_get(&c->tasks, (uintptr_t)task) != open_state(c))
     return 0;
   ignored_cas_forget(c, task);
-  return has_text(reply, "\"type\":\"error\"");
+  if (has_text(reply, "\"type\":\"error\""))
+    return 1;
+  (void)map_set(&c->writers, (uintptr_t)task, c);
+  return 0;
 }
 
 void ignored_cas_note_failure(struct ignored_cas *c, const void *task, struct slice type,

@@ -17,6 +17,7 @@ struct failed_cas {
   struct error place; /* the script's file and line */
   char type[IGNORED_CAS_TYPE_BYTES];
   uint64_t acknowledged; /* the requests that got an "_ok" after such a failure */
+  uint64_t unwritten;    /* those of them in which no earlier cas had succeeded either */
 };
 
 /* A zeroed struct is empty. Further lines, and types with longer names, are ignored. Out of memory
@@ -26,12 +27,16 @@ struct ignored_cas {
   size_t count;
 
   /* private */
-  struct map tasks; /* for each task whose last cas is open or has failed, that state */
+  struct map tasks;   /* for each task whose last cas is open or has failed, that state */
+  struct map writers; /* the set of tasks in whose request a cas has succeeded */
 };
 
 void ignored_cas_free(struct ignored_cas *c);
 
-/* Forgets a task's last cas, since the task begins a new request, or its call has timed out. */
+/* Notes that a task begins to handle a new request. */
+void ignored_cas_note_request(struct ignored_cas *c, const void *task);
+
+/* Forgets a task's last cas, for example since its outcome is unknown after a time-out. */
 void ignored_cas_forget(struct ignored_cas *c, const void *task);
 
 /* Looks at a message that the handler of a request sends. */

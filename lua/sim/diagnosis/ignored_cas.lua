@@ -9,6 +9,7 @@ local schema = require "sim.base.schema"
 ---@field place string the file and line of the cas, such as "mine.lua:6"
 ---@field type string the type of the requests
 ---@field count integer
+---@field unwritten integer those of the requests in which no earlier cas had succeeded either
 
 local ignored_cas = {}
 
@@ -17,14 +18,14 @@ local ignored_cas = {}
 local WRITES = { "add", "broadcast", "send", "write", "cas", "txn", "generate" }
 
 ignored_cas.schema = schema.list(schema.object({ place = schema.text, type = schema.text,
-  count = schema.integer }))
+  count = schema.integer, unwritten = schema.integer }))
 
 ---@param run sim.Driver a run whose world has not been closed yet
 ---@return sim.IgnoredCas[]? # nil if there is no such handler
 function ignored_cas.read(run)
   local found = lists.map(run.world:ignored_cas(), function(of)
-    return lists.contains(WRITES, of.type)
-      and { place = format.clean(of.place), type = of.type, count = of.count } or nil
+    return lists.contains(WRITES, of.type) and { place = format.clean(of.place), type = of.type,
+      count = of.count, unwritten = of.unwritten } or nil
   end)
   return found[1] and found or nil
 end

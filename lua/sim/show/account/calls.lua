@@ -12,6 +12,16 @@ local calls = {}
 
 local row = items_of.row
 
+-- Returns an item of one row. The row's kind restores the topic when it is read from a file.
+---@param label string
+---@param text string
+---@param is_cause boolean
+---@return sim.AccountItem
+local function item(label, text, is_cause)
+  return { topic = is_cause and "cause" or "remark",
+    rows = { row(label, "remark", text, { kind = is_cause and "cause" or nil }) } }
+end
+
 --- Names the nodes that answer none of their clients' requests of a type.
 ---@type sim.Observation
 function calls.mute_nodes(judged)
@@ -27,8 +37,7 @@ end
 function calls.late_replies(judged)
   local is_due = judged.decision.mark ~= "VALID" and not judged.root
   return lists.map(is_due and judged.run.late_replies or {}, function(of)
-    return { topic = of.is_always and "cause" or "remark",
-      rows = { row("Time-outs", "remark", late_replies.describe(of), { kind = "late replies" }) } }
+    return item("Time-outs", late_replies.describe(of), of.is_always)
   end)
 end
 
@@ -45,13 +54,14 @@ local function lacks_write(judged)
   end) ~= nil
 end
 
---- Names the writes that were acknowledged after a failed cas, if the run lacks a write.
+--- Names the writes that were acknowledged after a failed cas, if the run lacks a write. They are
+--- only a remark if an earlier cas had stored something each time, since the last cas may then just
+--- move a hint, such as the end of a log.
 ---@type sim.Observation
 function calls.ignored_cas(judged)
   local found = judged.run.ignored_cas
   return lists.map(found and lacks_write(judged) and found or {}, function(of)
-    return { topic = "cause",
-      rows = { row("Failed cas", "remark", ignored_cas.describe(of), { kind = "ignored cas" }) } }
+    return item("Failed cas", ignored_cas.describe(of), of.unwritten > 0)
   end)
 end
 

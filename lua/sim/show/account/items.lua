@@ -44,7 +44,7 @@ local KINDS = {
   { misreads.FIELDS, "misread" },
   { "problem", "problem" },
   { "no reply", "no reply" },
-  { "ignored cas", "cause" },
+  { "cause", "cause" },
   { "unfinished", "unfinished" },
   { "lost update", "lost update" },
   { "overwrites", "overwrites" },
