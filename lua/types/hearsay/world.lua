@@ -664,7 +664,7 @@ function a_world:empty_returns(id, type) end
 function a_world:late_replies() end
 
 ---Returns the lines of scripts whose failed cas was the last before a handler's acknowledgement.
----@return table[] # for each, its `place`, and the `type` and `count` of those requests
+---@return table[] # for each, its `place`, and the `type` and `count` of those requests. `unwritten` counts those in which no earlier cas had succeeded either
 function a_world:ignored_cas() end
 
 return world
