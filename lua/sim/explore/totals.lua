@@ -214,7 +214,7 @@ function totals.add(self, seed, outcome, origin)
   if outcome.is_slow then
     local account = accounts.given_up("too slow", "the run took too long, and was stopped")
     outcome = { verdict = verdicts.of_account(account), is_slow = true, operations = 0,
-      messages = 0 }
+      messages = 0, command = outcome.command }
   end
   local verdict = outcome.verdict
   local limits = verdicts.limits(verdict)
