@@ -363,3 +363,27 @@ TEST(a_muted_node_is_heard_after_a_restart)
   }
   world_fixture_close(&b);
 }
+
+TEST(observers_hear_of_late_replies_and_of_empty_returns)
+{
+  struct world_fixture b;
+  world_fixture_open(&b, 1,
+                     NODE "node.on('ping', function() node.sleep(2) return {type = 'pong'} end)\n"
+                          "node.on('go', function() node.rpc('n2', {type = 'ping'}, 1) end)");
+  (void)world_fixture_add(&b, "n1");
+  (void)world_fixture_add(&b, "n2");
+  world_fixture_init(&b, "n1");
+  world_fixture_init(&b, "n2");
+  world_fixture_pass(&b, SECOND);
+  world_fixture_tell(&b, "n1", "\"type\":\"go\"");
+  world_fixture_pass(&b, 5 * SECOND);
+  const struct late_line *line = &b.world->late_replies.lines[0];
+  assert_int_equal(line->count, 1);
+  assert_int_equal(line->max_timeout_us, SECOND);
+  assert_in_range(line->max_reply_us, 2 * SECOND, 3 * SECOND);
+  assert_string_equal(strrchr(line->place.text, ':'), ":2");
+  const struct request_type *go = unanswered_find(&b.world->unanswered, SLICE("go"));
+  assert_int_equal(unanswered_empty_returns(go, SLICE("n1")), 1);
+  assert_int_equal(unanswered_empty_returns(go, SLICE("n2")), 0);
+  world_fixture_close(&b);
+}
