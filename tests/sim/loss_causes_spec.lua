@@ -28,7 +28,7 @@ it("a node that repeats all values is told that its link was full", function()
     return bench.run(REPEATS_ALL, "-w broadcast --node-count 2 --rate 10 --time-limit 10 --seed 1 "
       .. "--payload 20kB --network " .. network, function(world) world:journal() end)
   end)
-  assert.matches("but n%d's link was full, with a queue of [%d,.]+ s", evidence(run))
+  assert.matches("it queues for [%d,.]+ s on a full link", evidence(run))
   assert(data.messages(run.journal, run.start_us))
 end)
 
