@@ -23,6 +23,18 @@ describe("once", function()
       .. "partition:n2@1.286349-6.140185,spike@4.307851-6.140185"))
   end)
 
+  it("a hub never sent a value again, since only a lost resend had carried it", function()
+    -- A late ack of the older values made the link believe that it had nothing left to do.
+    bench.valid("challenges/broadcast_3d.lua", "--node-count 5 --topology tree --time-limit 3 "
+      .. [=[--concurrency 6n --load '[[0.161642,1,"broadcast",1],[0.278821,3,"broadcast",2],]=]
+      .. [=[[0.451907,4,"broadcast",3],[0.996933,8,"broadcast",4],[1.033093,9,"broadcast",5]]' ]=]
+      .. "--latency 1 --latency-dist exact --no-head-of-line --faults loss@0-1.999785,"
+      .. "pause:n0@0.000001-0.315411,pause:n3@0.278822-1.158436,"
+      .. "delay=hub_down:n0/n3@0.315412-1.517414,delay=hub_down:n0/n4@0.315412-1.517414,"
+      .. "delay=hub_down:n0/n1@0.496042-1.698044,pause:n4@1.033108-1.433059,"
+      .. "pause:n0@1.096042-2.283046,loss@2.213705-2.806905 --strict --seed 67")
+  end)
+
   it("two nodes never began to serve, since answers to first messages were lost", function()
     -- Each had told the other its session, and then neither had anything new to say.
     bench.valid("challenges/kafka_5c.lua", "--node-count 4 --rate 50 --time-limit 5 --latency 100 "

@@ -100,8 +100,7 @@ function Direct:look()
     local peer = self.links[id]
     -- The other node does not ask while it has new values, so a confirmation can wait for ours.
     local is_silent = now - peer.heard_at >= 0.65 * retry
-    local is_left = not self.timer and peer:can_send() -- its window was full when a value came
-    if is_left or peer:is_overdue(retry) or is_silent and peer.is_asked then
+    if peer:is_overdue(retry) or is_silent and peer.is_asked then
       peer:send("direct")
     elseif is_silent and peer:owes() then
       owed[#owed + 1] = peer

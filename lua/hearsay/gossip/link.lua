@@ -1,5 +1,13 @@
 --- A link sends the values of a set to one other node, and repeats them until they are confirmed.
 --
+-- **The rule:** while the peer lacks a value that it should get, a timer or a round will send that
+-- value, even if no further value is ever added. The link keeps track of this work, and `is_due`
+-- stays true, or becomes true again, until the work is done. So a policy needs no code for a lost
+-- message, a full window or a restarted peer. It only has to ask `is_due` regularly, and to `send`
+-- if the answer is true. A policy that prefers to delay news and acks has two duties instead: it
+-- calls `wake` for a new value, or `send` if `can_send` is true, and it sends regularly while
+-- `is_asked` or `is_overdue` is true.
+--
 -- The network may lose, delay, duplicate or reorder messages, and a node may restart with an empty
 -- set. A link decides what to send to its *peer* in spite of that, and a *policy* decides when. The
 -- policies of hearsay.gossip are built on links, and yours can be. This one sends each neighbour
@@ -233,6 +241,7 @@ function Link:meet(theirs)
     self:reset()
     handover.after_restart(self, was_repairing)
     self.has_restarted = true
+    self:wake() -- the peer may have lost values that it had confirmed
   end
   self.theirs, self.is_greeting = theirs, nil
 end
@@ -341,7 +350,7 @@ local function prepare(self, kind, more)
     groups.sending[self.type] = self.group
     self.kind = kind -- last, since it marks the others as set
   end
-  sender.goal = #self.set
+  sender:raise_goal()
   if self[DELIVERY] == "paced" then
     handover.before_send(self)
   end
@@ -500,11 +509,12 @@ function Link:confirm(theirs, of, got)
   self:note_answer(got)
 end
 
--- Takes a `link_ack`. It does not end `silence`: policies use that to learn whether the other
--- node's policy still talks to them.
+-- Takes a `link_ack`. It does not end `silence`, even if it comes from a new session: policies use
+-- that to learn whether the other node's policy still talks to them.
 function Link:take_ack(ack)
-  local sender = self.sender
+  local sender, waits_since = self.sender, self.waits_since
   self:meet(ack.session)
+  self.waits_since = waits_since
   if sender ~= self.sender then
     return
   elseif ack.repair then

@@ -3,6 +3,14 @@
 
 ---A link sends the values of a set to one other node, and repeats them until they are confirmed.
 ---
+---**The rule:** while the peer lacks a value that it should get, a timer or a round will send that
+---value, even if no further value is ever added. The link keeps track of this work, and `is_due`
+---stays true, or becomes true again, until the work is done. So a policy needs no code for a lost
+---message, a full window or a restarted peer. It only has to ask `is_due` regularly, and to `send`
+---if the answer is true. A policy that prefers to delay news and acks has two duties instead: it
+---calls `wake` for a new value, or `send` if `can_send` is true, and it sends regularly while
+---`is_asked` or `is_overdue` is true.
+---
 ---The network may lose, delay, duplicate or reorder messages, and a node may restart with an empty
 ---set. A link decides what to send to its *peer* in spite of that, and a *policy* decides when. The
 ---policies of hearsay.gossip are built on links, and yours can be. This one sends each neighbour

@@ -111,8 +111,7 @@ describe("new values", function()
     local message = lab.send(lab.texts(30))[1]
     lab.run(0.1)
     assert.same({}, lab.ack(message, { session = 30 }))
-    assert.same({ 0, 0, 0, 0, 30 }, { peer.got, peer.sent, peer.confirmed, peer:silence(),
-      peer.theirs })
+    assert.same({ 0, 0, 0, 30 }, { peer.got, peer.sent, peer.confirmed, peer.theirs })
     assert.equal(0, lab.send()[1].from)
   end)
 
@@ -167,6 +166,54 @@ describe("new values", function()
     lab.set:add("ours")
     lab.news({ values = { "theirs" }, version = 1 })
     assert.same({ { "ours" }, 1 }, { lab.send()[1].values, #lab.into })
+  end)
+end)
+
+describe("the rule that no value is stranded", function()
+  local function count_values(messages)
+    local count = 0
+    for _, message in ipairs(messages) do
+      count = count + #message.values
+    end
+    return count
+  end
+
+  it("holds for values that come while the window is full", function()
+    local messages = lab.send(lab.texts(3, 3000))
+    lab.set:merge(lab.texts(7, 3000))
+    peer:wake()
+    local count = count_values(messages)
+    while messages[1] do
+      messages = lab.news({ got = messages[#messages].version })
+      count = count + count_values(messages)
+    end
+    assert.same({ 10, false }, { count, peer:has_news() })
+  end)
+
+  it("holds if a late ack ends the wait for room", function()
+    lab.send(lab.texts(3, 3000))
+    lab.set:add("new")
+    assert.is_false(peer:can_send())
+    assert.same({ "new" }, lab.news({ got = 3 })[1].values) -- as for messages that seemed lost
+  end)
+
+  it("holds if a resend has carried a newer value, and is lost", function()
+    lab.send({ 1 })
+    lab.run(1)
+    local probe = lab.send()[1]
+    lab.set:add(2)
+    assert.same({ 1, 2 }, lab.ack(probe, { got = 0 })[1].values)
+    lab.news({ got = 1 }) -- the first message was only late
+    lab.run(1)
+    assert.is_true(peer:is_overdue(1))
+  end)
+
+  it("holds if an ack shows that the peer has restarted", function()
+    local message = lab.send({ 1 })[1]
+    lab.news({ got = 1 })
+    assert.is_false(peer.is_asked)
+    lab.ack(message, { session = 30, got = 0 })
+    assert.is_true(peer.is_asked)
   end)
 end)
 
@@ -242,6 +289,16 @@ describe("a link's silence", function()
     assert.same({}, lab.ack(lab.send()[1], { got = 0 }))
     assert.equal(1, peer:silence())
     lab.news({ got = 0 })
+    assert.equal(0, peer:silence())
+  end)
+
+  it("ends with a message of the peer's next session, but not with its link's ack", function()
+    lab.news()
+    local message = lab.send({ 1 })[1]
+    lab.run(1)
+    lab.ack(message, { session = 30, got = 0 })
+    assert.near(1, peer:silence(), 1e-6)
+    lab.news({ session = 40, of = false })
     assert.equal(0, peer:silence())
   end)
 
