@@ -7,13 +7,15 @@ local TASK = "--node-count 25 --rate 100 --time-limit 20 --latency 100 --availab
 local HUB = "challenges/broadcast_3d.lua"
 
 -- At most, for that task: messages per operation, and the median and the most milliseconds until
--- a value is stable. Those with `survives` lose nothing in partitions.
+-- a value is stable. Those with `survives` lose nothing in partitions, and then send at most half
+-- as many messages again, or the share `extra`. The hub of 3e takes a brief partition for loss, and
+-- hurries for three of its long windows.
 local SCRIPTS = {
   { "challenges/broadcast_3b.lua", 29.5, 500, 800 },
   { "challenges/broadcast_3c.lua", 8.6, 1100, 2000, survives = true },
   { HUB, 1.4, 200, 420, survives = true },
   { HUB, 12.7, 100, 110, survives = true, edit = "local policy = policies.direct" },
-  { "challenges/broadcast_3e.lua", 0.4, 900, 1620, survives = true },
+  { "challenges/broadcast_3e.lua", 0.4, 900, 1620, survives = true, extra = 0.6 },
 }
 
 -- Published solutions: messages per operation, and the most milliseconds. Ours, by policy and
@@ -55,11 +57,12 @@ for _, script in ipairs(SCRIPTS) do
     end)
 
     for tier, size in pairs(script.survives and PARTITIONED or {}) do
-      it("loses nothing in partitions, for at most half as many messages again" .. tier, function()
+      it("loses nothing in partitions, for few more messages" .. tier, function()
         local calm = bench.figures(run(script, TASK .. size))
         local result = run(script, TASK .. size .. " --nemesis partition")
         assert(#result.faults > 0)
-        bench.at_most(1.5 * calm, (bench.figures(result)), "messages per operation", result)
+        local most = (1 + (script.extra or 0.5)) * calm
+        bench.at_most(most, (bench.figures(result)), "messages per operation", result)
       end)
     end
   end)
@@ -87,6 +90,19 @@ describe("broadcast", function()
         for i, figure in ipairs({ bench.figures(result) }) do
           bench.at_most(limits[i], figure, "figure " .. i, result)
         end
+      end
+    end)
+  end
+
+  for tier, seeds in pairs({ [""] = { 1, 3 }, [", with more seeds #full"] = { 4, 20 } }) do
+    it("of 3e repairs 5% loss quickly, for one message an operation" .. tier, function()
+      for seed = seeds[1], seeds[2] do
+        local result = bench.valid("challenges/broadcast_3e.lua",
+          TASK .. "--loss 5% --seed " .. seed)
+        local messages, median, most = bench.figures(result)
+        bench.at_most(1.05, messages, "messages per operation", result)
+        bench.at_most(1200, median, "the median", result)
+        bench.at_most(7000, most, "the most", result)
       end
     end)
   end

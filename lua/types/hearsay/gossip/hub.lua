@@ -17,8 +17,9 @@
 ---           |                             |           the next up arrives one window later
 ---
 ---Each message carries the new values and confirms what has arrived (hearsay.gossip.link), so the
----next round shows what was lost. A leaf without new values waits up to three windows before it
----confirms what it has received.
+---next round shows what was lost. A leaf without new values is *lazy*: it confirms what it has
+---received only in every third round. If no further down follows a lost down, the hub *probes* the
+---leaf once the confirmation is overdue, and the leaf's answer shows the loss.
 ---
 ---Invariants:
 ---
@@ -32,13 +33,15 @@
 ---The round comes first. It uses four parts, from lua/hearsay/gossip/hub:
 ---
 ---- `timing` estimates the delay, so that an up arrives just before the tick.
----- `hurry` shortens the window while nodes are late.
+---- `hurry` shortens the window while nodes are late or messages get lost.
 ---- `failover` starts with the first node as the hub, and turns to the next if that is unreachable.
 ---- `setup` has the options and the state, and sends plain batches on a graph that is no star.
 ---
 ---Cost: at most 2(n-1) messages a window, however many values there are, and none when nothing is
----new; `hurry` times as many while nodes are late. Retries and probes of a silent peer come on top.
----A value reaches every node within the window and two hops, plus any delay on its way.
+---new; `hurry` times as many while nodes are late or messages get lost. Retries and probes come on
+---top. A value reaches every node within the window and two hops, plus any delay on its way. Each
+---lost message usually adds a window and a round trip, or up to four windows if it is a down to a
+---lazy leaf, and the hub has seen no other loss.
 ---
 ---Survives loss, partitions, pauses and restarts. Idle leaves do not notice that their hub is gone,
 ---so the next value takes twice the timeout and a few windows longer. If a node cannot hear any
@@ -49,9 +52,9 @@ local hub = {}
 ---@class hearsay.gossip.hub.start.options
 ---@field window? number (default 0.3) seconds from one round to the next
 ---@field margin? number (default 0.02) seconds before a tick at which an up should arrive
----@field hurry? number (default 3) divides the window while nodes are late; 1 turns this off
+---@field hurry? number (default 3) divides the window while nodes are late or messages get lost; 1 turns this off
 ---@field timeout? number (default 1) seconds without a confirmation, besides a round trip, after which a leaf turns to the next node; three windows at least
----@field retry? number (default 1) seconds from one message to an unreachable node to the next
+---@field retry? number (default 1) seconds until a node that has not confirmed its values is probed, and from one probe to the next; a lazy leaf gets more time
 
 ---Starts hub rounds.
 ---@param options hearsay.gossip.hub.start.options

@@ -2,6 +2,7 @@
 -- The hub policy: leaves send in step with the hub, and another node takes over when it fails.
 
 local gossip_lab = dofile("tests/lua/hearsay/gossip/gossip_lab.lua")
+local lists = require "hearsay.internal.lists"
 local randoms = require "hearsay.random"
 
 local WINDOW, HOP = 0.3, 0.1
@@ -86,6 +87,83 @@ describe("hub", function()
     assert.near(3 * 2 / WINDOW, rounds(2), 3)
     rounds(10 * WINDOW)
     assert.near(2 / WINDOW, rounds(2), 1.5)
+  end)
+
+  it("hurries after an up was lost, and then calms down", function()
+    local g = start(4)
+    local function rounds(seconds)
+      g:sent()
+      g:load(randoms.stream(1, "load"), seconds, 100, { "n2" })
+      return #lists.filter(g:sent(), function(message) return message.dest == "n3" end)
+    end
+    rounds(2)
+    local lost = g:drop("n2", "n0", "hub_up")
+    assert.is_true(rounds(2) >= 2 / WINDOW + 3)
+    g:release(lost)
+    assert.near(2 / WINDOW, rounds(2), 1.5)
+  end)
+
+  it("does not hurry for the gap that an outage leaves", function()
+    local g = start(3)
+    g:load(randoms.stream(1, "early"), 2, 50)
+    g:cut("n2", "n0")
+    g:load(randoms.stream(1, "cut"), 3 * WINDOW, 50)
+    g:heal()
+    g:load(randoms.stream(1, "healed"), 2, 50)
+    assert.is_nil(lists.find(g:sent(), function(message) return message.body.window end))
+  end)
+
+  describe("with a window of 1.5 s", function()
+    local LONG_WINDOW = 1.5
+    local g
+    before_each(function()
+      g = gossip_lab.start("hub window=1.5", { nodes = 3, latency = 1000 * HOP })
+      g:run(10)
+    end)
+
+    it("repairs a lost down to an idle leaf in the next round", function()
+      local lost = g:drop("n0", "n2", "hub_down")
+      g:add("n0")
+      g:settle(2, { "n1" })
+      g:release(lost)
+      g:settle(LONG_WINDOW + 3 * HOP)
+    end)
+
+    it("does not wait for a lazy leaf while messages get lost", function()
+      g:add("n1")
+      g:settle(2)
+      local lost_up = g:drop("n1", "n0", "hub_up")
+      g:add("n1")
+      g:settle(5)
+      g:release(lost_up)
+      g:add("n2")
+      g:settle(2)
+      g:run(LONG_WINDOW / 3)
+      local lost_down = g:drop("n0", "n2", "hub_down")
+      g:add("n0")
+      g:settle(2, { "n1" })
+      g:release(lost_down)
+      g:settle(LONG_WINDOW + 3 * HOP)
+    end)
+
+    it("probes a paused leaf only once before it counts as lost", function()
+      g:pause("n2")
+      g:add("n0")
+      g:settle(2, { "n1" })
+      g:sent()
+      g:run(2.5 * LONG_WINDOW)
+      assert.equal(1, #lists.filter(g:sent(), function(message) return message.dest == "n2" end))
+    end)
+  end)
+
+  it("gets a leaf's burst of large values, although nothing follows it", function()
+    local g = start(2)
+    g:run(3.2)
+    for i = 1, 10 do
+      g:add("n1", i .. ("x"):rep(3000))
+      g:run(0.05)
+    end
+    g:settle(3)
   end)
 
   for what, fault in pairs({
