@@ -23,7 +23,10 @@ diagnoses.ALL = {
   { "a commit failed, and", "refuses commit", "drops commit", "delays commit" },
   { "answering too late", ": delays " },
   { "stopped answering", ": delays ", ": drops " },
-  { "contains it", ": forgets broadcast", ": forgets add" },
+  { "was never sent to", ": forgets broadcast", ": forgets add" },
+  { "answers for the last time", ": delays ", ": drops " },
+  { "but their replies take" },
+  { "acknowledged although" },
   { "A definite error must mean", ": does and refuses " },
   { "which means that it did not happen", ": does and refuses " },
 }
