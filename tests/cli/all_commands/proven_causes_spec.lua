@@ -173,10 +173,12 @@ describe("a diagnosis", function()
   end)
 
   it("follows a lost value only if it can follow those that arrived", function()
-    assert.matches("misses it; n%d sent it to", sim("test tells.lua --challenge 3c --json").text)
+    assert.matches("never reached n%d%. .*sends it to n%d",
+      sim("test tells.lua --challenge 3c --json").text)
     local text = sim("test tells.lua --challenge 3c --json -- v").text
-    assert.matches("misses it%.", text)
-    assert.not_matches("misses it;", text)
+    assert.matches("is missing at n%d%.", text)
+    assert.not_matches("sends it to", text)
+    assert.not_matches("never sent", text)
   end)
 
   it("does not miss a newline that comes in a second write", function()
