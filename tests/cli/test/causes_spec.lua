@@ -105,7 +105,7 @@ describe("the cause of a failure is", function()
       "--node-count 3 --rate 10 --time-limit 15 --faults partition:n1@8-9")
     assert.matches("^n1 and n2 stopped answering, the first at %d%.%d+ s, ",
       verdicts.of(run).headline)
-    assert.matches("^Stopped: n1 last answered at.*stopped answering at", rows_of(run))
+    assert.matches("^Stopped: n1 last answered at.*answers for the last time", rows_of(run))
     assert.not_matches("partition", rows_of(run))
   end)
 
