@@ -4,6 +4,7 @@ local accounts = require "sim.show.account"
 local aggregate = require "sim.verdict.aggregate"
 local cells = require "sim.verdict.cells"
 local checklist = require "sim.show.checklist"
+local copy_of = require "sim.base.copy"
 local coverage = require "sim.verdict.coverage"
 local format = require "sim.base.format"
 local json = require "hearsay.json"
@@ -289,27 +290,13 @@ function totals.add_grade(self, graded)
   return nil
 end
 
----@param record table
----@param changes table
----@return table # a copy of the record; a change to `false` removes a field
-local function changed(record, changes)
-  local copy = {}
-  for key, field in pairs(record) do
-    copy[key] = field
-  end
-  for key, field in pairs(changes) do
-    copy[key] = field or nil
-  end
-  return copy
-end
-
 --- Returns the totals as --json prints them, without the fields that only a screen needs.
 ---@param self sim.Totals
 ---@return table
 function totals.for_file(self)
-  return changed(self, { failures = lists.map(self.failures, function(failed)
-    return changed(failed, { account = false, words = false,
-      shrunk = failed.shrunk and changed(failed.shrunk, { account = false }) })
+  return copy_of(self, { failures = lists.map(self.failures, function(failed)
+    return copy_of(failed, { account = false, words = false,
+      shrunk = failed.shrunk and copy_of(failed.shrunk, { account = false }) })
   end) })
 end
 

@@ -2,6 +2,7 @@
 --- have. Its keys are public, and it lists the evidence as plain rows.
 
 local accounts = require "sim.show.account"
+local copy_of = require "sim.base.copy"
 local frozen = require "sim.record.frozen"
 local lists = require "sim.base.lists"
 local marks = require "sim.verdict.marks"
@@ -71,14 +72,8 @@ end
 ---@param details table any of `seed`, `rows` and `checks-off`
 ---@return sim.Verdict
 function verdicts.with(verdict, details)
-  local copy = {}
-  for key, field in pairs(verdict) do
-    copy[key] = field
-  end
-  for _, key in ipairs({ "seed", "rows", "checks-off" }) do
-    copy[key] = details[key] or verdict[key]
-  end
-  return frozen.verdict(copy)
+  return frozen.verdict(copy_of(verdict,
+    { seed = details.seed, rows = details.rows, ["checks-off"] = details["checks-off"] }))
 end
 
 --- Returns a copy of a record that can be encoded as JSON or sent to another thread. Its rows have

@@ -7,6 +7,7 @@ local lists = require "sim.base.lists"
 local program = require "cli.program"
 local sorted = require "hearsay.sorted"
 local value = require "sim.base.value"
+local with = require "sim.base.copy"
 
 local keyword, literal = edn.keyword, edn.literal
 
@@ -98,18 +99,6 @@ local function convert(v, name)
   return edn.map(lists.map(keys, function(key)
     return { type(key) == "string" and keyword(key) or key, convert(v[key], key) }
   end))
-end
-
--- Returns a copy of a table with some fields replaced. The value false removes a field.
-local function with(t, changes)
-  local copy = {}
-  for key, field in pairs(t) do
-    copy[key] = field
-  end
-  for key, field in pairs(changes) do
-    copy[key] = field or nil
-  end
-  return copy
 end
 
 -- For each workload, the changes that make our checker's results look like Maelstrom's.

@@ -1,6 +1,7 @@
 --- Adds keys such as `exceptions` and `doubt` to results.json. They repeat parts of the verdict, in
 --- the form that Maelstrom and our earlier releases use.
 
+local copy_of = require "sim.base.copy"
 local finding = require "sim.verdict.finding"
 local headline = require "sim.show.account.headline"
 local incidents = require "sim.record.incidents"
@@ -9,16 +10,6 @@ local marks = require "sim.verdict.marks"
 local verdicts = require "sim.show.verdict"
 
 local keys = {}
-
----@param from table
----@return table
-local function copy_of(from)
-  local copy = {}
-  for key, field in pairs(from) do
-    copy[key] = field
-  end
-  return copy
-end
 
 -- Returns the problems to list under `exceptions` in results.json. An error that a script raised is
 -- listed only if it makes the run fail.

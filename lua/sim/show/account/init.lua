@@ -6,6 +6,7 @@
 --- another thread. core/README.md says how a finding gets from a detector to the screen.
 
 local build_items = require "sim.show.account.build"
+local copy_of = require "sim.base.copy"
 local effects = require "sim.nemesis.effects"
 local figures = require "sim.show.account.figures"
 local headlines = require "sim.show.account.headline"
@@ -47,17 +48,6 @@ local accounts = {}
 
 ---@type table<sim.Decision, sim.Account>
 local built = setmetatable({}, { __mode = "k" })
-
----@generic T: table
----@param from T
----@return T
-local function copy_of(from)
-  local copy = {}
-  for key, field in pairs(from) do
-    copy[key] = field
-  end
-  return copy
-end
 
 ---@param run sim.Run
 ---@param decision sim.Decision
@@ -123,9 +113,8 @@ end
 ---@param items sim.AccountItem[]
 ---@return sim.Account
 function accounts.with(account, items)
-  local copy = copy_of(account)
-  copy.items = order.arrange(lists.append(lists.append({}, account.items), items))
-  return copy
+  return copy_of(account,
+    { items = order.arrange(lists.append(lists.append({}, account.items), items)) })
 end
 
 --- Returns the account of a failure that a file has as a verdict record. Releases up to 0.4.0 wrote
@@ -147,9 +136,7 @@ end
 ---@param is_kept fun(item: sim.AccountItem): any
 ---@return sim.Account
 local function only(account, is_kept)
-  local copy = copy_of(account)
-  copy.items = lists.filter(account.items, is_kept)
-  return copy
+  return copy_of(account, { items = lists.filter(account.items, is_kept) })
 end
 
 --- Returns a copy of an account without the items that never help to explain a failure.
@@ -181,17 +168,12 @@ end
 ---@param account sim.Account
 ---@return sim.Account
 function accounts.plain(account)
-  local copy = copy_of(account)
-  copy.items = lists.map(account.items, function(item)
-    local plain = copy_of(item)
-    plain.rows = lists.map(item.rows, function(row)
-      local plain_row = copy_of(row)
-      plain_row.case = nil
-      return plain_row
-    end)
-    return plain
-  end)
-  return copy
+  local function without_case(row)
+    return copy_of(row, { case = false })
+  end
+  return copy_of(account, { items = lists.map(account.items, function(item)
+    return copy_of(item, { rows = lists.map(item.rows, without_case) })
+  end) })
 end
 
 --- Returns the first item with a topic, or nil.

@@ -7,6 +7,7 @@
 --- that no node passed on. The topics "cause", "symptom", "warning" and "remark" suit any finding
 --- that needs no place of its own.
 
+local copy_of = require "sim.base.copy"
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 
@@ -154,11 +155,7 @@ function order.arrange(items)
   end
   for _, entry in ipairs(TOPICS) do
     for _, item in ipairs(by_topic[entry.topic] or {}) do
-      local copy = {}
-      for key, field in pairs(item) do
-        copy[key] = field
-      end
-      copy.role = entry.role
+      local copy = copy_of(item, { role = entry.role })
       copy.explained_by = of_topic[entry.topic] or item.code and of_code[item.code]
       table.insert(arranged, copy)
       if not copy.explained_by then
