@@ -197,6 +197,12 @@ describe("the rule that no value is stranded", function()
     assert.same({ "new" }, lab.news({ got = 3 })[1].values) -- as for messages that seemed lost
   end)
 
+  it("leaves a new value to the policy if the window has room", function()
+    lab.send({ 1 })
+    lab.set:add(2)
+    assert.same({ {}, true }, { lab.news({ got = 1 }), peer:can_send() })
+  end)
+
   it("holds if a resend has carried a newer value, and is lost", function()
     lab.send({ 1 })
     lab.run(1)

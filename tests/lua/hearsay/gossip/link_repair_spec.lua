@@ -424,6 +424,14 @@ describe("a link with two sets repairs the whole set", function()
     assert.same({ "a", "b" }, (attempt()))
   end)
 
+  it("in place of old news, although the whole set has more values than the news", function()
+    local values = lab.texts(40, 4)
+    lab.whole:merge(values)
+    lab.set:merge(lab.texts(30))
+    lab.peer = lab.links.n2
+    assert.same(values, (attempt()))
+  end)
+
   it("as far as it was recovered, also on a link that is made later", function()
     assert.is_false(peer:is_behind())
     lab.recover({ "a" })
