@@ -3,10 +3,10 @@
 -- **The rule:** while the peer lacks a value that it should get, a timer or a round will send that
 -- value, even if no further value is ever added. The link keeps track of this work, and `is_due`
 -- stays true, or becomes true again, until the work is done. So a policy needs no code for a lost
--- message, a full window or a restarted peer. It only has to ask `is_due` regularly, and to `send`
--- if the answer is true. A policy that prefers to delay news and acks has two duties instead: it
--- calls `wake` for a new value, or `send` if `can_send` is true, and it sends regularly while
--- `is_asked` or `is_overdue` is true.
+-- message or a full window. It only has to `greet` its peers, so that they notice a restart, and to
+-- `send` whenever a regular call of `is_due` says so. A policy that prefers to delay news and acks
+-- need not use `is_due`. It then calls `wake` for a new value, or `send` if `can_send` is true, and
+-- it sends regularly while `is_asked` or `is_overdue` is true.
 --
 -- The network may lose, delay, duplicate or reorder messages, and a node may restart with an empty
 -- set. A link decides what to send to its *peer* in spite of that, and a *policy* decides when. The
@@ -250,7 +250,9 @@ end
 -- node notices that this one was restarted. They are not due before `node.all_started()`.
 -- @tparam[opt] boolean again also greet a node that has sent something before
 function Link:greet(again)
-  self.is_greeting = (again == true or not self.theirs) or nil
+  if again == true or not self.theirs then
+    self.is_greeting = true
+  end
 end
 
 -- Repairs ---------------------------------------------------------------------------------------
@@ -493,13 +495,17 @@ function Link:note_answer(got)
   end
 end
 
---- Takes a confirmation, and ignores one that is about an earlier session of either side.
+--- Takes a confirmation, and ignores one that is about an earlier session of either side. If the
+-- other node has not noticed our restart, the link greets it again.
 -- @tparam integer theirs the other node's session
 -- @tparam[opt] integer of the session of ours that it means
 -- @tparam integer got how many of our values it has
 function Link:confirm(theirs, of, got)
   local sender = self.sender or open(self)
   self.theirs = self.theirs or theirs
+  if of and of ~= groups.session() then
+    self:greet(true)
+  end
   if theirs ~= self.theirs or of ~= groups.session() then
     return
   elseif got > sender.flow.confirmed then

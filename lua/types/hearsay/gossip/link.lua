@@ -6,10 +6,10 @@
 ---**The rule:** while the peer lacks a value that it should get, a timer or a round will send that
 ---value, even if no further value is ever added. The link keeps track of this work, and `is_due`
 ---stays true, or becomes true again, until the work is done. So a policy needs no code for a lost
----message, a full window or a restarted peer. It only has to ask `is_due` regularly, and to `send`
----if the answer is true. A policy that prefers to delay news and acks has two duties instead: it
----calls `wake` for a new value, or `send` if `can_send` is true, and it sends regularly while
----`is_asked` or `is_overdue` is true.
+---message or a full window. It only has to `greet` its peers, so that they notice a restart, and to
+---`send` whenever a regular call of `is_due` says so. A policy that prefers to delay news and acks
+---need not use `is_due`. It then calls `wake` for a new value, or `send` if `can_send` is true, and
+---it sends regularly while `is_asked` or `is_overdue` is true.
 ---
 ---The network may lose, delay, duplicate or reorder messages, and a node may restart with an empty
 ---set. A link decides what to send to its *peer* in spite of that, and a *policy* decides when. The
@@ -181,7 +181,8 @@ function a_link:silence() end
 ---Lets `silence` count from the next message with values.
 function a_link:forget_silence() end
 
----Takes a confirmation, and ignores one that is about an earlier session of either side.
+---Takes a confirmation, and ignores one that is about an earlier session of either side. If the
+---other node has not noticed our restart, the link greets it again.
 ---@param theirs integer the other node's session
 ---@param of? integer the session of ours that it means
 ---@param got integer how many of our values it has

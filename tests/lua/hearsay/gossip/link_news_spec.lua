@@ -214,6 +214,17 @@ describe("the rule that no value is stranded", function()
     assert.is_true(peer:is_overdue(1))
   end)
 
+  it("holds if the peer has not noticed our restart, and our answer is lost", function()
+    peer:greet()
+    lab.news({ of = lab.session + 1 })
+    lab.send()
+    lab.run(1)
+    peer:greet()
+    assert.is_true(peer:is_overdue(1))
+    lab.news()
+    assert.is_false(peer:is_overdue(1))
+  end)
+
   it("holds if an ack shows that the peer has restarted", function()
     local message = lab.send({ 1 })[1]
     lab.news({ got = 1 })
