@@ -352,7 +352,7 @@ local function prepare(self, kind, more)
     groups.sending[self.type] = self.group
     self.kind = kind -- last, since it marks the others as set
   end
-  sender:raise_goal()
+  sender.goal = #self.set
   if self[DELIVERY] == "paced" then
     handover.before_send(self)
   end

@@ -236,7 +236,7 @@ function Repair:try(size, known)
     return
   end
   attempts = attempts + 1
-  sender.goal, sender.max_goal, sender.is_persistent = span.to, span.to, true
+  sender.goal, sender.fixed_goal, sender.is_persistent = span.to, span.to, true
   sender:drop(0, span.from)
   self.state, self.attempt, self.sender = "sending", attempts, sender
   self:proceed(sender)
