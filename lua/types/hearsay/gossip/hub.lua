@@ -39,9 +39,9 @@
 ---
 ---Cost: at most 2(n-1) messages a window, however many values there are, and none when nothing is
 ---new; `hurry` times as many while nodes are late or messages get lost. Retries and probes come on
----top. A value reaches every node within the window and two hops, plus any delay on its way. Each
----lost message usually adds a window and a round trip, or up to four windows if it is a down to a
----lazy leaf, and the hub has seen no other loss.
+---top. A value reaches every node within the window and two hops, plus any delay on its way. Under
+---steady load, a lost message adds a window and a round trip. If no message follows it, the probe
+---comes after `retry` seconds at the earliest, and after four windows if the leaf may be lazy.
 ---
 ---Survives loss, partitions, pauses and restarts. Idle leaves do not notice that their hub is gone,
 ---so the next value takes twice the timeout and a few windows longer. If a node cannot hear any
