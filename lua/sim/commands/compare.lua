@@ -40,15 +40,13 @@ local terminal = require "cli.terminal"
 ---@field groups sim.compare.Group[] the rows by condition
 ---@field choices sim.compare.ChoiceLabels
 ---@field title sim.Title
----@field facts string[] the conditions that all rows share
----@field faults string a description of the faults
+---@field header sim.compare.Header what all rows share
+---@field had_limits boolean? true if the files of --merge come from a comparison with limits
 ---@field runs table<sim.compare.Row, sim.Description>? each row's run under faults. After --merge,
 ---   this field and the following fields are nil
 ---@field seeds integer?
 ---@field args string[]? the script's arguments that are the same in all rows
 ---@field sweeps_topology boolean? true if the user has given several values of --topology
----@field workload string?
----@field unit string? what the latencies measure, such as "stable everywhere"
 
 local WARNINGS = 12 -- that are printed
 
@@ -149,7 +147,7 @@ local function goal_of(opts)
   local bounds = lists.append({}, opts.bounds or {})
   for _, pair in ipairs({ { "messages", of_task.servers }, { "median", of_task.median },
     { "max", of_task.most } }) do
-    local is_given = lists.filter(bounds, function(bound) return bound.name == pair[1] end)[1]
+    local is_given = lists.find(bounds, function(bound) return bound.name == pair[1] end)
     if pair[2] and not is_given then
       table.insert(bounds, { name = pair[1], figure = figures.named(pair[1]), number = pair[2],
         is_open = true })
@@ -160,24 +158,27 @@ local function goal_of(opts)
     cost = figures.named(opts.cost or opts.run.payload and "bytes" or "messages") }
 end
 
--- The runs under faults count if the user or the challenge has asked for faults.
+-- Whether the user has typed an option that injects faults, which a challenge may also do.
+local function names_faults(opts)
+  return lists.find(sources.options, function(name) return lists.contains(opts.typed, name) end)
+    ~= nil
+end
+
+-- The runs under faults count if the user or the challenge has asked for faults. They are a
+-- condition only if the user has named the faults, since a script cannot pass half of a challenge.
 local function weigh_faults(goal, opts, rows)
   local name = opts.challenge
+  goal.names_faults = names_faults(opts)
   for _, row in ipairs(opts.merge and rows or {}) do
     goal.needs_faults = goal.needs_faults or parts.has_faults(row)
+    goal.names_faults = goal.names_faults or shared_facts.names_faults(row)
     name = name or parts.challenge(row)
   end
   local task = challenges.tasks[name]
-  goal.names_faults, goal.shows_faults = goal.needs_faults, task ~= nil
+  goal.shows_faults = task ~= nil
   if task and task.also and not goal.needs_faults then
     goal.needs_faults, goal.doubts_faults = true, true
   end
-end
-
--- The figures that --cost and --limits name.
-local function named_figures(goal)
-  return lists.append({ goal.cost },
-    lists.map(goal.bounds, function(bound) return bound.figure end))
 end
 
 -- A measure keeps a name that one of our figures got only in a later release.
@@ -193,11 +194,10 @@ local function prefer_measures(opts, goal, has_measure)
 end
 
 local function merge(opts, goal)
-  local rows = rows_of.merge(opts)
+  local rows, had_limits = rows_of.merge(opts)
   local names = statistics.measure_names(statistics.of_rows(rows))
   prefer_measures(opts, goal, function(name) return lists.contains(names, name) end)
-  return { rows = rows, goal = goal, faults = "faults",
-    facts = lists.map(rows[1].format and rows[1].options or {}, format.clean) }
+  return { rows = rows, goal = goal, had_limits = had_limits }
 end
 
 -- Prints the warnings about settings without effect, each once.
@@ -245,7 +245,7 @@ local function run(opts, goal)
   prefer_measures(opts, goal, function(name)
     return lists.find(outcomes, function(outcome) return (outcome.measures or {})[name] end)
   end)
-  local named = named_figures(goal)
+  local named = limits.named_figures(goal)
   for i, outcome in ipairs(outcomes) do
     outcome.measures = outcome.measures or {}
     for _, figure in ipairs(named) do -- our checkers have many numbers, which count if named
@@ -259,23 +259,25 @@ local function run(opts, goal)
   end
   -- A run that fails early has no latency of its workload, only the time of its replies.
   local timed = lists.find(outcomes, function(one) return challenges.has_latency(one.figures) end)
-  local firsts, faulty_runs = {}, {}
+  local faulty_runs, firsts = {}, {}
   for i, row in ipairs(rows) do
-    parts.label(row, opts, runs[2 * i - 1], opts.seeds, { "topology", "--", table.unpack(swept) })
-    firsts[i] = { run = runs[2 * i - 1], outcome = outcomes[2 * (i - 1) * opts.seeds + 1] }
-    faulty_runs[row] = runs[2 * i]
+    local plain, faulty = runs[2 * i - 1], runs[2 * i]
+    local first = firsts[rows_of.choice_id(row)] or outcomes[2 * (i - 1) * opts.seeds + 1]
+    parts.label(row, opts, plain, opts.seeds, { "topology", "--", table.unpack(swept) })
+    row.header = { workload = first.workload, unit = (timed or outcomes[1]).figures.unit,
+      facts = shared_facts.of_run(row, plain, first),
+      faults = names_faults(opts) and table.concat(sources.describe(faulty), " and ") or nil }
+    faulty_runs[row], firsts[rows_of.choice_id(row)] = faulty, first
   end
   return { rows = rows, goal = goal, runs = faulty_runs, seeds = opts.seeds, args = args,
-    facts = shared_facts.of_runs(rows, firsts), sweeps_topology = opts.several.topology[2] ~= nil,
-    faults = table.concat(sources.describe(runs[#runs]), " and "),
-    workload = outcomes[1].workload, unit = (timed or outcomes[1]).figures.unit }
+    sweeps_topology = opts.several.topology[2] ~= nil }
 end
 
 -- Says if --cost or --limits names a measure that no run has. An event that never happened has a
 -- count, so that only gets a warning.
 local function why_unknown(rows, goal)
   local names = statistics.measure_names(statistics.of_rows(rows))
-  for i, figure in ipairs(named_figures(goal)) do
+  for i, figure in ipairs(limits.named_figures(goal)) do
     local option = i == 1 and "--cost" or "--limits"
     if figure.measure and not lists.contains(names, figure.measure) then
       local why = ("%s: no run has a figure or metric %s; %s"):format(option, figure.measure,
@@ -295,9 +297,10 @@ end
 ---@param result sim.compare.Result
 local function judge(result)
   local goal = result.goal
+  result.header = shared_facts.of_rows(result.rows)
   result.choices = labels.of_choices(result.rows)
   result.title = shared_facts.title(result)
-  result.groups = standings.rank(result.rows, goal, result.faults)
+  result.groups = standings.rank(result.rows, goal, result.header.faults or "faults")
   result.rows = limits.sorted_rows(result.rows, goal)
   if goal.picks_winner then
     limits.mark(result.rows, goal)
@@ -317,13 +320,12 @@ function compare.main(opts)
   local unknown = why_unknown(result.rows, goal)
   goal.picks_winner = (opts.challenge or opts.bounds) ~= nil and not unknown
   judge(result)
-  local is_wide = opts.wide -- the tables of a pipe have all figures in any case
   if opts.json then
     io.stdout:write(results.encode(lists.map(result.rows, output.encode)), "\n")
   elseif opts.csv then
-    io.stdout:write(csv.text(result.rows, { is_wide = is_wide }))
+    io.stdout:write(csv.text(result.rows, { is_wide = opts.wide }))
   elseif style.is_terminal then
-    io.stdout:write(screen.text(result, style, is_wide))
+    io.stdout:write(screen.text(result, style, opts.wide))
   else
     io.stdout:write(piped.text(result, style))
   end

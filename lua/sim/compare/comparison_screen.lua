@@ -55,20 +55,26 @@ local function add_table(page, compared, is_wide)
     page:paragraph(('Add --wide to see "%s"%s.'):format(missing[1], more), { color = "dim" })
   end
   add_changed_policies(page, compared.rows)
+  if compared.had_limits and not compared.goal.picks_winner then
+    page:paragraph("No limits apply, since the files do not store them. Repeat --limits or "
+      .. "--challenge to apply them.")
+  end
 end
 
--- Returns the notes that matter here, those about a winner first. A failure does not matter if a
--- limit such as reached=99% allows it.
+-- Returns the notes, those about a winner first. A failure or a warning is a mere note if a limit
+-- such as reached=99% allows it.
 ---@param compared sim.compare.Result
 ---@return sim.compare.Note[]
 local function notes_of(compared)
   local names, of_winners, others = labels.of_rows(compared.rows), {}, {}
   for _, note in ipairs(notes.of(compared, function(row) return names[row] end)) do
     local row, goal = note.row, compared.goal
-    if note.sign ~= "INVALID" or limits.why_out(row.plain, goal)
-      or limits.why_out(row.faulty, goal) then
-      table.insert(row.plain.standing == "cheapest" and of_winners or others, note)
+    local is_out = limits.why_out(row.plain, goal) or limits.why_out(row.faulty, goal)
+    if not (is_out or note.is_about_option) then
+      note.sign = "note:"
     end
+    local has_won = row.plain.standing == "cheapest" or row.faulty.standing == "cheapest"
+    table.insert(has_won and of_winners or others, note)
   end
   return lists.append(of_winners, others)
 end
@@ -100,20 +106,24 @@ local function add_details(page, compared, all, style)
 end
 
 -- Adds the gravest note, and the first note of each other kind if the screen has room for it. The
--- table already marks the other rows.
+-- table already marks the other rows. An option without effect is always mentioned, since the
+-- comparison is then not the one that the user has asked for.
 ---@param page sim.ScreenPage
 ---@param all sim.compare.Note[]
 ---@param room integer the number of rows that are left
 local function add_first_notes(page, all, room)
-  local whole, has_note = 0, false
-  for _, kind in ipairs(KINDS) do
-    local note, is_cut = lists.find(all, function(one) return one.sign == kind.sign end), false
-    local lines = note and page:lines_of(function(part)
-      is_cut = add_note(part, note, NOTE_ROWS)
-    end)
-    if lines and (not has_note or page:rows(lines) < room) then
+  local ignored = lists.find(all, function(note) return note.is_about_option end)
+  local firsts = lists.map(KINDS, function(kind)
+    return kind.sign == "!" and ignored
+      or lists.find(all, function(note) return note.sign == kind.sign end)
+  end)
+  local whole = 0
+  for i, note in ipairs(firsts) do
+    local is_cut = false
+    local lines = page:lines_of(function(part) is_cut = add_note(part, note, NOTE_ROWS) end)
+    if i == 1 or note == ignored or page:rows(lines) < room then
       lists.append(page.lines, lines)
-      whole, has_note, room = whole + (is_cut and 0 or 1), true, room - page:rows(lines)
+      whole, room = whole + (is_cut and 0 or 1), room - page:rows(lines)
     end
   end
   page:paragraph(whole < #all and "Add --wide to see all notes." or "", { color = "dim" })
@@ -126,7 +136,7 @@ end
 ---@return string
 function screen.text(compared, style, is_wide)
   local page, all = pages.new(style), notes_of(compared)
-  header.add_facts(page, compared.title, compared.facts)
+  header.add_facts(page, compared.title, compared.header.facts)
   page:rule()
   if is_wide then
     add_details(page, compared, all, style)

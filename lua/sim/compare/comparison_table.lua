@@ -21,8 +21,10 @@ local statistics = require "sim.compare.statistics"
 ---@class (exact) sim.compare.TableLine
 ---@field line sim.compare.Line
 ---@field labels string[] the cells that name the line
+---@field name string the same as one phrase, which needs no headings
 ---@field cells string[] a cell for each column
 ---@field remark string such as "cheapest" or "too slow"; empty if the line does not stand out
+---@field brief string a short form of the remark, for a narrow table
 
 ---@class (exact) sim.compare.Table
 ---@field headings string[] the headings of the cells that name a line
@@ -62,7 +64,8 @@ end
 
 -- Returns the figures that `test` shows for the workload. The share of the nodes that values reach
 -- is among them only if a run missed nodes without being INVALID, which would say so already.
--- Metrics say more than the time of a reply does.
+-- Metrics say more than the time of a reply does. So does the share of successful operations, since
+-- a node that stops answering can have quick replies.
 ---@param compared sim.compare.Result
 ---@param lines sim.compare.Line[]
 ---@return sim.compare.Figure[]
@@ -74,10 +77,13 @@ local function usual_figures(compared, lines)
   local list = { known.messages, misses_nodes and known.reached }
   local latencies = { known.median, known.max, known["all-median"] }
   local metrics = statistics.main_figures(statistics.of_rows(compared.rows))
-  if challenges.has_latency(compared) then
+  if challenges.has_latency(compared.header) then
     return lists.append(lists.append(list, latencies), metrics)
   end
-  return lists.append(lists.append(list, metrics), latencies)
+  local fails = lists.find(lines, function(line) return (limits.worst(line, known.ok) or 1) < 1 end)
+  lists.append(list, metrics)
+  lists.append(list, { fails and known.ok })
+  return lists.append(list, latencies)
 end
 
 -- Returns the columns: the cost, the figures that have limits, and then the usual figures.
@@ -86,7 +92,7 @@ end
 ---@return sim.compare.TableColumn[]
 local function columns_of(compared, lines)
   local goal, columns = compared.goal, {}
-  local latency = compared.unit and challenges.latency_name(compared) or "latency"
+  local latency = challenges.latency_name(compared.header) or "latency"
   local function column_for(figure, is_needed, extreme)
     extreme = extreme or figure.is_gain and "min" or "max"
     local column = lists.find(columns, function(other)
@@ -144,23 +150,32 @@ local function shortfall(line, bound)
   return not figure.is_gain and MISSES[figure.name] or name .. " too high"
 end
 
+-- Returns the remark on a line, and its short form.
 ---@param line sim.compare.Line
----@return string
+---@return string remark
+---@return string brief
 local function remark_of(line)
-  local remarks, failed = {}, line.failed
-  if failed then
-    table.insert(remarks, (failed.valid == "valid" and "WARNING" or failed.valid:upper())
-      .. (failed == line.side and "" or " in partitions"))
+  local failed, missed = line.failed, line.missed[1]
+  local shortfalls = lists.distinct(lists.map(line.missed, function(bound)
+    return shortfall(line, bound)
+  end))
+  if failed and (failed.valid ~= "valid" or failed.defect) then
+    local word = failed.valid == "valid" and "WARNING" or failed.valid:upper()
+    if failed == line.side and failed.valid ~= "valid" then
+      return word, word -- the figures of a wrong run mean little
+    end
+    table.insert(shortfalls, 1, failed == line.side and word or word .. " in partitions")
+    return table.concat(shortfalls, ", "), word
+  elseif missed then
+    return table.concat(shortfalls, ", "), missed.is_floor and "too low" or "over limit"
+  elseif line.standing == "cheapest" then
+    return "cheapest", "cheapest"
+  elseif line.standing == "tied" then
+    return "tied for cheapest", "tied"
+  elseif failed or line.is_fragile then
+    return "fails in partitions", "can fail"
   end
-  if failed == line.side and line.side.valid ~= "valid" then
-    return remarks[1] -- the figures of a wrong run mean little
-  elseif line.standing == "cheapest" or line.standing == "tied" then
-    return line.standing == "tied" and "tied for cheapest" or "cheapest"
-  elseif line.is_fragile and not line.missed[1] then
-    return "fails in partitions"
-  end
-  lists.append(remarks, lists.map(line.missed, function(bound) return shortfall(line, bound) end))
-  return table.concat(lists.distinct(remarks), ", ")
+  return "", ""
 end
 
 --- Returns the table of a comparison.
@@ -172,7 +187,9 @@ function comparison_table.of(compared)
   local columns = columns_of(compared, lines)
   local function section_of(group)
     return { title = group.title, lines = lists.map(group.lines, function(line)
-      return { line = line, remark = remark_of(line),
+      local remark, brief = remark_of(line)
+      return { line = line, remark = remark, brief = #brief < #remark and brief or remark,
+        name = has_choices and choices.names[line.row] or line.condition,
         labels = has_choices and choices.cells[line.row] or { line.condition },
         cells = lists.map(columns, function(column) return cell_of(line, column) end) }
     end) }

@@ -39,7 +39,7 @@ local function outcome_of(group, compared)
   local within = goal.picks_winner and goal.bounds[1] and " within the limits" or ""
   local names = group.cheapest[1] and names_of(group.cheapest, compared, " and ")
   if group.cheapest[2] then
-    return ("there is no winner, since %s have the same figures"):format(names)
+    return ("%s tie for the cheapest%s"):format(names, within)
   elseif names then
     local doubt = group.close[1]
       and ", but not clearly cheaper than " .. names_of(group.close, compared, " or ") or ""
@@ -62,25 +62,33 @@ local function best_of(group)
   return lists.find(group.lines, function(line) return not (line.failed or line.missed[1]) end)
 end
 
+---@param text string
+---@return string
+local function capitalized(text)
+  return (text:gsub("^%l", string.upper))
+end
+
 ---@param lead string
 ---@param clause string
 ---@return string
 local function sentence(lead, clause)
   if lead ~= "" then
-    return ("%s, %s."):format(lead:gsub("^%l", string.upper), clause)
+    return ("%s, %s."):format(capitalized(lead), clause)
   end
   return clause .. "."
 end
 
 -- Returns the sentences about the winners. The conditions under which no choice is good enough come
--- first, since they explain the mark.
+-- first, since they explain the mark. Those with a single winner follow, and ties come last.
 ---@param groups sim.compare.Group[]
 ---@param compared sim.compare.Result
 ---@return string[]
 local function about_winners(groups, compared)
-  local outcomes, by_clause = {}, {}
-  local lost = lists.filter(groups, function(group) return not best_of(group) end)
-  for _, group in ipairs(lists.append(lost, lists.filter(groups, best_of))) do
+  local outcomes, by_clause, lost, won, open = {}, {}, {}, {}, {}
+  for _, group in ipairs(groups) do
+    table.insert(not best_of(group) and lost or #group.cheapest == 1 and won or open, group)
+  end
+  for _, group in ipairs(lists.append(lists.append(lost, won), open)) do
     local clause, short = outcome_of(group, compared)
     lists.add(by_clause, clause, group)
     table.insert(outcomes, { clause = clause, short = short, group = group })
@@ -96,7 +104,7 @@ local function about_winners(groups, compared)
     if not are_merged or same[1] == outcome.group then
       local text = sentence(lead, follows_winner and outcome.short or outcome.clause)
       -- A name such as window=2 keeps its case.
-      table.insert(sentences, outcome.short and text or (text:gsub("^%l", string.upper)))
+      table.insert(sentences, outcome.group.cheapest[1] and text or capitalized(text))
       follows_winner = outcome.short ~= nil
     end
   end

@@ -57,6 +57,8 @@ figures.kept = {
     about = "bytes per value", heading = "bytes/value", unit = "bytes" },
   { name = "busiest", from = { "node-bytes", "busiest" }, output_key = "busiest_bytes",
     is_true = true, about = "bytes at the busiest node", heading = "busiest node", unit = "bytes" },
+  { name = "ok", from = { "ok" }, output_key = "ok_fraction", about = "successful operations",
+    unit = "share", is_gain = true, is_detail = true },
   { name = "shown", from = { "shown-fraction" }, output_key = "shown", is_true = true,
     is_gain = true, is_detail = true },
   { name = "half-median", from = { "half-ms", "0.5" }, output_key = "half_median", is_true = true,
@@ -138,9 +140,9 @@ function figures.named(name)
   if not lists.contains(measures.KEYS, key) then
     measure, key = name, "mean"
   end
-  return lists.filter(figures.all, function(figure)
+  return lists.find(figures.all, function(figure)
     return figure.name == name or figure.typed == name
-  end)[1] or figures.of_measure(measure, key)
+  end) or figures.of_measure(measure, key)
 end
 
 local BYTES = { "B", "kB", "MB", "GB", "TB", "PB" }

@@ -28,7 +28,7 @@ local limits = {}
 ---@field cost sim.compare.Figure the figure by which the rows are ranked
 ---@field picks_winner boolean? true if the user has given --limits or --challenge
 ---@field challenge string? the challenge that has set all limits
----@field names_faults boolean? true if the user or the challenge's command has named the faults
+---@field names_faults boolean? true if the user has named the faults
 ---@field needs_faults boolean whether a row's runs under faults must pass too
 ---@field shows_faults boolean? whether to print the means under faults although those runs need not
 ---   pass
@@ -40,11 +40,19 @@ local limits = {}
 ---@field sides sim.compare.Side[] the runs that give it its figures. The built-in figures come from
 ---   the first set. `reached` and custom metrics, which may occur only under faults, come from all
 
--- Returns the entry with which a row is ranked among all rows.
+--- Returns the figures that --cost and --limits name, beginning with the cost.
+---@param goal sim.compare.Goal
+---@return sim.compare.Figure[]
+function limits.named_figures(goal)
+  return lists.append({ goal.cost },
+    lists.map(goal.bounds, function(bound) return bound.figure end))
+end
+
+--- Returns the entry with which a row is ranked among all rows.
 ---@param row sim.compare.Row
 ---@param goal sim.compare.Goal
 ---@return sim.compare.Entry
-local function entry_of(row, goal)
+function limits.entry_of(row, goal)
   return { row = row, sides = { row.plain, goal.needs_faults and row.faulty or nil } }
 end
 
@@ -79,9 +87,9 @@ function limits.worst(entry, figure, extreme)
   extreme = extreme or figure.is_gain and "min" or "max"
   if entry.sides[1].is_empty and not figure.measure then
     return nil
-  elseif figure.is_gain and extreme == "min" then
+  elseif figure.name == "reached" and extreme == "min" then
     return reached(entry.sides)
-  elseif not figure.measure and extreme == "max" then
+  elseif figure.is_detail or not figure.measure and extreme == "max" then
     return entry.sides[1].worst[figure.name]
   end
   local values = lists.map(sides_of(entry, figure), function(side)
@@ -141,7 +149,7 @@ end
 ---@param goal sim.compare.Goal
 ---@return sim.compare.Row[]
 function limits.sorted_rows(rows, goal)
-  local entries = lists.map(rows, function(row) return entry_of(row, goal) end)
+  local entries = lists.map(rows, function(row) return limits.entry_of(row, goal) end)
   limits.sort(entries, goal.cost)
   return lists.map(entries, function(entry) return entry.row end)
 end
@@ -216,7 +224,7 @@ end
 ---@return string?
 local function missed(row, goal)
   local failed = { over = {}, under = {} }
-  for _, bound in ipairs(limits.missed_bounds(entry_of(row, goal), goal.bounds)) do
+  for _, bound in ipairs(limits.missed_bounds(limits.entry_of(row, goal), goal.bounds)) do
     table.insert(failed[bound.is_floor and "under" or "over"], bound.name)
   end
   local texts = lists.map({ "over", "under" }, function(direction)
@@ -256,7 +264,8 @@ function limits.overlaps(entry, best, cost)
   return more.mean * (cost.is_gain and -1 or 1) <= more.ci95
 end
 
---- Whether two entries have the same figures, as they do if an option or a parameter had no effect.
+--- Whether two entries have the same cost, traffic and latencies, as they do if an option or a
+--- parameter had no effect. Their metrics and their successful operations may still differ.
 ---@param a sim.compare.Entry
 ---@param b sim.compare.Entry
 ---@param cost sim.compare.Figure
@@ -264,7 +273,7 @@ end
 function limits.are_same(a, b, cost)
   for i, side in ipairs(a.sides) do
     for _, figure in ipairs(figures.kept) do
-      if side.worst[figure.name] ~= b.sides[i].worst[figure.name] then
+      if figure.name ~= "ok" and side.worst[figure.name] ~= b.sides[i].worst[figure.name] then
         return false
       end
     end
@@ -287,18 +296,20 @@ function limits.mark(rows, goal)
   local best
   for _, row in ipairs(rows) do
     row.limits = judge(row, goal)
-    if row.limits == "within" and row.unmixed ~= row.script then
-      if not best then
-        best, row.limits = row, "best"
-      elseif limits.overlaps(entry_of(row, goal), entry_of(best, goal), goal.cost) then
-        lists.add(best, "overlaps", { script = row.script, topology = row.topology })
+    local entry = limits.entry_of(row, goal)
+    local competes = row.limits == "within" and row.unmixed ~= row.script
+    if competes and not best then
+      best, row.limits = entry, "best"
+    elseif competes then
+      if limits.overlaps(entry, best, goal.cost) then
+        lists.add(best.row, "overlaps", { script = row.script, topology = row.topology })
       end
-      if row ~= best and limits.are_same(entry_of(row, goal), entry_of(best, goal), goal.cost) then
-        row.is_tied, best.is_tied = true, true
+      if limits.are_same(entry, best, goal.cost) then
+        row.is_tied, best.row.is_tied = true, true
       end
     end
   end
-  return best
+  return best and best.row
 end
 
 --- Whether some row is valid and within the limits. Returns "unknown" if none is, but a row whose

@@ -11,6 +11,8 @@ local verdicts = require "sim.show.verdict"
 ---@field sign "INVALID"|"unknown"|"!"|"note:" the word that begins the note in a pipe
 ---@field text string
 ---@field row sim.compare.Row
+---@field is_about_option boolean? true if it says that an option had no effect; other notes are
+---   about the verdict of the row's runs
 
 local notes = {
   SHOWN = 12, -- the most notes that are printed
@@ -62,8 +64,8 @@ function notes.of(compared, name_of)
     add(row, "unknown", why_unknown(row.plain, "") or why_unknown(row.faulty, "under faults, "))
     add(row, "note:", row.faulty.valid == "valid" and idle_faults(row.faulty))
     if row.unused_topology then
-      table.insert(all,
-        { row = row, sign = "!", text = row.script .. " " .. row.unused_topology })
+      table.insert(all, { row = row, sign = "!", is_about_option = true,
+        text = row.script .. " " .. row.unused_topology })
     end
   end
   return all

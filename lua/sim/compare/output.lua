@@ -125,6 +125,9 @@ output.schema = schema.object({
   [verdicts.KEY] = verdicts.schema, ["fault_" .. verdicts.KEY] = verdicts.schema,
   by_seed = paired.schema, fault_by_seed = paired.schema,
   setting = SETTING, choice = schema.text, condition = SETTING,
+  header = schema.object({ facts = schema.list(schema.text) },
+    { workload = schema.text, unit = schema.text, faults = schema.text }, schema.any),
+  ok_fraction = schema.number, fault_ok_fraction = schema.number,
 }, schema.any)
 
 return output

@@ -27,7 +27,7 @@ local function challenge_of(line, compared)
   local run = compared.runs[line.row]
   local is_plain = line.side == line.row.plain and (run.loss or 0) == 0
     and not (run.network or run.mix) and compared.goal.cost.name == "messages"
-  return is_plain and challenges.find(compared.workload, run) or nil
+  return is_plain and challenges.find(compared.header.workload, run) or nil
 end
 
 -- Returns the limits of --limits or --challenge, which the page draws as lines.
@@ -78,7 +78,7 @@ local function plot_of(section, compared)
   local drawn = goal.picks_winner and limits_of(goal) or challenge.limits or {}
   local title = section.title == "" and cost.about .. " against latency" or section.title
   return { title = title:gsub("^%l", string.upper),
-    unit = compared.unit, limits = json.array(drawn), published = challenge.published,
+    unit = compared.header.unit, limits = json.array(drawn), published = challenge.published,
     hasChoices = has_choices,
     axis = not (drawn[1] and (drawn[1].median or drawn[1].most)) and "all" or nil,
     cost = { name = cost.measure and cost.about or cost.name, about = cost.about, unit = cost.unit,
@@ -157,10 +157,11 @@ function page.render(compared, bins)
   local shown = comparison_table.of(compared)
   local plots = lists.map(shown.sections, function(section) return plot_of(section, compared) end)
   local mark, sentences = conclusion.winners(compared)
-  local facts = { compared.workload, compared.title.program:match(".+") }
+  local facts = { compared.header.workload, compared.title.program:match(".+") }
+  lists.append(facts, compared.header.facts)
   plots[1].study = study_of(compared, bins)
   plots[1].summary = { mark = mark, sentences = sentences, table = table_of(shown),
-    facts = lists.append(lists.append(facts, compared.facts), { compared.title.remark }) }
+    facts = lists.append(facts, { compared.title.remark }) }
   return pages.render(bins[2] and "A comparison" or bins[1]:match("[^/]*$"),
     { "heading", "frontier", "curves" }, plots)
 end

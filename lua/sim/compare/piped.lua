@@ -259,7 +259,7 @@ end
 ---@return string
 local function titled(title, lines, list, style)
   local filled = lists.filter(list, function(column)
-    return lists.filter(lines, function(line) return column.text(line) ~= "-" end)[1]
+    return lists.find(lines, function(line) return column.text(line) ~= "-" end)
   end)
   local names = { piped.text_column("", "name") }
   names[2] = lines[1] and lines[1].group and piped.text_column("group", "group")
@@ -290,10 +290,10 @@ end
 ---@return string
 local function measure_table(main, rows, names, style)
   local name, list = main.measure --[[@as string]], {}
-  local is_single = main.key == "count" or not lists.filter(statistics.of_rows(rows), function(side)
+  local is_single = main.key == "count" or not lists.find(statistics.of_rows(rows), function(side)
     local count = statistics.measure(side, name, "count")
     return count and count.max > 1
-  end)[1]
+  end)
   for _, side in ipairs(SIDES) do
     local own = { column_of(main, style), { heading = "worst", is_number = true,
       text = function(line)
@@ -303,9 +303,9 @@ local function measure_table(main, rows, names, style)
     for _, key in ipairs(is_single and {} or { "p99", "count" }) do
       own[#own + 1] = column_of(figures.of_measure(name, key), style)
     end
-    local is_there = lists.filter(rows, function(row)
+    local is_there = lists.find(rows, function(row)
       return statistics.get(row[side.key].stats, main)
-    end)[1]
+    end)
     for i, column in ipairs(is_there and own or {}) do
       list[#list + 1] = { is_number = true,
         heading = (side.title == "" and "" or i == 1 and "under faults: " or "faults: ")

@@ -44,6 +44,8 @@ local verdicts = require "sim.show.verdict"
 ---@field overlaps {script: string, topology: string}[]? in the best row, the other rows within the
 ---   limits that are not clearly more expensive
 ---@field is_tied true? set in the best row and in rows with the same figures, if there are any
+---@field header sim.compare.Header? files from releases up to 0.16.0 lack it
+---@field options string[]? the options of the runs, which sim.store.parts sets
 ---@field format integer? the version of the file format for --merge, which sim.store.parts sets
 
 local rows = {}
@@ -177,9 +179,9 @@ end
 ---@param all sim.compare.Row[]
 ---@return table?
 function rows.unmixed(row, all)
-  return row.unmixed and lists.filter(all, function(other)
+  return row.unmixed and lists.find(all, function(other)
     return other ~= row and other.script == row.unmixed and other.topology == row.topology
-  end)[1]
+  end)
 end
 
 --- Returns a copy of a list, sorted by name. Numbers sort by value, so window=2 comes before
@@ -216,6 +218,7 @@ end
 --- the scripts among them.
 ---@param line sim.CommandLine
 ---@return table[]
+---@return boolean had_limits # whether the files were judged by limits, which they do not store
 function rows.merge(line)
   local list = parts.read(line, "compare", output.schema)
   parts.check_options(list)
@@ -244,7 +247,7 @@ function rows.merge(line)
         .. "%s, and %s on %s"):format(first.script, first.topology, row.script, row.topology)))
     end
   end
-  return merged
+  return merged, lists.find(list, function(part) return part.data.limits end) ~= nil
 end
 
 return rows

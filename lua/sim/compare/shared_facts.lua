@@ -1,26 +1,58 @@
 --- Finds what all rows of a comparison have in common, for its header.
 
+local challenges = require "sim.options.challenges"
 local format = require "sim.base.format"
 local header = require "sim.show.header"
 local lists = require "sim.base.lists"
-local rows_of = require "sim.compare.rows"
+local parts = require "sim.store.parts"
+
+--- What the screen says about a row's runs besides their figures. Files for --merge store it.
+---@class (exact) sim.compare.Header
+---@field workload string?
+---@field unit string? what the latencies measure, such as "stable everywhere"
+---@field facts string[] the conditions without faults, worded as in the header of `test`
+---@field faults string? a description of the faults, if the user has named them
 
 local shared_facts = {}
 
---- Returns the conditions that all rows share, worded as in the header of `test`. The graph of a
---- choice comes from its first row, since heavy loss can drive the messages off that graph.
----@param rows sim.compare.Row[]
----@param firsts {run: sim.Description, outcome: table}[] the first run of each row, without faults
+--- Returns the conditions of a row's run. The header of `test` has the duration in one fact with
+--- the rate, so rows with different rates get the duration as a further fact.
+---@param row sim.compare.Row
+---@param run sim.Description
+---@param outcome table the summary of the first run of the row's choice. It supplies the graph,
+---   since heavy loss can drive the messages of a later row off that graph
 ---@return string[]
-function shared_facts.of_runs(rows, firsts)
-  local shared, spreads = nil, {}
-  for i, first in ipairs(firsts) do
-    local choice = rows_of.choice_id(rows[i])
-    spreads[choice] = spreads[choice] or first.outcome.figures.spread
-    local facts = header.facts(first.run, first.outcome.workload, spreads[choice])
-    shared = lists.filter(shared or facts, function(fact) return lists.contains(facts, fact) end)
+function shared_facts.of_run(row, run, outcome)
+  return lists.append(header.facts(run, outcome.workload, outcome.figures.spread),
+    { row.condition["--rate"] and ("runs of %g s"):format(run.time_limit) })
+end
+
+--- Whether the user has named the faults of a row from --merge. Files of releases up to 0.16.0 have
+--- only the options, among which a challenge may have put its own faults.
+---@param row sim.compare.Row
+---@return boolean
+function shared_facts.names_faults(row)
+  if row.header then
+    return row.header.faults ~= nil
   end
-  return shared or {}
+  local task = challenges.tasks[parts.challenge(row)]
+  return parts.has_faults(row) and not (task and challenges.describe(task).given.nemesis)
+end
+
+--- Returns what all rows share. If a row is from a release up to 0.16.0, the facts are its options.
+---@param rows sim.compare.Row[]
+---@return sim.compare.Header
+function shared_facts.of_rows(rows)
+  local headers = lists.map(rows, function(row) return row.header end)
+  if #headers < #rows then
+    return { facts = lists.map(rows[1].format and rows[1].options or {}, format.clean) }
+  end
+  local first = headers[1]
+  local facts = lists.filter(first.facts, function(fact)
+    return not lists.find(rows, function(row) return not lists.contains(row.header.facts, fact) end)
+  end)
+  return { workload = first.workload and format.clean(first.workload), unit = first.unit,
+    faults = first.faults, facts = lists.map(facts, format.clean) }
 end
 
 --- Returns the first line of the header.
@@ -32,14 +64,14 @@ function shared_facts.title(compared)
   if not run then
     local stats = compared.rows[1].plain.stats
     local seeds = stats and format.count(stats.seeds, "seed") or "all seeds"
-    return { workload = "merged", program = words[1] or "",
+    return { workload = compared.header.workload or "merged", program = words[1] or "",
       remark = stats and stats.seeds == 1 and seeds or "worst of " .. seeds }
   end
   local remark = ("seed %d"):format(run.seed)
   if compared.seeds > 1 then
     remark = ("worst of seeds %d to %d"):format(run.seed, run.seed + compared.seeds - 1)
   end
-  return { workload = compared.workload, remark = remark,
+  return { workload = compared.header.workload, remark = remark,
     program = table.concat(lists.append(words, compared.args), " ") }
 end
 

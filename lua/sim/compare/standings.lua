@@ -1,17 +1,19 @@
 --- Groups the rows of compare by their condition, and finds the winner of each group.
 ---
 --- A fault that the user has named is a condition, so each row then appears twice: with its figures
---- without the fault, and with those under it. The partitions that compare adds by default only
---- check that a row stays valid.
+--- without the fault, and with those under it. The partitions that compare adds by default, and
+--- those of a challenge, only check that a row stays valid.
 
+local figures = require "sim.compare.figures"
 local labels = require "sim.compare.labels"
 local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
 local rows_of = require "sim.compare.rows"
 local sorted = require "hearsay.sorted"
 
---- "cheapest" is the winner of a condition, and "tied" shares its figures with another cheapest
---- choice. "within" meets the limits, "missed" does not, and "failed" has a failure or a warning.
+--- "cheapest" is the winner of a condition, and "tied" has the cost and the latencies of another
+--- cheapest choice. "within" meets the limits, "missed" does not, and "failed" has a failure or a
+--- warning.
 ---@alias sim.compare.Standing "cheapest"|"tied"|"within"|"missed"|"failed"
 
 ---@class sim.compare.Line: sim.compare.Entry one choice under one condition
@@ -27,7 +29,6 @@ local sorted = require "hearsay.sorted"
 ---@field lines sim.compare.Line[] the cheapest first
 ---@field cheapest sim.compare.Line[] the winner, or the lines that tie. A single choice never wins
 ---@field close sim.compare.Line[] the lines that are not clearly more expensive than the winner
----@field is_faulty boolean true for the runs under the faults that the user has named
 
 local standings = {}
 
@@ -37,10 +38,10 @@ local standings = {}
 ---@param goal sim.compare.Goal
 ---@return sim.compare.Bound[]
 local function missed_by(line, goal)
-  local both = { row = line.row, sides = { line.row.plain, line.row.faulty } }
+  local both = limits.entry_of(line.row, goal)
   return limits.missed_bounds(line, lists.filter(goal.bounds, function(bound)
-    local is_elsewhere = bound.figure.measure and goal.needs_faults
-      and not limits.worst(line, bound.figure) and limits.worst(both, bound.figure)
+    local is_elsewhere = bound.figure.measure and not limits.worst(line, bound.figure)
+      and limits.worst(both, bound.figure)
     return goal.picks_winner and not is_elsewhere
   end))
 end
@@ -61,9 +62,23 @@ local function line_of(row, side, title, goal)
     else
       line.is_fragile = row.faulty.valid == "INVALID" and not goal.shows_faults
     end
+  elseif not goal.names_faults and goal.picks_winner and not line.missed[1]
+    and limits.missed_bounds(limits.entry_of(row, goal), goal.bounds)[1] then
+    line.failed = row.faulty -- under a challenge's faults, it misses nodes or a limit on a metric
   end
   line.standing = line.failed and "failed" or line.missed[1] and "missed" or "within"
   return line
+end
+
+-- Whether two lines are equal in all figures by which they are ranked.
+---@param a sim.compare.Line
+---@param b sim.compare.Line
+---@param cost sim.compare.Figure
+---@return boolean
+local function are_tied(a, b, cost)
+  return not lists.find({ cost, figures.by_name.median, figures.by_name.max }, function(figure)
+    return limits.worst(a, figure) ~= limits.worst(b, figure)
+  end)
 end
 
 -- Sorts the lines of a group, and marks its winner.
@@ -74,8 +89,8 @@ local function rank(group, cost)
   local within = lists.filter(group.lines[2] and group.lines or {}, function(line)
     return line.standing == "within" and limits.worst(line, cost)
   end)
-  for i, line in ipairs(within) do
-    if i == 1 or limits.are_same(line, within[1], cost) then
+  for _, line in ipairs(within) do
+    if are_tied(line, within[1], cost) then
       table.insert(group.cheapest, line)
     elseif limits.overlaps(line, within[1], cost) then
       table.insert(group.close, line)
@@ -114,7 +129,7 @@ function standings.rank(rows, goal, faults)
   for _, same in ipairs(by_condition(rows)) do
     for _, side in ipairs(sides) do
       local title = labels.of_condition(same[1].condition, side.faults)
-      local group = { title = title, is_faulty = side.key == "faulty", cheapest = {}, close = {},
+      local group = { title = title, cheapest = {}, close = {},
         lines = lists.map(same, function(row) return line_of(row, row[side.key], title, goal) end) }
       rank(group, goal.cost)
       for _, line in ipairs(group.lines) do

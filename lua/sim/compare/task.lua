@@ -1,6 +1,7 @@
 --- Defines what a worker thread does with each run of `compare`: it reduces the run to the plain
 --- data that a row of the table needs.
 
+local account_figures = require "sim.show.account.figures"
 local challenges = require "sim.options.challenges"
 local decide = require "sim.verdict.decide"
 local doubts = require "sim.grade.doubts"
@@ -72,6 +73,7 @@ return {
     if task and decision.valid == true then
       figures.defect = figures.defect or few_served(run, task)
     end
+    figures.ok = account_figures.successes(run).value
     local is_ours = not extension.is_file(run.workload)
     return {
       seed = run.opts.seed, has_started = run.workers[1] ~= nil,

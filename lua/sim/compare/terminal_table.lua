@@ -1,14 +1,15 @@
 --- Fits the table of a comparison (sim.compare.comparison_table) into a terminal.
 ---
---- The cost and the figures with limits get their room first. The other figures get what the names
---- and the remarks leave. A name or a remark that does not fit beside the figures has a line of its
---- own.
+--- A line should have its name, the cost, the figures with limits and its remark side by side. If
+--- they do not fit, the headings get more rows, then the remarks get their short forms, and then
+--- long names move to rows of their own. The other figures get the room that is left.
 
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
 
+---@alias sim.compare.Candidate {name: string, limit: string?, is_needed: boolean} a column to fit
+
 ---@class (exact) sim.compare.FittedColumn
----@field place integer the column's index in the table
 ---@field heading string[] the lines of its heading
 ---@field width integer its width, with the gap before it
 
@@ -48,6 +49,12 @@ local function heading_lines(name, rows, width)
   return #lines <= rows and lines or heading_lines(name, rows, width + 1)
 end
 
+---@param shown sim.compare.Table
+---@return string # the spaces that set a line off from the title of its section
+local function indent_of(shown)
+  return shown.sections[1].title == "" and "" or (" "):rep(GAP)
+end
+
 -- Returns the name of each line, with its labels aligned, and the heading of those names.
 ---@param shown sim.compare.Table
 ---@param lines sim.compare.TableLine[]
@@ -66,7 +73,7 @@ local function names_of(shown, lines)
     end
     return table.concat(padded, (" "):rep(GAP))
   end
-  local indent = shown.sections[1].title == "" and "" or "  "
+  local indent = indent_of(shown)
   for _, line in ipairs(lines) do
     names[line] = indent .. joined(line.labels)
   end
@@ -83,57 +90,108 @@ local function total_width(columns)
   return total
 end
 
--- Returns the columns that fit if their headings have at most `rows` lines. The needed columns may
--- take `room.needed`. Further columns follow while all of them stay within `room.spare`.
----@param shown sim.compare.Table
+-- Returns the first columns, as many as fit into `room` with headings of at most `rows` lines. The
+-- cost is always among them.
+---@param columns sim.compare.Candidate[]
 ---@param lines sim.compare.TableLine[]
 ---@param rows integer
----@param room {needed: integer, spare: integer}
+---@param room integer
 ---@return sim.compare.FittedColumn[]
-local function fitting_columns(shown, lines, rows, room)
+local function fitting_columns(columns, lines, rows, room)
   local fitted = {}
-  for place, column in ipairs(shown.columns) do
+  for place, column in ipairs(columns) do
     local width = widest(lists.append({ column.limit },
       lists.map(lines, function(line) return line.cells[place] end)))
-    local heading = heading_lines(format.cut(column.name, room.needed - GAP), rows, width)
+    local heading = heading_lines(column.name, rows, width)
     width = math.max(width, widest(heading)) + GAP
-    local available = column.is_needed and room.needed or room.spare
-    if place > 1 and total_width(fitted) + width > available then
+    if place > 1 and total_width(fitted) + width > room then
       break
     end
-    fitted[place] = { place = place, heading = heading, width = width }
+    fitted[place] = { heading = heading, width = width }
   end
   return fitted
 end
 
----@param column sim.compare.TableColumn
+---@param column {is_needed: boolean}
 ---@param place integer
 ---@return boolean
 local function is_important(column, place)
   return column.is_needed or place <= MIN_COLUMNS
 end
 
--- Returns the columns to show. To make room for an important column, the headings get more lines,
--- and if that is not enough, long remarks move to lines of their own.
----@param shown sim.compare.Table
+-- Returns the columns that fit into `room`. Their headings get more lines only if that makes room
+-- for an important column.
+---@param columns sim.compare.Candidate[]
+---@param lines sim.compare.TableLine[]
+---@param room integer
+---@return sim.compare.FittedColumn[]
+local function best_columns(columns, lines, room)
+  local best = fitting_columns(columns, lines, 2, room)
+  for rows = 3, MAX_HEADING_ROWS do
+    local fitted = fitting_columns(columns, lines, rows, room)
+    if total_width(best) > room or #fitted > #best and is_important(columns[#best + 1], #best + 1)
+    then
+      best = fitted
+    end
+  end
+  return best
+end
+
+-- Returns the columns to show, and the width that is left for the names. It takes the first layout
+-- that has room for all needed columns.
+---@param columns sim.compare.Candidate[]
 ---@param lines sim.compare.TableLine[]
 ---@param width integer
 ---@param name_width integer
 ---@return sim.compare.FittedColumn[]
-local function columns_to_show(shown, lines, width, name_width)
-  local remark_width = widest(lists.map(lines, function(line) return line.remark end))
-  local best = {}
-  for _, reserved in ipairs({ remark_width, math.min(remark_width, #"cheapest") }) do
-    local room = { needed = width - math.min(name_width, MIN_NAME),
-      spare = width - name_width - (reserved > 0 and GAP + reserved or 0) }
-    for rows = 2, MAX_HEADING_ROWS do
-      local fitted = fitting_columns(shown, lines, rows, room)
-      if #fitted > #best and is_important(shown.columns[#best + 1], #best + 1) then
-        best = fitted
-      end
+---@return integer
+local function layout_of(columns, lines, width, name_width)
+  local function room_for(key)
+    local remark = widest(lists.map(lines, function(line) return line[key] end))
+    return remark > 0 and GAP + remark or 0
+  end
+  local full, brief, short = room_for("remark"), room_for("brief"), math.min(name_width, MIN_NAME)
+  local needed = lists.filter(columns, function(column) return column.is_needed end)
+  local important = table.move(columns, 1, math.max(#needed, MIN_COLUMNS), 1, {})
+  local fitted, left
+  for _, layout in ipairs({
+    { columns = columns, name = name_width, remark = full },
+    { columns = needed, name = name_width, remark = brief },
+    { columns = important, name = short, remark = full },
+    { columns = needed, name = short, remark = brief },
+    { columns = needed, name = short, remark = 0 },
+  }) do
+    fitted = best_columns(layout.columns, lines, width - layout.name - layout.remark)
+    left = width - total_width(fitted) - layout.remark
+    if #fitted >= #needed and left >= layout.name then
+      break
     end
   end
-  return best
+  return fitted, math.min(name_width, left)
+end
+
+-- Adds a row of text, and the longest form of a line's remark that fits beside it. If no form fits,
+-- the remark gets a row of its own.
+---@param page sim.ScreenPage
+---@param text string
+---@param color string?
+---@param line sim.compare.TableLine?
+local function add_remarked(page, text, color, line)
+  if not line or line.remark == "" then
+    page:line(page:paint(color, (text:gsub(" +$", ""))))
+    return
+  end
+  local remark_color = REMARK_COLORS[line.line.standing]
+  local remark = lists.find({ line.remark, line.brief }, function(form)
+    return format.columns(text .. form) + GAP <= page.room
+  end)
+  if remark then
+    page:line(text .. (" "):rep(GAP) .. page:paint(remark_color, remark))
+  else
+    local indent = math.max(GAP, page.room - format.columns(line.remark))
+    page:line(text)
+    page:paragraph(line.remark, { lead = (" "):rep(indent), indent = indent, color = remark_color })
+  end
 end
 
 --- Adds the table to a page. Returns the names of the important columns and the metrics for which
@@ -149,41 +207,45 @@ function terminal_table.add(page, shown)
   local names, heading = names_of(shown, lines)
   local name_width = widest(lists.append({ heading, shown.limit_label },
     lists.map(lines, function(line) return names[line] end)))
-  local columns = columns_to_show(shown, lines, page.room, name_width)
-  name_width = math.min(name_width, page.room - total_width(columns))
+  local candidates = lists.map(shown.columns, function(column)
+    return { name = format.cut(column.name, page.room - MIN_NAME - GAP), limit = column.limit,
+      is_needed = column.is_needed }
+  end)
+  local columns, name_room = layout_of(candidates, lines, page.room, name_width)
+  if name_room < name_width then -- the labels cannot stand below their headings
+    heading = ""
+    for _, line in ipairs(lines) do
+      names[line] = indent_of(shown) .. line.name
+    end
+  end
 
   local function add_line(name, cell_of, color, line)
-    if format.columns(name) > name_width then
-      page:paragraph(name, { color = color, indent = GAP })
+    if format.columns(name) > name_room then
+      local lead = name:match("^ *")
+      page:paragraph(name:sub(#lead + 1), { lead = lead, color = color, indent = #lead + GAP })
       name = ""
     end
-    local text = format.pad(name, name_width) .. table.concat(lists.map(columns, function(column)
-      return format.pad_left(cell_of(column) or "", column.width)
-    end))
-    local remark, gap = line and line.remark or "", (" "):rep(GAP)
-    local remark_color = line and REMARK_COLORS[line.line.standing]
-    if remark ~= "" and format.columns(text .. gap .. remark) <= page.room then
-      page:line(page:paint(color, text) .. gap .. page:paint(remark_color, remark))
-    else
-      page:line(page:paint(color, (text:gsub(" +$", ""))))
-      local indent = math.max(GAP, page.room - format.columns(remark))
-      page:paragraph(remark, { lead = (" "):rep(indent), indent = indent, color = remark_color })
+    local text = format.pad(name, name_room)
+    for place, column in ipairs(columns) do
+      text = text .. format.pad_left(cell_of(place) or "", column.width)
     end
+    add_remarked(page, text, color, line)
   end
 
   local rows = math.max(table.unpack(lists.map(columns, function(one) return #one.heading end)))
   for row = 1, rows do
-    add_line(row == rows and heading or "", function(column)
-      return column.heading[#column.heading - rows + row]
+    add_line(row == rows and heading or "", function(place)
+      local words = columns[place].heading
+      return words[#words - rows + row]
     end, "bold")
   end
   if shown.limit_label then
-    add_line(shown.limit_label, function(one) return shown.columns[one.place].limit end, "dim")
+    add_line(shown.limit_label, function(place) return shown.columns[place].limit end, "dim")
   end
   for _, section in ipairs(shown.sections) do
     page:paragraph(section.title, { color = "bold", indent = 2 * GAP })
     for _, line in ipairs(section.lines) do
-      add_line(names[line], function(column) return line.cells[column.place] end, nil, line)
+      add_line(names[line], function(place) return line.cells[place] end, nil, line)
     end
   end
   local missing = {}

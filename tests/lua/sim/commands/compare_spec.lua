@@ -27,7 +27,7 @@ local function compare(rows, bounds, names_faults)
   local goal = { cost = figures.named("messages"), bounds = bounds and limits.kind(bounds) or {},
     picks_winner = bounds ~= nil, names_faults = names_faults, needs_faults = names_faults }
   return { rows = rows, goal = goal, valid = true, choices = labels.of_choices(rows),
-    groups = standings.rank(rows, goal, "kill:n0@1-2") }
+    header = { facts = {} }, groups = standings.rank(rows, goal, "kill:n0@1-2") }
 end
 
 local function verdict(...)
@@ -132,6 +132,24 @@ describe("the winner", function()
       { row_of("a.lua", 1, 9, { fault_valid = "INVALID" }), row_of("b.lua", 2, 9) }, "max=100"))
   end)
 
+  it("is named before a tie, which needs only the same cost and latencies", function()
+    local rows = { row_of("k=1", 1, 9, { spread = { graph = "grid", hops = 2 } }),
+      row_of("k=2", 1, 9, { spread = { graph = "grid", hops = 3 }, fault_most = 900 }) }
+    assert.equal("VALID With kill:n0@1-2, k=1 is the cheapest within the limits. Without faults, "
+      .. "k=1 and k=2 tie for the cheapest within the limits.", verdict(rows, "max=100", true))
+  end)
+
+  it("must reach enough nodes under the partitions of a challenge", function()
+    local function reaching(script, messages, share)
+      return row_of(script, messages, 9, { spread = { graph = "grid", reached = 1 },
+        fault_spread = { graph = "grid", reached = share } })
+    end
+    local rows = { reaching("a.lua", 1, 0.5), reaching("b.lua", 2, 1) }
+    local goal = compare(rows, "reached=90%").goal
+    goal.needs_faults = true
+    assert.equal("b.lua", standings.rank(rows, goal, "")[1].cheapest[1].row.script)
+  end)
+
   it("does not exist if there is only one choice", function()
     local rows = { lossy("k=1", 0, 1, 9), lossy("k=1", 5, 2, 900) }
     assert.equal("DOUBT It is valid and within the limits only without loss.",
@@ -150,10 +168,27 @@ it("the table fits any terminal, and keeps every name, remark and important figu
     for _, line in ipairs(page.lines) do
       assert(#line < width, line)
     end
-    for _, text in ipairs({ long, "1234.5", "123,456 ms", "100 ms", "WARNING", "cheapest",
-      "too slow, too many messages" }) do
+    for _, text in ipairs({ long, "1234.5", "123,456 ms", "100 ms", "WARNING", "cheapest" }) do
       assert.matches(text, page:text(), 1, true)
     end
+    assert(page:text():find("too slow, too many messages") or page:text():find("ms  over limit"))
     assert.equal(page:text():find("median") == nil, missing[1] == "median latency")
   end
+end)
+
+it("a remark stays beside its figures in 80 columns, however long the names are", function()
+  for length = 1, 70 do
+    local page = pages.new({ width = 80 })
+    terminal_table.add(page, comparison_table.of(compare({ row_of(("a"):rep(length), 30, 900),
+      row_of("b", 2, 9), row_of("c", 2, 9) }, "max=100,messages=20")))
+    local text = page:text()
+    assert(text:find("ms  too slow, too many messages\n") or text:find("ms  over limit\n"), text)
+    assert.matches("\n b  [^\n]* ms  tied", text)
+  end
+end)
+
+it("rows that differ only in their successful operations still tie in a pipe", function()
+  local rows = { row_of("a.lua", 1, 9, { ok_fraction = 1 }),
+    row_of("b.lua", 1, 9, { ok_fraction = 0.5 }) }
+  assert.is_true(limits.mark(rows, compare(rows, "max=100").goal).is_tied)
 end)
