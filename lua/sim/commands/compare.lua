@@ -153,7 +153,7 @@ local function goal_of(opts)
         is_open = true })
     end
   end
-  return { bounds = bounds, needs_faults = plan.has_own_faults(opts.run),
+  return { bounds = bounds, needs_faults = sources.is_given(opts.run),
     challenge = not opts.bounds and opts.challenge or nil,
     cost = figures.named(opts.cost or opts.run.payload and "bytes" or "messages") }
 end

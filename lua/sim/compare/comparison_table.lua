@@ -7,6 +7,7 @@ local figures = require "sim.compare.figures"
 local format = require "sim.base.format"
 local limits = require "sim.compare.limits"
 local lists = require "sim.base.lists"
+local rows_of = require "sim.compare.rows"
 local shown = require "sim.show.spread"
 local standings = require "sim.compare.standings"
 local statistics = require "sim.compare.statistics"
@@ -117,21 +118,15 @@ local function columns_of(compared, lines)
   return columns
 end
 
--- Whether a figure is the time to all nodes, and some value never got there.
----@param line sim.compare.Line
----@param figure sim.compare.Figure
----@return boolean
-local function is_never(line, figure)
-  return (figure.name == "all" or figure.name == "all-median") and line.side.worst.hops ~= nil
-    and not (line.side.is_empty or line.side.worst[figure.name])
-end
-
 ---@param line sim.compare.Line
 ---@param column sim.compare.TableColumn
 ---@return string
 local function cell_of(line, column)
   local value = limits.worst(line, column.figure, column.extreme)
-  return value and text_of(column.figure, value) or is_never(line, column.figure) and "never" or "-"
+  if value then
+    return text_of(column.figure, value)
+  end
+  return rows_of.is_never(line.side, column.figure.name) and "never" or "-"
 end
 
 -- Says how a line misses a limit.
@@ -140,7 +135,7 @@ end
 ---@return string
 local function shortfall(line, bound)
   local figure, name = bound.figure, format.clean(bound.name)
-  if is_never(line, figure) then
+  if rows_of.is_never(line.side, figure.name) then
     return MISSES.reached
   elseif not limits.worst(line, figure) then
     return name .. " not measured"

@@ -156,9 +156,8 @@ end
 local function delivery_columns(side)
   local function of(heading, name, show)
     return { heading = heading, is_number = true, text = function(row)
-      local worst = row[side].is_empty and {} or row[side].worst
-      local is_never = worst.hops and (name == "all" or name == "all-median")
-      return worst[name] and show(worst[name]) or is_never and "never" or "?"
+      local worst = not row[side].is_empty and row[side].worst[name]
+      return worst and show(worst) or rows_of.is_never(row[side], name) and "never" or "?"
     end }
   end
   return {
@@ -403,6 +402,12 @@ end
 
 -- The whole text ----------------------------------------------------------------------------------
 
+---@param text string
+---@return string[]
+local function split_lines(text)
+  return lists.matches(text, "([^\n]*)\n")
+end
+
 -- Says which row is the cheapest of all within the limits.
 ---@param compared sim.compare.Result
 ---@return string sentence
@@ -446,12 +451,12 @@ function piped.text(compared, style)
   local all = notes.of(compared, function(row)
     return ("%s on %s"):format(row.script, rows_of.topology(row))
   end)
-  page:add(lists.matches(main .. delivery .. (all[1] and "\n" or ""), "([^\n]*)\n"))
+  page:add(split_lines(main .. delivery .. (all[1] and "\n" or "")))
   for i = 1, math.min(#all, notes.SHOWN) do
     page:paragraph(all[i].sign .. " " .. all[i].text, { indent = 2 })
   end
   page:paragraph(notes.further(all))
-  page:add(lists.matches(mean_tables(rows, style, compared.goal), "([^\n]*)\n"))
+  page:add(split_lines(mean_tables(rows, style, compared.goal)))
   if compared.goal.picks_winner then
     local sentence, doubt = conclusion(compared)
     page:line()
@@ -472,9 +477,9 @@ function piped.further_tables(compared, style)
     return { name = names[row], plain = row.plain, faulty = row.faulty }
   end)
   local name = { piped.text_column("", "name") }
-  return lists.matches(render(lines, name, FIGURES, style, WIDE)
+  return split_lines(render(lines, name, FIGURES, style, WIDE)
     .. delivery_tables(lines, function() return name end, style)
-    .. mean_tables(rows, style, compared.goal), "([^\n]*)\n")
+    .. mean_tables(rows, style, compared.goal))
 end
 
 return piped

@@ -47,13 +47,6 @@ local function refuse(message, ...)
   failure.raise(format.clean(message:format(...)), failure.BAD_OPTIONS)
 end
 
---- Whether the user has chosen faults, for example with --nemesis.
----@param run sim.Description
----@return boolean
-function plan.has_own_faults(run)
-  return sources.is_given(run)
-end
-
 -- Converts a swept value to a number if possible. Shares are expressed in percent, so both "5%" and
 -- `--loss 0.05` give 5.
 ---@param name string
@@ -81,7 +74,7 @@ end
 ---@param text string
 ---@return any
 local function parsed(name, text)
-  local option = lists.filter(option_table.of_run, function(one) return one.name == name end)[1]
+  local option = assert(lists.find(option_table.of_run, function(one) return one.name == name end))
   local value, hint = option.parse(text)
   if value == nil then
     refuse("--%s %s: %s", name, kinds.quote(text), hint)
@@ -127,7 +120,7 @@ local function part_forms(text, steps)
         choice = lists.map(setting, function(word) return "mixed:" .. word end) }
       form.text = share .. ":" .. kinds.command_text(lists.map(words, function(word)
         local name = word:match(mix.PARAMETER)
-        return lists.filter(setting, function(one) return one:match(mix.PARAMETER) == name end)[1]
+        return lists.find(setting, function(one) return one:match(mix.PARAMETER) == name end)
           or word
       end))
       if axis then
@@ -307,7 +300,7 @@ local function use_challenge(task, runs, asked)
   for i = 1, #runs, 2 do
     local listed = challenge_runs.list(task, runs[i])
     runs[i] = listed[1]
-    if plan.has_own_faults(asked) then
+    if sources.is_given(asked) then
       runs[i + 1] = challenge_runs.list(task, runs[i + 1])[1]
     elseif listed[2] and not asked.given["nemesis-interval"] then
       runs[i + 1] = listed[2]
@@ -323,7 +316,7 @@ end
 ---@return string[] args # the script's arguments that are the same in all rows
 function plan.make(opts)
   local rows, runs, topologies = {}, {}, opts.several.topology
-  local faulty = plan.has_own_faults(opts.run) and {} or { nemesis = faults.of_maelstrom }
+  local faulty = sources.is_given(opts.run) and {} or { nemesis = faults.of_maelstrom }
   local dimensions, args, swept = dimensions_of(opts)
   local count = 2.0 * #opts.several.bin * math.max(#topologies, 1) * opts.seeds
   for _, values in ipairs(dimensions) do

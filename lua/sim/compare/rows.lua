@@ -20,8 +20,9 @@ local verdicts = require "sim.show.verdict"
 ---   `seed` as a field. Files from releases up to 0.4.0 lack it
 ---@field tried sim.Tried? the faults that were injected. Files from releases up to 0.4.0 lack it
 ---@field is_empty boolean? true if some seed had no successful operation
----@field worst table<string, number> the worst value of each figure, by name. A figure about how
----   values spread is missing if any seed lacks it, as when values never reached all nodes
+---@field worst table<string, number> the worst value of each figure, by name. A detail, or a
+---   figure about how values spread, is missing if any seed lacks it, as when values never reached
+---   all nodes
 ---@field graph string? the topology that the nodes used; nil unless the spread of values was traced
 ---@field stats sim.compare.Statistics? the means of the seeds. Files from early releases lack them
 ---@field standing sim.compare.Standing? how these runs fare against the other choices under the
@@ -94,7 +95,7 @@ local function add_sides(a, b)
     local x, y = a.worst[figure.name], b.worst[figure.name]
     if x and y then
       worst[figure.name] = (figure.is_gain and math.min or math.max)(x, y)
-    elseif not figure.is_true then
+    elseif not (figure.is_true or figure.is_detail) then
       worst[figure.name] = x or y
     end
   end
@@ -143,6 +144,15 @@ end
 ---@return string
 function rows.verdict(side)
   return (side.defect and side.valid ~= "INVALID" and "! " or "") .. side.valid
+end
+
+--- Whether a figure is the time to all nodes, and some value never got there.
+---@param side sim.compare.Side
+---@param name string the name of the figure
+---@return boolean
+function rows.is_never(side, name)
+  return (name == "all" or name == "all-median") and side.worst.hops ~= nil
+    and not (side.is_empty or side.worst[name])
 end
 
 --- Names the graph over which a row's values travelled without faults. If that graph is unknown,
