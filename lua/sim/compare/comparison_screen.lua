@@ -44,12 +44,12 @@ local function add_changed_policies(page, rows)
   end
 end
 
--- Adds the table, and says how to see the figures for which it has no room.
+-- Says how to see the figures for which the table has no room, and what else applies to its rows.
 ---@param page sim.ScreenPage
 ---@param compared sim.compare.Result
+---@param missing string[] the names of those figures
 ---@param is_wide boolean?
-local function add_table(page, compared, is_wide)
-  local missing = terminal_table.add(page, comparison_table.of(compared))
+local function add_footnotes(page, compared, missing, is_wide)
   if missing[1] and not is_wide then
     local more = missing[2] and " and more" or ""
     page:paragraph(('Add --wide to see "%s"%s.'):format(missing[1], more), { color = "dim" })
@@ -61,22 +61,44 @@ local function add_table(page, compared, is_wide)
   end
 end
 
--- Returns the notes, those about a winner first. A failure or a warning is a mere note if a limit
--- such as reached=99% allows it.
+-- Whether a note is about a failure that keeps its row from winning.
+---@param note sim.compare.Note
+---@param goal sim.compare.Goal
+---@return boolean
+local function is_decisive(note, goal)
+  local plain, faulty = note.row.plain, note.row.faulty
+  local do_faults_count = goal.needs_faults or not goal.picks_winner
+  return note.sign == "INVALID" and (plain.valid == "INVALID" and limits.why_out(plain, goal)
+    or do_faults_count and limits.why_out(faulty, goal)) and true or false
+end
+
+-- Whether a failure or a warning changes nothing. Either a limit such as reached=99% allows it, or
+-- it needs partitions that do not count, and the row misses a limit anyway.
+---@param note sim.compare.Note
+---@param goal sim.compare.Goal
+---@return boolean
+local function is_harmless(note, goal)
+  local row = note.row
+  if note.is_about_option or is_decisive(note, goal) then
+    return false
+  end
+  return not (limits.why_out(row.plain, goal) or limits.why_out(row.faulty, goal))
+    or note.sign == "INVALID" and row.plain.standing == "missed"
+end
+
+-- Returns the notes: first the failures that keep a row from winning, and then the notes about a
+-- winner. A harmless failure or warning becomes a mere note.
 ---@param compared sim.compare.Result
 ---@return sim.compare.Note[]
 local function notes_of(compared)
-  local names, of_winners, others = labels.of_rows(compared.rows), {}, {}
+  local goal, names = compared.goal, labels.of_rows(compared.rows)
+  local decisive, of_winners, others = {}, {}, {}
   for _, note in ipairs(notes.of(compared, function(row) return names[row] end)) do
-    local row, goal = note.row, compared.goal
-    local is_out = limits.why_out(row.plain, goal) or limits.why_out(row.faulty, goal)
-    if not (is_out or note.is_about_option) then
-      note.sign = "note:"
-    end
-    local has_won = row.plain.standing == "cheapest" or row.faulty.standing == "cheapest"
-    table.insert(has_won and of_winners or others, note)
+    local has_won = note.row.plain.standing == "cheapest" or note.row.faulty.standing == "cheapest"
+    table.insert(is_decisive(note, goal) and decisive or has_won and of_winners or others, note)
+    note.sign = is_harmless(note, goal) and "note:" or note.sign
   end
-  return lists.append(of_winners, others)
+  return lists.append(lists.append(decisive, of_winners), others)
 end
 
 ---@param page sim.ScreenPage
@@ -129,6 +151,19 @@ local function add_first_notes(page, all, room)
   page:paragraph(whole < #all and "Add --wide to see all notes." or "", { color = "dim" })
 end
 
+-- Repeats the limits and the headings below a table whose start scrolls out of view.
+---@param page sim.ScreenPage
+---@param table_end integer the index of the table's last line
+---@param footer string[]
+local function insert_footer(page, table_end, footer)
+  local hint = page:lines_of(function(part)
+    part:paragraph("Scroll up to see the start of the table.", { color = "dim" })
+  end)
+  for i, line in ipairs(lists.append(footer, hint)) do
+    table.insert(page.lines, table_end + i, line)
+  end
+end
+
 --- Returns the text of the screen.
 ---@param compared sim.compare.Result
 ---@param style table see cli.terminal
@@ -141,7 +176,10 @@ function screen.text(compared, style, is_wide)
   if is_wide then
     add_details(page, compared, all, style)
   end
-  add_table(page, compared, is_wide)
+  local above = page:rows(page.lines)
+  local missing, footer = terminal_table.add(page, comparison_table.of(compared))
+  local table_end = #page.lines
+  add_footnotes(page, compared, missing, is_wide)
 
   local has_winner = compared.goal.picks_winner
   local mark, sentences = (has_winner and conclusion.winners or conclusion.validity)(compared)
@@ -165,6 +203,9 @@ function screen.text(compared, style, is_wide)
       pages.ROWS - page:rows(page.lines) - page:rows(step))
   end
   lists.append(page.lines, step)
+  if page:rows(page.lines) - above > pages.ROWS then
+    insert_footer(page, table_end, footer)
+  end
   return page:text()
 end
 

@@ -16,15 +16,22 @@ local parts = require "sim.store.parts"
 local shared_facts = {}
 
 --- Returns the conditions of a row's run. The header of `test` has the duration in one fact with
---- the rate, so rows with different rates get the duration as a further fact.
+--- the rate, and the distribution in one fact with the latency. If the rate or the latency differs
+--- between rows, the part that they share becomes a fact of its own.
 ---@param row sim.compare.Row
 ---@param run sim.Description
 ---@param outcome table the summary of the first run of the row's choice. It supplies the graph,
 ---   since heavy loss can drive the messages of a later row off that graph
 ---@return string[]
 function shared_facts.of_run(row, run, outcome)
-  return lists.append(header.facts(run, outcome.workload, outcome.figures.spread),
-    { row.condition["--rate"] and ("runs of %g s"):format(run.time_limit) })
+  local facts = header.facts(run, outcome.workload, outcome.figures.spread)
+  if row.condition["--rate"] then
+    table.insert(facts, ("runs of %g s"):format(run.time_limit))
+  end
+  if row.condition["--latency"] and run.latency_dist ~= "constant" then
+    table.insert(facts, run.latency_dist .. " latency")
+  end
+  return facts
 end
 
 --- Whether the user has named the faults of a row from --merge. Files of releases up to 0.16.0 have

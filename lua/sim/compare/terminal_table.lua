@@ -195,10 +195,11 @@ local function add_remarked(page, text, color, line)
 end
 
 --- Adds the table to a page. Returns the names of the important columns and the metrics for which
---- there is no room.
+--- there is no room, and the lines that repeat the limits and the headings below a long table.
 ---@param page sim.ScreenPage
 ---@param shown sim.compare.Table
----@return string[]
+---@return string[] missing
+---@return string[] footer
 function terminal_table.add(page, shown)
   local lines = {}
   for _, section in ipairs(shown.sections) do
@@ -219,33 +220,38 @@ function terminal_table.add(page, shown)
     end
   end
 
-  local function add_line(name, cell_of, color, line)
+  local function add_line(part, name, cell_of, color, line)
     if format.columns(name) > name_room then
       local lead = name:match("^ *")
-      page:paragraph(name:sub(#lead + 1), { lead = lead, color = color, indent = #lead + GAP })
+      part:paragraph(name:sub(#lead + 1), { lead = lead, color = color, indent = #lead + GAP })
       name = ""
     end
     local text = format.pad(name, name_room)
     for place, column in ipairs(columns) do
       text = text .. format.pad_left(cell_of(place) or "", column.width)
     end
-    add_remarked(page, text, color, line)
+    add_remarked(part, text, color, line)
   end
 
   local rows = math.max(table.unpack(lists.map(columns, function(one) return #one.heading end)))
-  for row = 1, rows do
-    add_line(row == rows and heading or "", function(place)
-      local words = columns[place].heading
-      return words[#words - rows + row]
-    end, "bold")
-  end
-  if shown.limit_label then
-    add_line(shown.limit_label, function(place) return shown.columns[place].limit end, "dim")
-  end
+  local headings = page:lines_of(function(part)
+    for row = 1, rows do
+      add_line(part, row == rows and heading or "", function(place)
+        local words = columns[place].heading
+        return words[#words - rows + row]
+      end, "bold")
+    end
+  end)
+  local limits = page:lines_of(function(part)
+    if shown.limit_label then
+      add_line(part, shown.limit_label, function(at) return shown.columns[at].limit end, "dim")
+    end
+  end)
+  lists.append(lists.append(page.lines, headings), limits)
   for _, section in ipairs(shown.sections) do
     page:paragraph(section.title, { color = "bold", indent = 2 * GAP })
     for _, line in ipairs(section.lines) do
-      add_line(names[line], function(place) return line.cells[place] end, nil, line)
+      add_line(page, names[line], function(place) return line.cells[place] end, nil, line)
     end
   end
   local missing = {}
@@ -255,7 +261,7 @@ function terminal_table.add(page, shown)
       table.insert(missing, column.name)
     end
   end
-  return missing
+  return missing, lists.append(limits, headings)
 end
 
 return terminal_table
