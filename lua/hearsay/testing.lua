@@ -359,6 +359,7 @@ function testing.start(script, options)
     error(why, 2)
   end
   own_services.add_all(cluster, own_services.find(options.services))
+  own_services.start_clock(cluster)
   local self = setmetatable({
     cluster = cluster, world = cluster.world, ids = ids, start_us = cluster.world:now_us(),
     services = cluster.services,

@@ -2,6 +2,7 @@
 --- (draft-ietf-opsawg-pcapng). A packet has the time at which it was sent, by the nodes' wall
 --- clock.
 
+local epoch = require "sim.base.epoch"
 local format = require "sim.base.format"
 local journal = require "sim.diagnosis.journal"
 local lists = require "sim.base.lists"
@@ -17,7 +18,7 @@ local segments = require "sim.server.segments"
 local pcap = {}
 
 --- The time on the nodes' wall clocks when the simulation starts: 2026-01-01 00:00 UTC.
-pcap.EPOCH_US = 1767225600000000
+pcap.EPOCH_US = epoch.US
 
 local SECTION, INTERFACE, NAMES, PACKET = 0x0A0D0D0A, 1, 4, 6 -- types of blocks
 local BYTE_ORDER, RAW_IP = 0x1A2B3C4D, 101

@@ -89,6 +89,7 @@ local function make_history(run)
   local opts = run.opts
   set_up(run)
   run.start_us, run.has_begun = run.world:now_us(), true
+  declared.start_clock(run.cluster)
   local nemesis = nemeses.start(opts.engine.target(run.cluster), opts, run.layout.faults)
   run.faults, run.fault_origins = nemesis.windows, nemesis.origins
   local stop_census = census.start(run)
@@ -114,7 +115,7 @@ local function drive(run)
   topology_setup.start(run)
   local message = why_failed(make_history, run)
   run.counts, run.duration_us = run:count_messages(), run.duration_us or run:time_us()
-  run.services = declared.snapshot(run.cluster, run.start_us)
+  run.services = declared.snapshot(run.cluster)
   topology_setup.finish(run) -- like the counts, its figures leave out the operations that follow
   local control <close> = run.control
   if not message then

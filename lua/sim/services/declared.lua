@@ -5,12 +5,15 @@
 --- Specs and workloads may use the name `services` for their own purposes. So only the values that
 --- `declared.new` has made count as declarations.
 
+local epoch = require "sim.base.epoch"
 local errors = require "hearsay.errors"
 local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"
+local randoms = require "hearsay.random"
 local retries = require "sim.services.retries"
 local schema = require "sim.base.schema"
 local services = require "sim.services"
+local surroundings = require "sim.services.surroundings"
 local user_code = require "sim.base.user_code"
 local value = require "sim.base.value"
 
@@ -131,26 +134,31 @@ local function call(declaration, msg, state)
   return deep_copy(reply, {})
 end
 
--- Hands a request to a service, and records it. Returns the reply to send, if there is one.
+-- Starts a service for one run. Also returns the function that hands it a request and records that.
+-- The function takes the world's time from which the request's time counts, and returns the reply
+-- to send, if there is one.
 ---@param declaration sim.ServiceDeclaration
----@param service sim.Service
----@param request sim.ServiceRequest
----@return table?
-local function receive(declaration, service, request)
-  local msg = { src = request.src, dest = declaration.name, body = deep_copy(request.body, {}) }
-  table.insert(service.received, request)
-  local reply = call(declaration, msg, service.state)
-  if reply and request.body.msg_id ~= nil then
-    reply.in_reply_to = request.body.msg_id
-    request.reply = reply
-  end
-  return request.reply
-end
-
----@param declaration sim.ServiceDeclaration
+---@param seed integer the run's
 ---@return sim.Service
-local function fresh(declaration)
-  return { state = deep_copy(declaration.state, {}), received = {} }
+---@return fun(request: sim.ServiceRequest, start_us: integer, has_begun: boolean): table?
+local function start(declaration, seed)
+  local service = { state = deep_copy(declaration.state, {}), received = {} }
+  local seen = { random = randoms.stream(seed, "service " .. declaration.name) }
+  return service, function(request, start_us, has_begun)
+    -- Nobody knows yet when the load will begin, so until then the clock stands at 0.
+    seen.time_us = has_begun and request.time_us or 0
+    seen.wall_us = epoch.US + start_us + request.time_us
+    local msg = { src = request.src, dest = declaration.name, time_us = seen.time_us,
+      body = deep_copy(request.body, {}) }
+    table.insert(service.received, request)
+    local _ <close> = surroundings.enter(seen)
+    local reply = call(declaration, msg, service.state)
+    if reply and request.body.msg_id ~= nil then
+      reply.in_reply_to = request.body.msg_id
+      request.reply = reply
+    end
+    return request.reply
+  end
 end
 
 --- Adds services to a cluster that has not had its `init` yet, and sets `cluster.services` if there
@@ -159,16 +167,17 @@ end
 ---@param declarations sim.ServiceDeclaration[]
 function declared.add_all(cluster, declarations)
   local world, all = cluster.world, {}
-  local start_us, delay_of = world:now_us(), retries.watch(world, cluster.note)
+  local clock = { start_us = world:now_us(), has_begun = false }
+  local delay_of = retries.watch(world, cluster.note)
   for _, declaration in ipairs(declarations) do
-    local name, service = declaration.name, fresh(declaration)
+    local name, service, receive = declaration.name, start(declaration, cluster.opts.seed)
     if all[name] or lists.contains(cluster.nodes, name) then
       refuse(declaration, all[name] and "is declared twice" or "has the name of a node")
     end
     all[name] = service
     world:add(name, "outside service", function(body, src)
-      local reply = receive(declaration, service,
-        { time_us = world:now_us() - start_us, src = src, body = body })
+      local reply = receive({ time_us = world:now_us() - clock.start_us, src = src, body = body },
+        clock.start_us, clock.has_begun)
       local delay = reply and reply.type == "error" and delay_of(name, src, body, reply)
       if delay then
         world:after(delay, function() world:send(name, src, reply) end)
@@ -177,22 +186,28 @@ function declared.add_all(cluster, declarations)
       end
     end)
   end
-  cluster.services, cluster.services_start_us = declarations[1] and all, start_us
+  cluster.services, cluster.services_clock = declarations[1] and all, clock
+end
+
+--- Starts the clock of a cluster's services, when the load or the spec begins. The requests that
+--- have arrived earlier get negative times.
+---@param cluster table see sim.run.cluster
+function declared.start_clock(cluster)
+  local clock, now_us = cluster.services_clock, cluster.world:now_us()
+  for _, service in pairs(cluster.services or {}) do
+    for _, request in ipairs(service.received) do
+      request.time_us = request.time_us + clock.start_us - now_us
+    end
+  end
+  clock.start_us, clock.has_begun = now_us, true
 end
 
 --- Returns a copy of a cluster's services as they are now, for a checker. The run may go on with
 --- probes, whose calls do not belong to its history.
 ---@param cluster table see sim.run.cluster
----@param start_us integer when the load began, from which the copy counts its times
 ---@return table<string, sim.Service>?
-function declared.snapshot(cluster, start_us)
-  local copy = deep_copy(cluster.services, {})
-  for _, service in pairs(copy or {}) do
-    for _, request in ipairs(service.received) do
-      request.time_us = request.time_us + cluster.services_start_us - start_us
-    end
-  end
-  return copy
+function declared.snapshot(cluster)
+  return deep_copy(cluster.services, {})
 end
 
 --- Returns the requests that each service has received. A stored run keeps only these, since a
@@ -212,13 +227,16 @@ end
 --- Rebuilds the services of a stored run, by handing them their requests again.
 ---@param declarations sim.ServiceDeclaration[]
 ---@param requests table<string, sim.ServiceRequest[]>
+---@param seed integer the run's
+---@param start_us integer when the load began
 ---@return table<string, sim.Service>
-function declared.replay(declarations, requests)
+function declared.replay(declarations, requests, seed, start_us)
   local all = {}
   for _, declaration in ipairs(declarations) do
-    all[declaration.name] = fresh(declaration)
+    local service, receive = start(declaration, seed)
+    all[declaration.name] = service
     for _, request in ipairs(requests[declaration.name] or {}) do
-      receive(declaration, all[declaration.name], request)
+      receive(request, start_us, request.time_us >= 0)
     end
   end
   return all

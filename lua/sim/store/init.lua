@@ -426,7 +426,8 @@ local function read_run(folder)
   local run = need(store.meta(read(folder, "run.json"), folder))
   run.history = need(store.history(read(folder, "history.jsonl"), run.workload))
   run.services = run.services
-    and declared.replay(declared.find(workloads.get(run.workload).services), run.services)
+    and declared.replay(declared.find(workloads.get(run.workload).services), run.services,
+      run.opts.seed, run.start_us)
   run.journal = need(check_messages(read(folder, "messages.jsonl")))
   if system.exists(folder .. "/drops.jsonl") then -- releases up to 0.14.0 did not write it
     run.drops = need(drops.check(read(folder, "drops.jsonl")))

@@ -264,9 +264,9 @@ end
 -- `hearsay help outside`.
 -- @tparam string name the `dest` of the nodes' requests
 -- @tparam table state each run starts with a fresh copy of this table
--- @tparam fun(msg:table,state:table):table handler gets each message, with `src` and `body`, and
---   the run's state. It returns the reply's body, or nil and an error, or nothing for no reply. It
---   cannot wait
+-- @tparam fun(msg:table,state:table):table handler gets each message, with `src`, `body` and
+--   `time_us`, and the run's state. It returns the reply's body, or nil and an error, or nothing
+--   for no reply. It cannot wait. Its `os.time`, `os.clock` and `math.random` repeat with the seed
 -- @treturn table
 function workloads.service(name, state, handler)
   return declared.new(name, state, handler) -- a tail call, so that its errors name the user's line

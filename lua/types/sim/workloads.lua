@@ -135,7 +135,7 @@ function workloads.once(f) end
 ---`hearsay help outside`.
 ---@param name string the `dest` of the nodes' requests
 ---@param state table each run starts with a fresh copy of this table
----@param handler fun(msg:table,state:table):table gets each message, with `src` and `body`, and the run's state. It returns the reply's body, or nil and an error, or nothing for no reply. It cannot wait
+---@param handler fun(msg:table,state:table):table gets each message, with `src`, `body` and `time_us`, and the run's state. It returns the reply's body, or nil and an error, or nothing for no reply. It cannot wait. Its `os.time`, `os.clock` and `math.random` repeat with the seed
 ---@return table
 function workloads.service(name, state, handler) end
 

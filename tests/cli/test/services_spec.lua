@@ -47,6 +47,24 @@ describe("a workload's service", function()
     assert.matches('"services":%[[^]]*"mailer"', sh:read("store/latest/report.html"))
   end)
 
+  it("gets the same times and random numbers when a stored run is checked", function()
+    sh:write("early.lua", sh:read("signup.lua")
+      .. '\nnode.on_init(function() node.send("mailer", { type = "hello" }) end)')
+    local seen = results("early.lua --seed 7" .. changed([[
+      w.services = require("sim.workloads").service("mailer", {}, function(msg, state)
+        table.insert(state, { msg.time_us, os.clock(), os.time(), math.random(1000000) })
+        return { type = "send_mail_ok" }
+      end)
+      function w.check(_, opts)
+        local mailer = opts.services.mailer
+        assert(mailer.received[1].time_us < 0 and mailer.state[1][1] == 0)
+        assert(mailer.received[3].time_us == mailer.state[3][1])
+        return { ["valid?"] = true, seen = mailer.state }
+      end]])).workload.seen
+    assert.is_true(#seen > 3)
+    assert.matches("has the same results", sim("check").out)
+  end)
+
   it("loses requests and replies in a search", function()
     local script = sh:read("signup.lua"):gsub("0%.5%)", "3)") -- longer than any delay
     local repeated = sim(("explore %s key=false -w signups.lua --seeds 60"):format(

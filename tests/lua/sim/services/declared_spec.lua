@@ -4,6 +4,8 @@ local errors = require "hearsay.errors"
 local testing = require "hearsay.testing"
 local workloads = require "sim.workloads"
 
+local time, random = os.time, math.random -- as a user's file may keep them
+
 -- Passes the field `request` on to the service in the field `to`, and returns the outcome.
 local CALLER = [[
   local node = require "hearsay"
@@ -11,6 +13,7 @@ local CALLER = [[
     local reply, err = node.rpc(msg.body.to, msg.body.request, 1)
     return { type = "call_ok", reply = reply, code = err and err.code, text = err and err.text }
   end)
+  node.on("wall", function() return { type = "wall_ok", time = node.wall_time() } end)
   node.on("tell", function() node.send("bank", { type = "pay" }) return { type = "tell_ok" } end)]]
 
 local BANK = workloads.service("bank", { paid = { count = 0 } }, function(msg, state)
@@ -67,6 +70,39 @@ describe("a declared service", function()
     nodes:run(1)
     assert.equal(1, nodes.services.bank.state.paid.count)
     assert.equal(1, nodes.world:counts().servers.sent)
+  end)
+
+  it("reads the run's time", function()
+    local nodes = testing.start(CALLER, { services = workloads.service("bank", {}, function(msg)
+      return { type = "ok", time_us = msg.time_us, clock = os.clock(), time = time(),
+        date = os.date("!%F %R"), given = os.time({ year = 2000, month = 1, day = 1 }) }
+    end) })
+    nodes:run(90)
+    local wall, reply = math.floor(nodes:ask("n0", { type = "wall" }).time), call(nodes).reply
+    assert.equal(nodes.services.bank.received[1].time_us, reply.time_us)
+    assert.near(90, reply.clock, 0.01)
+    assert.same({ wall, "2026-01-01 00:01", os.time({ year = 2000, month = 1, day = 1 }) },
+      { reply.time, reply.date, reply.given })
+    assert.not_equal(reply.time, os.time())
+  end)
+
+  it("draws random numbers that repeat with the seed", function()
+    local dice = workloads.service("bank", {}, function()
+      return { type = "ok", random = { random(), random(6), math.random(-3.0, -2), random(0),
+        random(-1, math.maxinteger) } }
+    end)
+    local function draws(seed)
+      local nodes = testing.start(CALLER, { services = dice, seed = seed })
+      return { call(nodes).reply.random, call(nodes).reply.random }
+    end
+    local first = draws(1)
+    assert.same(first, draws(1))
+    assert.not_same(first, draws(2))
+    assert.not_same(first[1], first[2])
+    for _, drawn in ipairs(first) do
+      assert.is_true(drawn[1] < 1 and drawn[2] >= 1 and drawn[2] <= 6 and drawn[5] >= -1)
+      assert.is_true(drawn[3] == -3 or drawn[3] == -2)
+    end
   end)
 
   it("returns or raises errors as a handler does", function()

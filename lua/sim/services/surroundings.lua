@@ -1,0 +1,89 @@
+--- Gives the function of a declared service the run's time and seeded random numbers, through Lua's
+--- own `os` and `math`.
+---
+--- A user's file may keep `os.time` in a local before any service runs. So this module replaces
+--- those functions once, when it is loaded. Outside a service they call the originals. Each thread
+--- of a search has its own Lua state, and so its own copy of this module.
+
+local randoms = require "hearsay.random"
+
+--- What a service sees of its run, while it handles one request.
+---@class sim.Surroundings
+---@field time_us integer on the clock of the history
+---@field wall_us integer since 1970, as on a node whose clock is right
+---@field random table the service's stream, see hearsay.random
+
+local surroundings = {}
+
+local current = nil ---@type sim.Surroundings?
+
+-- Replaces a function of Lua's library. While a service runs, `in_service` takes the call.
+---@param library table
+---@param name string
+---@param in_service fun(seen: sim.Surroundings, original: function, ...: any): ...
+local function replace(library, name, in_service)
+  local original = library[name]
+  library[name] = original and function(...)
+    if current then
+      return in_service(current, original, ...)
+    end
+    return original(...)
+  end
+end
+
+replace(os, "clock", function(seen) return seen.time_us / 1e6 end)
+
+replace(os, "time", function(seen, time, fields)
+  return fields == nil and seen.wall_us // 1000000 or time(fields)
+end)
+
+replace(os, "date", function(seen, date, form, at)
+  return date(form, at or seen.wall_us // 1000000)
+end)
+
+-- Draws an integer from `low` to `high`, even if their difference overflows.
+---@param random table
+---@param low integer
+---@param high integer
+---@return integer
+local function between(random, low, high)
+  if high - low + 1 > 0 then
+    return low - 1 + random:upto(high - low + 1)
+  end
+  local drawn
+  repeat
+    drawn = random:upto(1 << 32) << 32 | random:upto(1 << 32) - 1
+  until low <= drawn and drawn <= high
+  return drawn
+end
+
+replace(math, "random", function(seen, random, ...)
+  random(...) -- raises Lua's own errors for wrong arguments
+  local first, second = ...
+  if not first then
+    return seen.random:unit()
+  elseif second then
+    return between(seen.random, first | 0, second | 0)
+  elseif first == 0 then
+    return between(seen.random, math.mininteger, math.maxinteger)
+  end
+  return seen.random:upto(first)
+end)
+
+replace(math, "randomseed", function(seen, _, seed)
+  if seed then
+    seen.random = randoms.stream(0, "randomseed " .. seed)
+  end
+end)
+
+local LEAVE = setmetatable({}, { __close = function() current = nil end })
+
+--- Makes `os` and `math` answer from `seen`, until the result is closed.
+---@param seen sim.Surroundings
+---@return table
+function surroundings.enter(seen)
+  current = seen
+  return LEAVE
+end
+
+return surroundings
