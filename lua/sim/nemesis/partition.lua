@@ -5,6 +5,7 @@
 -- @module sim.nemesis.partition
 
 local lists = require "sim.base.lists"
+local services = require "sim.services"
 
 local partition = {
   --- A cluster with more nodes is cut by groups, since a list of its links would be too long.
@@ -162,9 +163,9 @@ local function cut_links(cluster, grudge)
     error("a partition takes the cluster first, and then the links to cut", 0)
   end
   partition.applied_count = partition.applied_count + 1
-  local lost = 0
+  local lost, ids = 0, lists.append(lists.append({}, cluster.nodes), services.names_in(cluster))
   if #cluster.nodes > partition.MANY and cluster.world.wall then -- real machines have no walls
-    local numbers = lists.map(partition.walls(grudge, cluster.nodes), function(wall)
+    local numbers = lists.map(partition.walls(grudge, ids), function(wall)
       return cluster.world:wall(wall.receivers, wall.senders)
     end)
     return function()
@@ -175,7 +176,7 @@ local function cut_links(cluster, grudge)
   end
   local function each_pair(method)
     local sum = 0
-    for _, receiver in ipairs(cluster.nodes) do
+    for _, receiver in ipairs(ids) do
       for _, sender in ipairs(grudge[receiver] or {}) do
         sum = sum + (cluster.world[method](cluster.world, receiver, sender) or 0)
       end

@@ -68,7 +68,8 @@
 ---   such as "lost" and "message" in "lost 120 messages". `idle` says why there may be none
 ---@field takes_nodes boolean? --faults may name the fault's nodes
 ---@field takes_others boolean? --faults may also name a second group of nodes
----@field takes_services boolean? those groups may include services
+---@field takes_services boolean|"declared"|nil those groups may include services, or only the
+---   services that a workload declares
 ---@field takes_kind boolean? the fault affects one message on each link, and --faults may name the
 ---   kind of that message
 ---@field calls string[]? the disk calls that the fault can target. `begin` gets one as its `kind`,

@@ -78,18 +78,20 @@ function limits.check_named_nodes(opts, nodes)
   local may_have_roles = not opts.engine -- roles are unknown until the program has been located
   for _, fault in ipairs(opts.faults) do
     local may_serve = faults.get(fault.name).takes_services
+    local declared = workloads.service_names(opts.workload)
+    local takes_all = may_serve == true
     for _, id in ipairs(lists.append(lists.append({}, fault.nodes or {}), fault.others or {})) do
-      local is_service = lists.contains(services.names, id)
-        or lists.contains(workloads.service_names(opts.workload), id)
+      local is_service = lists.contains(services.names, id) or lists.contains(declared, id)
+      local takes_it = takes_all and is_service or may_serve and lists.contains(declared, id)
       local may_be_role = may_have_roles and not is_service and not id:find("^n%d+$")
       local role = spared.role_of(opts, faults.get(fault.name), id)
       if role then
         refuse("--faults %s: the server file spares the role %s from faults", opts.given.faults,
           role.name)
       elseif not lists.contains(nodes or opts.nodes, id) and not groups.may_be(id, opts)
-        and not may_be_role and not (may_serve and is_service) then
+        and not may_be_role and not takes_it then
         refuse("--faults %s: there is no node %s; %s", opts.given.faults, id,
-          groups.expected(nodes or opts.nodes, may_serve))
+          groups.expected(nodes or opts.nodes, takes_all or may_serve and declared[1] ~= nil))
       end
     end
   end

@@ -6,6 +6,7 @@
 local faults = require "sim.nemesis.faults"
 local lists = require "sim.base.lists"
 local scenario = require "sim.shrink.scenario"
+local services = require "sim.services"
 local timeline = require "sim.record.timeline"
 local verdicts = require "sim.show.verdict"
 
@@ -386,6 +387,16 @@ function reduce.options(trials, names, fixed)
   end
 end
 
+-- Whether a fault affects the links of a service, which no simpler fault can do.
+---@param fault sim.TimedFault
+---@param run sim.Run
+---@return boolean
+local function names_a_service(fault, run)
+  local names = services.names_in(run)
+  return lists.find(lists.append(lists.append({}, fault.nodes or {}), fault.others or {}),
+    function(id) return lists.contains(names, id) end) ~= nil
+end
+
 --- Tries to replace each fault with a simpler kind of fault. A fault's definition names that kind
 --- in `shrink.simpler`.
 ---@param trials sim.Trials
@@ -395,7 +406,8 @@ function reduce.to_simpler(trials, allowed)
   for at = #(trials.best.faults or {}), 1, -1 do
     local fault = trials.best.faults[at]
     local simpler = fault and faults.get(fault.name).shrink.simpler
-    local side = lists.contains(allowed, simpler) and (fault.nodes or { nodes[1] })
+    local side = lists.contains(allowed, simpler) and not names_a_service(fault, trials.run)
+      and (fault.nodes or { nodes[1] })
     if side and fault.others and #fault.others < #side then
       side = fault.others
     end

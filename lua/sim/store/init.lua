@@ -43,6 +43,7 @@ local results = require "sim.run.results"
 local roles = require "sim.server.roles"
 local schema = require "sim.base.schema"
 local screen = require "sim.show.screen"
+local services = require "sim.services"
 local sorted = require "hearsay.sorted"
 local sources = require "sim.base.sources"
 local spread_schema = require "sim.spread.schema"
@@ -125,15 +126,16 @@ local KEPT_IF_THERE = {
 }
 
 -- A fault as run.json has it: the partition of a large cluster has `walls` in place of `cut`.
-local function stored_fault(window, nodes)
-  if not window.cut or #nodes <= partition.MANY then
+local function stored_fault(window, run)
+  if not window.cut or #run.opts.nodes <= partition.MANY then
     return window
   end
   local stored = {}
   for key, field in pairs(window) do
     stored[key] = field
   end
-  stored.cut, stored.walls = nil, partition.walls(window.cut, nodes)
+  local ids = lists.append(lists.append({}, run.opts.nodes), services.names_in(run))
+  stored.cut, stored.walls = nil, partition.walls(window.cut, ids)
   return stored
 end
 
@@ -149,7 +151,7 @@ function store.encode(run)
   end
   kept.roles, kept.services = run.opts.roles, run.services and declared.requests(run.services)
   json.array(run.faults)
-  kept.faults = lists.map(run.faults, function(f) return stored_fault(f, run.opts.nodes) end)
+  kept.faults = lists.map(run.faults, function(f) return stored_fault(f, run) end)
   return json.encode(kept, true) .. "\n"
 end
 

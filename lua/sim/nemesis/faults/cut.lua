@@ -1,5 +1,6 @@
 --- The `cut` fault cuts the links between two groups of nodes. Unlike in a partition, the groups
---- may still reach each other through other nodes.
+--- may still reach each other through other nodes. A group may also name a declared service, which
+--- is then unreachable but keeps its state.
 
 local links = require "sim.nemesis.links"
 local lists = require "sim.base.lists"
@@ -18,8 +19,8 @@ end
 ---@type sim.Fault
 return {
   help = "some links are cut, and the others still work",
-  strikes = "links", takes_nodes = true, takes_others = true, needs_traffic = true,
-  variant_of = "partition",
+  strikes = "links", takes_nodes = true, takes_others = true, takes_services = "declared",
+  needs_traffic = true, variant_of = "partition",
   effect = partition.EFFECT,
   begin = function(cluster, random, nodes, others)
     local left, right = links.ends(cluster, random, nodes, others)
