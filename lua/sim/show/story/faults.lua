@@ -3,6 +3,7 @@
 local faults = require "sim.nemesis.faults"
 local format = require "sim.base.format"
 local lists = require "sim.base.lists"
+local services = require "sim.services"
 
 local fault_events = {}
 
@@ -73,6 +74,30 @@ local function add_absences(window, end_us, add)
   end
 end
 
+-- Adds the start and the end of a `cut` between nodes and a service. Returns false, and adds
+-- nothing, for any other fault.
+---@param run sim.Run
+---@param window sim.Window
+---@param end_us number
+---@param add sim.Add
+---@return boolean
+local function add_outage(run, window, end_us, add)
+  local service = window.cut and lists.find(services.names_in(run), function(name)
+    return window.cut[name]
+  end)
+  local nodes = service and window.cut[service]
+  if not nodes then
+    return false
+  end
+  local callers, callees = format.join(nodes, " and "), format.join(window.cut[nodes[1]], " and ")
+  add(window.from_us, "fault", ("%s %s cut off from %s"):format(callers,
+    nodes[2] and "are" or "is", callees))
+  if window.to_us < end_us then
+    add(window.to_us, "fault", ("%s can reach %s again"):format(callers, callees))
+  end
+  return true
+end
+
 ---@param run sim.Run
 ---@param window sim.Window
 ---@param messages sim.Message[]
@@ -114,7 +139,7 @@ function fault_events.add_events(run, listed, end_us, add)
     local is_one_link = origin.others and #origin.nodes == 1 and #origin.others == 1
     if is_one_link and listed.journal.by_id[origin.caught] then
       single[#single + 1] = window
-    else
+    elseif not add_outage(run, window, end_us, add) then
       add_window(run, window, listed.between_servers, end_us, add)
     end
   end

@@ -1,6 +1,7 @@
 --- Builds the story of a small failing run: a timeline of its faults and operations, the nodes'
 --- claims and logs, the steps of scripts and the relevant messages. It ends with the broken rule.
 
+local arrivals = require "sim.show.story.arrivals"
 local claim_events = require "sim.show.story.claims"
 local conclusion = require "sim.show.story.conclusion"
 local difference = require "sim.show.story.difference"
@@ -25,6 +26,7 @@ local script = require "sim.show.story.script"
 local script_errors = require "sim.diagnosis.script_errors"
 local servers = require "sim.show.story.servers"
 local sockets = require "sim.show.story.sockets"
+local sorted = require "hearsay.sorted"
 local sources = require "sim.show.story.script.source"
 local steps = require "sim.diagnosis.steps"
 
@@ -127,6 +129,9 @@ local function add_messages(self, writer, passing)
   end
   fates.add_lost(writer, end_us)
   fates.add_late(writer, run, end_us)
+  for _, name in ipairs(sorted.keys(run.services or {})) do
+    arrivals.add_events(writer, name, self.events)
+  end
 end
 
 ---@param self sim.StoryState
@@ -306,19 +311,6 @@ local function build_for_servers(self)
   sort(self.events, RANKS, {})
 end
 
--- Returns when a workload's service last received a request, or 0. The checker has read the
--- service's state, which a request can change long after its operation has ended.
----@param run sim.Run
----@return integer
-local function last_service_request_us(run)
-  local last_us = 0
-  for _, service in pairs(run.services or {}) do
-    local request = service.received[#service.received]
-    last_us = math.max(last_us, request and request.time_us or 0)
-  end
-  return last_us
-end
-
 -- Adds the reads of --converge that show the failure to its proof. These reads are not in the run's
 -- history, so this returns a record whose history has them.
 ---@param run sim.Run
@@ -346,7 +338,11 @@ function story.build(run, is_open, passing, fails_without_reloads)
   local evidence, problem = proofs.evidence(run), proofs.problem(run)
   local proof, events, is_added = proofs.witness(run, evidence), {}, {}
   run = with_content_reads(run, proof)
-  proof.end_us = proof.end_us and math.max(proof.end_us, last_service_request_us(run))
+  if run.services then
+    -- The checker has read the services' state at the end of the run. Long after an operation has
+    -- ended, a request can still change that state, and a fault can keep a request from arriving.
+    proof.end_us = nil
+  end
   local function add(time_us, kind, text, node, arrows)
     text = kind == "fault" and roles.in_text(text, run.opts.roles) or text
     -- `line` is the key that detects duplicate events. Operations and steps are never dropped as
