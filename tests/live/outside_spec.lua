@@ -13,7 +13,7 @@ describe("the manual's mailer", function()
     return pending("skipped: there is no ./live, no nats-server or no python3")
   end
 
-  it("runs in a spec, in two searches and on NATS", function()
-    assert.equal(4, page.run("lua/docs/outside.md"))
+  it("runs in a spec, in three searches and on NATS", function()
+    assert.equal(5, page.run("lua/docs/outside.md"))
   end)
 end)

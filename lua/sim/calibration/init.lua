@@ -22,6 +22,7 @@ local policy = require "sim.verdict.policy"
 local runner = require "sim.run.runner"
 local sample = require "sim.calibration.sample"
 local scales = require "sim.calibration.scales"
+local services = require "sim.calibration.services"
 local sorted = require "hearsay.sorted"
 local sources = require "sim.nemesis.sources"
 local system = require "sim.base.system"
@@ -168,6 +169,7 @@ local function observe(opts, changes, tick)
   end
   found.faults = lists.append(json.array(), wishes.faults or {})
   lists.append(found.faults, tolerances.faults(run.world))
+  found.services = services.of(run)
   found.needs_outages = wishes.needs_outages or false
   found.load_styles = json.array(sorted.keys(run.rules.styles or {}))
   found.unsupported = generated_load.unsupported(run)

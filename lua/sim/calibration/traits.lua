@@ -39,6 +39,7 @@ local scales = require "sim.calibration.scales"
 ---@field is_unfinished boolean? time ran out during calibration
 ---@field doubt string? a message, set if most requests fail even without faults
 ---@field roles sim.RoleTraits[]
+---@field services sim.ServiceTraits[] the services that the workload declares
 ---@field client_nodes integer how many nodes have clients
 ---@field has_peers boolean the nodes send each other messages
 ---@field has_leader boolean
@@ -95,7 +96,7 @@ function traits.blank(opts)
   end
   return { cost = traits.cost_of(opts.engine), is_virtual = opts.engine.is_virtual,
     has_sockets = has_sockets, is_known = false, roles = roles, has_peers = has_peers,
-    client_nodes = #opts.client_nodes,
+    services = json.array(), client_nodes = #opts.client_nodes,
     has_leader = false, has_disk = false, may_refuse = false, clock = clocks.usual(),
     load_styles = json.array(), reads_back = false, needs_converge = false, faults = json.array(),
     needs_outages = false, choices = json.array(), sometimes = json.array(),

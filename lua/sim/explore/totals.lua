@@ -365,8 +365,8 @@ function totals.coverage(self)
       table.insert(faultless, failed.seed)
     end
     for _, of in ipairs((failed.shrunk or failed).suspects or {}) do
-      table.insert(suspects,
-        { fault = of.fault, role = of.role, ["is-long"] = of["is-long"], seed = failed.seed })
+      table.insert(suspects, { fault = of.fault, role = of.role, column = of.column,
+        ["is-long"] = of["is-long"], seed = failed.seed })
     end
   end
   return coverage.of({ cells = self.checklist, requested = self.requested,

@@ -73,7 +73,20 @@ function checklist.is_informative(cells, has_failed)
   return values_of(cells, "role")[2] ~= nil or not has_failed and needs_attention ~= nil
 end
 
--- Returns the lines of a table with a row for each role, and the given columns.
+-- Returns the roles that have a cell in any of the given columns.
+---@param cells sim.Cell[]
+---@param columns {name: string}[]
+---@return string[]
+local function roles_in(cells, columns)
+  return lists.filter(values_of(cells, "role"), function(role)
+    return lists.find(cells, function(cell)
+      return cell.role == role
+        and lists.find(columns, function(column) return column.name == cell.column end)
+    end)
+  end)
+end
+
+-- Returns the lines of a table with the given columns, and a row for each role that has any.
 ---@param page sim.ScreenPage
 ---@param cells sim.Cell[]
 ---@param columns {name: string, heading: string}[]
@@ -82,7 +95,7 @@ end
 local function table_lines(page, cells, columns, margin)
   local lines = { (" "):rep(margin + 3)
     .. table.concat(lists.map(columns, function(column) return column.heading end), "  ") }
-  for _, role in ipairs(values_of(cells, "role")) do
+  for _, role in ipairs(roles_in(cells, columns)) do
     local texts = { " " .. format.pad(format.clean(role), margin) }
     for i, column in ipairs(columns) do
       texts[i + 1] = cell_text(lists.find(cells, function(cell)
@@ -95,7 +108,8 @@ local function table_lines(page, cells, columns, margin)
 end
 
 --- Adds the "Faults tried" table, with a row for each role and a column for each fault. A
---- combination that does not apply is blank. Columns that do not fit continue in a table below.
+--- combination that does not apply is blank. Columns that do not fit continue in a table below, and
+--- so do columns for other rows, such as those of declared services.
 ---@param page sim.ScreenPage
 ---@param cells sim.Cell[] at least one cell
 function checklist.add(page, cells)
@@ -106,10 +120,14 @@ function checklist.add(page, cells)
   local parts, used = { {} }, margin + 1
   for _, name in ipairs(values_of(cells, "column")) do
     local heading = format.clean(page.is_terminal and TERMINAL_NAMES[name] or name)
-    if parts[#parts][1] and used + 2 + format.columns(heading) > page.room then
+    local column, earlier = { name = name, heading = heading }, roles_in(cells, parts[#parts])
+    local shares_a_role = lists.find(roles_in(cells, { column }), function(role)
+      return lists.contains(earlier, role)
+    end)
+    if earlier[1] and (not shares_a_role or used + 2 + format.columns(heading) > page.room) then
       parts[#parts + 1], used = {}, margin + 1
     end
-    table.insert(parts[#parts], { name = name, heading = heading })
+    table.insert(parts[#parts], column)
     used = used + 2 + format.columns(heading)
   end
   page:line("Faults tried:")

@@ -9,6 +9,7 @@ local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local roles = require "sim.server.roles"
 local schema = require "sim.base.schema"
+local sorted = require "hearsay.sorted"
 local spans = require "sim.nemesis.spans"
 local timeline = require "sim.record.timeline"
 
@@ -52,7 +53,8 @@ local timeline = require "sim.record.timeline"
 --- combination as passed.
 ---@class sim.Suspect
 ---@field fault string
----@field role string
+---@field role string the name of a role, or of a declared service
+---@field column string? set if several columns have this fault
 ---@field is-long boolean
 ---@field seed integer? the seed of the failure
 
@@ -62,6 +64,8 @@ local cells = {}
 
 --- The role name that the checklist uses for a cluster without roles.
 cells.ONLY_ROLE = "nodes"
+--- The two columns of a declared service in which the fault is `drop`.
+cells.LOST_REQUEST, cells.LOST_REPLY = "lost request", "lost reply"
 
 local ENOUGH = 3 -- a cell needs this many operations and successes after its fault
 local LONG_US = 5000000 -- a fault is long if it lasts longer than an operation's usual time-out
@@ -135,6 +139,26 @@ local function targets_of(run, window)
   return ids
 end
 
+-- Returns the rows of the checklist that a fault has hit: the declared services that it names, or
+-- else the roles of its targets.
+---@param run sim.Run
+---@param window sim.Window
+---@return {role: string, column: string?}[]
+local function rows_of(run, window)
+  local origin, rows = run.fault_origins[window.number], {}
+  for _, name in ipairs(sorted.keys(run.services or {})) do
+    local is_sender = lists.contains(origin.nodes or {}, name)
+    if is_sender or lists.contains(origin.others or {}, name) then
+      local column = is_sender and cells.LOST_REPLY or cells.LOST_REQUEST
+      table.insert(rows, { role = name, column = window.fault == "drop" and column or nil })
+    end
+  end
+  return rows[1] and rows or lists.map(targets_of(run, window), function(id)
+    local role = roles.find(run.opts.roles, id)
+    return { role = role and role.name or cells.ONLY_ROLE }
+  end)
+end
+
 --- Returns the faults that are blamed for the failure of a run, each with the role that it hit.
 ---@param run sim.Run
 ---@param causes string[]? the kinds of faults without which the run does not fail. If this is nil,
@@ -153,9 +177,8 @@ function cells.suspects(run, causes)
     return suspects
   end
   for _, window in ipairs(effective) do
-    for _, id in ipairs(targets_of(run, window)) do
-      local role = roles.find(run.opts.roles, id)
-      local suspect = { fault = window.fault, role = role and role.name or cells.ONLY_ROLE,
+    for _, row in ipairs(rows_of(run, window)) do
+      local suspect = { fault = window.fault, role = row.role, column = row.column,
         ["is-long"] = window.to_us - window.from_us > LONG_US }
       local key = json.encode(suspect, true)
       if not is_listed[key] then

@@ -37,6 +37,7 @@ local function cell_of(cells, suspect)
   for _, cell in ipairs(cells) do
     for _, run in ipairs(cell.runs) do
       if cell.role == suspect.role and run.fault == suspect.fault
+        and (suspect.column or cell.column) == cell.column
         and (not found or not run.variation and run["is-long"] == suspect["is-long"]) then
         found = cell
         found_run = run

@@ -5,7 +5,8 @@
 ---
 --- More items come from variations (sim.explore.checklist.dimensions), from a fault inside another
 --- fault (sim.explore.checklist.nested), and from the outages around slow timers
---- (sim.explore.checklist.slow).
+--- (sim.explore.checklist.slow). Each declared service has a row too
+--- (sim.explore.checklist.services).
 
 local cells_of = require "sim.verdict.cells"
 local columns = require "sim.explore.checklist.columns"
@@ -14,6 +15,7 @@ local leader = require "sim.nemesis.leader"
 local lists = require "sim.base.lists"
 local nested = require "sim.explore.checklist.nested"
 local plans = require "sim.explore.plan"
+local services = require "sim.explore.checklist.services"
 local slow = require "sim.explore.checklist.slow"
 local timeouts = require "sim.calibration.timeouts"
 local variations = require "sim.explore.checklist.variations"
@@ -183,7 +185,8 @@ function checklist.cells(plan)
   local cells = {}
   local items = lists.append(checklist.all_items(plan), variations.required(plan))
   lists.append(items, slow.required(plan))
-  for _, item in ipairs(lists.append(items, nested.required(plan))) do
+  lists.append(items, nested.required(plan))
+  for _, item in ipairs(lists.append(items, services.required(plan))) do
     local ends = checklist.end_of(item)
     local fits = ends < (plan.time_limit or math.huge)
       and (not item.variation or variations.fits(plan, item))

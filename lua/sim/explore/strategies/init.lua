@@ -61,6 +61,7 @@
 ---@type sim.Strategy[]
 return {
   (require "sim.explore.strategies.survey"),
+  (require "sim.explore.strategies.services"),
   (require "sim.explore.strategies.checklist"),
   (require "sim.explore.strategies.small"),
   (require "sim.explore.strategies.slow"),

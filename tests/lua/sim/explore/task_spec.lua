@@ -75,7 +75,7 @@ describe("explore", function()
         local run = bench.run(path, "-w g-set --node-count 1 --time-limit 5 --recovery 60 "
           .. "--faults pause:n0@1-2 --strict")
         local outcome = task.review(run, task.summarize(run))
-        assert.matches("late.* Without the faults", outcome.doubt)
+        assert.matches("arrived only.* Without the faults", outcome.doubt)
         assert.equal("unknown", cells.mark_of(outcome.verdict, outcome.aftermath, "pause"))
       end)
     end)
