@@ -71,8 +71,7 @@ void task_note_waiting_close(struct task *t)
   t->lacked_memory = 1;
 }
 
-/* Whether the value at `index` has `code` and `text`, as the errors of hearsay.errors do. */
-static int is_answer(lua_State *L, int index)
+int task_is_answer(lua_State *L, int index)
 {
   if (!lua_istable(L, index))
     return 0;
@@ -190,7 +189,7 @@ static void log_traceback(lua_State *L, const char *error, const char *traceback
 int task_handle_error(lua_State *L)
 {
   watchdog_note_error();
-  if (is_answer(L, 1)) {
+  if (task_is_answer(L, 1)) {
     note_raised_answer(L);
     return 1;
   }
@@ -210,19 +209,32 @@ int task_handle_error(lua_State *L)
   return 1;
 }
 
+int64_t task_read_error(lua_State *L, int status, struct slice *text)
+{
+  if (!task_is_answer(L, lua_gettop(L))) {
+    *text = slice_of(state_error_text(L, status));
+    return ERROR_CRASH;
+  }
+  (void)value_field(L, -1, "code");
+  const int64_t code = lua_tointeger(L, -1);
+  lua_pop(L, 1);
+  (void)value_field(L, -1, "text");
+  text->data = lua_tolstring(L, -1, &text->length);
+  return code;
+}
+
 int64_t task_error(lua_State *L, int status, struct slice *text)
 {
   struct node *n = node_of(L);
   const char *place = watchdog_shortage();
-  const int is_crash = !is_answer(L, lua_gettop(L));
+  const int is_crash = !task_is_answer(L, lua_gettop(L));
   if (is_crash && status == LUA_OK && contents_replace(L, -1) &&
       n->current->message.msg_id.is_there) { /* otherwise the text goes to the log */
     lua_pushfstring(L, "a handler has returned the error %s", lua_tostring(L, -1));
     node_log(n, slice_of(lua_tostring(L, -1)));
     lua_pushstring(L, withheld);
   }
-  if (is_crash)
-    *text = slice_of(state_error_text(L, status));
+  const int64_t code = task_read_error(L, status, text);
   if (is_crash && status == LUA_ERRMEM) { /* Lua skips the error handler, so log it here */
     struct error room;
     node_logf(n, "%s%s", place_of_shortage(n->current, &room), text->data);
@@ -233,12 +245,5 @@ int64_t task_error(lua_State *L, int status, struct slice *text)
                            watchdog_is_shortage_uncaught() || n->current->lacked_memory;
   if (is_cut_short && status != LUA_OK && !n->current->is_retried)
     report_incomplete(n);
-  if (is_crash)
-    return ERROR_CRASH;
-  (void)value_field(L, -1, "code");
-  int64_t code = lua_tointeger(L, -1);
-  lua_pop(L, 1);
-  (void)value_field(L, -1, "text");
-  text->data = lua_tolstring(L, -1, &text->length);
   return code;
 }

@@ -8,10 +8,16 @@
  * text. An error object of hearsay.errors is returned unchanged, and is not logged. */
 int task_handle_error(lua_State *L);
 
+/* Whether the value at `index` has `code` and `text`, as the errors of hearsay.errors do. */
+int task_is_answer(lua_State *L, int index);
+
 /* Returns the code of the error at the top of the stack, and sets `text`, which the stack keeps
  * alive. `status` is the result of lua_pcall; LUA_OK means that the handler has returned the error
- * instead of raising it. If the task has run out of memory, this also reports that the node's state
- * may be incomplete. */
+ * instead of raising it. This function needs no node, so the simulator's services use it too. */
+int64_t task_read_error(lua_State *L, int status, struct slice *text);
+
+/* As task_read_error, for the running task. It keeps a table's contents out of the text. If the
+ * task has run out of memory, it also reports that the node's state may be incomplete. */
 int64_t task_error(lua_State *L, int status, struct slice *text);
 
 /* Logs an error of the running task that cannot be sent as a reply. If the script has raised it,

@@ -22,6 +22,7 @@ struct encoder {
   int depth;
   const struct slice *reserved; /* see value_encode_body; NULL: the value is not a body */
   int has_type;
+  int is_too_deep;
 };
 
 static int encode_other(struct encoder *c, int index, int type);
@@ -309,13 +310,19 @@ static int encode_table(struct encoder *c, int index)
 
 static int encode_nested(struct encoder *c, int index)
 {
-  if (c->depth == (c->flags & VALUE_WIDE ? JSON_WIDE_DEPTH : JSON_MAX_DEPTH))
-    return error_set(c->e, ": nested too deeply (does a table contain itself?)");
+  enum { SHOWN_STEPS = 6 }; /* of the path to a value that is nested too deeply */
+  static const char too_deep[] = ": nested too deeply (does a table contain itself?)";
+  if (c->depth == (c->flags & VALUE_WIDE ? JSON_WIDE_DEPTH : JSON_MAX_DEPTH)) {
+    c->is_too_deep = 1;
+    return error_set(c->e, "%s", too_deep);
+  }
   if (!lua_checkstack(c->L, 8))
     return error_set(c->e, ": out of memory for the stack");
   c->depth++;
   int result = encode_table(c, index);
   c->depth--;
+  if (result != 0 && c->is_too_deep && c->depth == SHOWN_STEPS)
+    return error_set(c->e, "..%s", too_deep);
   return result;
 }
 

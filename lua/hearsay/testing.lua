@@ -171,12 +171,21 @@ function testing.load(script, options)
   return cluster, message
 end
 
+-- Prints a warning, and keeps it for the message of a failure.
+local function warn(self, text)
+  table.insert(self.warnings, text)
+  io.stderr:write("hearsay.testing: warning: ", text, "\n")
+end
+
 -- Reports a mistake of a node: it raises with `strict`, and else prints the first of its kind.
 local function report(self, kind, text)
   if self.is_strict then
     error(text, 0)
   elseif not self.has_warned[kind] then
     self.has_warned[kind] = true
+    if kind ~= "error" then -- a script error has a hint of its own, which quotes its line
+      table.insert(self.warnings, text)
+    end
     io.stderr:write("hearsay.testing: warning: ", text, "; strict = true makes this fail\n")
   end
 end
@@ -199,7 +208,7 @@ local function check(self)
   local ignored = not self.has_warned.ignored and spec_hints.ignored_node(self.cluster)
   if ignored then
     self.has_warned.ignored = true
-    io.stderr:write("hearsay.testing: warning: ", ignored, "\n")
+    warn(self, ignored)
   end
   for _, id in ipairs(self.has_warned.error and {} or self.ids) do
     local news = self.world:log(id, self.checked_bytes[id])
@@ -207,7 +216,7 @@ local function check(self)
     local warning = not self.has_warned.node and news:match("hearsay: warning ([^\n]+)")
     if warning then
       self.has_warned.node = true
-      io.stderr:write("hearsay.testing: warning: ", id, ": ", format.clean(warning), "\n")
+      warn(self, id .. ": " .. format.clean(warning))
     end
     local _, first = crashes.find(news)
     if first then
@@ -258,6 +267,7 @@ local function script_hints(self)
   if not self.has_warned.ignored then
     lists.append(hints, { spec_hints.ignored_node(self.cluster) })
   end
+  lists.append(hints, self.warnings)
   return lists.append(hints, { self.why_unanswered })
 end
 
@@ -270,12 +280,15 @@ local RAISED_IN_WAIT = "nodes:eventually stops at the first error or failed asse
 
 -- Returns the hints for the test that has just failed.
 local function hints_of_failure()
+  if not latest.nodes then
+    return {}
+  end
   local hints = script_hints(latest.nodes)
   local last = latest.raised and RAISED_IN_WAIT or graph_hint(latest.nodes)
   return lists.append(hints, { last and format.clean(last) })
 end
 
--- Under busted, prints each hint after the first test of a file that fails with it.
+-- Under busted, adds the hints to the message of each failure, so that every report has them.
 local function hint_after_failure(self)
   local busted = package.loaded.busted
   latest.nodes, latest.raised = self, false
@@ -283,23 +296,23 @@ local function hint_after_failure(self)
     return
   end
   latest.is_subscribed = true
-  local is_told = {}
-  busted.subscribe({ "file", "start" }, function()
-    is_told = {}
-    return nil, true
-  end)
-  busted.subscribe({ "test", "end" }, function(_, _, status)
-    if latest.nodes and (status == "failure" or status == "error") then
+  -- A subscriber cannot change a message. So this one comes first, and publishes a longer message
+  -- in place of the original. Its second result says whether busted calls the other subscribers.
+  for _, channel in ipairs({ { "failure", "it" }, { "error", "it" }, { "error" } }) do
+    busted.subscribe(channel, function(element, parent, message, trace)
       local is_open, hints = pcall(hints_of_failure)
-      for _, hint in ipairs(is_open and hints or {}) do
-        if not is_told[hint] then
-          is_told[hint] = true
-          io.stderr:write("hearsay.testing: note: ", hint, "\n")
-        end
+      latest.nodes = nil
+      if not (is_open and hints[1] and type(message) == "string") then
+        return nil, true
       end
-    end
+      busted.publish(channel, element, parent,
+        message .. "\nnote: " .. table.concat(hints, "\nnote: "), trace)
+      return nil, false
+    end, { priority = 1 })
+  end
+  busted.subscribe({ "test", "end" }, function()
     latest.nodes = nil
-    return nil, true -- lets busted call its other subscribers
+    return nil, true
   end)
 end
 
@@ -365,6 +378,7 @@ function testing.start(script, options)
     services = cluster.services,
     askers = {}, -- node id to the client that asks it
     holds = {}, -- by number, the messages that each waits for, in words
+    warnings = {}, -- those that were printed
     unread = {}, -- texts of the world's journal
     is_strict = options.strict, has_warned = {}, checked_bytes = {}, -- of each node's log
   }, Nodes)

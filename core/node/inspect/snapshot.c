@@ -100,8 +100,9 @@ static uintptr_t classify_userdata(lua_State *L, struct snapshot_context *contex
 {
   const uintptr_t start = (uintptr_t)lua_touserdata(L, -2);
   uintptr_t class = (uintptr_t)map_get(&context->classes, address_of(L, -1));
-  for (const struct collection *c = context->node->collections; c != NULL && class == 0;
-       c = c->next) {
+  /* The simulator's own Lua state has no node. */
+  const struct collection *first = context->node != NULL ? context->node->collections : NULL;
+  for (const struct collection *c = first; c != NULL && class == 0; c = c->next) {
     context->work++;
     if ((uintptr_t)c - start < lua_rawlen(L, -2)) {
       class = CLASS_COLLECTION + ((uintptr_t)c - start);

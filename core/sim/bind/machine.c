@@ -1,12 +1,15 @@
 /* hearsay.machine: file changes and threads, for the bench. It also has all of hearsay.terminal. */
 #include "base/stamp.h"
 #include "base/system.h"
+#include "node/inspect/contents.h"
+#include "node/task_errors.h"
 #include "script/chunks.h"
 #include "script/slips.h"
 #include "sim/bind/modules.h"
 #include "sim/interrupt.h"
 #include "sim/observers/memory_watch.h"
 #include "sim/sweep.h"
+#include "wire/json_write.h"
 
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -156,6 +159,29 @@ static int explain(lua_State *L)
   return slips_explain(L);
 }
 
+/*** Reads an error as a node reads the error of a handler. A table without a code is shown as in a
+ * node's log.
+ * @param err
+ * @treturn integer its code
+ * @treturn string its text, as a JSON string in which invalid UTF-8 is repaired
+ * @treturn boolean whether the error has a code of its own */
+static int read_error(lua_State *L)
+{
+  struct slice text;
+  struct bytes json = {0};
+  lua_settop(L, 1);
+  const int is_answer = task_is_answer(L, 1);
+  if (!is_answer)
+    (void)contents_replace(L, 1);
+  lua_pushinteger(L, task_read_error(L, LUA_OK, &text));
+  const int result = json_write_any_string(&json, text);
+  if (result == 0)
+    lua_pushlstring(L, json.data, json.length);
+  bytes_free(&json);
+  lua_pushboolean(L, is_answer);
+  return result == 0 ? 3 : luaL_error(L, "out of memory");
+}
+
 int bind_machine(lua_State *L)
 {
   static const luaL_Reg functions[] = {{"deadline", deadline},
@@ -164,6 +190,7 @@ int bind_machine(lua_State *L)
                                        {"keep_code", keep_code},
                                        {"now", now},
                                        {"processors", processors},
+                                       {"read_error", read_error},
                                        {"setenv", set_variable},
                                        {"stamp", stamp},
                                        {"sweep", sweep},

@@ -19,6 +19,7 @@ local node_ids = require "sim.options.node_ids"
 local parser = require "sim.options.parser"
 local probe = require "sim.program.probe"
 local script_files = require "hearsay.internal.script_files"
+local spec_files = require "sim.program.spec_files"
 local system = require "sim.base.system"
 
 local options = {}
@@ -136,13 +137,13 @@ local function resolve(opts, command, notes)
   return located
 end
 
--- Raises a failure with advice if a script fails to load because it requires a C module. Test files
--- (*_spec.lua) are skipped, since they are not nodes.
+-- Raises a failure with advice if a script fails to load because it requires a C module. Specs
+-- are skipped, since they are not nodes.
 ---@param opts sim.Description a description whose program has been located
 ---@param command sim.Command
 local function check_modules(opts, command)
   for _, one in ipairs(groups.programs(opts)) do
-    if one.engine.is_script and not one.program.words[1]:find("_spec%.lua$") then
+    if one.engine.is_script and not spec_files.is_likely(one.program.words[1]) then
       local _, failed = probe(description.command(one), opts.program.limits)
       local name = (command.name == "explore" or command.name == "shrink") and command.name or nil
       local reason, advice = c_modules(failed and failed.missing or {}, opts, name)

@@ -8,6 +8,7 @@ local lists = require "sim.base.lists"
 local machine = require "hearsay.machine"
 local probe = require "sim.program.probe"
 local program = require "cli.program"
+local spec_files = require "sim.program.spec_files"
 local spec_inputs = require "sim.program.spec_inputs"
 local system = require "sim.base.system"
 local tree = require "sim.program.tree"
@@ -46,16 +47,20 @@ local STAND_INS = {
   ["term.core"] = { isatty = function() return false end },
 }
 
---- Returns whether a script is a spec: its name ends in _spec.lua, and it handles no messages.
+---@param path string
+---@param args string[]
+---@return boolean
+local function handles_messages(path, args)
+  local node = probe({ path, table.unpack(args) }) or probe({ path })
+  return node ~= nil and node.types[1] ~= nil
+end
+
+--- Returns whether a script is a spec: its name or its text says so, and it handles no messages.
 ---@param path string
 ---@param args string[]
 ---@return boolean
 function busted.is_spec(path, args)
-  if not path:find("_spec%.lua$") then
-    return false
-  end
-  local node = probe({ path, table.unpack(args) }) or probe({ path })
-  return not (node and node.types[1])
+  return spec_files.is_likely(path) and not handles_messages(path, args)
 end
 
 --- Returns whether the program on a command line is a spec.
@@ -70,10 +75,9 @@ end
 ---@param folder string
 ---@return string[]
 local function specs_in(folder)
-  local specs = lists.filter(tree.files(folder .. "/", nil, "-name '*_spec.lua'"), function(path)
-    return busted.is_spec(path, {})
+  local specs = lists.filter(spec_files.below(folder), function(path)
+    return not handles_messages(path, {})
   end)
-  table.sort(specs)
   local is_meant = specs[1]
     and (tree.name(folder) == "spec" or not require("sim.program.find.search").programs(folder)[1])
   return is_meant and specs or {}

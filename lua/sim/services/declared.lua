@@ -5,16 +5,14 @@
 --- Specs and workloads may use the name `services` for their own purposes. So only the values that
 --- `declared.new` has made count as declarations.
 
+local call = require "sim.services.call"
 local epoch = require "sim.base.epoch"
-local errors = require "hearsay.errors"
-local failure = require "sim.base.failure"
 local lists = require "sim.base.lists"
 local randoms = require "hearsay.random"
 local retries = require "sim.services.retries"
 local schema = require "sim.base.schema"
 local services = require "sim.services"
 local surroundings = require "sim.services.surroundings"
-local user_code = require "sim.base.user_code"
 local value = require "sim.base.value"
 
 ---@class sim.ServiceDeclaration
@@ -41,22 +39,36 @@ local declared = {
     body = schema.map(schema.any) }))),
 }
 
+-- Copies a value without recursion, since a state may hold a long linked list.
 ---@generic T
----@param original T
----@param copies table<table, table> the tables that are already copied
+---@param root T
 ---@return T
-local function deep_copy(original, copies)
-  if type(original) ~= "table" then
-    return original
-  elseif not copies[original] then
-    local copy = {}
-    copies[original] = copy
-    for key, field in next, original do
-      copy[deep_copy(key, copies)] = deep_copy(field, copies)
+local function deep_copy(root)
+  local copies, unfilled = {}, {}
+  local function copy_of(original)
+    if type(original) ~= "table" then
+      return original
+    elseif not copies[original] then
+      copies[original] = {}
+      table.insert(unfilled, original)
     end
-    debug.setmetatable(copy, debug.getmetatable(original))
+    return copies[original]
   end
-  return copies[original]
+  local result = copy_of(root)
+  while unfilled[1] do
+    local original = table.remove(unfilled)
+    for key, field in next, original do
+      copies[original][copy_of(key)] = copy_of(field)
+    end
+    debug.setmetatable(copies[original], debug.getmetatable(original))
+  end
+  return result
+end
+
+---@param handler any
+---@return boolean # true also for a table that can be called, such as a spy of busted
+local function is_callable(handler)
+  return type(handler) == "function" or (debug.getmetatable(handler) or {}).__call ~= nil
 end
 
 --- Declares a service. Users call this function as `workloads.service`.
@@ -65,7 +77,7 @@ end
 ---@param handler fun(msg: table, state: table): table?, any
 ---@return sim.ServiceDeclaration
 function declared.new(name, state, handler)
-  if type(name) ~= "string" or type(state) ~= "table" or type(handler) ~= "function" then
+  if type(name) ~= "string" or type(state) ~= "table" or not is_callable(handler) then
     error('service takes a name, the first state and a function, as in service("mailer", {}, '
       .. "function(msg, state) .. end)", 2)
   elseif not name:find("^%a[%w_-]*$") then
@@ -95,45 +107,6 @@ function declared.find(field)
   return found
 end
 
----@param declaration sim.ServiceDeclaration
----@param mistake string
-local function refuse(declaration, mistake)
-  failure.raise(user_code.at(declaration.handler,
-    ("the service %s %s"):format(declaration.name, mistake)), failure.BAD_OPTIONS)
-end
-
----@param err any
----@return any
-local function with_users_line(err)
-  return errors.is(err) and err or user_code.describe(err)
-end
-
--- Calls a service's function, and returns the body of its reply, if there is one. As in a node, the
--- function may also raise an error of hearsay.errors. Any other error is a mistake in the test.
----@param declaration sim.ServiceDeclaration
----@param msg table
----@param state table
----@return table?
-local function call(declaration, msg, state)
-  local ok, reply, err = xpcall(declaration.handler, with_users_line, msg, state)
-  if not ok and not errors.is(reply) then
-    failure.raise(reply, failure.BAD_OPTIONS)
-  elseif not ok then
-    reply, err = nil, reply
-  end
-  if not reply then
-    return err and errors.body(errors.is(err) and err or errors.new("crash", tostring(err))) or nil
-  elseif type(reply) ~= "table" or type(reply.type) ~= "string" then
-    refuse(declaration, 'must return a body with a type, such as { type = "ok" }, or nil and an '
-      .. "error")
-  end
-  local is_json, why = pcall(value.text, reply)
-  if not is_json then
-    refuse(declaration, "returned a reply that is not JSON: " .. why)
-  end
-  return deep_copy(reply, {})
-end
-
 -- Starts a service for one run. Also returns the function that hands it a request and records that.
 -- The function takes the world's time from which the request's time counts, and returns the reply
 -- to send, if there is one.
@@ -142,17 +115,17 @@ end
 ---@return sim.Service
 ---@return fun(request: sim.ServiceRequest, start_us: integer, has_begun: boolean): table?
 local function start(declaration, seed)
-  local service = { state = deep_copy(declaration.state, {}), received = {} }
+  local service = { state = deep_copy(declaration.state), received = {} }
   local seen = { random = randoms.stream(seed, "service " .. declaration.name) }
   return service, function(request, start_us, has_begun)
     -- Nobody knows yet when the load will begin, so until then the clock stands at 0.
     seen.time_us = has_begun and request.time_us or 0
     seen.wall_us = epoch.US + start_us + request.time_us
     local msg = { src = request.src, dest = declaration.name, time_us = seen.time_us,
-      body = deep_copy(request.body, {}) }
+      body = deep_copy(request.body) }
     table.insert(service.received, request)
     local _ <close> = surroundings.enter(seen)
-    local reply = call(declaration, msg, service.state)
+    local reply = deep_copy(call.answer(declaration, msg, service.state))
     if reply and request.body.msg_id ~= nil then
       reply.in_reply_to = request.body.msg_id
       request.reply = reply
@@ -172,7 +145,7 @@ function declared.add_all(cluster, declarations)
   for _, declaration in ipairs(declarations) do
     local name, service, receive = declaration.name, start(declaration, cluster.opts.seed)
     if all[name] or lists.contains(cluster.nodes, name) then
-      refuse(declaration, all[name] and "is declared twice" or "has the name of a node")
+      call.refuse(declaration, all[name] and "is declared twice" or "has the name of a node")
     end
     all[name] = service
     world:add(name, "outside service", function(body, src)
@@ -207,7 +180,7 @@ end
 ---@param cluster table see sim.run.cluster
 ---@return table<string, sim.Service>?
 function declared.snapshot(cluster)
-  return deep_copy(cluster.services, {})
+  return deep_copy(cluster.services)
 end
 
 --- Returns the requests that each service has received. A stored run keeps only these, since a

@@ -145,13 +145,14 @@ describe("a failing run", function()
     assert.equal("a, b and 1 more kind", anomalies({ "a", "b", "c" }, 1))
   end)
 
-  it("of a spec says once that no topology came", function()
+  it("of a spec says in each failure that no topology came", function()
     sh:write("two_spec.lua", ([[it("fails", function()
       require("hearsay.testing").start("challenges/broadcast_3a.lua", { nodes = 2 })
       assert(false)
     end) ]]):rep(2))
-    assert.equal('hearsay.testing: note: The nodes got no "topology" message\n',
-      run("./sim test two_spec.lua").err)
+    local ran = run("./sim test two_spec.lua")
+    assert.equal(2, select(2, ran.out:gsub('\nnote: The nodes got no "topology" message\n', "")))
+    assert.equal("", ran.err)
   end)
 
   it("shows one lost value, and its report has more", function()

@@ -213,6 +213,36 @@ describe("an error that a script defines", function()
   end)
 end)
 
+describe("a spec with another name", function()
+  local SPEC = 'it("starts", function() require("hearsay.testing").start("signup.lua") end)'
+
+  it("runs if the command names it", function()
+    sh:write("mine_test.lua", 'local _ = require "hearsay.testing"\n' .. SPEC)
+    sh:write("plain_test.lua", 'local _ = [[\nlocal node = require "hearsay"]]\n' .. SPEC)
+    assert.matches("1 success ", sim("test mine_test.lua").out)
+    assert.matches("1 success ", sim("test plain_test.lua").out)
+    assert.matches("2 successes ", sim("test mine_test.lua plain_test.lua").out)
+  end)
+
+  it("runs with its folder if it matches the pattern in .busted", function()
+    local own = shell.open(finally)
+    for _, name in ipairs({ "a_spec.lua", "b_test.lua", "old_test.lua", "helper.lua" }) do
+      own:write(name, 'it("passes", function() end)')
+    end
+    own:write(".busted", 'return { default = { pattern = "_test", ["exclude-pattern"] = "old" } }')
+    assert.matches("2 successes ", own:run(own.root .. "/sim test .", { cwd = own.folder }).out)
+  end)
+
+  it("is not confused with a node that has tests of its own", function()
+    sh:write("both.lua", sh:read("signup.lua") .. "\nlocal function it() end\n" .. SPEC)
+    assert.is_true(results("both.lua -w signups.lua")["valid?"])
+    sh:write("broken.lua", sh:read("both.lua") .. '\nerror("does not load")')
+    local ran = sim("test broken.lua -w signups.lua")
+    assert.matches("does not load", ran.out .. ran.err)
+    assert.not_matches("busted", ran.err)
+  end)
+end)
+
 describe("a failing spec", function()
   sh:write("typo.lua", [[
     local node = require "hearsay"
@@ -225,7 +255,7 @@ describe("a failing spec", function()
         local nodes = require("hearsay.testing").start(%q, { %s })
         %s
       end)]]):format(script, options or "", steps)))
-    return ran.out .. ran.err
+    return ran.out .. ran.err, ran.out
   end
   local ECHO = 'nodes:ask("n0", { type = "echo", message = 1 }).echo'
 
@@ -236,6 +266,16 @@ describe("a failing spec", function()
     assert.matches(hint, output("typo.lua",
       "nodes:eventually(1, function() return " .. ECHO .. " == 1 end)"))
     assert.not_matches("mesage", output("typo.lua", "assert.is_nil(" .. ECHO .. ")"))
+  end)
+
+  it("has the script's errors and hints in each of busted's reports", function()
+    output("typo.lua", 'nodes:ask("n0", { type = "raise" }) assert.equal(1, ' .. ECHO .. ")")
+    for _, form in ipairs({ "junit", "TAP", "json" }) do
+      local ran = sim("test mine_spec.lua -- -o " .. form)
+      assert.equal(1, ran.status)
+      assert.equal(1, select(2, ran.out:gsub("script error on n0: typo.lua:3", "")), ran.out)
+      assert.matches("mesage.*which does not exist", ran.out)
+    end
   end)
 
   it("quotes the line of a script error, also if errors are ignored", function()
@@ -258,9 +298,9 @@ describe("a failing spec", function()
       output("signup.lua", SIGNUP, MAILER:format('return nil, "declined"')))
   end)
 
-  it("names an undeclared service once", function()
+  it("names an undeclared service once in its message", function()
     for _, options in ipairs({ "", "strict = false" }) do
-      local said = output("signup.lua", SIGNUP, options)
+      local _, said = output("signup.lua", SIGNUP, options)
       assert.equal(1, select(2, said:gsub("mailer, which does not exist", "")), said)
     end
   end)

@@ -180,6 +180,6 @@ it("eventually notes that a failed assertion in its function ends the wait", fun
     local nodes = require("hearsay.testing").start("challenges/broadcast_3b.lua", { nodes = 2 })
     nodes:eventually(1, function() assert.is_true(false) end)
   end)]])
-  assert.matches("^hearsay.testing: note: nodes:eventually stops at the first error[^\n]*\n$",
-    sh:run("./sim test " .. spec).err)
+  assert.matches("\nnote: nodes:eventually stops at the first error",
+    sh:run("./sim test " .. spec).out)
 end)

@@ -113,11 +113,59 @@ describe("a declared service", function()
     assert.equal(0, call_function(function() end).code)
   end)
 
+  it("answers each kind of error as a handler does", function()
+    for _, outcome in ipairs({ 'return nil, { code = 11, text = "busy" }', "return nil, 7",
+      'error({ code = 1001, text = "mine" })', 'return nil, "bad \\255"' }) do
+      local handler = ("function() %s end"):format(outcome)
+      local _, expected = testing.start(('require("hearsay").on("pay", %s)'):format(handler))
+        :ask("n0", { type = "pay" })
+      local got = call_function(load("return " .. handler)())
+      assert.same({ expected.code, expected.text }, { got.code, got.text })
+    end
+    local crashed = call_function(function() return nil, { why = "no", file = io.stdout } end)
+    assert.equal(13, crashed.code)
+    assert.matches('why = "no"', crashed.text)
+  end)
+
+  it("may be a spy", function()
+    local handler = spy.new(function() return { type = "pay_ok" } end)
+    assert.equal("pay_ok", call_function(handler).reply.type)
+    assert.spy(handler).was.called(1)
+  end)
+
+  it("may have a long linked list as its state", function()
+    local state = {}
+    for _ = 1, 300000 do
+      state = { next = state }
+    end
+    local bank = workloads.service("bank", state, function() return { type = "pay_ok" } end)
+    assert.equal("pay_ok", call(testing.start(CALLER, { services = bank })).reply.type)
+  end)
+
+  it("is stopped in an endless loop, even one with a pcall #slow", function()
+    local function spin() while true do os.time() end end
+    local _, why = pcall(call_function, function() while true do pcall(spin) end end)
+    assert.matches(("declared_spec.lua:%d: the service bank ran for .* endless loop"):format(
+      debug.getinfo(spin, "S").linedefined), tostring(why))
+  end)
+
+  it("refuses a reply that no node would accept #slow", function()
+    local _, why = pcall(call_function, function() return { type = ("x"):rep(65 << 20) } end)
+    assert.matches("declared_spec.lua:%d+: .* at most 64 MiB", tostring(why))
+  end)
+
   it("fails the spec if its function is wrong", function()
     for expected, handler in pairs({
       ["declared_spec.lua:%d+: attempt to index"] = function(msg) return msg.bdy.to end,
       ["bank must return a body with a type"] = function() return true end,
       ["bank returned a reply that is not JSON"] = function() return { type = "a", f = print } end,
+      ['why = "no"'] = function() error({ why = "no" }) end,
+      ["bank cannot wait"] = function() coroutine.yield() end,
+      ["spec.lua:%d+: the service bank [%a ]+JSON: me.me.me.me.me.me..: nested"] = function()
+        local reply = { type = "ok" }
+        reply.me = reply
+        return reply
+      end,
     }) do
       assert.matches(expected, tostring(select(2, pcall(call_function, handler))))
     end
