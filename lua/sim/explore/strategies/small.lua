@@ -2,6 +2,7 @@
 --- faults, so a failure is easy to read and can also happen under Maelstrom.
 
 local mixes = require "sim.explore.mixes"
+local services = require "sim.explore.strategies.services"
 local slow = require "sim.explore.strategies.slow"
 local variations = require "sim.explore.strategies.variations"
 
@@ -13,12 +14,13 @@ local SEEDS = { cheap = 24, moderate = 3, costly = 0 }
 return {
   name = "small runs",
   help = "a short load on 2 to 5 nodes, with Maelstrom's network and its partitions",
-  -- Subtract the first seeds of the `slow timers` strategy, and for a script those of `variations`,
-  -- so that they do not delay the rest of the search.
+  -- Subtract the first seeds of `slow timers` and `services`, and for a script those of
+  -- `variations`, so that they do not delay the rest of the search.
   opening = function(plan, enabled)
     local count = SEEDS[plan.traits.cost]
     for _, strategy in ipairs(enabled) do
-      if strategy == slow or strategy == variations and plan.traits.cost == "cheap" then
+      if strategy == slow or strategy == services
+        or strategy == variations and plan.traits.cost == "cheap" then
         count = count - strategy.opening(plan, enabled)
       end
     end
