@@ -80,6 +80,10 @@ describe("a search", function()
     assert.same(ALL_PASSED, marks_of(results("explore signup.lua -w signups.lua --seeds 4")))
   end)
 
+  it("earns its ✔ in 30 seeds", function()
+    assert.matches("\n✔ No failure", sim("explore signup.lua -w signups.lua --seeds 30").out)
+  end)
+
   it("gives no ✔ before it has tried them all", function()
     local out = sim("explore signup.lua -w signups.lua --seeds 3").out
     assert.matches("\n! [^\n]*not tried", out)
@@ -169,6 +173,14 @@ describe("a story", function()
       'mailer gets the late send_mail {[^}]*to="a"}' }, function(line) return (out:find(line)) end)
     assert.is_true(order[2] and order[1] < order[2], out)
     assert.matches("delay: n0's send_mail", out)
+  end)
+
+  it("shows each arrival once, and before the loss of its reply", function()
+    local out = story([=[signup.lua key=false -w signups.lua --node-count 1 --time-limit 1 ]=]
+      .. [=[--load '[[0.1,0,"signup","a"]]' --faults drop:mailer/n0@0-0.5]=])
+    assert.matches("mailer gets send_mail .* drop: mailer's send_mail_ok", out)
+    assert.equal(2, select(2, out:gsub("mailer gets", "")))
+    assert.not_matches("more like it", out)
   end)
 
   it("goes on to a kill that keeps a request from being sent", function()

@@ -14,21 +14,45 @@ local MAX_LINES = 16 -- for each service; the story keeps the last lines
 ---@field count integer how many equal requests arrived in a row
 ---@field last_us integer when the last of those requests arrived
 
+---@param writer sim.MessageWriter
+---@param message sim.Message
+---@return string
+local function text_of(writer, message)
+  return ("%s gets %s from %s"):format(message.dest, writer:words(message), message.src)
+end
+
+--- Prepares for the lines of a fault that has caught a single message. If a service sent that
+--- message, this adds the arrival of its request, which must come before the fault's line. Returns
+--- the request whose arrival needs no further line.
+---@param writer sim.MessageWriter
+---@param caught sim.Message
+---@param run sim.Run
+---@return sim.Message?
+function arrivals.before_fault(writer, caught, run)
+  local services, request = run.services or {}, caught.request
+  if services[caught.src] and request and request.received_us then
+    writer.add(request.received_us, "fault", text_of(writer, request), caught.src)
+    return request
+  end
+  return services[caught.dest] and caught or nil
+end
+
 -- Returns a line for each request that reached a service. Equal requests in a row share a line.
 ---@param writer sim.MessageWriter
 ---@param name string
----@param is_told table<integer, true> the times for which the story has an arrival already
+---@param is_told table<sim.Message, true>
 ---@return sim.ArrivalLine[]
 local function lines_of(writer, name, is_told)
-  local lines = {}
+  local lines, last = {}, nil
   for _, arrival in ipairs(writer.journal.arrivals[name] or {}) do
-    local message, last = arrival.message, lines[#lines]
-    local text = ("%s gets %s from %s"):format(name, writer:words(message), message.src)
-    if last and last.text == text then
+    local text = text_of(writer, arrival.message)
+    if is_told[arrival.message] then
+      last = nil
+    elseif last and last.text == text then
       last.count, last.last_us = last.count + 1, arrival.time_us
-    elseif not is_told[arrival.time_us] then
-      table.insert(lines, { text = text, time_us = arrival.time_us, count = 1,
-        last_us = arrival.time_us })
+    else
+      last = { text = text, time_us = arrival.time_us, count = 1, last_us = arrival.time_us }
+      table.insert(lines, last)
     end
   end
   return lines
@@ -37,14 +61,8 @@ end
 --- Adds the requests that a service received.
 ---@param writer sim.MessageWriter
 ---@param name string the service
----@param events sim.Event[] the story so far, in which a fault may have told of a late arrival
-function arrivals.add_events(writer, name, events)
-  local is_told = {}
-  for _, event in ipairs(events) do
-    if event.kind == "fault" and event.node == name and not event.arrows then
-      is_told[event.time // 1000] = true
-    end
-  end
+---@param is_told table<sim.Message, true> the requests whose arrival the story has already
+function arrivals.add_events(writer, name, is_told)
   local lines = lines_of(writer, name, is_told)
   if lines[MAX_LINES + 1] then
     writer.add(lines[1].time_us, "message", ("%s gets earlier requests, which are not shown")

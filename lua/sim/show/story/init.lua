@@ -64,6 +64,8 @@ local steps = require "sim.diagnosis.steps"
 ---   that error and went on after it
 ---@field events sim.Event[]
 ---@field add sim.Add
+---@field is_told table<sim.Message, true> the requests to declared services whose arrival is shown
+---   beside a fault
 ---@field operations sim.Operation[] the load's operations that concern the failure; set by
 ---   add_outline
 
@@ -130,7 +132,7 @@ local function add_messages(self, writer, passing)
   fates.add_lost(writer, end_us)
   fates.add_late(writer, run, end_us)
   for _, name in ipairs(sorted.keys(run.services or {})) do
-    arrivals.add_events(writer, name, self.events)
+    arrivals.add_events(writer, name, self.is_told)
   end
 end
 
@@ -199,8 +201,12 @@ local function add_outline(self, writer)
   local listed
   self.operations, listed = operation_events.add_events(run, self.proof, self.add)
   for _, window in ipairs(windows) do
-    writer:single_fault(window, read.by_id[run.fault_origins[window.number].caught],
-      faults.get(window.fault).adversary)
+    local caught = read.by_id[run.fault_origins[window.number].caught]
+    local request = arrivals.before_fault(writer, caught, run)
+    if request then
+      self.is_told[request] = true
+    end
+    writer:single_fault(window, caught, faults.get(window.fault).adversary)
   end
   operation_events.add_recovery(run, self.problem_us or self.raised and self.raised.time_us,
     self.add)
@@ -358,7 +364,8 @@ function story.build(run, is_open, passing, fails_without_reloads)
   end
   local self = { run = run, is_open = is_open, passing = passing, journal = journal.read(run),
     fails_without_reloads = fails_without_reloads, evidence = evidence, proof = proof,
-    problem_us = problem and problem.time // 1000, events = events, add = add, operations = {} }
+    problem_us = problem and problem.time // 1000, events = events, add = add, operations = {},
+    is_told = {} }
   if is_open and not problem and finding.first({ finding.symptom(run.decision.cause) },
     "script error") then
     self.raised = script_errors.moment(run)
