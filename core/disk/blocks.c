@@ -15,7 +15,7 @@ static size_t count_of(const struct blocks *b)
   return b->ranges.length / sizeof(struct range);
 }
 
-/* The index of the first range whose end is `block` or more. */
+/* Returns the index of the first range whose `end` is at least `block`. */
 static size_t search(const struct blocks *b, int64_t block)
 {
   size_t low = 0, high = count_of(b);

@@ -4,23 +4,25 @@
 
 #include "base/bytes.h"
 
-/* All zeroes is a valid empty set. */
+/* A zeroed struct is a valid empty set. */
 struct blocks {
   struct bytes ranges;
 };
 
 void blocks_free(struct blocks *b);
 
-/* Adds or removes a range. Returns 0, or -1 on out of memory, and then the set is unchanged. */
+/* Adds a range to the set if `is_member` is true, and otherwise removes the range. Returns 0, or -1
+ * on out of memory, which leaves the set unchanged. */
 int blocks_set(struct blocks *b, int64_t first, int64_t end, int is_member);
 
-/* How many blocks of a range are in the set. */
+/* Returns how many blocks of a range are in the set. */
 int64_t blocks_count(const struct blocks *b, int64_t first, int64_t end);
 
-/* Skips `skipped` blocks that are missing from `first` on, and returns the next missing one. */
+/* Looks at the blocks from `first` on that are not in the set. Skips `skipped` of those blocks, and
+ * returns the next. */
 int64_t blocks_find_missing(const struct blocks *b, int64_t first, int64_t skipped);
 
-/* The greatest member below `end`, or -1. */
+/* Returns the highest block of the set that is below `end`, or -1 if there is none. */
 int64_t blocks_last_below(const struct blocks *b, int64_t end);
 
 #endif

@@ -75,7 +75,8 @@ void changes_undo(struct volume *v, struct volume_file *f, const struct change *
     v->host->write(f, c->at, c->old, (size_t)(zeros - c->at));
   if (end > zeros)
     v->host->write(f, zeros, NULL, (size_t)(end - zeros));
-  (void)changes_set_blocks(v, f, page, page + 1, c->block); /* a failure only miscounts space */
+  /* If this call fails, only the count of used space is wrong. */
+  (void)changes_set_blocks(v, f, page, page + 1, c->block);
 }
 
 int changes_set_blocks(struct volume *v, struct volume_file *f, int64_t first, int64_t end,
@@ -86,7 +87,8 @@ int changes_set_blocks(struct volume *v, struct volume_file *f, int64_t first, i
     return -1;
   if (v->is_full && !f->is_in_memory && first < end) {
     v->free_blocks += had - (state != BLOCK_HOLE ? end - first : 0);
-    v->free_blocks = v->free_blocks > 0 ? v->free_blocks : 0; /* a mapping takes what it needs */
+    /* A write to a mapping succeeds even when no block is free. */
+    v->free_blocks = v->free_blocks > 0 ? v->free_blocks : 0;
   }
   return blocks_set(&f->written, first, end, state == BLOCK_WRITTEN);
 }

@@ -1,5 +1,5 @@
-/* A printed command repeats its run in later releases, so keep the order of the draws. Here a chosen
- * change is one that survives. */
+/* Do not change the order of the random draws: a command that a release has printed must reproduce
+ * the same run in later releases. In this file, `is_chosen` means that a change survives. */
 #include "disk/crash.h"
 
 #include "disk/changes.h"
@@ -16,7 +16,7 @@ static size_t count_name_calls(const struct volume *v)
   return calls;
 }
 
-/* Undoes the latest calls, and commits the others. */
+/* Undoes the last `calls` calls that changed names, and commits the earlier calls. */
 static void undo_names(struct volume *v, size_t calls)
 {
   for (struct volume_name *n; calls > 0 && (n = v->newest) != NULL;) {
@@ -32,10 +32,10 @@ static void undo_names(struct volume *v, size_t calls)
 
 /* --- pages -------------------------------------------------------------- */
 
-/* What survives of a file, beside its chosen changes. */
+/* Determines the size of a file after the power failure. `is_chosen` determines its bytes. */
 struct fate {
-  size_t sized;   /* the sizes of so many changes */
-  int keeps_size; /* it does not get shorter */
+  size_t sized;   /* the sizes set by the first `sized` changes survive */
+  int keeps_size; /* the file keeps its current size if the surviving size is smaller */
 };
 
 static int begins_call(const struct volume_file *f, size_t i)
@@ -53,13 +53,15 @@ static size_t count_calls(const struct volume_file *f)
   return calls;
 }
 
-/* How many of so many calls survive. Most often none does, which finds a missing sync soonest. */
+/* Draws how many of `count` calls survive. Most often none does, because that exposes a missing
+ * sync soonest. */
 static size_t draw_survivors(struct rng *random, size_t count)
 {
   return rng_below(random, 2) == 0 ? 0 : (size_t)rng_below(random, count + 1);
 }
 
-/* Chooses the first calls. Returns the number of changes before the first lost call. */
+/* Chooses the changes of the first `calls` calls. Returns the number of changes that precede the
+ * first lost call. */
 static size_t choose_calls(struct volume_file *f, size_t calls)
 {
   size_t sized = 0, begun = 0;
@@ -71,8 +73,8 @@ static size_t choose_calls(struct volume_file *f, size_t calls)
   return sized;
 }
 
-/* A disk may reorder writes. Of the first `count` changes, this drops some calls that wrote in place.
- * Returns whether it has dropped any. */
+/* Models a disk that reorders writes. Among the first `count` changes, it drops random calls that
+ * did not change the file's size. Returns whether it dropped any call. */
 static int drop_out_of_order(struct volume_file *f, size_t count, struct rng *random)
 {
   struct change **all = changes_of(f);
@@ -101,8 +103,9 @@ static int drop_out_of_order(struct volume_file *f, size_t count, struct rng *ra
   return has_dropped;
 }
 
-/* Draws the size and each page on its own. A truncation goes with the size. If it is lost, so are the
- * later writes to its pages. But ext4 may write the zeros of its first page early. */
+/* Draws separately which size survives and which changes of each page survive. The pages that a
+ * truncation cut off follow the size. If a truncation is lost, so are the later writes to those
+ * pages. However, ext4 may write the zeros in the first of those pages early. */
 static struct fate scatter(struct volume_file *f, struct rng *random, int leaves_zeros)
 {
   const struct fate fate = {.sized = (size_t)rng_below(random, changes_count(f) + 1)};
@@ -126,7 +129,7 @@ static struct fate scatter(struct volume_file *f, struct rng *random, int leaves
   return fate;
 }
 
-/* Whether the file has only the states before and after one change. */
+/* Returns whether the file has a single change, which either survives whole or is lost whole. */
 static int is_one_step(const struct volume_file *f)
 {
   const struct change *first = changes_of(f)[0];
@@ -216,7 +219,7 @@ struct crash_losses crash_volume(struct volume *v, uint64_t seed, int leaves_zer
 
 /* --- logs --------------------------------------------------------------- */
 
-/* The length before the first append that a sync could still write. */
+/* Returns the length of a log without the appends that still wait for a sync. */
 static int64_t durable_length(struct volume *v, struct volume_file *f)
 {
   for (size_t i = 0; i < changes_count(f); i++)
@@ -249,7 +252,8 @@ static int64_t draw_bytes(struct rng *random, int64_t count)
   }
 }
 
-/* Zeroes a range of the surviving bytes. Returns the number of whole appends that this spoils. */
+/* With a chance of 1 in 4, zeroes a random part of the surviving bytes from `at` up to `end`.
+ * Returns the number of appends that this damages and that were otherwise complete. */
 static size_t punch_log(struct volume *v, struct volume_file *f, struct rng *random, int64_t at,
                         int64_t end)
 {
@@ -275,7 +279,8 @@ static size_t tear_log(struct volume *v, struct volume_file *f, struct rng *rand
   return lost;
 }
 
-/* Returns whether the file had unsynced bytes. */
+/* Overwrites a random tail of the log's unsynced bytes with zeros. Returns whether the log had
+ * unsynced bytes. */
 static int zero_log(struct volume *v, struct volume_file *f, struct rng *random)
 {
   const int64_t durable = durable_length(v, f), size = v->host->size(f);

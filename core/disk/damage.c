@@ -4,7 +4,7 @@
 
 enum { PAGE = VOLUME_PAGE };
 
-/* The length of a file without the preallocated zeros at its end. */
+/* Returns the length of a file without the preallocated zeros at its end. */
 static int64_t used_length(struct volume *v, struct volume_file *f)
 {
   char page[PAGE];
@@ -47,7 +47,8 @@ static struct volume_file *choose_among(struct volume *v, unsigned number, const
   return f;
 }
 
-/* A program syncs the files that matter most, so three draws in four prefer those. */
+/* Chooses the file to damage. A program syncs the files that matter most, so three draws in four
+ * prefer a file that was synced. */
 static struct volume_file *choose(struct volume *v, uint16_t number, const char *pattern)
 {
   struct volume_file *f = number < UINT16_MAX / 4 * 3 ? choose_among(v, number, pattern, 1) : NULL;

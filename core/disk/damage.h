@@ -1,16 +1,19 @@
-/* damage.h - flips a bit of a file or cuts one short, and repairs that.
+/*
+ * damage.h - flips a bit in a file or truncates the file, and repairs that damage later.
  *
- * Damage strikes a file that has reached the disk and has more than zeros. First all changes become
- * durable, and the previous damage is repaired. A repair succeeds if the flipped byte, or the length
- * of the cut file, is still as the damage left it. */
+ * A file can be damaged only if it has reached the disk and holds more than zeros. Before the
+ * damage, all changes become durable and the previous damage is repaired. A repair succeeds only if
+ * the flipped byte, or the length of the truncated file, is still as the damage left it.
+ */
 #ifndef HEARSAY_DISK_DAMAGE_H
 #define HEARSAY_DISK_DAMAGE_H
 
 #include "disk/disk_rules.h"
 #include "disk/volume.h"
 
-/* Strikes a file that matches a pattern. Returns the path of the file that it has changed, or NULL.
- * After a change the program must not run on. */
+/* Damages a file that matches `pattern`, or undoes the last damage if the kind is DISK_REPAIR.
+ * Returns the path of the changed file, or NULL if no file changed. After a change, the program
+ * must not continue to run. */
 const char *damage_apply(struct volume *v, struct disk_damage damage, const char *pattern);
 
 #endif

@@ -2,7 +2,8 @@
 
 enum { DIGITS = 2 };
 
-/* Matches the whole path. A mismatch lets the last star take one more character. */
+/* Returns whether the pattern matches the whole path. After a mismatch, it backtracks and lets the
+ * last star match one more character. */
 static int matches_whole(const char *pattern, const char *path)
 {
   const char *after_star = NULL, *star_end = NULL;

@@ -1,11 +1,14 @@
-/* disk_rules.h - what a faulty disk does, in every engine.
+/*
+ * disk_rules.h - the rules that tell every engine which calls to a node's disk fail.
  *
- * The simulator decides (lua/sim/nemesis/disks.lua), and gives each node a list of rules. An engine
- * only classifies a call, looks it up, and reports each sync and any outcome but DISK_WORKS.
- * tests/supervisor/native/disks_spec.lua runs the same cases on all engines.
+ * The simulator decides on the faults (lua/sim/nemesis/disks.lua), and gives each node a list of
+ * rules. An engine only classifies each call and looks it up in the rules. It reports every sync,
+ * and every call whose outcome is not DISK_WORKS. tests/supervisor/native/disks_spec.lua runs the
+ * same cases on all engines.
  *
- * A rule is two digits, an enum disk_call and an enum disk_outcome, then a pattern of files and a
- * zero byte. A report has the same form, with the path of the file. */
+ * A rule consists of a digit for the enum disk_call, a digit for the enum disk_outcome, a file
+ * pattern and a zero byte. A report has the same format, with the file's path as the pattern.
+ */
 #ifndef HEARSAY_DISK_DISK_RULES_H
 #define HEARSAY_DISK_DISK_RULES_H
 
@@ -20,21 +23,22 @@ enum disk_call {
   DISK_CALLS
 };
 
-/* Where several rules match, the last of these wins. */
+/* If several rules match a call, the outcome that comes last in this enum wins. */
 enum disk_outcome {
   DISK_WORKS,
-  DISK_WATCHED, /* it works, and the turn ends, so that a fault can strike right then */
-  DISK_FULL,    /* as a rule: the whole disk is full. A call that needs a block gets ENOSPC */
-  DISK_FAILS,   /* EIO. A write changes nothing; disk/volume.h says what a sync does */
-  DISK_HANGS,   /* a sync waits until it has another outcome, and then takes its usual time */
+  DISK_WATCHED, /* the call works and ends the turn, so that a fault can follow at once */
+  DISK_FULL,    /* in a rule, the whole disk is full: a call that needs a block gets ENOSPC */
+  DISK_FAILS,   /* the call gets EIO. A write changes nothing; for a sync, see disk/volume.h */
+  DISK_HANGS,   /* a sync blocks until its outcome changes, and then takes its usual time */
   DISK_OUTCOMES
 };
 
-/* Whether a pattern matches the last names of a path. A star stands for any part of one name. The
- * empty pattern matches every path. */
+/* Returns whether a pattern matches the last components of a path. A star matches any characters
+ * within one component. The empty pattern matches every path. */
 int disk_matches(const char *pattern, const char *path);
 
-/* The outcome of a call, but never DISK_FULL. The path is empty for a file without a name. */
+/* Returns the outcome that the rules give a call, ignoring the rules with DISK_FULL. Pass an empty
+ * path for a file without a name. */
 enum disk_outcome disk_look_up(struct slice rules, enum disk_call call, const char *path);
 
 int disk_is_full(struct slice rules);
@@ -49,8 +53,8 @@ enum disk_damage_kind { DISK_FLIP_BIT, DISK_CUT_FILE, DISK_REPAIR };
 struct disk_damage {
   uint8_t kind;
   uint8_t mask;   /* the bit to flip */
-  uint16_t file;  /* modulo the number of files that it may strike */
-  uint32_t place; /* modulo the length of that file, without preallocated zeros at its end */
+  uint16_t file;  /* selects the file, modulo the number of files that can be damaged */
+  uint32_t place; /* the offset, modulo the file's length without preallocated zeros at its end */
 };
 
 #endif

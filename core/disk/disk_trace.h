@@ -11,15 +11,18 @@
 #include <stdint.h>
 
 struct disk_step {
-  const char *call; /* write, resize, sync, synced, rename or remove. A sync is a "sync" when
-                              * it begins, and "synced" when it returns */
+  /* One of "write", "resize", "sync", "synced", "rename" and "remove". A sync is reported twice: as
+   * "sync" when it begins, and as "synced" when it returns. */
+  const char *call;
   enum disk_outcome outcome; /* DISK_WORKS, DISK_FULL or DISK_FAILS */
-  int64_t at, bytes;         /* of a write; `bytes` is also the size after a resize */
-  const char *path;          /* empty for the whole disk, and for a file without a name */
-  const char *new_path;      /* of a rename; else NULL */
+  /* the offset and length of a write; for a resize, `bytes` is the new size */
+  int64_t at, bytes;
+  const char *path;     /* empty for the whole disk, and for a file without a name */
+  const char *new_path; /* the target of a rename, or NULL for other calls */
 };
 
-/* Appends the text and a zero byte. Returns 0, or -1 on out of memory. */
+/* Appends the step in the format above, followed by a zero byte. Returns 0, or -1 on out of
+ * memory. */
 int disk_trace_format(struct bytes *to, const struct disk_step *step);
 
 #endif

@@ -6,11 +6,11 @@ enum {
   PAGE = VOLUME_PAGE,
   MAX_WHOLE_APPEND = 16 * PAGE,
 
-  /* Past this many changes of a file, we save each page only once. That bounds the memory, and only
-   * rules out the states in between. */
+  /* Once a file has this many changes, we save each overwritten page only once. That limits the
+   * memory, at the cost that a power failure cannot leave the page's intermediate states. */
   MANY_CHANGES = 4096,
 
-  /* The journal is full, and commits its older half. */
+  /* When the journal reaches either of these limits, its older half is committed. */
   MAX_NAMES = 1024,
   MAX_HELD_BLOCKS = (1 << 30) / PAGE
 };
@@ -38,7 +38,8 @@ static void find_writes(struct volume *v, struct volume_file *f)
 
 /* --- space -------------------------------------------------------------- */
 
-/* A file may come with data. */
+/* Finds the blocks that a file already uses, since a file may hold data before the volume first
+ * sees it. Only the first call does any work. */
 static void count_blocks(struct volume *v, struct volume_file *f)
 {
   if (f->is_counted)
@@ -127,7 +128,8 @@ void volume_free_file(struct volume *v, struct volume_file *f)
 
 /* --- bytes -------------------------------------------------------------- */
 
-/* Keeps how to undo a change of a range within one page. */
+/* Adds an undo record for `c`, a change within one page. The record holds the old bytes, the old
+ * size and the old state of the block. Returns 0, or -1 on out of memory. */
 static int keep(struct volume *v, struct volume_file *f, struct change *c, int64_t size,
                 const char *old)
 {
@@ -149,7 +151,7 @@ static int keep(struct volume *v, struct volume_file *f, struct change *c, int64
   return changes_add(v, f, c, old);
 }
 
-/* A short write gets one mark, so that most power failures leave it whole. */
+/* All pages of a small write share one mark, so that most power failures do not tear the write. */
 int volume_write(struct volume *v, struct volume_file *f, int64_t size, int64_t at, int64_t count)
 {
   const int is_short = count <= (at >= size ? MAX_WHOLE_APPEND : PAGE);
@@ -166,7 +168,7 @@ int volume_write(struct volume *v, struct volume_file *f, int64_t size, int64_t 
     result = changes_set_blocks(v, f, at / PAGE, changes_pages(at + count), BLOCK_WRITTEN);
   for (size_t i = 0; result != 0 && i < changes_count(f); i++)
     changes_of(f)[i]->is_chosen = i >= before;
-  if (result != 0) /* the host will not write */
+  if (result != 0) /* the host will not carry out the write */
     changes_drop_chosen(f);
   return result;
 }
@@ -180,7 +182,7 @@ int volume_wrote(struct volume *v, struct volume_file *f, int64_t at, struct sli
   return changes_set_blocks(v, f, at / PAGE, at / PAGE + 1, BLOCK_WRITTEN);
 }
 
-/* Keeps the data of a range that is about to read as zeros. */
+/* Adds undo records for the data in a range that is about to be punched out or cut off. */
 static int keep_data(struct volume *v, struct volume_file *f, enum change_kind kind, int64_t size,
                      int64_t at, int64_t end)
 {
@@ -201,7 +203,7 @@ int volume_punch(struct volume *v, struct volume_file *f, int64_t size, int64_t 
   return changes_set_blocks(v, f, changes_pages(at), (at + count) / PAGE, BLOCK_HOLE);
 }
 
-/* Unless the file grows, it also loses the blocks that were reserved past its end. */
+/* Unless the file grows, a resize also releases the blocks that were reserved past its end. */
 int volume_resize(struct volume *v, struct volume_file *f, int64_t size, int64_t new_size)
 {
   count_blocks(v, f);
@@ -256,12 +258,13 @@ void volume_rename(struct volume *v, struct volume_name *n, struct volume_file *
   if (!is_same_call)
     make_room_in_journal(v);
   *n = (struct volume_name){.older = v->newest, .mark = is_same_call ? v->newest->mark : ++v->mark};
-  if (from != NULL && from->named_mark != n->mark) /* or else it only moves */
+  /* otherwise this call has just given the file a new name */
+  if (from != NULL && from->named_mark != n->mark)
     n->held_blocks = volume_blocks(v, from);
   if (from != NULL)
     from->named_mark = n->mark;
   if (to != NULL) {
-    to->is_unlinked = 0; /* it was made without a name */
+    to->is_unlinked = 0; /* the file may have been created without a name */
     to->named_mark = n->mark;
     to->made_mark = to->made_mark != 0 ? to->made_mark : n->mark;
   }
@@ -293,8 +296,8 @@ static int is_covered(const struct change *c, const struct volume_sync *s)
          (c->at / PAGE >= s->at / PAGE && c->at / PAGE < changes_pages(s->end));
 }
 
-/* Forgets the changes that a sync has written. Returns the mark of the last one that went through the
- * journal, or 0. */
+/* Drops the undo records of the changes that a sync has written. Returns the mark of the last such
+ * change that needs the journal because it set a size or used a new block, or 0. */
 static uint64_t settle(struct volume_file *f, const struct volume_sync *s)
 {
   struct change **all = changes_of(f);
@@ -372,7 +375,8 @@ void volume_fail_sync(struct volume *v, struct volume_sync *s, struct volume_fil
   }
 }
 
-/* An error is for all files that are open when a sync first sees it. */
+/* Returns whether an open file has an error to report, and clears that error. When a sync first
+ * sees an error, the error is flagged on all files that are open at that time. */
 static int take_error(struct volume *v, struct volume_file *f, unsigned *errors)
 {
   const unsigned bit = f != NULL ? VOLUME_FILE_ERROR : VOLUME_DISK_ERROR;
@@ -428,7 +432,7 @@ void volume_write_back(struct volume *v, int64_t now_ns)
   commit(v, v->period_marks[(period - 1) % VOLUME_AGES]);
 }
 
-/* A page stays if it is dirty again. The file keeps its size. */
+/* A page that the program has written to again is not evicted. The file's size does not change. */
 void volume_evict(struct volume *v, struct volume_file *f, int64_t at, int64_t end)
 {
   if (f->failures == 0 || f->is_unlinked)

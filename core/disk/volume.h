@@ -20,54 +20,63 @@
 
 #include "disk/host.h"
 
-/* Commits the journal, and leaves an unused volume. The host frees the files afterwards. */
+/* Commits the journal, and resets the volume to its initial state. The host frees the files
+ * afterwards. */
 void volume_reset(struct volume *v);
 
-/* The file has no name, and no power failure can give it one. Call this while it can still be read. */
+/* Tells the volume that a file has lost its last name, and that no power failure can bring a name
+ * back. Call this while the file can still be read. */
 void volume_unlink(struct volume *v, struct volume_file *f);
 
-/* The file has no name and is not open, so others can have its blocks. This may be repeated. */
+/* Releases the blocks of a file that has no name and is not open, so that other files can use them.
+ * A repeated call has no effect. */
 void volume_free_blocks(struct volume *v, struct volume_file *f);
 
-/* The same, and it frees the file's memory. */
+/* Releases the blocks of a file as volume_free_blocks does, and frees the memory that the volume
+ * holds for the file. */
 void volume_free_file(struct volume *v, struct volume_file *f);
 
-/* --- bytes. Those that return an int return 0, or -1 on out of memory. `size` is the present one. */
+/* --- bytes. The host calls the next three functions before it changes a file, and passes the
+ * file's current size as `size`. All functions of this section return 0, or -1 on out of memory. */
 
 int volume_write(struct volume *v, struct volume_file *f, int64_t size, int64_t at, int64_t count);
 int volume_punch(struct volume *v, struct volume_file *f, int64_t size, int64_t at, int64_t count);
 int volume_resize(struct volume *v, struct volume_file *f, int64_t size, int64_t new_size);
 
-/* Announces a write to one page that has happened already. */
+/* Announces a write within one page after it has happened. `before` holds the overwritten bytes. */
 int volume_wrote(struct volume *v, struct volume_file *f, int64_t at, struct slice before);
 
 /* --- space */
 
-/* A full volume has only the blocks that were freed since it became full. */
+/* Sets whether the volume is full. A full volume can allocate only the blocks that were freed since
+ * it became full. */
 void volume_set_full(struct volume *v, int is_full);
 
-/* How many bytes from the beginning of a range there is room for. */
+/* Returns how many bytes at the start of a range fit on the volume. */
 int64_t volume_room(struct volume *v, struct volume_file *f, int64_t at, int64_t count);
 
-/* A write has found too little room. If that is past the end of the file, ext4 gives up the blocks
- * that are reserved further on, and tries again. Returns the room that there is then. */
+/* Call this when a write finds too little room. If the room runs out past the end of the file, this
+ * releases the blocks that are reserved further on, as ext4 does before it retries. Returns how
+ * many bytes of the write fit afterwards. */
 int64_t volume_retry_write(struct volume *v, struct volume_file *f, int64_t size, int64_t at,
                            int64_t count);
 
-/* Takes the blocks of a range, as fallocate does. */
+/* Reserves the blocks of a range, as fallocate does. Returns 0, or -1 on out of memory. */
 int volume_reserve(struct volume *v, struct volume_file *f, int64_t at, int64_t count);
 
-/* The blocks that a file takes. The first call counts its data, so call it before mapping the file. */
+/* Returns the number of blocks that a file uses. The first call scans the file for data, so make
+ * that call before the file is mapped. */
 int64_t volume_blocks(struct volume *v, struct volume_file *f);
 
 /* --- names */
 
-/* Announces that a name passes from one file to another; either may be NULL. With `is_same_call` the
- * change survives if and only if the previous one does. */
+/* Announces that a name which referred to the file `from` now refers to the file `to`. `from` is
+ * NULL for a new name, and `to` is NULL for a removed name. If `is_same_call` is set, the change
+ * survives a power failure if and only if the previous change does. */
 void volume_rename(struct volume *v, struct volume_name *n, struct volume_file *from,
                    struct volume_file *to, int is_same_call);
 
-/* Whether the latest change of the file's names is not durable yet. */
+/* Returns whether the latest change of the file's names is not durable yet. */
 int volume_has_new_name(const struct volume *v, const struct volume_file *f);
 
 /* Makes all changes of names durable. */
@@ -78,7 +87,7 @@ void volume_commit(struct volume *v);
 enum volume_scope {
   VOLUME_DATA,   /* fdatasync, msync, O_DSYNC */
   VOLUME_FILE,   /* fsync, O_SYNC */
-  VOLUME_FOLDER, /* either call, for a folder */
+  VOLUME_FOLDER, /* fsync or fdatasync of a folder */
   VOLUME_DISK,   /* syncfs */
   VOLUME_SILENT  /* sync, which reports no error */
 };
@@ -86,34 +95,38 @@ enum volume_scope {
 struct volume_sync {
   enum volume_scope scope;
   struct volume_file *file; /* NULL for the last three scopes */
-  int64_t at, end;          /* its range of the file */
+  int64_t at, end;          /* the range of the file to sync */
 
   int has_failed;
   uint64_t mark, names_mark, failures;
 };
 
-/* Begins a sync, whose first four fields are set. It does not cover later changes. */
+/* Begins a sync. The caller must set `scope`, `file`, `at` and `end`. The sync does not cover
+ * changes that are made after this call. */
 void volume_begin_sync(struct volume *v, struct volume_sync *s);
 
-/* Whether a sync has pages of a file to write, or with NULL names. Otherwise it cannot fail. */
+/* Returns whether a sync has pages of `f` to write or, if `f` is NULL, changes of names to commit.
+ * A sync that has nothing to write cannot fail. */
 int volume_must_write(const struct volume *v, const struct volume_sync *s,
                       const struct volume_file *f);
 
-/* The sync cannot write to a file: its own, or any for a sync of the whole disk. */
+/* Records that a sync fails to write the pages of `f`. `f` is the sync's own file, or any file if
+ * the sync covers the whole disk. */
 void volume_fail_sync(struct volume *v, struct volume_sync *s, struct volume_file *f);
 
-/* Ends a sync. `errors` are the bits of the open file that it was called on, and it updates them.
- * Returns 0, or -1 if the caller gets an error. */
+/* Ends a sync. `errors` points to the error bits of the open file on which the sync was called, and
+ * the bit that the sync reports is cleared. Returns 0, or -1 if the program gets an error. */
 int volume_end_sync(struct volume *v, const struct volume_sync *s, unsigned *errors);
 
-/* Syncs all files and names, in no time. */
+/* Makes all changes of files and names durable at once. */
 void volume_sync_all(struct volume *v);
 
-/* Does as Linux does in the background. Every 5 s it commits the names that are 5 s old, and writes
- * the pages that are 30 s old. */
+/* Simulates the background write-back of Linux. Every 5 s, it commits the changes of names that are
+ * at least 5 s old, and writes the pages that are at least 30 s old. */
 void volume_write_back(struct volume *v, int64_t now_ns);
 
-/* Drops the pages of a range that a failed sync has left, so that they read as on the disk. */
+/* Evicts the pages in a range that a failed sync did not write, so that reads return the bytes that
+ * are on the disk. */
 void volume_evict(struct volume *v, struct volume_file *f, int64_t at, int64_t end);
 
 #endif
