@@ -1,6 +1,10 @@
-/* ending.h - why a run ended early. The world and the engines give one of these codes with each
- * failure, so that nobody has to read its sentence. The codes are letters, since a note of the turn
- * protocol carries them. */
+/*
+ * ending.h - the reasons why a run can end early.
+ *
+ * The world and the engines attach one of these codes to each failure, so that no caller has to
+ * parse the error message. The codes are letters, because they are sent in the text of a note of
+ * the turn protocol.
+ */
 #ifndef HEARSAY_TURN_ENDING_H
 #define HEARSAY_TURN_ENDING_H
 
@@ -9,19 +13,19 @@ enum ending {
   ENDING_INTERRUPTED = 'i',
 
   /* The program is at fault. */
-  ENDING_EXITED = 'x', /* by itself, or by a signal */
+  ENDING_EXITED = 'x', /* the program exited, or a signal killed it */
   ENDING_ENDLESS_LOOP = 'e',
   ENDING_LONG_LINE = 'l',
   ENDING_BROKEN_FACT = 'f',
   ENDING_STORM = 's',
   ENDING_STANDSTILL = 't', /* virtual time does not advance */
 
-  /* A limit of the simulator or of the machine: the run cannot be judged. */
+  /* The run hit a limit of the simulator or of the machine, so it cannot be judged. */
   ENDING_NOT_STARTED = 'N',
   ENDING_BLOCKED_CALL = 'B',
-  ENDING_BUSY_THREAD = 'T', /* it spins, and in real time another thread might end that */
-  ENDING_ENGINE = 'E',      /* the engine has ended, or has met a limit */
-  ENDING_NO_MEMORY = 'M'    /* in the simulator */
+  ENDING_BUSY_THREAD = 'T', /* a thread spins; in real time, another thread might release it */
+  ENDING_ENGINE = 'E',      /* the engine has exited, or has reached a limit */
+  ENDING_NO_MEMORY = 'M'    /* the simulator ran out of memory */
 };
 
 #endif

@@ -13,7 +13,7 @@ struct named {
 #define ANSWER(field) #field, offsetof(struct turn_answer, field)
 #define CODE(constant) #constant, constant
 
-/* These need only what the engine of WebAssembly uses. */
+/* These tables list only the fields and constants that the WebAssembly engine uses. */
 static const struct named head[] = {{"bytes", sizeof(struct turn_head)},
                                     {HEAD(todo)},
                                     {HEAD(now_ns)},

@@ -28,7 +28,7 @@ enum turn_todo {
   TURN_KILL,
   TURN_RUN,
   TURN_POWER_OFF, /* kill it, and lose some of what it has not synced */
-  TURN_KERNEL,    /* a server is paused or was killed, so only its sockets go on */
+  TURN_KERNEL,    /* run only the sockets of a server that is paused or was killed */
   TURN_ZERO_TAIL, /* as TURN_POWER_OFF, but files keep their sizes, so lost appends read as zeros */
   TURN_DAMAGE,    /* change a file; the program does not run */
   TURN_DUMP       /* copy the node into a real folder; the answer has only notes */
@@ -36,18 +36,22 @@ enum turn_todo {
 
 struct turn_head {
   int64_t todo;
-  int64_t now_ns;  /* since the start of the run, at the rate of the node's clock */
-  int64_t wall_ns; /* since 1970, with the node's skew */
+  int64_t now_ns;  /* the time since the start of the run, at the rate of the node's clock */
+  int64_t wall_ns; /* the time since 1970, including the node's clock skew */
   union {
-    uint64_t seed;   /* of the latest start or restart */
-    uint64_t stalls; /* in TURN_RUN: about one in so many writes stalls its thread; 0: none */
+    uint64_t seed; /* the seed of the latest start or restart */
+    /* in TURN_RUN: about one in `stalls` writes stalls its thread; 0 disables stalls */
+    uint64_t stalls;
     struct disk_damage damage; /* in TURN_DAMAGE */
   };
-  int64_t processor;    /* on which the simulator waits for the answer, or -1 */
-  int64_t sync_ns;      /* how long the node's disk takes for a sync */
-  int64_t is_inspected; /* report all calls to the disk, and keep the core of a crash */
-  int64_t rule_bytes; /* see disk_rules.h. In their place TURN_DAMAGE has a pattern, and TURN_DUMP a
-                       * folder, each with a zero byte */
+  int64_t processor; /* the CPU on which the simulator waits for the answer, or -1 */
+  int64_t sync_ns;   /* how long the node's disk takes for a sync */
+  /* if set, report all calls to the disk, and keep the core dump of a crash */
+  int64_t is_inspected;
+  /* The length of the disk's rules (see disk_rules.h), which follow this struct. In place of the
+   * rules, TURN_DAMAGE sends a file pattern and TURN_DUMP sends a folder, each followed by a zero
+   * byte. */
+  int64_t rule_bytes;
 };
 
 enum turn_status {
@@ -55,24 +59,25 @@ enum turn_status {
   TURN_FAILED = -2 /* a note says why */
 };
 
-/* What follows the exit of a program. */
+/* Says what happens after a program has exited. */
 enum turn_sequel {
   TURN_STAYS_DOWN,
   TURN_RESTARTS,
-  TURN_LOOPS /* it restarts, and has ended within a second of its start several times in a row */
+  TURN_LOOPS /* it restarts, but has exited within a second of starting several times in a row */
 };
 
 enum turn_note {
-  TURN_NOTE_FAILURE = 'f',     /* an enum ending, then a sentence that follows the node's name */
-  TURN_NOTE_REFUSAL = 'r',     /* what the program did, as in "called mkfifo" */
-  TURN_NOTE_UNREACHABLE = 'u', /* an address outside the simulation that a server has tried */
-  TURN_NOTE_DAEMON = 'D',      /* a program has succeeded, and left a process behind */
+  TURN_NOTE_FAILURE = 'f',     /* an enum ending, then a message to print after the node's name */
+  TURN_NOTE_REFUSAL = 'r',     /* the action that was refused, as in "called mkfifo" */
+  TURN_NOTE_UNREACHABLE = 'u', /* an address outside the simulation that a server tried to reach */
+  TURN_NOTE_DAEMON = 'D',      /* a program exited with status 0, and left a process running */
 
-  /* Three numbers and words, as in "1 0 3 exited with status 3". The first is an enum turn_sequel,
-   * the second the signal or 0, the third the status or 0. */
+  /* A program has exited. The text has three numbers and a description, as in "1 0 3 exited with
+   * status 3". The numbers are an enum turn_sequel, the signal or 0, and the exit status or 0. */
   TURN_NOTE_EXIT = 'R',
-  TURN_NOTE_CRASH =
-    'K', /* the same, for a child of a program that a signal with a core has ended */
+  /* A child of a program was killed by a signal that dumps core. The text has the format of
+   * TURN_NOTE_EXIT. */
+  TURN_NOTE_CRASH = 'K',
 
   /* Withdraws a refusal with the same text: the program went on to read its first input. */
   TURN_NOTE_SURVIVED = '+',
@@ -83,7 +88,7 @@ enum turn_note {
   TURN_NOTE_TIMER = 'm',     /* the whole seconds of a long sleep or time-out */
   TURN_NOTE_BUSY = 'B',      /* a server has used its processor for most of the last second */
 
-  /* These have a TCP port, and come once in a run. */
+  /* The text of these notes is a TCP port. Each note is sent once in a run. */
   TURN_NOTE_LISTENS = 'p',
   TURN_NOTE_LISTENS_LOCALLY = 'q', /* on an address that other hosts cannot reach */
 
@@ -96,24 +101,26 @@ enum turn_note {
   TURN_NOTE_DAMAGE = 'g',    /* the path of the file that TURN_DAMAGE has changed */
   TURN_NOTE_DISK_STEP = 'c', /* see disk_trace.h */
 
-  /* These answer TURN_DUMP. */
+  /* These notes answer TURN_DUMP. */
   TURN_NOTE_CORE = 'k', /* the name of a core file, a space, and the path of its executable */
-  TURN_NOTE_DUMP_FAILED = 'e', /* a sentence */
+  TURN_NOTE_DUMP_FAILED = 'e', /* an error message */
 
-  /* These have a path, and come once in a run. */
-  TURN_NOTE_PROGRAM = 'x', /* a real program or library that it has run */
+  /* The text of these notes is a path. Each note is sent once in a run. */
+  TURN_NOTE_PROGRAM = 'x', /* a real program or library that the node has run */
   TURN_NOTE_WROTE = 'w',
-  TURN_NOTE_SOUGHT =
-    's', /* it looked for a file that is missing, or opened or read one of its own */
-  TURN_NOTE_READ_BACK = 'b', /* it read what it wrote before a restart */
-  TURN_NOTE_LOCKED = 'l',    /* with a call that would wait for the lock */
-  TURN_NOTE_BYTECODE = 'y',  /* it was refused a __pycache__, or a file in one */
+  /* the node looked for a missing file, or opened or read one of its own files */
+  TURN_NOTE_SOUGHT = 's',
+  TURN_NOTE_READ_BACK = 'b', /* the node read data that it wrote before a restart */
+  TURN_NOTE_LOCKED = 'l',    /* the node locked the file with a blocking call */
+  /* the node was refused a __pycache__ folder, or a file in such a folder */
+  TURN_NOTE_BYTECODE = 'y',
 
-  /* "ASPECT STAMP PATH": a real path that `prepare` depends on. The aspect is "identity" or
-   * "content" (base/stamp.h), or "unknown" if no stamp would show a change. 0 stamps a missing file. */
+  /* Names a real path that `prepare` depends on, as "ASPECT STAMP PATH". The aspect is "identity"
+   * or "content" (base/stamp.h), or "unknown" if no stamp would show a change. The stamp of a
+   * missing file is 0. */
   TURN_NOTE_INPUT = '<',
 
-  /* These have a path, and answer TURN_POWER_OFF. */
+  /* These notes answer TURN_POWER_OFF, and their text is a path. */
   TURN_NOTE_LOST_WRITES = 'W',
   TURN_NOTE_LOST_NAME = 'N', /* a creation or a rename */
   TURN_NOTE_LOST_REMOVAL = 'V'
@@ -125,9 +132,12 @@ struct turn_answer {
   int64_t wake_ns; /* when the program wants to run again */
   int64_t status;  /* its exit status, or an enum turn_status */
   int64_t out_bytes, err_bytes;
-  int64_t lost_writes; /* after TURN_POWER_OFF: how many changes of bytes or names it has undone */
-  int64_t clock_readings, wall_readings; /* in this turn: of any clock, and of the wall clock */
-  int64_t unread_bytes; /* of its stdin; an engine whose programs take no time may leave it 0 */
+  int64_t lost_writes; /* after TURN_POWER_OFF: how many changes of bytes or names were undone */
+  /* how often the program read any clock, and the wall clock, in this turn */
+  int64_t clock_readings, wall_readings;
+  /* The bytes on stdin that the program has not read yet. An engine whose programs take no virtual
+   * time may leave this at 0. */
+  int64_t unread_bytes;
 };
 
 /* Appends the layout of both structs, and the constants, as JSON without spaces:
