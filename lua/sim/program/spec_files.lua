@@ -1,4 +1,4 @@
---- Finds the files that may be specs, without running them.
+--- Finds the files that may be specs.
 
 local lists = require "sim.base.lists"
 local system = require "sim.base.system"
@@ -7,35 +7,51 @@ local tree = require "sim.program.tree"
 local spec_files = {}
 
 local BLOCKS = { "describe", "context", "insulate", "expose", "it", "spec", "test" } -- busted's
+local HARMLESS = { "ipairs", "next", "pairs", "select", "tonumber", "tostring", "type" }
+local MAX_INSTRUCTIONS = 100000
 
--- Returns whether a line requires a module. Long strings do not count, since a spec may hold the
--- source of a node in them.
----@param source string with a newline at its start
----@param module string a pattern
----@return boolean
-local function requires(source, module)
-  local code = source:gsub("%[(=*)%[.-%]%1%]", "")
-  return code:find("\n[%w_, =]*require[ (]*[\"']" .. module .. "[\"']") ~= nil
+-- Stands in for modules and for all other globals. Whatever is done with it returns it again.
+local function inert()
+  local object = {}
+  local function itself() return object end
+  return setmetatable(object, { __index = itself, __call = itself, __concat = itself })
 end
 
---- Returns whether a file looks like a spec: its name ends in _spec.lua, or it requires
---- hearsay.testing, or a line begins a block of busted, such as `it("works", function`.
+-- Starts a file with no access to anything outside itself, and stops it at its first sign of being
+-- a spec or a node. A spec calls a block of busted or requires hearsay.testing, and only a node can
+-- require hearsay.
+---@param path string
+---@return boolean
+local function begins_as_spec(path)
+  local other = inert()
+  local globals = setmetatable({}, { __index = function() return other end })
+  for _, name in ipairs(HARMLESS) do
+    globals[name] = _G[name]
+  end
+  for _, name in ipairs(BLOCKS) do
+    globals[name] = function() coroutine.yield("spec") end
+  end
+  function globals.require(name)
+    if name == "hearsay" or name == "hearsay.testing" then
+      coroutine.yield(name == "hearsay" and "node" or "spec")
+    end
+    return other
+  end
+  local start = loadfile(path, "t", globals)
+  if not start then
+    return false
+  end
+  local thread = coroutine.create(start)
+  debug.sethook(thread, function() error("no sign so far") end, "", MAX_INSTRUCTIONS)
+  return select(2, coroutine.resume(thread)) == "spec"
+end
+
+--- Returns whether a file may be a spec: its name ends in _spec.lua, or it begins as a spec does.
 ---@param path string
 ---@return boolean
 function spec_files.is_likely(path)
-  if path:find("_spec%.lua$") then
-    return true
-  end
-  local source = "\n" .. (path:find("%.lua$") and system.is_file(path) and system.read(path) or "")
-  if requires(source, "hearsay") then -- only a node can load that module
-    return false
-  end
-  for word in source:gmatch("\n[ \t]*(%l+) ?%([^\n]-,%s*function") do
-    if lists.contains(BLOCKS, word) then
-      return true
-    end
-  end
-  return requires(source, "hearsay%.testing")
+  return path:find("_spec%.lua$") ~= nil
+    or path:find("%.lua$") ~= nil and system.is_file(path) and begins_as_spec(path)
 end
 
 -- Returns the patterns of an option in the settings of busted, such as "pattern".
