@@ -1,19 +1,46 @@
---- Records which of a workload's declared services the nodes call, and with which messages.
+--- Records which of a workload's declared services the nodes call, how often, and with which
+--- messages.
 
 local json = require "hearsay.json"
 local lists = require "sim.base.lists"
 local schedule = require "sim.nemesis.schedule"
 local sorted = require "hearsay.sorted"
+local workloads = require "sim.workloads"
 
 --- A declared service, as a search sees it.
 ---@class sim.ServiceTraits
 ---@field name string
 ---@field is_called boolean whether a node called the service after the load had begun
----@field has_replied boolean whether the service replied to any of those calls
+---@field is_mute boolean true if the service was called, but never replied
+---@field gap integer the most seconds for which the service had to wait for its next call
 ---@field requests string[] the kinds of those calls that --faults can name
 ---@field replies string[] the same for the service's replies
 
 local services = {}
+
+local FOR_BACKLOGS = 60 -- seconds
+local UNKNOWN_GAP = 40 -- the seconds between calls that we assume if calibration has seen none
+
+--- Returns the --quiet-time that a search gives its runs, so that nodes can work off their queues
+--- before the checker reads a service's state. Returns nil if the runs need none, for example
+--- because they already wait for their final reads.
+---@param opts sim.Description the user's options
+---@return integer?
+function services.quiet_time(opts)
+  local applies = workloads.service_names(opts.workload)[1] and opts.engine.is_virtual
+    and not (opts.given["quiet-time"] or workloads.get(opts.workload).final)
+  return applies and FOR_BACKLOGS or nil
+end
+
+---@param calls sim.ServiceRequest[]
+---@return integer seconds
+local function longest_gap(calls)
+  local gap_us, last_us = 0, 0
+  for _, call in ipairs(calls) do
+    gap_us, last_us = math.max(gap_us, call.time_us - last_us), call.time_us
+  end
+  return math.ceil(gap_us / 1e6)
+end
 
 -- Returns the distinct kinds of some message bodies, in the order of their first occurrence. As in
 -- the network, a body's `kind` counts in place of its `type`.
@@ -35,7 +62,8 @@ function services.of(run)
       return request.time_us >= 0
     end)
     local replies = lists.map(calls, function(request) return request.reply end)
-    return { name = name, is_called = calls[1] ~= nil, has_replied = replies[1] ~= nil,
+    return { name = name, is_called = calls[1] ~= nil, is_mute = #calls > 0 and #replies == 0,
+      gap = calls[1] and longest_gap(calls) or UNKNOWN_GAP,
       requests = kinds_of(lists.map(calls, function(request) return request.body end)),
       replies = kinds_of(replies) }
   end))

@@ -7,10 +7,9 @@ local description = require "sim.options.description"
 local lists = require "sim.base.lists"
 local plans = require "sim.explore.plan"
 local randoms = require "hearsay.random"
+local services = require "sim.calibration.services"
 
 local RECOVERY = 60 -- seconds
--- Seconds in which nodes may work off their queues, before a checker reads a service's state.
-local FOR_BACKLOGS = 60
 -- Comparing replicas with --converge is costly. So a search without --challenge compares them only
 -- in the first COMPARED_FIRST seeds, and in the share COMPARED_SHARE of later seeds.
 local COMPARED_FIRST, COMPARED_SHARE = 60, 0.1
@@ -55,9 +54,6 @@ local function add_checks(changes, seed, plan)
   changes.strict = true
   local recovery = math.max(changes.recovery or 0, RECOVERY * math.ceil(traits.clock.scale / 2))
   changes.recovery = traits.is_known and recovery or nil
-  if traits.services[1] and traits.is_virtual and not traits.has_final_reads then
-    changes["quiet-time"] = math.max(changes["quiet-time"] or 0, FOR_BACKLOGS)
-  end
   changes["may-refuse"] = traits.may_refuse or nil
   changes["fast-start"] = traits.has_sockets and not traits.roles[1].name or nil
 end
@@ -105,6 +101,10 @@ return function(opts, seed, plan)
   changes["warm-up"] = changes["warm-up"] or clock.warm_up(traits.clock)
   changes.args = lists.append(lists.append({}, opts.args), changes.args or args)
   add_checks(changes, seed, plan)
+  local for_backlogs = services.quiet_time(opts)
+  if for_backlogs then
+    changes["quiet-time"] = math.max(changes["quiet-time"] or 0, for_backlogs)
+  end
   local own_seed = changes.seed -- set if the strategy repeats an earlier run
   yield_to_user(changes, opts, plan, strategy)
   changes.seed = own_seed or seed

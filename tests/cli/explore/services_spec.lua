@@ -118,12 +118,21 @@ describe("a search", function()
     assert.same({ "passed" }, { marks["lost reply"], marks.outage })
   end)
 
-  it("says that it has left out a service that nobody calls", function()
+  it("says that its faults may have missed a service that nobody calls", function()
     local lenient = sh:write("lenient.lua",
       (sh:read("signups.lua"):gsub(' or count == 0 .-"ok"', "")))
     local program = node_with('return { type = "signup_ok" }'):gsub("signups%.lua", lenient)
-    assert.matches("Not tried: faults of the service mailer %(no node called it",
+    assert.matches("Not tried: faults aimed at each call of mailer %(a short run",
       sim("explore --seeds 2 " .. program).out)
+  end)
+
+  it("also disturbs a service that is called too rarely for calibration to notice", function()
+    local rare = sh:write("rare.lua", (sh:read("signups.lua")
+      :gsub('count == 0 and', 'count == 0 and op.value:find("00$") and')))
+    local program = node_with([[
+      if user:find("00$") then send(user) end
+      return { type = "signup_ok" }]]):gsub("signups%.lua", rare)
+    assert.matches("00 got 0 mails", sim("explore --seeds 4 " .. program).out)
   end)
 
   local CORRECT = {
@@ -136,6 +145,14 @@ describe("a search", function()
         while not send(user) do node.sleep(pause) pause = 2 * pause end
       end)
       return { type = "signup_ok" }]] },
+    { "calls only on a slow timer", 'table.insert(queue, user) return { type = "signup_ok" }', [[
+      local queue = {}
+      node.every(20, function()
+        while queue[1] do
+          local user = table.remove(queue)
+          node.spawn(function() while not send(user) do end end)
+        end
+      end)]] },
     { "works off a queue", 'table.insert(queue, user) return { type = "signup_ok" }', [[
       local queue = {}
       node.on_init(function()

@@ -1,6 +1,9 @@
 --- Builds the checklist's runs for the services that a workload declares. Each service gets a row
 --- with four columns: a lost request, a lost reply, a late message and an outage. The first run of
 --- a cell affects all nodes. Later runs vary the nodes, the times and the lengths.
+---
+--- A service that calibration has not seen in use gets the same runs, but no row. It may be a
+--- fallback, which no fault of its own can reach.
 
 local cells = require "sim.verdict.cells"
 local episodes = require "sim.explore.checklist.episodes"
@@ -11,7 +14,8 @@ local targets = require "sim.nemesis.targets"
 
 --- One run for a service.
 ---@class sim.ServiceItem: sim.Item
----@field windows sim.Scheduled[] all faults of the run; `window` is the one that ends last
+---@field windows sim.Scheduled[] all faults of the run; `window` is the first
+---@field is_required boolean whether a ✔ needs this run
 ---@field idle sim.IdleTime[]? when the clients send nothing
 
 --- The choices that differ between the runs of one cell.
@@ -27,8 +31,7 @@ local services = {}
 local RATE = 10 -- operations a second
 local START, AFTER = 2, 6 -- seconds of load before the first fault, and after the last
 
--- A `drop` waits this many seconds for its message, since a node may call only on a timer.
-local DROP_SECONDS = 12
+local DROP_SECONDS = 12 -- how long a `drop` waits for its message
 local DROP_ROUNDS, DROP_GAP = 3, 2 -- each kind is lost in three rounds, 2 s apart
 local MAX_KINDS = 4 -- kinds of messages that one run loses; later runs take the next kinds
 
@@ -42,11 +45,13 @@ local REAL_OUTAGES = { 12, 4, 1.5 } -- for programs that run in real time
 -- outage ends, and a long backlog would take a correct node long to work off.
 local BUSY = 4
 
----@param list number[]
----@param lap integer
+-- Returns the length of a fault: the next one of a list. It is longer for a service that is rarely
+-- called, as by a timer, so that the fault meets a call.
+---@param list number[] seconds
+---@param variant sim.ServiceVariant
 ---@return number
-local function in_turn(list, lap)
-  return list[lap % #list + 1]
+local function length_of(list, variant)
+  return math.max(list[variant.lap % #list + 1], 1.5 * variant.service.gap)
 end
 
 -- Returns faults that lose messages of each kind. In every other pass, the faults of a kind begin
@@ -64,7 +69,7 @@ local function drops(variant, senders, receivers, kinds)
       table.insert(windows, { name = "drop", nodes = senders, others = receivers,
         kind = kinds[1] and kinds[(variant.lap * count + place) % #kinds + 1],
         from = variant.from + round * gap + place * DROP_GAP / MAX_KINDS,
-        to = variant.from + DROP_SECONDS })
+        to = variant.from + length_of({ DROP_SECONDS }, variant) })
     end
   end
   return windows
@@ -75,7 +80,7 @@ end
 ---@param variant sim.ServiceVariant
 ---@return sim.Scheduled[]
 local function delays(variant)
-  local service, seconds = { variant.service.name }, in_turn(DELAYS, variant.lap)
+  local service, seconds = { variant.service.name }, length_of(DELAYS, variant)
   local middle = variant.from + seconds
   return {
     { name = "delay", nodes = variant.nodes, others = service, from = variant.from, to = middle },
@@ -89,13 +94,13 @@ end
 ---@return sim.IdleTime[]?
 local function outage(variant)
   local traits = variant.plan.traits
-  local seconds = in_turn(traits.is_virtual and OUTAGES or REAL_OUTAGES, variant.lap)
+  local seconds = length_of(traits.is_virtual and OUTAGES or REAL_OUTAGES, variant)
   if variant.plan.time_limit then
     seconds = math.min(seconds, variant.plan.time_limit / 2)
   end
-  local from, to = variant.from, variant.from + seconds
+  local from, to, busy = variant.from, variant.from + seconds, length_of({ BUSY }, variant)
   return { { name = "cut", nodes = variant.nodes, others = { variant.service.name }, from = from,
-    to = to } }, seconds > BUSY and { { from = from + BUSY, to = to } } or nil
+    to = to } }, seconds > busy and { { from = from + busy, to = to } } or nil
 end
 
 ---@class sim.ServiceColumn
@@ -126,7 +131,7 @@ local function cells_of(plan)
       return not lists.contains(allowed, name)
     end)
     for _, service in ipairs(forbidden and {} or plan.traits.services) do
-      if service.is_called and (service.has_replied or not column.needs_replies) then
+      if not (service.is_mute and column.needs_replies) then
         table.insert(found, { service = service, column = column })
       end
     end
@@ -140,7 +145,7 @@ end
 local function item_of(column, variant)
   local windows, idle = column.make(variant)
   return { role = variant.service.name, column = column.name, is_long = false, windows = windows,
-    window = windows[1], idle = idle, after = AFTER }
+    window = windows[1], idle = idle, after = AFTER, is_required = variant.service.is_called }
 end
 
 --- Returns the item for a run of the strategy, which cycles through all cells.
@@ -160,15 +165,22 @@ function services.item_at(plan, index, random)
     from = from })
 end
 
---- Returns the runs that a search must make before it can report a ✔.
+--- Returns the first run of each cell.
 ---@param plan sim.Plan
 ---@return sim.ServiceItem[]
-function services.required(plan)
+function services.first_items(plan)
   local items = {}
   for index = 0, #cells_of(plan) - 1 do
     table.insert(items, services.item_at(plan, index))
   end
   return items
+end
+
+--- Returns the runs that a search must make before it can report a ✔.
+---@param plan sim.Plan
+---@return sim.ServiceItem[]
+function services.required(plan)
+  return lists.filter(services.first_items(plan), function(item) return item.is_required end)
 end
 
 --- Returns the options of an item's run.
@@ -181,7 +193,7 @@ function services.changes(plan, item)
   changes["node-count"], changes.latency = plans.USUAL_NODES, episodes.LATENCY
   changes.faults, changes.idle = item.windows, item.idle
   changes["time-limit"] = math.ceil(last.to + item.after)
-  if item.idle then
+  if last.name == "cut" then
     -- A node that backs off may sleep for as long as the outage has lasted.
     changes["quiet-time"] = math.ceil(2 * last.to)
     changes.recovery = math.ceil(last.to)

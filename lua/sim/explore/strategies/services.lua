@@ -10,19 +10,22 @@ return {
   name = "services", noun = "faults of the declared services",
   help = "each [declared service](outside.md#a-search) loses requests, loses replies, answers "
     .. "late, and is unreachable",
-  needs = "a service that the nodes call",
-  opening = function(plan) return #services.required(plan) end,
+  needs = "a declared service",
+  opening = function(plan) return #services.first_items(plan) end,
   weight = { cheap = 16, moderate = 16 },
   is_scheduled = true,
   faults = function(_, plan)
-    return lists.map(services.required(plan), function(item) return item.window.name end)
+    return lists.map(services.first_items(plan), function(item) return item.window.name end)
   end,
-  why_not = function(_, names) return not names[1] and "no declared service is called" or nil end,
-  item = services.item_at,
+  why_not = function(_, names) return not names[1] and "no fault of a service applies" or nil end,
+  item = function(plan, index)
+    local item = services.item_at(plan, index)
+    return item.is_required and item or nil
+  end,
   left_out = function(plan)
     return lists.map(plan.traits.services, function(service)
-      return not service.is_called and { name = "faults of the service " .. service.name,
-        why = "no node called it under a load without faults" } or nil
+      return not service.is_called and { name = "faults aimed at each call of " .. service.name,
+        why = "a short run without faults did not call it, so its faults may have missed" } or nil
     end)
   end,
   draw = function(context)
