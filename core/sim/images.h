@@ -1,5 +1,5 @@
-/* images.h - temporary files that all threads share, such as the prepared disk of a server. They
- * have no name in any folder, so none outlives the program, however that ends. */
+/* images.h - temporary files that all threads share, such as the prepared disk of a server. The
+ * files have no name in any folder, so they disappear when the program ends, even if it crashes. */
 #ifndef HEARSAY_SIM_IMAGES_H
 #define HEARSAY_SIM_IMAGES_H
 

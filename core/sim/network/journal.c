@@ -3,10 +3,11 @@
 #include "base/hash.h"
 #include "wire/json_write.h"
 
-/* Writes a line to the journal. A server's segment ends with its data: see supervisor/net/segment.h. */
+/* Writes a message to the journal, and truncates it if it is a long TCP segment of a server. The
+ * cut falls within the segment's data, which is its last field (supervisor/net/segment.h). */
 static void record_line(struct network *n, const struct endpoint *src, struct slice line)
 {
-  const struct slice after_data = SLICE("\"}}"); /* the cut must come before it */
+  const struct slice after_data = SLICE("\"}}"); /* the cut must come before this suffix */
   const int is_cut = n->options.has_servers && !n->has_whole_journal &&
                      src->kind == ENDPOINT_NODE &&
                      line.length > JOURNAL_LONG_LINE_BYTES + after_data.length;
@@ -19,7 +20,8 @@ static void record_line(struct network *n, const struct endpoint *src, struct sl
     (void)bytes_append_slice(n->journal, SLICE("\",\"is_cut\":true}}"));
 }
 
-/* The journal notes how long a message waits for its sender's link, from this duration on. */
+/* The journal records a message's wait for its sender's link only if the wait is at least this
+ * long. */
 enum { LONG_QUEUE_US = 100000 };
 
 void journal_record(struct network *n, const char *what, uint64_t id, const struct endpoint *src,

@@ -5,7 +5,7 @@
 
 #include "sim/network/network_data.h"
 
-enum { JOURNAL_BYTES = 40 << 20 }; /* the limit of the journal */
+enum { JOURNAL_BYTES = 40 << 20 }; /* the size at which the journal stops growing */
 
 enum { JOURNAL_LONG_LINE_BYTES = 2000 };
 
@@ -14,8 +14,8 @@ static inline int journal_is_long_request(const struct endpoint *src, struct sli
   return line.length > JOURNAL_LONG_LINE_BYTES && src->kind == ENDPOINT_CLIENT;
 }
 
-/* Adds an event, "send" or "recv", to the fingerprint, and to the journal if that has room.
- * `queued_us` is how long the message waits for its sender's link. */
+/* Adds an event to the fingerprint, and to the journal unless the journal is full. `what` is "send"
+ * or "recv". `queued_us` is how long the message waits for its sender's link. */
 void journal_record(struct network *n, const char *what, uint64_t id, const struct endpoint *src,
                     struct slice line, int64_t queued_us);
 

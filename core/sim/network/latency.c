@@ -19,9 +19,10 @@ int64_t latency_draw_us(const struct latency *l, struct rng *random)
   return l->mean_us;
 }
 
-/* Returns when a new message leaves its sender's pipe. Messages keep their order in the pipe.
- * Between nodes it stalls now and then, like a process that waits for a processor; many races need
- * that. A stall at a service would hold up all nodes, for longer than in Maelstrom. */
+/* Returns when a new message leaves its sender's pipe. Messages keep their order in the pipe. For a
+ * message between two nodes, the pipe sometimes stalls, like a process that waits for a CPU; many
+ * races need such a stall. Messages from or to a service do not stall, because that would delay all
+ * nodes for longer than in Maelstrom. */
 static int64_t pass_pipe(struct network *n, struct endpoint *src, int is_nodes)
 {
   const double stalls = 0.02, long_part = 20, short_part = (1 - stalls * long_part) / (1 - stalls);
@@ -33,7 +34,8 @@ static int64_t pass_pipe(struct network *n, struct endpoint *src, int is_nodes)
   return src->piped_us;
 }
 
-/* A spike multiplies a mean latency of at least this, since ten times zero would be no fault. */
+/* A spike first raises the mean latency to at least this value, because multiplying a latency of
+ * zero would have no effect. */
 enum { SPIKE_BASE_US = 10000 };
 
 int64_t latency_due_us(struct network *n, struct endpoint *src, const struct endpoint *dest,

@@ -6,12 +6,13 @@
 
 int64_t latency_draw_us(const struct latency *l, struct rng *random);
 
-/* Returns the arrival time of a new message between servers, faults included. */
+/* Returns the arrival time of a new message between servers, including the delays that faults add.
+ * `left_us` is the time at which the message leaves its sender. */
 int64_t latency_due_us(struct network *n, struct endpoint *src, const struct endpoint *dest,
                        int64_t left_us);
 
-/* The same for a message from or to a client. Its delay depends only on its sender and its time, so
- * it stays when the shrinker takes other requests away. */
+/* Returns the arrival time of a new message from or to a client. The delay is drawn from the sender
+ * and the send time alone, so the draw stays the same when the shrinker removes other requests. */
 int64_t latency_client_due_us(struct endpoint *src, const struct endpoint *dest);
 
 #endif

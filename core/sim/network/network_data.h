@@ -15,7 +15,7 @@
 
 #include <stdint.h>
 
-/* How long a message is under way, drawn as Maelstrom draws it. */
+/* The distribution from which a message's latency is drawn, as in Maelstrom. */
 enum latency_kind {
   LATENCY_CONSTANT,   /* always the mean */
   LATENCY_UNIFORM,    /* 0 .. twice the mean */
@@ -37,30 +37,31 @@ struct traffic;
 struct endpoint {
   struct event arrival; /* must be first */
   enum endpoint_kind kind;
-  size_t index;      /* in the order in which they were added */
+  size_t index;      /* endpoints are numbered in the order in which they were added */
   struct bytes name; /* zero-terminated */
   void (*deliver)(void *ctx, struct slice line);
   void *ctx;
   int is_closed;    /* messages to it are dropped */
   int is_paused;    /* messages to it wait */
-  int is_waiting;   /* messages to it wait until it has got one from a client */
-  int is_spared;    /* no fault strikes a message between two such endpoints */
-  int is_outside;   /* a service whose messages NETWORK_PEER_LOSS loses, like those of a node */
+  int is_waiting;   /* messages to it wait until a client's message has arrived */
+  int is_spared;    /* no fault affects a message between two spared endpoints */
+  int is_outside;   /* a service whose messages NETWORK_PEER_LOSS drops, as if it were a node */
   int64_t delay_us; /* the mean latency of a client's messages to nodes */
   int64_t piped_us; /* when its last message leaves its pipe */
 
   struct uplink uplink;
-  size_t place;                  /* of a node in the traffic, from 1; else 0 */
-  int64_t killed_us;             /* when it was last killed; 0: never */
+  size_t place;                  /* a node's index in `traffic`, starting at 1; otherwise 0 */
+  int64_t killed_us;             /* when it was last killed, or 0 if it never was */
   int64_t paused_us, resumed_us; /* when it was last paused, and resumed */
 
   struct network *network;
-  size_t pending_bytes;       /* of its messages that are under way */
-  struct heap queue;          /* of messages, by when they are due */
-  struct heap early;          /* the same while it is waiting, except for those of clients */
-  struct message *under_way;  /* the one that the receiver waits for */
-  struct endpoint *next_same; /* another whose name has the same hash */
-  struct endpoint *next;      /* the one that was added before it */
+  size_t pending_bytes; /* the total size of its messages that are in flight */
+  struct heap queue;    /* the messages to this endpoint, ordered by when they are due */
+  /* the messages from servers that are held while `is_waiting` is set */
+  struct heap early;
+  struct message *under_way;  /* the message whose arrival the endpoint waits for */
+  struct endpoint *next_same; /* the next endpoint whose name has the same hash */
+  struct endpoint *next;      /* the endpoint that was added before this endpoint */
 };
 
 struct network_counts {
@@ -68,23 +69,28 @@ struct network_counts {
   uint64_t received;
 };
 
-/* The longest line between servers so far. The first one wins a tie. */
+/* The longest message between servers so far. In a tie, the earlier message is kept. */
 struct network_longest {
-  size_t length; /* bytes, without newline */
+  size_t length; /* in bytes, without the newline */
   const struct endpoint *src;
   const struct endpoint *dest;
 };
 
-/* A message that a node sends while it handles one from a node has one hop more than that one. */
+/* The number of hops from which a chain of messages counts as long. If a node sends a message while
+ * it handles a message from a node, the new message has one more hop than the handled message. */
 enum { NETWORK_LONG_CHAIN = 32 };
 
-/* Faults of messages between servers, besides cuts. Each has its own random stream. */
+/* The faults that affect messages between servers, other than cut links. Each fault has its own
+ * random stream, and an amount whose meaning is given here. */
 enum network_fault {
-  NETWORK_LOSS,      /* with this probability it is lost */
-  NETWORK_DUPLICATE, /* with this probability it arrives twice, if both are nodes */
-  NETWORK_REORDER,   /* with this probability it takes up to ten times as long, or 100 ms */
-  NETWORK_SPIKE,     /* the added latency as a multiple: 9 makes it ten times as long */
-  NETWORK_PEER_LOSS, /* with this probability it is lost, if both are nodes or `is_outside` */
+  NETWORK_LOSS,      /* the probability that a message is lost */
+  NETWORK_DUPLICATE, /* the probability that a message between two nodes arrives twice */
+  /* the probability of an extra delay of up to ten times the latency, or up to 100 ms if that is
+   * more */
+  NETWORK_REORDER,
+  NETWORK_SPIKE, /* the added latency as a multiple: 9 makes the latency ten times as long */
+  /* the probability that a message is lost if each of its ends is a node or has `is_outside` set */
+  NETWORK_PEER_LOSS,
   NETWORK_FAULTS
 };
 
@@ -101,8 +107,8 @@ struct network_options {
   uint64_t seed;
   int64_t pipe_us; /* the mean time that a message between servers spends in pipes */
   int sleeps_ms;   /* waits above 1 ms are rounded down to whole milliseconds, as in Maelstrom */
-  int is_large;    /* the journal leaves out long lines of clients, which would fill it */
-  int has_servers; /* it cuts the `data` of their long segments, for the same reason */
+  int is_large;    /* the journal omits the long lines of clients, which would fill it */
+  int has_servers; /* the journal truncates the `data` of the servers' long TCP segments */
 };
 
 struct network {
@@ -110,32 +116,36 @@ struct network {
   struct network_options options;
   struct rng random;
   struct rng pipe_random;
-  double faults[NETWORK_FAULTS]; /* 0: does not happen */
+  double faults[NETWORK_FAULTS]; /* the amount of each fault; 0 turns the fault off */
   struct rng fault_random[NETWORK_FAULTS];
-  uint64_t struck[NETWORK_FAULTS];    /* the messages that each has struck so far */
-  struct walls weak[NETWORK_FAULTS];  /* the links on which a fault strikes although it is 0 */
-  double weak_faults[NETWORK_FAULTS]; /* its amount there; only loss and spike look at it */
+  uint64_t struck[NETWORK_FAULTS]; /* how many messages each fault has affected so far */
+  /* the links on which a fault is active even if its entry in `faults` is 0 */
+  struct walls weak[NETWORK_FAULTS];
+  /* each fault's amount on those links; only loss and spike use it */
+  double weak_faults[NETWORK_FAULTS];
   struct links links;
-  int is_fast;             /* for now, messages only pass the pipes, and none is lost */
-  struct traffic *traffic; /* NULL: it is not measured */
-  struct long_body *body;  /* of the latest long line of a client, or NULL */
-  struct bytes joined;     /* such a line while it is delivered */
+  /* while set, messages are delayed only by the pipes, and none is lost at random */
+  int is_fast;
+  struct traffic *traffic; /* NULL if the traffic is not measured */
+  struct long_body *body;  /* the body of the latest long line from a client, or NULL */
+  struct bytes joined;     /* holds such a long line while it is being delivered */
   struct map by_name;
-  struct map cuts;       /* of links */
-  struct map cut_losses; /* by link, the messages that its cuts have lost */
+  struct map cuts;       /* maps a link to the number of its active cuts */
+  struct map cut_losses; /* maps a link to the number of messages that its cuts have dropped */
   struct walls walls;
   struct endpoint *newest;
-  size_t count;                  /* of endpoints */
+  size_t count;                  /* the number of endpoints */
   struct network_counts clients; /* messages from or to a client */
-  struct network_counts servers; /* all others */
+  struct network_counts servers; /* all other messages */
   struct network_longest longest;
-  uint64_t bytes;         /* that all have sent */
-  uint64_t clients_bytes; /* that clients have sent */
+  uint64_t bytes;         /* the bytes that all endpoints have sent */
+  uint64_t clients_bytes; /* the bytes that clients have sent */
   uint64_t next_message_id;
-  uint64_t delivered_hops; /* of the message that is being delivered, or 0 */
-  uint64_t chain_hops;     /* of the latest message in a chain of NETWORK_LONG_CHAIN or more */
+  uint64_t delivered_hops; /* the hops of the message that is being delivered, or 0 */
+  /* the hops of the latest message that had at least NETWORK_LONG_CHAIN hops */
+  uint64_t chain_hops;
   int64_t chain_us;        /* when that message was sent */
-  uint64_t delivered_id;   /* of the message that is being delivered */
+  uint64_t delivered_id;   /* the id of the message that is being delivered */
   uint64_t fingerprint;    /* a hash of all messages and their times */
   struct pileup pileup;    /* messages that were sent and not yet read */
   struct bytes *journal;   /* NULL, or where each event is written as a line of JSON */
@@ -144,17 +154,18 @@ struct network {
   uint64_t journaled_ids;  /* the journal has no message with this id or a higher one */
   struct bytes drops;      /* the messages of the journal that were dropped, see drops.h */
 
-  /* NULL, or sees each message when it is sent. */
+  /* If not NULL, this callback is called for each message when the message is sent. */
   void (*observe)(void *ctx, const struct endpoint *src, const struct endpoint *dest,
                   struct slice line);
   void *observe_ctx;
 
-  /* The same for a second listener. */
+  /* A second callback that works like `observe`. */
   void (*tap)(void *ctx, const struct endpoint *src, const struct endpoint *dest,
               struct slice line);
   void *tap_ctx;
 
-  /* NULL, or sees each message when it arrives. */
+  /* If not NULL, this callback is called for each message that arrives, and decides whether the
+   * message is delivered. */
   enum interception (*intercept)(void *ctx, const struct endpoint *src, const struct endpoint *dest,
                                  uint64_t id, struct slice line);
   void *intercept_ctx;

@@ -2,7 +2,7 @@
 
 /* --- cuts ---------------------------------------------------------------- */
 
-/* The key of a link in the map of cuts, whose values count the cuts. */
+/* Returns the key of a link in the maps `cuts` and `cut_losses`. */
 static uint64_t link_of(const struct endpoint *receiver, const struct endpoint *sender)
 {
   return (uint64_t)receiver->index << 32 | sender->index;
@@ -19,7 +19,7 @@ void network_mend(struct network *n, const struct endpoint *receiver, const stru
   uint64_t link = link_of(receiver, sender);
   uintptr_t count = (uintptr_t)map_remove(&n->cuts, link);
   if (count > 1)
-    (void)map_set(&n->cuts, link, (void *)(count - 1)); /* there is room */
+    (void)map_set(&n->cuts, link, (void *)(count - 1)); /* cannot fail after the removal */
 }
 
 uint64_t network_cut_losses(const struct endpoint *receiver, const struct endpoint *sender)
@@ -62,7 +62,7 @@ int network_is_weak(enum network_fault fault, const struct endpoint *src,
   return src != dest && walls_block(&src->network->weak[fault], dest->index, src->index);
 }
 
-/* Draws whether a fault of random loss takes a message between servers. */
+/* Decides at random whether a loss fault drops a message between servers. */
 static int is_lost_by_fault(struct network *n, const struct endpoint *src,
                             const struct endpoint *dest)
 {

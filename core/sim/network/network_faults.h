@@ -4,35 +4,40 @@
 
 #include "sim/network/network_data.h"
 
-/* Makes `receiver` drop messages from `sender`. Cuts add up, and each network_mend undoes one.
- * Returns 0, or -1 on out of memory. */
+/* Makes `receiver` drop the messages from `sender`. A link can be cut several times, and stays cut
+ * until every cut is undone. Returns 0, or -1 on out of memory. */
 int network_cut(struct network *n, const struct endpoint *receiver, const struct endpoint *sender);
+
+/* Undoes one network_cut of the link from `sender` to `receiver`. */
 void network_mend(struct network *n, const struct endpoint *receiver,
                   const struct endpoint *sender);
 
-/* The messages that the cuts of a link have lost so far. */
+/* Returns how many messages the cuts of a link have dropped so far. */
 uint64_t network_cut_losses(const struct endpoint *receiver, const struct endpoint *sender);
 
 /* Ends all cuts, and removes all walls. */
 void network_heal(struct network *n);
 
-/* Whether faults leave the messages between two endpoints alone. */
+/* Returns whether the messages between two endpoints are exempt from faults. */
 static inline int network_is_spared(const struct endpoint *a, const struct endpoint *b)
 {
   return a->is_spared && b->is_spared;
 }
 
-/* Returns whether a cut or a wall loses a message, and counts it. Out of memory costs the count. */
+/* Returns whether a cut or a wall drops a message, and counts the drop. On out of memory, the drop
+ * may go uncounted. */
 int network_is_cut(const struct endpoint *receiver, const struct endpoint *sender);
 
-/* Draws whether a fault hits this message. */
+/* Decides at random whether a fault affects a message, and counts the message if it does. */
 int network_draw_fault(struct network *n, enum network_fault fault);
 
-/* Whether a fault that has only some links is on between two endpoints. It counts a message. */
+/* Returns whether a fault that is limited to some links is active on the link from `src` to `dest`.
+ * If it is, the message is counted as affected. */
 int network_is_weak(enum network_fault fault, const struct endpoint *src,
                     const struct endpoint *dest);
 
-/* Draws whether a message between servers is lost at random, and returns the reason. */
+/* Decides at random whether a message between servers is lost. Returns the reason, or DROP_NONE if
+ * the message is not lost. */
 enum drop_reason network_draw_loss(struct network *n, const struct endpoint *src,
                                    const struct endpoint *dest);
 

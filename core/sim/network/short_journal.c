@@ -24,7 +24,7 @@ struct fates {
   struct map first;  /* from the id of a message to its first fate */
 };
 
-/* --- Readers consume the front of `text`. An int result says whether it matched. --- */
+/* --- Each reader consumes the front of `text`, and an int result says whether it matched. --- */
 
 static struct slice take(struct slice *text, size_t length)
 {

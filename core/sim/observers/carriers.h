@@ -23,11 +23,12 @@ struct passage {
   size_t from, to;
   int64_t sent_us, arrived_us;
   int64_t network_us; /* its time in the network, excluding any wait for a paused receiver */
-  int64_t paused_us;  /* that wait */
+  int64_t paused_us;  /* how long it waited for a paused receiver */
   uint64_t id;
 };
 
-/* The last three fields are those of struct passage, but at most UINT32_MAX. */
+/* The arrival of a value at a node. The last three fields are copied from struct passage, and are
+ * capped at UINT32_MAX. */
 struct arrival {
   int64_t at_us; /* 0 if the value never arrived */
   uint32_t from; /* the sender's index */
@@ -89,7 +90,7 @@ struct carriers {
   struct bytes histories; /* the distinct struct copy_history entries of the last carriers_take */
 
   struct map by_integer;
-  struct numbers numbers; /* of the line that was scanned last */
+  struct numbers numbers; /* the numbers of the line that was scanned last */
 
   /* private */
   struct map by_path;

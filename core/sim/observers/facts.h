@@ -46,8 +46,8 @@ void facts_free(struct facts *f);
  * longer recorded or checked. */
 int facts_take(struct facts *f, const struct statement *s, const char *node, int64_t now_us);
 
-/* Empties the "serving" statements of a node that starts again. `node` is the pointer that
- * facts_take got. */
+/* Empties the "serving" statements of a node that restarts. `node` must be the same pointer that
+ * was passed to facts_take. */
 void facts_forget_serving(struct facts *f, const char *node);
 
 #endif

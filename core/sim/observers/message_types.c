@@ -30,7 +30,7 @@ void message_types_free(struct message_types *t)
   bytes_free(&t->scratch);
 }
 
-/* Returns NULL on out of memory. */
+/* Adds a type with no messages yet. Returns NULL on out of memory. */
 static struct message_type *add_type(struct message_types *t, enum message_route route,
                                      struct slice name)
 {

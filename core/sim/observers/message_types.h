@@ -68,8 +68,10 @@ void message_types_deliver_taken(struct message_types *t, uint64_t id, struct sl
 
 struct message_classes {
   uint64_t counts[MESSAGE_CLASSES];
-  int has_lookalikes;        /* a message without values had a number that may repeat a value */
-  int64_t soonest_repeat_us; /* of the fields of the resent messages: see struct carrier_field */
+  int has_lookalikes; /* a message without values had a number that may repeat a value */
+  /* the minimum `soonest_repeat_us` of the fields in the resent messages; see struct
+   * carrier_field */
+  int64_t soonest_repeat_us;
 };
 
 /* Classifies the delivered messages of a type, given that the fields of `mask` hold the values. */

@@ -32,8 +32,8 @@ int numbers_scan(struct numbers *n, struct slice line);
 /* Returns the hash that numbers_scan stores in `type` for messages of this type. */
 uint64_t numbers_type(struct slice type);
 
-/* The type of the message in a line, or an empty text if it has none. It reads the line only as far
- * as the type. The result points into the line or into `scratch`. */
+/* Returns the type of the message in a line, or an empty slice if the message has no type. It reads
+ * the line only as far as the type. The result points into the line or into `scratch`. */
 struct slice numbers_type_name(struct slice line, struct bytes *scratch);
 
 static inline size_t numbers_count(const struct numbers *n)

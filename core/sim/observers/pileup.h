@@ -25,15 +25,15 @@
 
 /* Initialize it with zeroes. */
 struct pileup {
-  uint64_t count; /* of waiting messages */
+  uint64_t count; /* the number of messages in the pile */
 
   /* private */
   uint64_t next_id;     /* higher than all ids so far */
   uint64_t round_id;    /* the current round waits for the messages with lower ids */
-  uint64_t start_count; /* how many of those waited at its start */
-  uint64_t round_count; /* how many of those still wait */
-  int doublings;  /* the rounds in which `count` has doubled, since one in which it did not grow */
-  uint64_t level; /* `count` after the latest round of either kind */
+  uint64_t start_count; /* how many such messages were waiting when the round began */
+  uint64_t round_count; /* how many such messages are still waiting */
+  int doublings;      /* how many rounds have doubled `count` since the last round without growth */
+  uint64_t level;     /* `count` after the latest round that doubled it or did not raise it */
   struct map links;   /* the links that were used since the first doubling */
   struct map awaited; /* hashes of the early bodies that have not come back yet */
 };
@@ -44,7 +44,7 @@ void pileup_free(struct pileup *p);
 void pileup_add(struct pileup *p, uint64_t id);
 
 /* Removes a message that was read or dropped. `clients` is the number of messages from and to
- * clients so far. A pile must have twice that many to count as doubled. */
+ * clients so far. The pile counts as doubled only if it holds at least twice that many messages. */
 void pileup_remove(struct pileup *p, uint64_t id, uint64_t clients);
 
 /* Records a message between servers, by the indexes of its endpoints. Returns whether messages

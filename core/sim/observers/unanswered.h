@@ -1,11 +1,15 @@
-/* unanswered.h - finds the types of requests that scripts never answer.
+/*
+ * unanswered.h - finds the types of requests that scripts never answer.
  *
  * A script may answer long after its handler has returned, with node.reply or by hand, and even
- * from another node. So this remembers each request, and looks for its reply in what scripts send.
- * The first reply settles a type, whose requests then cost next to nothing.
+ * from another node. So the observer remembers each request, and looks for its reply among the
+ * messages that scripts send. Once any request of a type gets a reply, the type is "settled": it
+ * will not be reported, and the observer stops tracking its requests.
  *
- * One node may still leave all its clients without an answer. So this also counts, for each node and
- * also for settled types, the clients' requests for which the handler has returned nothing. */
+ * A single node may still leave all its clients without an answer. So the observer also counts, for
+ * each node, the clients' requests for which the handler has returned nothing. It does this for
+ * settled types too.
+ */
 #ifndef HEARSAY_SIM_OBSERVERS_UNANSWERED_H
 #define HEARSAY_SIM_OBSERVERS_UNANSWERED_H
 
@@ -14,27 +18,29 @@
 
 enum { UNANSWERED_TYPES = 32, UNANSWERED_NAME_BYTES = 64, UNANSWERED_REQUESTS = 1 << 18 };
 
-/* Counts the requests of one type, until it is settled. A request is a message with a msg_id. */
+/* Counts the requests of one type, until the type is settled. A request is a message with a
+ * msg_id. */
 struct request_type {
   char name[UNANSWERED_NAME_BYTES];
   size_t name_length;
   int is_settled; /* a request got a reply, or there were too many requests to tell */
   uint64_t requests;
   uint64_t from_clients;
-  uint64_t empty_returns;   /* handlers that have returned nothing */
+  uint64_t empty_returns;   /* how often a handler has returned nothing */
   uint64_t timed_out;       /* calls of node.rpc that gave up after their request had arrived */
   struct error place;       /* the handler's file and line; empty if it is not the script's own */
   struct map empty_by_node; /* private; see unanswered_empty_returns */
 };
 
-/* A zeroed struct is empty. Further types, and types with longer names, are ignored. */
+/* A zeroed struct is empty. Once `types` is full, new types are ignored. So are types whose names
+ * have UNANSWERED_NAME_BYTES bytes or more. */
 struct unanswered {
   struct request_type types[UNANSWERED_TYPES];
   size_t count;
 
   /* private */
-  size_t open_count;   /* of the types that are not settled */
-  struct map requests; /* their types, by sender and msg_id */
+  size_t open_count;   /* the number of types that are not settled */
+  struct map requests; /* maps a request's sender and msg_id to its type */
   struct envelope sent;
 };
 
@@ -48,20 +54,22 @@ struct request_type *unanswered_type(struct unanswered *u, struct slice name);
  * if the type is ignored. */
 struct request_type *unanswered_find(struct unanswered *u, struct slice name);
 
-/* Counts that the handler of a node has returned nothing for a client's request. */
+/* Records that the handler on `node` has returned nothing for a client's request of this type. */
 void unanswered_note_empty_return(struct request_type *type, struct slice node);
 
-/* Returns how often that has happened at a node. */
+/* Returns how often the handler on `node` has returned nothing for a client's request of this
+ * type. */
 uint64_t unanswered_empty_returns(const struct request_type *type, struct slice node);
 
 /* Counts a request whose handler is about to run. */
 void unanswered_take(struct unanswered *u, struct request_type *type, struct slice src,
                      int64_t msg_id);
 
-/* Settles the type of the request that a line answers, if it answers any. */
+/* Checks whether a line that a script sends is the reply to a tracked request. If it is, marks the
+ * request's type as answered by setting `is_settled`. */
 void unanswered_note_sent(struct unanswered *u, struct slice line);
 
-/* Counts that the node `src` has stopped waiting for the reply to its request. */
+/* Records that a request from the node `src` has timed out. */
 void unanswered_note_time_out(struct unanswered *u, struct slice src, int64_t msg_id);
 
 #endif

@@ -12,7 +12,7 @@
  * the address of an earlier one, it overwrites that entry. */
 struct kept_wake {
   struct wake wake;   /* must be first */
-  struct wake before; /* the task's row of waits before that of `wake` */
+  struct wake before; /* the task's series of waits that preceded the series of `wake` */
   struct kept_wake *next;
 };
 
@@ -64,7 +64,8 @@ static void set_wake(struct wakes *w, const void *address, const struct wake *wa
   ((struct kept_wake *)kept)->before.kind = WAKE_UNKNOWN;
 }
 
-/* Returns the number that stands for a text in `name`. */
+/* Adds a text to `names` unless it is there already. Returns the number that identifies the text in
+ * a wake's `name`. */
 static uint32_t add_name(struct wakes *w, const char *text, size_t length)
 {
   const uint64_t key = hash_bytes(text, length, 0);
@@ -91,8 +92,9 @@ static int is_in_script(const struct wake_watch *watch, const lua_Debug *at)
   return at->source[0] == '@' && strcmp(at->source + 1, watch->script) == 0;
 }
 
-/* Returns the innermost line of the user's files, or a line of the library if there is none. Every
- * RPC calls this, so it asks for less than frames_find_script, and only about the inner calls. */
+/* Returns the innermost line of the call stack that is in the user's files, or a placeholder for
+ * the library if there is none. This function runs for every RPC, so it fetches less debug
+ * information than frames_find_script, and looks only at the innermost calls. */
 static lua_Debug waiting_line(const struct wake_watch *watch, lua_State *L)
 {
   enum { MAX_LEVELS = 32 };
@@ -150,7 +152,8 @@ static int is_same_place(const struct wake *earlier, const struct wake *next)
 static void task_waits(struct wait_observer *self, const struct task *t, enum wait_kind kind,
                        int64_t duration_us)
 {
-  /* A notification replaces the wake of a condition, and rpc_expires changes that of an RPC. */
+  /* How each kind of wait is assumed to end. A notification later replaces the wake of a condition,
+   * and rpc_expires changes the wake of an RPC. */
   static const enum wake_kind endings[] = {
     [WAIT_SLEEP] = WAKE_SLEEP, [WAIT_RPC] = WAKE_REPLY, [WAIT_CONDITION] = WAKE_CONDITION_TIME_OUT};
   struct wake *last = wake_at(wakes_of(self), t);
@@ -187,7 +190,8 @@ static void timer_is_set(struct wait_observer *self, const struct timer *timer, 
 {
   const struct task *running = timer->node->current;
   struct wakes *w = wakes_of(self);
-  if (timer->period_us == 0 && delay_us == 0) { /* this is no wait, so it acts like a spawn */
+  /* the timer does not wait, so it acts like a spawn */
+  if (timer->period_us == 0 && delay_us == 0) {
     set_wake(w, timer, running != NULL ? wake_of_task(w, running) : NULL);
     return;
   }

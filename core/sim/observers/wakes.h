@@ -1,9 +1,12 @@
-/* wakes.h - records what had woken the task that sent each message of a script: a message, a timer,
- * or the end of a sleep or an RPC. A task that is spawned or notified takes over the wake of the
- * task that did it, so a timer is still named if its function spawns the sender.
+/*
+ * wakes.h - records the "wake" of each message that a script sends. A wake is the event that had
+ * woken the sending task: a message, a timer, or the end of a sleep or an RPC.
  *
- * All of this is kept outside the nodes, so it changes neither their memory nor the run. If memory
- * runs out, or after WAKES_MAX_BYTES, later messages have no wake. */
+ * A task that is spawned or notified inherits the wake of the task that spawned or notified it. So
+ * a timer is still named as the cause if its function spawns the sender. The records are kept
+ * outside the nodes, so they change neither the nodes' memory nor the run. Once memory runs out or
+ * the records reach WAKES_MAX_BYTES, later messages have no wake.
+ */
 #ifndef HEARSAY_SIM_OBSERVERS_WAKES_H
 #define HEARSAY_SIM_OBSERVERS_WAKES_H
 
@@ -25,17 +28,18 @@ enum wake_kind {
   WAKE_KINDS
 };
 
-/* It has no padding, so that memcmp can compare it. Times are on the clock of the world. */
+/* The event that woke a task. The struct has no padding, so that memcmp can compare two wakes.
+ * Times are on the clock of the world. */
 struct wake {
   enum wake_kind kind;
-  int32_t line;        /* where the wait began; 0 in the library, and for a message */
-  uint32_t name;       /* see wakes_name: the message's type, or the file if it is a module */
+  int32_t line;        /* the line at which the wait began; 0 in the library, and for a message */
+  uint32_t name;       /* the message's type, or the file of a wait in a module; see wakes_name */
   uint32_t count;      /* how many waits in a row began at this place */
   int64_t duration_us; /* the period, the delay or the time-out */
   int64_t began_us;    /* when the last of those waits began */
-  int64_t first_us;    /* when the first began */
-  /* If a loop has come back to this place after waiting at one other place, these say when its
-   * previous row of waits here began and ended. Otherwise both are 0. */
+  int64_t first_us;    /* when the first of those waits began */
+  /* If a loop has come back to this place after waiting at one other place, these fields say when
+   * its previous series of waits at this place began and ended. Otherwise both are 0. */
   int64_t previous_from_us, previous_to_us;
 };
 
@@ -59,7 +63,8 @@ struct wake_watch {
   const int64_t *now_us; /* the clock of the world */
 };
 
-/* The caller gives the result's `observer` to the node, and keeps the arguments alive. */
+/* Returns a watch for one node. The caller gives the watch's `observer` to the node, and must keep
+ * the arguments alive while the watch is in use. */
 struct wake_watch wakes_watch(struct wakes *w, const char *script, const int64_t *now_us);
 
 /* Records that the task `t` has sent the message `id`. Ids must grow from call to call. */

@@ -15,7 +15,7 @@
 /* The recorded steps of all nodes of a cluster. The owner sets the first five fields. */
 struct steps_record {
   const int64_t *now_us;
-  /* The ids of the next sent and the last delivered message. */
+  /* The id of the next message to be sent, and the id of the message that was delivered last. */
   const uint64_t *next_id, *delivered_id;
   int has_lines;
   uint64_t effort; /* multiplies the limits of size and work */
