@@ -10,13 +10,13 @@
 #define BUNDLE_ROOT "<hearsay>"
 
 struct bundle_file {
-  const char *path;   /* NULL ends a list */
-  const char *packed; /* see lz.h */
-  size_t size_bytes;  /* unpacked; never 0 */
+  const char *path;   /* NULL marks the end of the list of files */
+  const char *packed; /* the compressed content; see lz.h */
+  size_t size_bytes;  /* the size after unpacking; never 0 */
   /* A Lua module may also come precompiled by this build's Lua. The bytecode keeps its line
    * numbers. */
-  const char *packed_code; /* or NULL */
-  size_t code_bytes;       /* unpacked */
+  const char *packed_code; /* the compressed bytecode, or NULL */
+  size_t code_bytes;       /* the size of the bytecode after unpacking */
 };
 
 /* Sets the bundle of this process; NULL means no bundle. Call it before starting any thread. */

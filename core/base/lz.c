@@ -70,7 +70,7 @@ int lz_pack(struct slice plain, struct bytes *out)
 {
   struct places *places = calloc(1, sizeof *places + plain.length * sizeof(size_t));
   int result = places == NULL ? -1 : 0;
-  size_t written = 0; /* the bytes before this one are in `out` */
+  size_t written = 0; /* the input before this offset is already encoded in `out` */
   for (size_t at = 0; at < plain.length && result == 0; at++) {
     add_place(places, plain, at);
     struct match m = at < written ? (struct match){0, 0} : longest_match(places, plain, at);
@@ -98,6 +98,6 @@ void lz_unpack(const char *packed, char *out, size_t size_bytes)
     const char *from = out - (in[0] | in[1] << 8);
     in += 2;
     for (size_t left = code - MAX_LITERALS + MIN_MATCH; left > 0; left--)
-      *out++ = *from++; /* byte by byte: the two may overlap */
+      *out++ = *from++; /* byte by byte, since source and target may overlap */
   }
 }
