@@ -51,7 +51,7 @@ static int read_items(struct json_index *index, struct bytes *scratch)
     return -1;
   for (; (more = read_item(&r, index->is_list, &item)) == 1; item.place++) {
     if (item.name.data < r.text || item.name.data > r.end)
-      return -1; /* it was decoded into the scratch buffer */
+      return -1; /* the name was decoded into the scratch buffer */
     if (index->items == NULL)
       continue;
     index->items[item.place] = item;

@@ -7,7 +7,7 @@
 #include "wire/json_read.h"
 
 struct json_item {
-  size_t place; /* from 0 */
+  size_t place; /* the item's position, starting at 0 */
   struct slice name;
   struct slice text; /* the JSON text of the member's value, or of the list's string */
 };
@@ -32,7 +32,8 @@ void json_index_free(struct json_index *index);
  * of that text. Returns 0, or -1 if the text cannot be indexed. */
 int json_index_take(struct json_index *index, struct slice text);
 
-/* Skips the next value if it is exactly this list or object, and returns 1. Otherwise returns 0. */
+/* If the reader's next value is exactly `text`, which must be a list or an object, skips the value
+ * and returns 1. Otherwise returns 0. */
 int json_skip_text(struct json_reader *r, struct slice text);
 
 /* Skips the reader's next value and returns 1, if that value is the index's text or the reference
@@ -41,7 +42,7 @@ int json_skip_text(struct json_reader *r, struct slice text);
  * has an escape or occurs twice, or if memory runs out. */
 int json_index_skip(struct json_index *index, struct json_reader *r);
 
-/* The item with a name, or NULL. */
+/* Returns the item with this name, or NULL if there is none. */
 const struct json_item *json_index_find(const struct json_index *index, struct slice name);
 
 #endif
