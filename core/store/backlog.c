@@ -166,7 +166,7 @@ int backlog_compare(struct backlog *b, struct seen *s, uint64_t range,
     return mark(b, s, range, &fingerprint);
   }
   const uint64_t shared = ours.count < theirs->count ? ours.count : theirs->count;
-  const uint64_t differences = ours.count + theirs->count - 2 * shared; /* at least */
+  const uint64_t differences = ours.count + theirs->count - 2 * shared; /* a lower bound */
   if (range >= SEEN_RANGES >> MAX_SPLIT_BITS || is_cheaper_to_send(s, shared, differences))
     return mark(b, s, range, NULL);
   int bits = 2;

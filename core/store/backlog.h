@@ -25,13 +25,13 @@
 struct backlog {
   size_t first;         /* all values below this index are dropped; a multiple of 8 */
   struct bytes dropped; /* a bit for each value from `first` on; absent bits are 0 */
-  size_t compared;      /* the version at which the open comparison began; else 0 */
+  size_t compared;      /* the version at which the current comparison began, or 0 */
   struct bytes lacking; /* a bit for each value that the comparison has found missing */
 };
 
 void backlog_free(struct backlog *b);
 
-/* The memory in use. O(1). */
+/* Returns the bytes of memory that the backlog uses. O(1). */
 size_t backlog_bytes(const struct backlog *b);
 
 /* Drops the values with indexes in [from, to). Returns 0, or -1 on out of memory. */

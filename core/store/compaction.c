@@ -10,44 +10,48 @@ enum {
 
 /* --- deciding ------------------------------------------------------------------------- */
 
-/* Even on a full disk, a compaction must not copy much to gain little. */
+/* Returns whether there is enough garbage to justify copying the live bytes. Even on a full disk, a
+ * compaction must not copy much to gain little. */
 static int is_worthwhile(uint64_t garbage, uint64_t live)
 {
   return garbage > live / 8 + BLOCK_BYTES;
 }
 
-/* If this is false, the disk's room does not matter. */
+/* Returns whether a compaction is worthwhile and possible. If it is not, the disk's free space does
+ * not matter. */
 static int is_candidate(const struct compaction_facts *f)
 {
   return is_worthwhile(f->garbage_bytes, f->live_bytes) && !f->is_broken;
 }
 
-/* The room that a copy of the live records takes. */
+/* Returns the disk space that a copy of the live records needs. */
 static uint64_t copy_bytes(uint64_t live)
 {
   return live + BLOCK_BYTES;
 }
 
-/* A safety margin: twice what the log can write before the free space is measured again. */
+/* Returns a safety margin: twice what the log can write before the free space is measured again. */
 static uint64_t margin_bytes(const struct compaction_facts *f)
 {
   return 2 * (f->largest_bytes + MEASURE_BYTES);
 }
 
-/* With less room than this, the next few appends could take the room for the copy. */
+/* Returns the free space below which a compaction is urgent, because the next few appends could use
+ * up the space that the copy needs. */
 static uint64_t urgent_room_bytes(const struct compaction_facts *f)
 {
   return f->live_bytes + f->live_bytes / 16 + margin_bytes(f);
 }
 
-/* With less room than this, a compaction must start now to finish in the background. The file grows
- * by about a third meanwhile: see step() in rewrite.c. */
+/* Returns the free space below which a compaction must start now, if it is to finish in the
+ * background. The file grows by about a third during a compaction: see step() in rewrite.c. */
 static uint64_t low_room_bytes(const struct compaction_facts *f)
 {
   return f->live_bytes + f->live_bytes / 3 + 4 * margin_bytes(f);
 }
 
-/* The slack shrinks with the disk's room, since other logs need that room too. */
+/* Returns whether the garbage exceeds both the live bytes and the tolerated slack. The slack
+ * shrinks with the disk's free space, since other logs need that space too. */
 static int is_mostly_garbage(const struct compaction_facts *f)
 {
   const uint64_t share_of_room = f->room_bytes / 4;
@@ -58,7 +62,7 @@ static int is_mostly_garbage(const struct compaction_facts *f)
          f->records > max_records;
 }
 
-/* Whether appends come faster than the compaction under way can copy them. */
+/* Returns whether appends come faster than the running compaction can copy them. */
 static int is_outrun(const struct compaction_facts *f)
 {
   return f->appended_bytes > f->peak_bytes + COMPACTION_SLACK_BYTES;
@@ -95,8 +99,9 @@ static uint64_t garbage_of(const struct wal *w, uint64_t live)
   return end > live ? end - live : 0;
 }
 
-/* A disk may report no room and still take writes: ext4 has a reserve for root. If the file grows on
- * such a disk, its room counts as unknown. */
+/* Returns the disk's free space, or UINT64_MAX if it is unknown. A disk may report no free space
+ * and still accept writes, as ext4 does with its reserve for root. If the file grows on such a
+ * disk, the free space counts as unknown. */
 static uint64_t measure_room(struct compaction *c, const struct wal *w)
 {
   const uint64_t room = room_of(w);

@@ -27,34 +27,40 @@ enum compaction_need {
 struct compaction {
   uint64_t seen_end;      /* the file's end at the last call of compaction_observe */
   uint64_t largest_bytes; /* the largest change; each compaction halves this and peak_bytes */
-  uint64_t peak_bytes;    /* the most live bytes, so that one large trim does not cause blocking */
-  uint64_t room_bytes;    /* the disk's free space when the file ended at `measured_end` */
+  /* the peak of the live bytes, so that one large trim does not cause blocking */
+  uint64_t peak_bytes;
+  uint64_t room_bytes; /* the disk's free space when the file ended at `measured_end` */
   uint64_t measured_end;
   uint64_t full_at; /* the file's size when the disk began to report no room, or 0 */
   int has_reserve;  /* the file has grown although the disk reports no room */
-  uint64_t retry_end, retry_records; /* after a failure, retry at either of these */
+  /* after a failure, retry once the file reaches this size or this many records */
+  uint64_t retry_end, retry_records;
 };
 
 /* Everything that the decision depends on. */
 struct compaction_facts {
   uint64_t live_bytes, garbage_bytes;
   uint64_t live_records, records;
-  uint64_t room_bytes;     /* free, plus what a copy under way has taken; UINT64_MAX if unknown */
+  /* The free space, plus the space that a running compaction's copy has taken. It is UINT64_MAX if
+   * the free space is unknown. */
+  uint64_t room_bytes;
   uint64_t largest_bytes;  /* the size of the largest recent change */
-  uint64_t peak_bytes;     /* the most live bytes in recent times */
-  uint64_t appended_bytes; /* since the compaction under way began */
+  uint64_t peak_bytes;     /* the recent peak of the live bytes */
+  uint64_t appended_bytes; /* the bytes appended since the running compaction began */
   int is_under_way;
   int is_backing_off; /* the last compaction failed, and the file has grown little since */
-  int is_broken;      /* a sync has failed, so all later ones will */
+  int is_broken;      /* a sync has failed, so all later syncs will fail too */
 };
 
-/* Updates `c`, and returns the facts. It measures the room only if the decision can depend on it. */
+/* Updates `c`, and returns the facts for compaction_decide. It measures the disk's free space only
+ * if the decision can depend on it. */
 struct compaction_facts compaction_observe(struct compaction *c, const struct wal *w);
 
 /* Decides whether and how to compact. It is a pure function. */
 enum compaction_need compaction_decide(const struct compaction_facts *f);
 
-/* Call this when a compaction has ended, also if it has failed. */
+/* Resets the history, and after a failure sets when to retry. Call this whenever a compaction has
+ * ended, even if it has failed. */
 void compaction_ended(struct compaction *c, const struct wal *w);
 
 /* Returns how many more free bytes the disk needs. That covers the pending changes, `other_bytes`,

@@ -265,7 +265,7 @@ struct entries_range entries_find(const struct entries *e, int64_t from, int64_t
   r.count = end - begin;
   r.next = b->entries[end - 1].offset + 1;
   r.text.data = b->text.data + begin_of(b, begin);
-  r.text.length = begin_of(b, end) - begin_of(b, begin) - 1; /* the last comma */
+  r.text.length = begin_of(b, end) - begin_of(b, begin) - 1; /* without the last comma */
   return r;
 }
 

@@ -16,13 +16,13 @@ struct entries {
   size_t size_bytes; /* the memory in use */
 
   /* private */
-  struct entries_block *blocks; /* none is empty */
+  struct entries_block *blocks; /* no block is empty */
   size_t block_count, block_capacity;
 };
 
 void entries_free(struct entries *e);
 
-/* The highest offset. There must be an entry. */
+/* Returns the highest offset. There must be at least one entry. */
 int64_t entries_last(const struct entries *e);
 
 /* Adds an entry and returns 1. If the offset already has an entry, returns 0 with that entry's
@@ -39,8 +39,8 @@ struct entries_range {
   int64_t next; /* the last offset plus one, or `from` if there are no entries */
 };
 
-/* The first entries with from <= offset < below: at most `max`, and only those of one block. The
- * text is valid until the entries change. O(log n). */
+/* Returns the first entries with from <= offset < below. The result has at most `max` entries, and
+ * all are from the same block. Its text is valid until the entries change. O(log n). */
 struct entries_range entries_find(const struct entries *e, int64_t from, int64_t below, size_t max);
 
 /* Shortens the range `all`, which entries_find has returned for `from`, to the entries that fit in

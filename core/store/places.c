@@ -20,7 +20,7 @@ static size_t bytes_for(size_t capacity)
   return sizeof(struct places_block) + capacity * sizeof(struct place);
 }
 
-/* Finds the first place from an offset on. There must be one. */
+/* Finds the first place whose offset is at least `offset`. Such a place must exist. */
 static struct spot seek(const struct places *p, int64_t offset)
 {
   struct spot s = {0, 0};
@@ -81,7 +81,8 @@ static int resize(struct places *p, size_t at, size_t capacity)
   return 0;
 }
 
-/* Makes room at a spot, which may move to a new block. Returns 0, or -1 on out of memory. */
+/* Makes room for a new place at `s`. If that splits the block, `s` is updated and may point into
+ * the new block. Returns 0, or -1 on out of memory. */
 static int make_room(struct places *p, struct spot *s)
 {
   struct places_block *b = p->blocks[s->block];

@@ -32,10 +32,10 @@ static inline void place_set_position(struct place *p, int side, uint64_t positi
 struct places {
   size_t count;
   size_t size_bytes; /* the memory in use */
-  int64_t last;      /* the highest offset, if there is one */
+  int64_t last;      /* the highest offset, if there are any places */
 
   /* private */
-  struct places_block **blocks; /* none is empty */
+  struct places_block **blocks; /* no block is empty */
   size_t block_count, block_capacity;
 };
 
@@ -51,7 +51,7 @@ uint64_t places_trim(struct places *p, int64_t start);
  * of `count` places; more may follow in other blocks. O(log n). */
 struct place *places_from(const struct places *p, int64_t offset, size_t *count);
 
-/* The place of an offset, or NULL. */
+/* Returns the place of the entry with this offset, or NULL if there is none. */
 struct place *places_get(const struct places *p, int64_t offset);
 
 #endif

@@ -18,7 +18,7 @@ struct reader {
   uint64_t window_at;
 };
 
-/* A reader for a pass over the whole file. */
+/* Returns a reader for a sequential pass over the whole file. */
 struct reader reader_of(struct file *f);
 
 /* Frees the window and forgets the error. The reader stays usable. */
@@ -29,7 +29,7 @@ static inline int reader_has_failed(const struct reader *r)
   return r->error.text[0] != '\0';
 }
 
-/* Whether these bytes are in the window. */
+/* Returns whether the `count` bytes from position `at` are in the window. */
 static inline int reader_has(const struct reader *r, uint64_t at, size_t count)
 {
   return at >= r->window_at && at + count <= r->window_at + r->window.length;

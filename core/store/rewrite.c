@@ -2,7 +2,8 @@
 
 #include <stddef.h>
 
-/* The first step runs inside a handler, so it is short. Each later one is twice as long. */
+/* The first step runs inside a handler, so it copies little. Each later step copies twice as much
+ * as the step before, up to `max_step_bytes`. */
 enum { FIRST_STEP_BYTES = 32 << 10, WRITE_BYTES = 48 << 10 };
 
 enum selection { NEEDED_RECORDS, ALL_RECORDS };
@@ -43,7 +44,8 @@ static int has_copied_all(const struct wal *w)
   return w->rewrite.copied >= wal_file_end(&w->current);
 }
 
-/* Copies the records that begin before a position of the current file. */
+/* Copies the remaining records that begin before position `end` of the current file to the new
+ * file. */
 static int copy(struct wal *w, uint64_t end, enum selection selection, struct error *e)
 {
   struct reader from = reader_of(w->current.file);

@@ -17,13 +17,15 @@ struct entry {
 };
 
 struct seen {
-  uint64_t *slots; /* 2^bits of them */
+  uint64_t *slots; /* an array of 2^bits slots */
   unsigned bits;
   size_t count;
-  struct entry *entries; /* room for limit(bits) */
+  struct entry *entries; /* an array with room for limit(bits) entries */
   struct bytes text;
-  uint64_t *sums; /* SEEN_BUCKETS of them; NULL in a small set, which adds them up on demand */
-  struct seen_summary *summaries; /* of the buckets; NULL until a large set is summarized */
+  /* The sum of each of the SEEN_BUCKETS buckets. It is NULL in a small set, which computes the sums
+   * on demand. */
+  uint64_t *sums;
+  struct seen_summary *summaries; /* by bucket; NULL until a large set is summarized */
   size_t summarized;              /* how many values `summaries` includes */
   struct bytes fingerprints;      /* a uint64_t for each of the first values; see fingerprint_of */
 };

@@ -54,7 +54,7 @@ static int open_segment(struct segments *s, struct segment *data, struct error *
   return 0;
 }
 
-/* The next two functions return `result`; or -1 with `e` filled if a read has failed. */
+/* Frees the reader's window. Returns `result`, or -1 with `e` filled if a read has failed. */
 static int end_reading(struct segment *data, int result, struct error *e)
 {
   if (reader_has_failed(&data->from))
@@ -63,13 +63,14 @@ static int end_reading(struct segment *data, int result, struct error *e)
   return result;
 }
 
+/* Closes the file of a segment, and returns the result of end_reading. */
 static int close_segment(struct segment *data, int result, struct error *e)
 {
   data->from.file->vtable->close(data->from.file);
   return end_reading(data, result, e);
 }
 
-/* Returns the kind of a file, or -1 with `e` filled. */
+/* Checks the header of a file, and returns the file's enum kind, or -1 with `e` filled. */
 static int read_header(struct segment *data, uint64_t number, struct error *e)
 {
   const struct slice start = reader_piece(&data->from, 0, data->from.end);
@@ -143,7 +144,8 @@ static int ends_early(uint64_t count)
   return count < RECORD_BYTES + SEAL_BYTES;
 }
 
-/* Adds the rest of a segment to the torn tail, unless that is known to be damaged. */
+/* Adds the rest of a segment, from `at` on, to the torn tail. It adds nothing if a later record
+ * shows that those bytes were synced, since they are then damaged. */
 static int cut(struct segments *s, const struct later *l, struct segment *data, uint64_t at,
                struct error *e)
 {
@@ -185,8 +187,8 @@ static int cut_later_segments(struct segments *s, struct later *l, struct error 
   return result;
 }
 
-/* The segment has no seal, and its valid records end at `end`. Keeps the torn tail. Returns 0, or
- * -1 with `e` filled if the rest is damaged. */
+/* Handles the end of a segment that has no seal, and whose valid records end at `end`. It keeps the
+ * rest as the torn tail. Returns 0, or -1 with `e` filled if the rest is damaged. */
 static int take_tail(struct segments *s, struct segment *data, uint64_t end, uint64_t sequence,
                      struct error *e)
 {

@@ -8,7 +8,7 @@
 #include "store/wal_format.h"
 
 struct wal_file {
-  struct file *file; /* NULL: there is none */
+  struct file *file; /* NULL if no file is open */
   int version;
   uint64_t bytes;        /* the size of the header and the written records */
   uint64_t records;      /* the number of records, including pending records */
@@ -18,14 +18,14 @@ struct wal_file {
 
   struct bytes tail; /* the cached and pending records, always in the current format */
   uint64_t tail_at;
-  uint64_t padded; /* the length with the zeros at the end */
+  uint64_t padded; /* the file's length, including the padding of zeros at its end */
 };
 
 /* Takes ownership of `file`, even on failure, and resets it to just a header. */
 int wal_file_create(struct wal_file *f, struct file *file, struct error *e);
 void wal_file_close(struct wal_file *f);
 
-/* The position of the next record. */
+/* Returns the position at which the next record will be added. */
 static inline uint64_t wal_file_end(const struct wal_file *f)
 {
   return f->tail_at + f->tail.length;
@@ -40,7 +40,8 @@ int wal_file_write(struct wal_file *f, struct error *e);
 /* Writes a synced length into the header, unless the header already has at least that length. */
 int wal_file_note(struct wal_file *f, uint64_t synced, struct error *e);
 
-/* Reads the record at a position. It is valid until the file or the reader is used again. */
+/* Reads the record at a position. The record is valid until the file or the reader is used
+ * again. */
 int wal_file_get(const struct wal_file *f, struct reader *through, uint64_t position,
                  struct wal_record *r, struct error *e);
 

@@ -87,7 +87,7 @@ int wal_encode(struct bytes *to, const struct log_record *r, uint64_t position)
   put(at + 16, r->key.length, 4);
   put(at + 20, (uint64_t)r->kind, 4);
   to->length += WAL_RECORD_BYTES;
-  (void)bytes_append_slice(to, r->key); /* there is room */
+  (void)bytes_append_slice(to, r->key); /* cannot fail, since the space is reserved */
   (void)bytes_append_slice(to, r->value);
   put(at, crc32c(checksum_of(position), at + 4, length - 4), 4);
   return 0;

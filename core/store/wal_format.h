@@ -21,12 +21,13 @@ enum {
   WAL_RECORD_BYTES = 24 /* without key and value */
 };
 
-/* The position of the first record, and the length of a record without key and value. */
+/* Returns the size of a file's header, which is the position of the first record. */
 static inline size_t wal_header_bytes(int version)
 {
   return version == WAL_VERSION ? WAL_HEADER_BYTES : WAL_SLOTS_AT;
 }
 
+/* Returns the size of a record without its key and value. */
 static inline size_t wal_record_bytes(int version)
 {
   return version == WAL_VERSION ? WAL_RECORD_BYTES : WAL_RECORD_BYTES + 8;
@@ -46,7 +47,7 @@ struct wal_record {
   struct log_record change;
   size_t length;
   int is_mark;     /* a sync mark of version 4, which holds no change */
-  uint64_t synced; /* before version 5 */
+  uint64_t synced; /* the synced length that the record holds; 0 from version 5 on */
 };
 
 /* Decodes a record that is known to be valid. */
@@ -55,22 +56,24 @@ void wal_decode(const char *record, int version, struct wal_record *r);
 /* Reads the record at a position. Returns whether it is valid. */
 int wal_parse(struct reader *from, int version, uint64_t position, struct wal_record *r);
 
-/* Whether the `length` bytes at `record` are a valid entry of today's format, with this position, key
- * and offset. Faster than wal_parse. */
+/* Returns whether the `length` bytes at `record` are a valid entry in the current format, with this
+ * position, key and offset. It is faster than wal_parse. */
 int wal_is_entry(const char *record, size_t length, uint64_t position, struct slice key,
                  int64_t offset);
 
-/* Takes a record that was read back. Returns 0, or -1 with `e` filled. */
+/* A callback that receives each record that is read back from a file. It returns 0, or -1 with `e`
+ * filled. */
 typedef int wal_take(void *ctx, const struct log_record *r, struct error *e);
 
-/* What a file holds. */
+/* Describes what wal_read has found in a file. */
 struct wal_found {
-  int version;       /* 0: the file has no whole header */
-  uint64_t synced;   /* the length that is known to be durable */
-  int spare_slot;    /* the header's slot that does not hold that length */
-  uint64_t end;      /* the end of the last valid record; during `take`, its record's start */
+  int version;     /* 0 if the file has no complete header */
+  uint64_t synced; /* the length that is known to be durable */
+  int spare_slot;  /* the header's slot that does not hold that length */
+  /* the end of the last valid record; during `take`, the start of the current record */
+  uint64_t end;
   uint64_t tail_end; /* the end of the torn tail, which begins at `end` */
-  uint64_t records;  /* without sync marks */
+  uint64_t records;  /* the number of records, not counting sync marks */
   int is_damaged;    /* synced bytes are wrong or missing, from `end` on */
 };
 
@@ -79,7 +82,7 @@ struct wal_found {
 int wal_read(struct file *file, wal_take *take, void *ctx, struct wal_found *found,
              struct error *e);
 
-/* A pass over a damaged file. */
+/* The callbacks and the results of wal_salvage. */
 struct wal_salvage {
   wal_take *take;                                     /* gets each valid record; may be NULL */
   void (*drop)(void *ctx, uint64_t at, uint64_t end); /* gets each lost range; may be NULL */
@@ -94,8 +97,8 @@ struct wal_salvage {
  * with `e` filled if the file is unreadable, not a log, or not of version 3 to 5. O(its length). */
 int wal_salvage(struct file *file, struct wal_salvage *s, struct error *e);
 
-/* Returns whether invalid bytes contain a run of zeros, as a write leaves that never reached the
- * disk although a later write did. */
+/* Returns whether the invalid bytes from `at` up to `end` contain a long run of zeros. Such a run
+ * is left when a write never reaches the disk although a later write does. */
 int wal_is_hole(struct reader *from, uint64_t at, uint64_t end);
 
 /* Reads a little-endian integer of up to 8 bytes. */
