@@ -4,7 +4,8 @@
 
 #include "script/state_data.h"
 
-/* A hook for lines, in a state that has `coverage`. Allocates nothing in the state. */
+/* Counts one run of a line. Call it from the line hook of a Lua state that has `coverage` set. It
+ * allocates nothing in the state. */
 static inline void coverage_count(lua_State *L, lua_Debug *event)
 {
   if (lua_getinfo(L, "S", event) && event->source[0] == '@')

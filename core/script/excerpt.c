@@ -14,7 +14,8 @@ enum { MAX_LINE_BYTES = 120, MAX_LEVELS = 20 };
 static const char BLOCKS[] =
   "Check the lines above too. A block begins with then or do, not { or :";
 
-/* The first row counts whose texts are in the error and in the line. */
+/* Advice for habits from other languages. We use the first row whose `error` occurs in the error
+ * message and whose `line` occurs in the source line. */
 static const struct {
   const char *error, *line, *advice;
 } habits[] = {
@@ -70,7 +71,8 @@ static const char *advice_for(const char *error, const char *line, int is_before
   return NULL;
 }
 
-/* Reads the start of a line, without its indentation. Returns whether it has any text. */
+/* Reads the start of line `number` of a file, without its indentation. Returns whether the line has
+ * any text. */
 static int read_line(const char *path, long number, struct error *line)
 {
   const char *extension = strrchr(path, '.');
@@ -90,7 +92,8 @@ static int read_line(const char *path, long number, struct error *line)
   return length > 0;
 }
 
-/* Whether one of the last lines up to `number` ends as the head of a block does in C or Python. */
+/* Returns whether one of the last lines up to line `number` ends with "{" or ":", as the head of a
+ * block does in C or Python. */
 static int has_foreign_block(const char *path, long number)
 {
   enum { LINES = 20 };
@@ -172,7 +175,8 @@ void excerpt_of_load(lua_State *L, const char *error, struct error *to)
 {
   lua_Debug call;
   to->text[0] = '\0';
-  /* Other errors are in our own words, and may be about the command line. */
+  /* Besides syntax errors, we quote a line only for these errors. Other errors are Hearsay's own
+   * messages, and may be about the command line. */
   const int is_of_code =
     strstr(error, "attempt to ") != NULL || strstr(error, "undeclared global") != NULL ||
     strstr(error, "bad argument") != NULL || strstr(error, "table index is") != NULL ||

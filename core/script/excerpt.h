@@ -12,16 +12,19 @@
 
 #include <lua.h>
 
-/* Finds the call that an error names, or else the user's innermost one. Returns 0 without any. */
+/* Finds the call of the user's code whose file and line begin the text `error`, or else the user's
+ * innermost call. Returns 1, or 0 if the stack has no call of the user's code. */
 int excerpt_find_call(lua_State *L, const char *error, lua_Debug *call);
 
-/* These fill `to` with lines that each begin with a newline and a tab; or with an empty text. */
+/* Quotes the current line of `call`. Like the functions below, it fills `to` with lines that each
+ * begin with a newline and a tab, or with an empty text if there is nothing to quote. */
 void excerpt_of_call(const lua_Debug *call, const char *error, struct error *to);
 
-/* For an error whose stack is gone: quotes the line that its text begins with. */
+/* Quotes the source line that the text of an error names. Use it when the error's stack is gone. */
 void excerpt_of_text(const char *error, struct error *to);
 
-/* For an error of the main part, in its message handler. It may be a syntax error. */
+/* Quotes the source line of an error in the script's main part, which may be a syntax error. Call
+ * it from the message handler. */
 void excerpt_of_load(lua_State *L, const char *error, struct error *to);
 
 #endif

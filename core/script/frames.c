@@ -2,7 +2,8 @@
 
 #include "script/chunks.h"
 
-enum { MAX_LEVELS = 500 }; /* of a search, since lua_getstack begins at the top each time */
+/* The most levels that a search visits. Each call of lua_getstack walks the stack from its top. */
+enum { MAX_LEVELS = 500 };
 
 lua_Debug frames_line(lua_State *L)
 {

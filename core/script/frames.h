@@ -1,28 +1,34 @@
-/* frames.h - looks at the call stack of a coroutine. Nothing here allocates or changes the state. */
+/* frames.h - inspects the call stack of a coroutine. No function here allocates memory or changes
+ * the Lua state. */
 #ifndef HEARSAY_SCRIPT_FRAMES_H
 #define HEARSAY_SCRIPT_FRAMES_H
 
 #include <lua.h>
 
-/* The innermost line of Lua. Its `currentline` is -1 if there is none. */
+/* Returns the innermost call of a Lua function, with its current line. `currentline` is -1 if there
+ * is no such call. */
 lua_Debug frames_line(lua_State *L);
 
-/* The innermost line outside the library; or frames_line if only the library runs. */
+/* Returns the innermost call of a Lua function outside the library. If there is no such call, it
+ * returns the result of frames_line. */
 lua_Debug frames_script_line(lua_State *L);
 
-/* Whether a function is from a file of the user. `info` is from lua_getinfo with "S". */
+/* Returns whether a function is defined in one of the user's files. `info` must come from
+ * lua_getinfo with "S". */
 int frames_is_scripts(const lua_Debug *info);
 
-/* Finds the innermost call of such a function from `level` on, with "Sl". Returns 0 without one. */
+/* Finds the innermost call of a function from the user's files, searching outwards from `level`,
+ * and fills `frame` as lua_getinfo does with "Sl". Returns 1, or 0 if there is no such call. */
 int frames_find_script(lua_State *L, int level, lua_Debug *frame);
 
-/* The same, but returns the level of that call, or -1. */
+/* Searches as frames_find_script does, but returns the level of the call, or -1 if there is
+ * none. */
 int frames_script_level(lua_State *L, int level, lua_Debug *frame);
 
-/* Whether at least `count` calls are under way, from 1. O(count). */
+/* Returns whether the stack has at least `count` calls. `count` must be at least 1. O(count). */
 int frames_at_least(lua_State *L, int count);
 
-/* The number of calls that are under way. */
+/* Returns the number of calls on the stack. */
 int frames_count(lua_State *L);
 
 #endif

@@ -6,7 +6,7 @@
 
 #define FILES "hearsay.guarded" /* in the registry: a set of paths */
 
-/* Whether a table of the registry has a key. */
+/* Returns whether the registry's table of the name `table` has the key `key`. */
 static int has(lua_State *L, const char *table, const char *key)
 {
   luaL_getsubtable(L, LUA_REGISTRYINDEX, table);
@@ -15,8 +15,9 @@ static int has(lua_State *L, const char *table, const char *key)
   return is_there;
 }
 
-/* Whether require has loaded a file by its place in a folder. A tree of LuaRocks may be below that
- * folder too, but its modules have shorter names. */
+/* Returns whether `require` has loaded the file `path` under the module name that its path within
+ * `folder` gives. A LuaRocks tree may be below that folder too, but its modules are loaded under
+ * shorter names, so they do not match. */
 static int is_module_of(lua_State *L, const char *folder, const char *path)
 {
   static const char *const ends[] = {".lua", "/init.lua"};
@@ -35,7 +36,8 @@ static int is_module_of(lua_State *L, const char *folder, const char *path)
   return is_loaded;
 }
 
-/* Whether the caller of a metamethod is the user's own code. The upvalue is the folder. */
+/* Returns whether the caller of the running metamethod is the user's own code. The metamethod's
+ * upvalue is the script's folder. */
 static int is_guarded(lua_State *L)
 {
   lua_Debug caller;
@@ -46,8 +48,8 @@ static int is_guarded(lua_State *L)
          is_module_of(L, ".", path);
 }
 
-/* Whether the key at 2 is a global of an older Lua or of LuaJIT. Portable code tests for those, and
- * defines them. */
+/* Returns whether the key at stack index 2 names a global of an older Lua or of LuaJIT. Portable
+ * code tests for those globals, and defines them. */
 static int is_of_other_lua(lua_State *L)
 {
   static const char *const names[] = {"bit",        "bit32",  "gcinfo",   "getfenv", "jit",

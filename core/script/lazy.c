@@ -9,7 +9,7 @@
 
 #include <lauxlib.h>
 
-/* Not addresses of variables, which would differ from run to run. */
+/* The keys are constants, because the addresses of variables would differ from run to run. */
 #define TEXT_KEY ((void *)1)
 #define COUNT_KEY ((void *)2)
 
@@ -20,8 +20,9 @@ void lazy_push(lua_State *L, struct slice items, lua_Integer count)
     value_mark_array(L);
     return;
   }
-  lua_pushlstring(L, items.data, items.length); /* first: a finalizer may move the text */
-  lua_createtable(L, 0, 2);                     // text list
+  /* Copy the text first, since a later allocation may run a finalizer that moves the text. */
+  lua_pushlstring(L, items.data, items.length);
+  lua_createtable(L, 0, 2); // text list
   lua_insert(L, -2);
   lua_rawsetp(L, -2, TEXT_KEY); // list
   lua_pushinteger(L, count);
@@ -35,7 +36,7 @@ struct slice lazy_items(lua_State *L, int index)
   struct slice items;
   lua_rawgetp(L, index, TEXT_KEY);
   items.data = lua_tolstring(L, -1, &items.length);
-  lua_pop(L, 1); /* the list keeps it */
+  lua_pop(L, 1); /* the list keeps the string alive */
   return items;
 }
 
@@ -110,7 +111,7 @@ static int length(lua_State *L)
   return 1;
 }
 
-/* Its upvalue is Lua's own `next`. */
+/* Implements __pairs. Its upvalue is Lua's own `next`. */
 static int iterate(lua_State *L)
 {
   lazy_fill(L, 1);

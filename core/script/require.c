@@ -13,7 +13,8 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-enum { MAX_MISSING = 100 }; /* names in the record; a script may make up any number */
+/* The most names of missing modules that we record, since a script may make up any number. */
+enum { MAX_MISSING = 100 };
 
 int require_is_loading(lua_State *L)
 {
@@ -38,8 +39,8 @@ void require_push(lua_State *L, const char *name)
   lua_call(L, 1, 1);
 }
 
-/* Loads a module's file, whose name for Lua is at the top. Returns 1 with its function and its name
- * pushed, or 0 if there is no such file. */
+/* Loads a module's file. The chunk name must be at the top of the stack. Pushes the chunk and the
+ * file name and returns 1, or returns 0 if there is no such file. */
 static int load_module(lua_State *L, const char *path)
 {
   const char *name = lua_tostring(L, -1);
@@ -55,8 +56,9 @@ static int load_module(lua_State *L, const char *path)
   return 1;
 }
 
-/* Searches a folder, which the script sees as `shown`. Returns as load_module, and adds the tried
- * names to the string at the top. */
+/* Searches a folder for a module, and returns what load_module returns. The script sees the folder
+ * under the name `shown`. Each file that is missing is added to the string at the top of the
+ * stack. */
 static int search_folder(lua_State *L, const char *folder, const char *shown, const char *place)
 {
   static const char *const ends[] = {".lua", "/init.lua"};
@@ -73,8 +75,8 @@ static int search_folder(lua_State *L, const char *folder, const char *shown, co
   return 0;
 }
 
-/* Writes a template of package.path to `path` (PATH_MAX bytes), with `place` for each '?'. Returns
- * whether that is a file. */
+/* Replaces each '?' in a template of package.path by `place`, and writes the result to `path`,
+ * which has PATH_MAX bytes. Returns whether that path names a regular file. */
 static int find_file(struct slice pattern, const char *place, char *path)
 {
   struct stat status;
@@ -92,8 +94,8 @@ static int find_file(struct slice pattern, const char *place, char *path)
   return stat(path, &status) == 0 && S_ISREG(status.st_mode);
 }
 
-/* Returns as load_module. The places in which it fails stay out of Lua's memory, since they differ
- * between machines. */
+/* Searches the installed modules, and returns what load_module returns. The paths that it tries in
+ * vain stay out of Lua's memory, since they differ between machines. */
 static int search_installed(lua_State *L, const char *templates, const char *place)
 {
   char path[PATH_MAX];
@@ -110,7 +112,7 @@ static int search_installed(lua_State *L, const char *templates, const char *pla
   return 0;
 }
 
-/* Warns if the user's file for a module hides an installed one. */
+/* Warns if the user's file for a module hides an installed module of the same name. */
 static void warn_of_hidden(lua_State *L, const char *own, const char *templates, const char *place)
 {
   char path[PATH_MAX];
@@ -181,17 +183,18 @@ static int search_and_warn(lua_State *L)
   return 2;
 }
 
-/* Gives a process the sandbox's order: the library, the folder, and then the installed modules. */
+/* Makes `require` outside the sandbox search in the same order as inside: the library, the folder,
+ * and then the installed modules. */
 static void insert_folder(lua_State *L, const char *folder)
 {
-  enum { C_SEARCHERS = 2 }; /* they follow the one for Lua files */
+  enum { C_SEARCHERS = 2 }; /* they follow the searcher for Lua files */
   const char *root = state_data(L)->root;
   lua_getglobal(L, "package"); // package
   const int package = lua_gettop(L);
   lua_getfield(L, package, "path");
   const char *installed = lua_tostring(L, -1);
   const char *library = lua_pushfstring(L, "%s/lua/?.lua;%s/lua/?/init.lua;", root, root);
-  if (strncmp(installed, library, strlen(library)) != 0) /* it is inside the executable */
+  if (strncmp(installed, library, strlen(library)) != 0) /* the library is inside the executable */
     library = "";
   installed += strlen(library);
   lua_pushfstring(L, "%s%s/?.lua;%s/?/init.lua;%s", library, folder, folder, installed);
@@ -217,7 +220,7 @@ void require_add_folder(lua_State *L, const char *folder)
     luaL_error(L, "out of memory");
 }
 
-/* Whether a path without links lies below a folder. */
+/* Returns whether `real_path`, which must have no symbolic links, is below `folder`. */
 static int is_below(const char *real_path, const char *folder)
 {
   char real_folder[PATH_MAX];

@@ -5,23 +5,23 @@
 
 #include <lua.h>
 
-/* Whether a call of `require` is under way in this coroutine. */
+/* Returns whether a call of `require` is in progress in this coroutine. */
 int require_is_loading(lua_State *L);
 
-/* Pushes what require returns for a name. Raises. */
+/* Calls `require` with a name, and pushes the result. Raises. */
 void require_push(lua_State *L, const char *name);
 
-/* The sandbox's searcher for require: returns the loaded file and its name, or the names that it
- * tried. */
+/* The searcher that `require` uses in the sandbox. It returns the loaded chunk and its file name to
+ * Lua, or else a text that lists the files that it tried. */
 int require_search(lua_State *L);
 
-/* Makes require search a folder after the library, and before the installed modules. It warns when
- * a file there hides an installed one. Raises. */
+/* Makes `require` search a folder after the library, and before the installed modules. `require`
+ * then warns when a file in that folder hides an installed module. Raises. */
 void require_add_folder(lua_State *L, const char *folder);
 
-/* Loads the source of a file whose name ends with .lua. Pushes its function and returns 1, or
- * returns 0 if there is no such file. Raises on a syntax error; and in the sandbox unless the file
- * is below the script's folder or the working folder. */
+/* Loads the source of a file whose name ends with .lua. Pushes the file's chunk and returns 1, or
+ * returns 0 if there is no such file. Raises on a syntax error. In the sandbox, it also raises
+ * unless the file is below the script's folder or the working folder. */
 int require_load_file(lua_State *L, const char *path);
 
 #endif

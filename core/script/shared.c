@@ -7,12 +7,14 @@
 
 #include <lauxlib.h>
 
-enum { VIEW_SLOT = 1 }; /* of the struct view in the metatable */
+enum { VIEW_SLOT = 1 }; /* the index of the struct view in the metatable */
 
 struct view {
   const struct json_index *index;
-  size_t skipped; /* the place of an item that a list leaves out; past the end for none */
-  int is_list;    /* if only the index is one, this is an object: each item has all the others */
+  size_t skipped; /* the position of the item that a list omits, or SIZE_MAX if it omits none */
+  /* Whether the view is a list. If the index is a list but the view is not, the view is an object
+   * that maps each item to the list of all other items. */
+  int is_list;
 };
 
 static const char view_name[] = "hearsay.view";
@@ -30,7 +32,7 @@ static size_t length_of(const struct view *v)
   return v->index->count - (v->skipped < v->index->count ? 1 : 0);
 }
 
-/* Pushes item i of a list, from 0. */
+/* Pushes item `i` of a list, counting from 0. */
 static void push_item(lua_State *L, const struct view *v, size_t i)
 {
   const struct slice name = v->index->items[i < v->skipped ? i : i + 1].name;
@@ -55,7 +57,8 @@ static void push_field(lua_State *L, int at, const struct json_item *item)
   lua_remove(L, -2); // value
 }
 
-/* Pushes the struct view of a value and returns it; or pushes nothing and returns NULL. */
+/* If the value at `index` is a view, pushes its struct view and returns it. Otherwise it pushes
+ * nothing and returns NULL. */
 static struct view *push_view_of(lua_State *L, int index)
 {
   if (state_data(L)->shared == NULL || !lua_istable(L, index) || !lua_getmetatable(L, index))
@@ -72,7 +75,7 @@ static const struct view *view_of(lua_State *L, int index)
 {
   const struct view *v = push_view_of(L, index);
   if (v != NULL)
-    lua_pop(L, 1); /* the metatable keeps it */
+    lua_pop(L, 1); /* the metatable keeps the userdata alive */
   return v;
 }
 
@@ -165,9 +168,10 @@ static void push_view(lua_State *L, struct view view)
   static const luaL_Reg methods[] = {
     {"__index", get}, {"__len", length}, {"__newindex", set}, {"__pairs", iterate}, {NULL, NULL}};
   luaL_checkstack(L, 6, NULL);
-  lua_createtable(L, 0, view.is_list ? 0 : VALUE_USUAL_KEYS); /* pairs() then has its order */
-  lua_createtable(L, 1, 4);                                   // table metatable
-  struct view *v = lua_newuserdatauv(L, sizeof *v, 1);        // table metatable view
+  /* The table has the size that the decoder uses, so that pairs() gives the same order. */
+  lua_createtable(L, 0, view.is_list ? 0 : VALUE_USUAL_KEYS);
+  lua_createtable(L, 1, 4);                            // table metatable
+  struct view *v = lua_newuserdatauv(L, sizeof *v, 1); // table metatable view
   *v = view;
   luaL_setmetatable(L, view_name);
   lua_newtable(L);

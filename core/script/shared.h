@@ -12,12 +12,14 @@
 
 #include <lua.h>
 
-/* Decodes a field of a view: value_decode (value.h), which itself makes views. */
+/* The function that decodes a field of a view. It is value_decode (value.h), which is passed as a
+ * pointer because it calls this module to make views. */
 typedef int shared_decoder(lua_State *L, struct slice text, int flags, struct error *e);
 
 #define SHARED_TOTAL "[\"(total)\"]"
 
-/* All zeroes is empty. Each index is made from the first such field that a node gets. */
+/* A zeroed struct is empty. Each index is built from the first "node_ids" or "topology" field that
+ * any node receives. */
 struct shared {
   struct json_index ids, topology;
   int is_total; /* SHARED_TOTAL stands for the topology that links all ids */
@@ -26,22 +28,26 @@ struct shared {
 
 void shared_free(struct shared *s);
 
-/* Prepares a state that has `shared` in its data. Call lazy_open after it. Raises. */
+/* Sets up views in a Lua state whose state_data has `shared` set. Call it before lazy_open.
+ * Raises. */
 void shared_open(lua_State *L, shared_decoder *decode);
 
 /* If the reader is at the value of a shared field, skips it, pushes a view and returns 1. Otherwise
  * returns 0. Raises on out of memory. */
 int shared_push(lua_State *L, struct json_reader *r);
 
-/* Whether the value at `index` is a view; and whether it is a view of a list. */
+/* Returns whether the value at `index` is a view. */
 int shared_is_view(lua_State *L, int index);
+
+/* Returns whether the value at `index` is a view of a list. */
 int shared_is_list(lua_State *L, int index);
 
-/* Fills the value at `index` if it is a view. Raises on out of memory. */
+/* If the value at `index` is a view, copies its contents into the table, which makes it an ordinary
+ * table. Raises on out of memory. */
 void shared_fill(lua_State *L, int index);
 
-/* If the value at `index` is a view of all ids that has this one, pushes the id's place and a view
- * of the other ids, and returns 2. Otherwise returns 0. Raises on out of memory. */
+/* If the value at `index` is a view of all node ids and contains `id`, pushes the position of `id`
+ * and a view of the other ids, and returns 2. Otherwise returns 0. Raises on out of memory. */
 int shared_push_others(lua_State *L, int index, struct slice id);
 
 #endif

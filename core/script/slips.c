@@ -9,7 +9,8 @@
 
 #define USE_COLON "%s is a method, so call it with a colon, as in :%s(...)"
 
-enum { MAX_LEVELS = 40, MAX_CLASSES = 20 }; /* of the stack, and of a chain of __index */
+/* The most stack levels that we search, and the longest chain of __index that we follow. */
+enum { MAX_LEVELS = 40, MAX_CLASSES = 20 };
 
 enum slip { NO_SLIP, NEEDS_COLON, NEEDS_DOT };
 
@@ -30,7 +31,8 @@ int slips_is_users_function(lua_State *L)
   return lua_getinfo(L, ">S", &info) && strcmp(info.what, "C") != 0 && !chunks_is_library(&info);
 }
 
-/* Whether the value at the top lacks a field. It calls no metamethod, and says no if in doubt. */
+/* Returns whether the value at the top of the stack lacks the field `name`. It calls no metamethod,
+ * and returns 0 if it cannot tell. */
 static int lacks(lua_State *L, const char *name)
 {
   const int top = lua_gettop(L);
@@ -49,7 +51,7 @@ static int lacks(lua_State *L, const char *name)
   return is_missing;
 }
 
-/* Whether the value at the top is a module of the library. */
+/* Returns whether the value at the top of the stack is a module of the library. */
 static int is_module(lua_State *L)
 {
   const int value = lua_gettop(L);
@@ -64,8 +66,9 @@ static int is_module(lua_State *L)
   return is_found;
 }
 
-/* Whether a function got a `self`, now at the top, that cannot be its object. A plain table may be
- * right for a function like step(self), so it counts only where the user calls the library. */
+/* Returns whether a function's `self` argument, which is at the top of the stack, cannot be the
+ * function's object. Any table may be right for a function like step(self), so a table counts as
+ * wrong only where the user's code calls the library. */
 static int has_wrong_self(lua_State *L, const lua_Debug *callee, int is_users_call)
 {
   const int is_field = /* Lua has no name for object[key](..) */
@@ -83,7 +86,7 @@ static enum slip slip_of(lua_State *L, const lua_Debug *callee, int is_users_cal
   const char *first = lua_getlocal(L, callee, 1); // value
   if (first == NULL)
     return NO_SLIP;
-  const int takes_self = /* the library calls it _ where a method ignores it */
+  const int takes_self = /* the library names the parameter _ if a method ignores it */
     strcmp(first, "self") == 0 ||
     (strcmp(first, "_") == 0 && is_users_call && chunks_is_library(callee));
   if (strcmp(callee->namewhat, "method") != 0) {
@@ -96,7 +99,8 @@ static enum slip slip_of(lua_State *L, const lua_Debug *callee, int is_users_cal
   return slip;
 }
 
-/* Pushes the user's innermost line from a level on, as in "mine.lua:8: ". A tail call has none. */
+/* Pushes the user's innermost line, searching outwards from `level`, as in "mine.lua:8: ". Pushes
+ * an empty string if there is no such line, as after a tail call. */
 static void push_place(lua_State *L, int level)
 {
   lua_Debug frame;
@@ -108,7 +112,7 @@ static void push_place(lua_State *L, int level)
     lua_pushliteral(L, "");
 }
 
-/* Whether the user's code has called `error`. */
+/* Returns whether the user's code has raised the error itself, by calling `error`. */
 static int is_deliberate(lua_State *L)
 {
   lua_Debug raiser, caller;
@@ -116,8 +120,9 @@ static int is_deliberate(lua_State *L)
          strcmp(raiser.name, "error") == 0 && get_frame(L, 2, &caller) && is_users(&caller);
 }
 
-/* Explains a dot or a colon, and returns whether it found such a slip. The outermost one counts,
- * since it has caused the others. */
+/* Looks for a call that confuses a dot with a colon, and adds an explanation to the error at the
+ * top of the stack. Returns whether it found such a call. If there are several, it explains the
+ * outermost call, since that call has caused the others. */
 static int explain_call(lua_State *L)
 {
   lua_Debug callee, caller;
@@ -150,7 +155,8 @@ static int explain_call(lua_State *L)
   return 1;
 }
 
-/* Adds advice to Lua's error at the top, if it is about a name that is nil here. */
+/* Adds advice to Lua's error at the top of the stack, if the error is about a name that does not
+ * exist in Lua 5.4 or in the sandbox. */
 static void explain_name(lua_State *L)
 {
   static const struct {

@@ -1,8 +1,11 @@
-/* slips.h - explains errors that come from common slips: a dot in place of a colon, a colon in
- * place of a dot, and names that a script does not have here.
+/*
+ * slips.h - explains errors that come from common mistakes ("slips"): a dot in place of a colon, a
+ * colon in place of a dot, and names that do not exist in this Lua or in the sandbox.
  *
- * It looks at the stack only after an error, so correct calls cost nothing. It only adds words to
- * an error that is a string, and none to one that the user's code has raised on purpose. */
+ * The module looks at the stack only after an error, so correct calls cost nothing. It adds an
+ * explanation only if the error is a string, and never if the user's code has raised the error on
+ * purpose.
+ */
 #ifndef HEARSAY_SCRIPT_SLIPS_H
 #define HEARSAY_SCRIPT_SLIPS_H
 
@@ -13,10 +16,12 @@
  * memory. */
 int slips_explain(lua_State *L);
 
-/* Whether the function at the top is in Lua, and not the library's. Needs one free slot. */
+/* Returns whether the function at the top of the stack is a Lua function from outside the library.
+ * It needs one free stack slot. */
 int slips_is_users_function(lua_State *L);
 
-/* For a method in C: as luaL_checkudata of argument 1, but the error explains a missing colon. */
+/* Checks argument 1 of a method that is written in C, as luaL_checkudata does. If the caller has
+ * used a dot in place of a colon, the error says so. */
 void *slips_check_self(lua_State *L, const char *type);
 
 #endif
