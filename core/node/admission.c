@@ -12,7 +12,7 @@ enum { SECOND_US = 1000000, WARNING_INTERVAL_US = 10 * SECOND_US, KEPT_BYTES = 1
 
 struct header {
   int64_t came_us;
-  uint64_t number; /* of the line in the input, for diagnostics */
+  uint64_t number; /* the line's number in the input, for diagnostics */
   size_t length;
 };
 
@@ -55,14 +55,16 @@ static int may_start(const struct admission *a)
   return has_room(a) && !a->is_slice_used;
 }
 
-/* A handler that never waits adds no task. Without the slice, a flood of such requests would delay
- * heartbeats, and grow old in the input where the node cannot see its age. */
+/* Checks whether this turn has used up its time slice for starting requests. The limit on tasks is
+ * not enough, since a handler that never waits adds no task. A flood of such requests would delay
+ * heartbeats, and would wait in the input, where the node cannot measure their age. */
 static void check_slice(struct admission *a)
 {
   a->is_slice_used = node_turn_us(a->node) >= a->slice_us;
 }
 
-/* Sets the limit for the next tick from what the requests have needed in the last one. */
+/* Sets the limit on tasks for the next tick, based on the CPU time that the requests needed in the
+ * last tick. */
 static void begin_tick(struct admission *a)
 {
   struct node *n = a->node;
@@ -95,7 +97,8 @@ static void report(const struct admission *a, struct slice value)
                                                  .file = SLICE("")});
 }
 
-/* Tells the live host of a new queue, of the refusals since the last call, and of the end. */
+/* Tells the live host when the node starts to queue requests, how many requests it has refused
+ * since the last call, and when the queue is empty again. */
 static void report_queue(struct admission *a)
 {
   if (a->reported == ADMISSION_NORMAL && admission_has_queue(a)) {
@@ -150,7 +153,7 @@ static void begin_period(struct admission *a, int64_t start_us, size_t max_count
 
 static size_t finished_in_period(const struct admission *a)
 {
-  const size_t unfinished = a->node->unfinished; /* which includes the peers' requests */
+  const size_t unfinished = a->node->unfinished; /* this includes the peers' requests */
   return a->taken > unfinished ? a->taken - unfinished : 0;
 }
 
@@ -198,7 +201,7 @@ static void refuse_all(struct admission *a, const char *why)
   }
 }
 
-/* Whether the node needs its input, and so cannot stop reading when its queue is full. */
+/* Returns whether the node must keep reading its input even when its queue is full. */
 static int must_read(const struct admission *a)
 {
   return a->is_live || a->node->rpcs.count > 0 || a->hears_peers;
@@ -209,15 +212,17 @@ static int may_queue(const struct admission *a)
   return must_read(a) || (a->node->count > 1 && queued_bytes(a) < ADMISSION_QUEUE_BYTES);
 }
 
-/* Whether requests came faster in the last second than the node finished them in the last period.
- * If not, the queue shrinks by itself, and refusing a batch would only lose its work. */
+/* Returns whether requests arrived faster in the last second than the node finished them in the
+ * last period. If they did not, the queue shrinks by itself, and refusing a burst of requests would
+ * only lose work. */
 static int is_outpaced(const struct admission *a)
 {
   return a->last_arrivals * (ADMISSION_MAX_WAIT_US / SECOND_US) > a->max_count;
 }
 
-/* The queue has room for many seconds of small requests. Without the short wait, a lasting flood
- * would get all its answers too late. */
+/* Returns whether a queued request has waited so long that it must be refused. A flooded node
+ * allows only a short wait. The queue holds many seconds' worth of small requests, so during a
+ * lasting flood every answer would otherwise come too late. */
 static int has_waited_too_long(const struct admission *a, const struct header *h)
 {
   if (must_read(a) && a->count > a->max_count && is_outpaced(a))
@@ -290,7 +295,7 @@ void admission_sort(struct admission *a, struct slice line)
 {
   struct node *n = a->node;
   const struct envelope *m = &a->envelope;
-  struct error malformed; /* the node reports that when it is the line's turn */
+  struct error malformed; /* ignored: the node reports the error when it handles the line */
   (void)envelope_read(&a->envelope, line, &malformed);
   const int is_from_peer = is_node(n, m->src);
   if (m->is_reply && map_get(&n->rpcs, (uint64_t)m->in_reply_to) != NULL) {
@@ -302,7 +307,8 @@ void admission_sort(struct admission *a, struct slice line)
   } else if (is_from_peer && !(a->is_overloaded && n->busy_count >= ADMISSION_PEER_TASKS)) {
     a->hears_peers |= admission_has_queue(a);
     node_receive(n, line);
-  } else if (is_from_peer && m->has_msg_id) { /* in the queue, later requests would overtake it */
+  } else if (is_from_peer && m->has_msg_id) {
+    /* If we queued this request, the peer's later requests could overtake it. */
     n->lines++;
     refuse(a, line, "the node is overloaded");
   } else {
@@ -315,8 +321,9 @@ void admission_start(struct admission *a, struct slice line)
   node_receive(a->node, line);
   if (--a->lines_until_look > 0)
     return;
-  /* Reading the clock rarely saves time, and a short piped conversation keeps its order however
-   * slow the machine is. But a live node must see how long its requests wait. */
+  /* We read the clock only now and then. That saves time, and it keeps the order of a short piped
+   * conversation however slow the machine is. But a live node reads the clock after every line,
+   * since it must see how long its requests wait. */
   a->lines_until_look = a->is_live ? 1 : LINES_PER_LOOK;
   check_slice(a);
 }
@@ -342,7 +349,7 @@ void admission_begin_turn(struct admission *a)
 
 void admission_end_turn(struct admission *a)
 {
-  /* Beside a job that makes every turn long, requests still get a third of the time. */
+  /* Even if a background job makes every turn long, requests still get a third of the time. */
   const int64_t third_us = node_turn_us(a->node) / 3;
   a->slice_us = third_us > MIN_SLICE_US ? third_us : MIN_SLICE_US;
   a->is_slice_used = 0;

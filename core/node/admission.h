@@ -29,7 +29,7 @@ enum {
   ADMISSION_QUEUE_BYTES = 16 << 20,
   ADMISSION_MAX_WAIT_US = 4 * 1000000, /* clients usually time out after 5 s */
   ADMISSION_FLOODED_WAIT_US = 1000000,
-  ADMISSION_DISK_LAG_BYTES = 4 << 20, /* of input that starts during one sync */
+  ADMISSION_DISK_LAG_BYTES = 4 << 20, /* the most input that may start during one sync */
   ADMISSION_PEER_TASKS = 32768,
 };
 
@@ -45,12 +45,13 @@ struct admission {
 
   int64_t slice_us; /* how long this turn may start requests */
   int is_slice_used;
-  int lines_until_look; /* at the clock, for the slice */
+  /* the lines that may start before we next read the clock to check the slice */
+  int lines_until_look;
 
-  struct bytes queue; /* lines, each behind a header */
+  struct bytes queue; /* the queued lines, each preceded by a header */
   size_t first;       /* the offset of the oldest header */
-  size_t count;       /* of its lines */
-  int hears_peers;    /* a peer's message has passed the queue since it was last empty */
+  size_t count;       /* the number of queued lines */
+  int hears_peers;    /* a peer's message has bypassed the queue since the queue was last empty */
   struct envelope envelope;
 
   /* While the queue is not empty, its time is divided into periods of ADMISSION_MAX_WAIT_US. */
@@ -61,8 +62,9 @@ struct admission {
   int64_t second_end_us;
   size_t arrivals, last_arrivals; /* the lines queued in this second, and in the previous second */
 
-  uint64_t refused; /* requests that got error 11, and that the live host has not heard of */
-  enum { ADMISSION_NORMAL, ADMISSION_QUEUEING, ADMISSION_REFUSING } reported; /* to the live host */
+  uint64_t refused; /* the refusals with error 11 that were not yet reported to the live host */
+  /* the state that was last reported to the live host */
+  enum { ADMISSION_NORMAL, ADMISSION_QUEUEING, ADMISSION_REFUSING } reported;
   int64_t next_warning_us;
 };
 
@@ -76,35 +78,41 @@ static inline int admission_has_queue(const struct admission *a)
 
 enum admission_way {
   ADMISSION_START, /* no request has to wait: give the line to admission_start */
-  ADMISSION_SORT,  /* give it to admission_sort */
-  ADMISSION_LEAVE  /* leave it in the input */
+  ADMISSION_SORT,  /* pass the line to admission_sort */
+  ADMISSION_LEAVE  /* leave the line in the input */
 };
 
-/* What to do with the next line of the input. */
+/* Returns what the caller must do with the next line of the input. */
 enum admission_way admission_next_way(const struct admission *a);
 
 void admission_start(struct admission *a, struct slice line);
 
-/* Handles a line at once if it must not wait, and queues it otherwise. */
+/* Handles a line at once if it must not wait, such as a reply or a peer's message. Otherwise it
+ * queues the line, or refuses it if it is a peer's request to an overloaded node. */
 void admission_sort(struct admission *a, struct slice line);
 
-/* Refuses the queued requests that are too old or too many, and then starts the oldest if it may.
- * Returns whether it has started a request. */
+/* Refuses the oldest queued requests while they have waited too long or the queue is overfull. Then
+ * it starts the oldest remaining request, if a request may start now. Returns whether it has
+ * started a request. */
 int admission_start_next(struct admission *a);
 
-/* Call this if a turn leaves lines in the input. Returns whether to hand them over all the same. No
- * request starts then, but a live node must see how long its requests wait. */
+/* Call this if a turn ends with lines left in the input. Returns whether the caller should still
+ * pass those lines on. No further request starts in this turn, but a live node queues the requests,
+ * so that it can measure how long they wait. */
 int admission_queue_rest(struct admission *a);
 
-/* Whether the node queues requests because it has too many tasks. Its turns may be long then, so it
- * should empty its input in each of them. */
+/* Returns whether the node queues requests because it has too many tasks or its disk lags. The
+ * node's turns may then be long, so the caller should read all input in each turn. */
 int admission_is_full(const struct admission *a);
 
-/* Call these before the first line of a turn, and after node_advance. */
+/* Call this before the first line of a turn. */
 void admission_begin_turn(struct admission *a);
+
+/* Call this at the end of a turn, after node_advance. */
 void admission_end_turn(struct admission *a);
 
-/* When the next turn is needed, or NODE_NEVER. `has_lines` says whether lines wait in the input. */
+/* Returns the time at which the node needs its next turn, or NODE_NEVER. `has_lines` says whether
+ * lines wait in the input. */
 int64_t admission_deadline_us(const struct admission *a, int has_lines);
 
 #endif

@@ -10,7 +10,7 @@
 void console_open(void)
 {
   for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
-    if (fcntl(fd, F_GETFD) == -1) /* open takes the lowest free number, which is this one */
+    if (fcntl(fd, F_GETFD) == -1) /* open returns the lowest free descriptor, which is `fd` */
       (void)open("/dev/null", fd == STDIN_FILENO ? O_WRONLY : O_RDONLY);
 }
 

@@ -58,12 +58,12 @@ static int is_hosts(lua_State *L, int index)
 }
 
 struct request {
-  int function; /* its index in the stack */
+  int function; /* the stack index of the hook function */
   int mask;     /* without LUA_MASKCOUNT */
   int count;
 };
 
-/* Sets the hook of the coroutine at the top. */
+/* Sets the hook of the coroutine at the top of the stack. */
 static void apply(lua_State *L, struct request r)
 {
   lua_State *co = lua_tothread(L, -1);

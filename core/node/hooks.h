@@ -9,7 +9,7 @@
 
 #include <lua.h>
 
-/* Replaces the two functions. Call it after task_open. Raises. */
+/* Replaces debug.sethook and debug.gethook. Call it after task_open. Raises. */
 void hooks_open(lua_State *L);
 
 #endif

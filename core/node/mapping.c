@@ -32,7 +32,7 @@ static int catch_bus_errors(void)
     return -1;
   if (before.sa_sigaction != on_bus_error)
     earlier = before;
-  sigset_t signals; /* a parent may have blocked it, and then it would kill the process */
+  sigset_t signals; /* a parent may have blocked SIGBUS, and a blocked SIGBUS kills the process */
   (void)sigemptyset(&signals);
   (void)sigaddset(&signals, SIGBUS);
   return pthread_sigmask(SIG_UNBLOCK, &signals, NULL) == 0 ? 0 : -1;
@@ -80,7 +80,7 @@ void mapping_prefetch(struct mapping *m, int fd, uint64_t at, size_t count)
   read_ahead_note(&m->ahead, at, count);
   const uint64_t end = at + (count < MAX_BYTES ? count : MAX_BYTES);
   for (at -= at % LINE_BYTES; at < end; at += LINE_BYTES)
-    /* Into the L2 cache, which allows more parallel fetches. */
+    /* Prefetch into the L2 cache, which allows more parallel fetches. */
     __builtin_prefetch(m->data + at, 0, 2);
 }
 

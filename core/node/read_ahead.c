@@ -62,7 +62,8 @@ static void look(struct read_ahead *r)
     r->reads_per_look = MIN_READS_PER_LOOK;
   else if (r->reads_per_look < MAX_READS_PER_LOOK)
     r->reads_per_look *= 2;
-  /* If more than the map was fetched, the cache cannot hold it, and reading ahead is wasted. */
+  /* If more bytes were fetched than the map has, the page cache cannot hold the file, and reading
+   * ahead is wasted. */
   if (r->reads_per_look == MAX_READS_PER_LOOK || r->fetched_bytes > r->length)
     read_ahead_free(r);
   else if (fetched > 0 && r->regions == NULL)

@@ -15,10 +15,12 @@ struct read_ahead {
   void *map;
   size_t length;
   int is_on;
-  unsigned reads, dense_reads;       /* reads since the last look at disk usage */
-  unsigned reads_per_look;           /* grows while the file is in the page cache */
-  uint64_t disk_bytes;               /* the process's total at the last look */
-  uint64_t fetched_bytes;            /* read from disk since `regions` was allocated */
+  unsigned reads, dense_reads; /* the reads since we last checked the disk usage */
+  /* the reads between two checks; grows while the file is in the page cache */
+  unsigned reads_per_look;
+  /* the bytes that the process had read from disk at the last check */
+  uint64_t disk_bytes;
+  uint64_t fetched_bytes;            /* the bytes read from disk since `regions` was allocated */
   struct read_ahead_region *regions; /* NULL while the file is in the page cache */
 };
 
@@ -29,7 +31,7 @@ void read_ahead_init(struct read_ahead *r, void *map, size_t length);
  * O(1). While the file is in the cache, it makes a system call only now and then. */
 void read_ahead_note(struct read_ahead *r, uint64_t at, size_t count);
 
-/* Also accepts a zero-initialised struct. */
+/* Frees the memory of `r`. It also accepts a zero-initialised struct. */
 void read_ahead_free(struct read_ahead *r);
 
 #endif

@@ -21,7 +21,7 @@ struct recovery {
   /* The files that find_files has found. */
   int has_main, has_new, has_retire, has_salvage;
   uint64_t last_cut, last_damaged;
-  uint64_t *segments; /* their numbers, ascending */
+  uint64_t *segments; /* the numbers of the segment files, ascending */
   size_t segment_count;
 };
 
@@ -133,7 +133,7 @@ static int find_files(struct recovery *r, struct error *e)
   return result;
 }
 
-/* --- torn tails. They may have been synced after all, so we save them. ------------------ */
+/* --- torn tails. A tail may have been synced after all, so we save it to a file. --------- */
 
 static void report_tail(struct recovery *r, uint64_t bytes, const char *end)
 {
@@ -232,7 +232,7 @@ static int import_segments(struct recovery *r, struct file *mark, struct error *
   return 0;
 }
 
-/* Call it if NAME has no header. Fails if a segment beside it has records. Empty segments are
+/* Checks that no segment file has records. Call it if NAME has no header. Empty segments are
  * harmless: they belong to a log whose creation was interrupted. */
 static int check_no_segments(struct recovery *r, struct error *e)
 {
@@ -285,7 +285,7 @@ static int replace_mark(struct recovery *r, struct error *e)
 
 /* --- damaged files --------------------------------------------------------------------- */
 
-/* Adds the remedy to an error, if the file can be salvaged. */
+/* Adds advice on how to salvage the file to the error `e`, if the file can be salvaged. */
 static void advise(struct file *f, struct recovered *found, struct error *e)
 {
   struct wal_salvage trial = {0};

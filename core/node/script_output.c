@@ -79,7 +79,7 @@ static void end_line(void)
   output.line.length = 0;
 }
 
-/* Whether an unfinished line can no longer become a message. */
+/* Returns whether an unfinished line can no longer become a message. */
 static int is_plain_text(const struct bytes *line)
 {
   return line->length > 0 && line->data[0] != '{' && line->data[0] != ' ';
@@ -92,7 +92,8 @@ static void take(lua_State *L, struct slice text)
   struct bytes *line = &output.line;
   const int is_new_turn =
     output.lines != output.node->lines || output.now_us != output.node->now_us;
-  if (is_new_turn && is_plain_text(line)) /* or another handler's message would join it */
+  /* End the text of an earlier turn, or another handler's message would be appended to it. */
+  if (is_new_turn && is_plain_text(line))
     end_line();
   output.lines = output.node->lines;
   output.now_us = output.node->now_us;
@@ -117,7 +118,8 @@ static int is_taken(lua_State *L, int file)
   return output.node != NULL && stream != NULL && stream->f == stdout;
 }
 
-/* Takes arguments as Lua's own `write` formats them. Raises. */
+/* Formats the arguments from `first` to `last` as Lua's own `write` does, and passes them to
+ * `take`. Raises. */
 static void take_arguments(lua_State *L, int first, int last)
 {
   for (int i = first; i <= last; i++) {
@@ -131,7 +133,7 @@ static void take_arguments(lua_State *L, int first, int last)
   }
 }
 
-/* file:write */
+/* Replaces file:write. */
 static int write_to_file(lua_State *L)
 {
   if (!is_taken(L, 1))
@@ -141,7 +143,7 @@ static int write_to_file(lua_State *L)
   return 1;
 }
 
-/* io.write. Its second upvalue is io.output. */
+/* Replaces io.write. Its second upvalue is io.output. */
 static int write_to_default(lua_State *L)
 {
   lua_pushvalue(L, lua_upvalueindex(2));
@@ -176,7 +178,7 @@ static void flush_text(lua_State *L)
     pass_text(&output.line);
 }
 
-/* file:flush */
+/* Replaces file:flush. */
 static int flush_file(lua_State *L)
 {
   if (is_taken(L, 1))
@@ -184,7 +186,7 @@ static int flush_file(lua_State *L)
   return wrap_call_original(L);
 }
 
-/* io.flush. Its second upvalue is io.output. */
+/* Replaces io.flush. Its second upvalue is io.output. */
 static int flush_default(lua_State *L)
 {
   lua_pushvalue(L, lua_upvalueindex(2));

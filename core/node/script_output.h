@@ -10,11 +10,12 @@
 #include "node/node.h"
 #include "node/platform_posix.h"
 
-/* Call it before the script loads. Only one node of a process may use this module. Returns 0, or -1
- * with `e` filled. */
+/* Starts to intercept the script's output. Call it before the script loads. Only one node of a
+ * process may use this module. Returns 0, or -1 with `e` filled. */
 int script_output_open(struct node *n, struct posix *p, struct error *e);
 
-/* Call it after the script's main part, before the node reads its input. */
+/* Passes on the text that was held back during loading. Call it after the script's main part,
+ * before the node reads its input. */
 void script_output_serve(void);
 
 /* Passes on any unfinished line, and stops intercepting. Call it before the node is freed. It also

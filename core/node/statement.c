@@ -57,7 +57,8 @@ static void read_place(struct statement *s, struct slice prefix)
     s->line = s->line * 10 + (prefix.data[digits] - '0');
 }
 
-/* Cuts "2.0" to "2". Many languages print a whole number in both ways. */
+/* Shortens a number such as "2.0" to "2", since many languages print a whole number in both
+ * ways. */
 static struct slice without_zero_fraction(struct slice s)
 {
   const size_t first = s.length > 0 && s.data[0] == '-';

@@ -59,7 +59,7 @@ struct statement {
   int line;
 };
 
-/* Whether the condition of an always, a sometimes or a serving is true. */
+/* Returns whether the condition of an "always", "sometimes" or "serving" statement is true. */
 int statement_holds(const struct statement *s);
 
 /* Finds a statement in a plain line. Returns 1 with `s` pointing into the line, or 0 if it has

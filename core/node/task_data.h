@@ -18,18 +18,20 @@ struct task {
   struct node *node;
   lua_State *co;
   enum task_kind kind;
-  uint8_t lacked_memory;        /* it ran out of memory, and then a __close handler waited */
-  uint8_t is_retried;           /* the library repeats its work if it runs out of memory */
-  uint8_t has_heir;             /* it has spawned a task that also counts as its request */
-  int32_t request_left_us;      /* how much longer it counts as a request, and not as a job */
-  uint32_t stands_for;          /* its part of the node's `ready_requests`: see handover.h */
+  uint8_t lacked_memory; /* it ran out of memory, and then a __close handler waited */
+  uint8_t is_retried;    /* the library repeats its work if it runs out of memory */
+  uint8_t has_heir;      /* it has spawned a task that counts as part of the same request */
+  /* how much longer it counts as a request rather than a background job */
+  int32_t request_left_us;
+  /* how much it adds to the node's `ready_requests`; see handover.h */
+  uint32_t stands_for;
   int is_known;                 /* the script has seen its coroutine */
   int64_t rpc_id;               /* msg_id of the request whose reply it waits for */
   int64_t rpc_timeout_us;       /* the time-out of that request */
   struct value_message message; /* the message that it handles */
   struct figure *figure;        /* the statistics of that message's type; may be NULL */
   int64_t began_us;
-  char spawned_in[LUA_IDSIZE]; /* the script's file */
+  char spawned_in[LUA_IDSIZE]; /* the script's file in which the task was spawned */
   int spawned_at;              /* the line in that file; 0 unless the script has spawned it */
   struct task *next;           /* the next idle task */
 };

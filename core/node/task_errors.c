@@ -123,7 +123,8 @@ void task_report_unheard(struct node *n, const char *text, int was_raised)
     n->platform.vtable->task_died(n->platform.ctx, n->raised_at, text);
 }
 
-/* We need this because a tail call, `return f()`, leaves no frame of the handler on the stack. We
+/* Finds the handler of a task's message, and returns whether the handler is the script's own. We
+ * need this because a tail call, `return f()`, leaves no frame of the handler on the stack. We
  * iterate over the handlers, since a lookup by name would allocate a string in the Lua state. */
 static int find_handler(lua_State *L, const struct task *t, lua_Debug *handler)
 {
@@ -240,7 +241,8 @@ int64_t task_error(lua_State *L, int status, struct slice *text)
     node_logf(n, "%s%s", place_of_shortage(n->current, &room), text->data);
     monitor_error(n, text->data);
   }
-  /* `require` and others pass a memory error on as an ordinary one, and a __close may replace it. */
+  /* `require` and other functions pass a memory error on as an ordinary error, and a __close
+   * handler may replace the error. */
   const int is_cut_short = status == LUA_ERRMEM || (is_crash && place != NULL) ||
                            watchdog_is_shortage_uncaught() || n->current->lacked_memory;
   if (is_cut_short && status != LUA_OK && !n->current->is_retried)

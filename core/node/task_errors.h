@@ -8,7 +8,8 @@
  * text. An error object of hearsay.errors is returned unchanged, and is not logged. */
 int task_handle_error(lua_State *L);
 
-/* Whether the value at `index` has `code` and `text`, as the errors of hearsay.errors do. */
+/* Returns whether the value at `index` has the fields `code` and `text`, as the errors of
+ * hearsay.errors do. */
 int task_is_answer(lua_State *L, int index);
 
 /* Returns the code of the error at the top of the stack, and sets `text`, which the stack keeps
@@ -24,20 +25,21 @@ int64_t task_error(lua_State *L, int status, struct slice *text);
  * the log names the line, and the platform is told that the task has died. */
 void task_report_unheard(struct node *n, const char *text, int was_raised);
 
-/* Call it when the library has caught an error from the script's code. If that code has run out of
- * memory, the node reports that its state may be incomplete. */
+/* Reports that the node's state may be incomplete, if the script's code has run out of memory. Call
+ * it when the library has caught an error from that code. */
 void task_note_failure(struct node *n);
 
-/* Call it when a task waits in a __close handler while a memory error unwinds its stack. */
+/* Logs and records that a task has run out of memory. Call it when the task waits in a __close
+ * handler while the memory error unwinds its stack. */
 void task_note_waiting_close(struct task *t);
 
 /* Finds the file and the first line of the running handler, as `short_src` and `currentline`.
  * Returns whether the handler is the script's own. */
 int task_find_handler(lua_State *L, lua_Debug *handler);
 
-/* Finds the script's file and line at which a task waits for a reply. After a tail call, that is
- * the first line of its handler, or the line that has spawned it. Returns 0 for a task of the
- * library. */
+/* Finds the script's file and line at which a task waits for a reply. If a tail call has removed
+ * that line from the stack, it uses the first line of the task's handler, or the line that spawned
+ * the task. Returns 1, or 0 for a task of the library. */
 int task_find_place(const struct task *t, struct error *place);
 
 #endif

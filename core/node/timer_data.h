@@ -13,7 +13,7 @@
 struct timer {
   struct waiter waiter; /* must be first */
   struct node *node;
-  int64_t period_us; /* 0: runs once */
+  int64_t period_us; /* 0 for a timer that fires only once */
   double jitter;
   int has_failed; /* its function could not be called, and the log says so */
   int is_cancelled;
@@ -21,7 +21,8 @@ struct timer {
 
 enum timer_state { TIMER_NONE, TIMER_PENDING, TIMER_FIRED, TIMER_CANCELLED };
 
-/* Returns TIMER_NONE if the value at `index` is not a timer. Makes no Lua object. */
+/* Returns the state of the timer at `index`, or TIMER_NONE if the value is not a timer. It creates
+ * no Lua object. */
 static inline enum timer_state timer_state(lua_State *L, int index)
 {
   const struct timer *t = luaL_testudata(L, index, TIMER_TYPE);

@@ -67,7 +67,7 @@ static int by_name(const void *left, const void *right)
                 (*(const struct figure *const *)right)->name);
 }
 
-/* Types with errors come first, and then the frequent ones. */
+/* Sorts the message types with the most errors first, and then by how frequent they are. */
 static int by_interest(const void *left, const void *right)
 {
   const struct figure *a = *(const struct figure *const *)left;

@@ -55,8 +55,10 @@ void groups_add(struct groups *g, struct description *d, size_t start, int64_t t
 void groups_say(struct groups *g, struct description *d, int max,
                 void (*say_group)(struct description *d, const struct group *group));
 
-/* The sections that describe_waits.c implements. */
+/* Appends the section about the code that is running in the Lua state `running`. */
 void describe_running(struct description *d, lua_State *running);
+
+/* Appends the sections about waiting tasks, unanswered requests and timers. */
 void describe_waits(struct description *d);
 
 #endif

@@ -62,7 +62,7 @@ int describe_signal_open(struct node *n, struct posix *p, struct error *e)
   struct sigaction action = {.sa_handler = ask, .sa_flags = SA_RESTART};
   (void)sigemptyset(&action.sa_mask);
   (void)sigaction(SIGUSR1, &action, NULL);
-  sigset_t signals; /* a parent may have blocked it */
+  sigset_t signals; /* a parent process may have blocked SIGUSR1 */
   (void)sigemptyset(&signals);
   (void)sigaddset(&signals, SIGUSR1);
   (void)pthread_sigmask(SIG_UNBLOCK, &signals, NULL);

@@ -8,7 +8,8 @@
 #include "node/node_data.h"
 #include "node/platform_posix.h"
 
-/* Call it on the thread that runs the node. Returns 0, or -1 with `e` filled. */
+/* Installs the signal handler. Call it on the thread that runs the node. Returns 0, or -1 with `e`
+ * filled. */
 int describe_signal_open(struct node *n, struct posix *p, struct error *e);
 
 /* Ignores the signal from now on. Call it before the node is freed. */

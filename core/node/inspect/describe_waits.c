@@ -15,7 +15,8 @@ static void say_top_and_pop(struct description *d, lua_State *co)
   lua_pop(co, 1);
 }
 
-/* Pushes a slot of the C function at a level of the stack, or nil. */
+/* Pushes the value in a stack slot of the C function at call level `level`, or nil if there is no
+ * such slot. */
 static void push_slot(lua_State *co, int level, int slot)
 {
   lua_Debug frame;
@@ -87,7 +88,7 @@ void describe_running(struct description *d, lua_State *running)
     say_message(d, t);
   }
   lua_State *outer = t != NULL ? t->co : d->node->L;
-  if (running != outer) /* a coroutine of the script's own */
+  if (running != outer) /* a coroutine that the script has created */
     d->result |= stacks_calls(running, "    ", d->to);
   d->result |= stacks_calls(outer, "    ", d->to);
 }

@@ -14,7 +14,7 @@ struct figure {
   struct figure *next;
   uint64_t count;
   uint64_t errors;  /* messages that were refused, or whose handler ended with an error */
-  double last, max; /* values of the measure */
+  double last, max; /* the measure's latest and highest value */
   size_t length;
   char name[]; /* ends with a zero byte */
 };
@@ -27,8 +27,9 @@ struct figures {
 
 struct figure *figures_search(struct figures *f, struct slice name);
 
-/* Returns the figure of a name, and makes it if it is new; NULL on out of memory. It is valid until
- * figures_free. O(1) for the same name again, else O(FIGURES_MAX). */
+/* Returns the figure with this name, and creates the figure if the name is new. Returns NULL on out
+ * of memory. The figure is valid until figures_free. The call takes O(1) if the name is the same as
+ * in the previous call, and otherwise O(FIGURES_MAX). */
 ALWAYS_INLINE struct figure *figures_find(struct figures *f, struct slice name)
 {
   struct figure *first = f->first;
@@ -45,7 +46,7 @@ void figures_free(struct figures *f);
 /* The size of a collection, which is a seen-set or a log object. */
 struct collection_size {
   const char *kind;  /* "set" or "log" */
-  struct slice file; /* its name; empty if it is in memory only */
+  struct slice file; /* the file's name; empty if the collection is only in memory */
   uint64_t items, memory_bytes, file_bytes;
 };
 
@@ -62,8 +63,8 @@ typedef void collection_visitor(void *ctx, struct collection_item item);
 struct collection {
   struct collection *next, **link;
   struct collection_size (*size)(const struct collection *self);
-  /* Visits a set's newest values, or all keys of a log object that has only a few. Reads no
-   * file. */
+  /* Calls `visit` for a set's newest values, or for all keys of a log object that has only a few
+   * keys. It reads no file. */
   void (*sample)(const struct collection *self, collection_visitor *visit, void *ctx);
 };
 

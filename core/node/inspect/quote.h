@@ -1,4 +1,4 @@
-/* quote.h - shows a script's string to a person. */
+/* quote.h - quotes a script's string so that it is safe to print. */
 #ifndef HEARSAY_NODE_INSPECT_QUOTE_H
 #define HEARSAY_NODE_INSPECT_QUOTE_H
 

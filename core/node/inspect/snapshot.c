@@ -87,7 +87,7 @@ int snapshot_has_no_data(const struct snapshot_context *c, lua_State *L)
   return lua_isfunction(L, -1) || map_get(&c->modules, address_of(L, -1)) != NULL;
 }
 
-/* The next two functions expect an object and its metatable at the top of the stack. */
+/* Returns the class of a table. The table and its metatable must be at the top of the stack. */
 static uintptr_t classify_table(lua_State *L)
 {
   lua_rawgeti(L, LUA_REGISTRYINDEX, state_data(L)->data_key);
@@ -96,6 +96,7 @@ static uintptr_t classify_table(lua_State *L)
   return is_code ? CLASS_CODE : CLASS_DATA;
 }
 
+/* Returns the class of a userdata. It and its metatable must be at the top of the stack. */
 static uintptr_t classify_userdata(lua_State *L, struct snapshot_context *context)
 {
   const uintptr_t start = (uintptr_t)lua_touserdata(L, -2);
@@ -218,7 +219,7 @@ static void add_item(void *ctx, struct collection_item item)
 static void copy_collection(struct copier *c, struct snapshot_entry *e, size_t offset)
 {
   const struct collection *items = (void *)((char *)lua_touserdata(c->L, -1) + offset);
-  if (items->link == NULL) /* it is closed */
+  if (items->link == NULL) /* the collection is closed */
     return;
   const struct collection_size size = items->size(items);
   e->value.type = strcmp(size.kind, "set") == 0 ? SNAPSHOT_SET : SNAPSHOT_LOG;
@@ -275,7 +276,7 @@ static void copy_lazy_list(struct copier *c, struct snapshot_entry *e)
 {
   struct snapshot_entry items = {.key = {.bits = 1}, .span = 1};
   items.value = text_atom(c, SNAPSHOT_WORDS, lazy_items(c->L, -1));
-  size_t whole = items.value.is_cut ? items.value.length : 0; /* cut it between two entries */
+  size_t whole = items.value.is_cut ? items.value.length : 0; /* cut the text between two items */
   while (whole > 0 && lazy_items(c->L, -1).data[whole - 1] != ',')
     whole--;
   if (whole > 0)

@@ -1,9 +1,11 @@
-/* snapshot.h - a bounded copy of a Lua value, outside of Lua. It can be printed, and compared with
- * a later one. Unless the context has `calls_tostring`, taking it calls no metamethod and allocates
- * nothing in the state.
+/*
+ * snapshot.h - makes a copy of a Lua value, of limited size, outside Lua's memory. A snapshot can
+ * be printed, and compared with a later snapshot. Unless the context has `calls_tostring`, taking a
+ * snapshot calls no metamethod and allocates nothing in the Lua state.
  *
  * A table counts as data unless it is one of our modules, or its metatable has `__hearsay_data =
- * false`. The library's protocols set that field, so only their sets and logs are copied. */
+ * false`. The library's protocols set that field, so only their sets and logs are copied.
+ */
 #ifndef HEARSAY_NODE_INSPECT_SNAPSHOT_H
 #define HEARSAY_NODE_INSPECT_SNAPSHOT_H
 
@@ -54,14 +56,16 @@ struct snapshot_context {
   int is_thorough;     /* whether to count all fields of large tables, and keep longer strings */
 };
 
-/* The next two functions need SNAPSHOT_SLOTS free stack slots. They return 0, or -1 on out of
+/* Initializes a context. It needs SNAPSHOT_SLOTS free stack slots. Returns 0, or -1 on out of
  * memory. */
 int snapshot_context_init(struct snapshot_context *c, struct node *n, lua_State *L);
 
-/* Replaces `s` by a copy of the value at the top. */
+/* Replaces `s` by a copy of the value at the top of the stack. It needs SNAPSHOT_SLOTS free stack
+ * slots. Returns 0, or -1 on out of memory. */
 int snapshot_take(struct snapshot *s, struct snapshot_context *c, lua_State *L);
 
-/* Whether the value at the top is a function or one of our modules, which never hold data. */
+/* Returns whether the value at the top of the stack is a function or one of our modules. Such
+ * values never hold data. */
 int snapshot_has_no_data(const struct snapshot_context *c, lua_State *L);
 
 /* Returns whether a snapshot shows only code, which is not worth printing: a function, an object of

@@ -139,8 +139,8 @@ static void put_size(struct printer *p, const struct snapshot_entry *e)
 
 static void put_value(struct printer *p, const struct snapshot_entry *e);
 
-/* Prints the fields of a table. Of a long list it prints the end, where lists usually change.
- * Returns whether it has left out any fields. */
+/* Prints the fields of a table. For a long list it prints the last items, since lists usually
+ * change at the end. Returns whether it has left out any fields. */
 // NOLINTNEXTLINE(misc-no-recursion): SNAPSHOT_DEPTH ends it
 static int put_fields(struct printer *p, const struct snapshot_entry *e, const struct field *fields,
                       size_t count)

@@ -4,8 +4,8 @@
 
 enum { MAX_CALLS = 10, MAX_DEPTH = 4, MAX_FIELDS = 20, MAX_BYTES = 4000 };
 
-/* A waiting task is inside a C function, which has LUA_MINSTACK free slots. This many fit there, so
- * the task's stack need not grow. */
+/* The stack slots that a snapshot needs. A waiting task is inside a C function, which has
+ * LUA_MINSTACK free slots. SLOTS is less than that, so the task's stack need not grow. */
 enum { SLOTS = 2 * MAX_DEPTH + 3 };
 
 int stacks_value(lua_State *L, struct bytes *to)

@@ -10,7 +10,7 @@
  * walks the stack. */
 int stacks_outermost_level(lua_State *co);
 
-/* These append text. They return 0, or -1 on out of memory. */
+/* The functions below append text to `to`. They return 0, or -1 on out of memory. */
 
 /* Appends the value at the top of the stack, on one line. Large tables are truncated. */
 int stacks_value(lua_State *L, struct bytes *to);
