@@ -190,7 +190,7 @@ static int collect(lua_State *L)
   return 0;
 }
 
-/* backlog.new(set) */
+/* backlog.new(set): returns a new backlog for a seen-set. */
 static int new_backlog(lua_State *L)
 {
   (void)bind_check_seen(L, 1);

@@ -1,4 +1,4 @@
-/* hearsay.bundle: where the program and its own files are. */
+/* hearsay.bundle: reads the files that are inside the executable, and says where the program is. */
 #include "base/bundle.h"
 #include "base/lz.h"
 #include "bind/bind.h"

@@ -121,7 +121,7 @@ static void copy_top(lua_State *L, int depth_left)
   lua_replace(L, from);
 }
 
-/* copy(value): a deep copy of decoded JSON. */
+/* copy(value): returns a deep copy of a decoded JSON value. */
 static int copy(lua_State *L)
 {
   lua_settop(L, 1);

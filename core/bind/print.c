@@ -43,7 +43,8 @@ static int read_anywhere(struct statement *s, struct slice line)
   return 1;
 }
 
-/* Pushes a copy with spaces for the tabs that print puts between its arguments. Raises. */
+/* Pushes a copy of `text` in which spaces replace the tabs that print puts between its arguments,
+ * and returns the copy. Raises. */
 static struct slice push_without_tabs(lua_State *L, struct slice text)
 {
   char *copy = lua_newuserdatauv(L, text.length, 0);

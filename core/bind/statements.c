@@ -165,7 +165,7 @@ static int suggest(lua_State *L)
   return is_checked(L) ? state(L, STATEMENT_TRY, name, values) : 0;
 }
 
-/* declare(subject, value): the statement "has", for the library. */
+/* declare(subject, value): makes a "has" statement. It is meant for the library. */
 static int declare(lua_State *L)
 {
   const struct slice subject = bind_check_slice(L, 1), value = bind_check_slice(L, 2);
@@ -180,18 +180,19 @@ static int state_words(lua_State *L, enum statement_kind kind)
   return is_checked(L) ? state(L, kind, subject, push_words(L, 2, lua_gettop(L))) : 0;
 }
 
-/* replica(subject, hash, note), stored(subject, number) and counted(subject, number, id): make the
- * statements of those names. Only the library calls them. */
+/* replica(subject, hash, note): makes a "replica" statement. Only the library calls it. */
 static int replica(lua_State *L)
 {
   return state_words(L, STATEMENT_REPLICA);
 }
 
+/* stored(subject, number): makes a "stored" statement. Only the library calls it. */
 static int stored(lua_State *L)
 {
   return state_words(L, STATEMENT_STORED);
 }
 
+/* counted(subject, number, id): makes a "counted" statement. Only the library calls it. */
 static int counted(lua_State *L)
 {
   return state_words(L, STATEMENT_COUNTED);

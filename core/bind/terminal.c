@@ -1,4 +1,5 @@
-/* hearsay.terminal: what lua/cli needs to know of the standard streams. */
+/* hearsay.terminal: tells lua/cli whether a standard stream is a terminal or a pipe, and how large
+ * the terminal is. */
 #include "bind/bind.h"
 
 #include <sys/ioctl.h>
