@@ -61,7 +61,8 @@ static int print_entry(const char *name, struct slice content, struct slice code
   return result;
 }
 
-/* The files of lua/types are only for editors. */
+/* Returns whether a file is a Lua module. The files of lua/types are not modules, since only
+ * editors read them. */
 static int is_module(const char *path)
 {
   const char *extension = strrchr(path, '.');

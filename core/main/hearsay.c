@@ -13,7 +13,8 @@
 
 enum { EXIT_COULD_NOT_RUN = 255 };
 
-/* Runs the second executable, which needs the library of NATS. Returns only if it cannot. */
+/* Replaces this process by the executable of `hearsay live`, which is separate because it needs the
+ * NATS library. Returns an exit status only if that fails. */
 static int run_live(char **argv)
 {
   char live[PATH_MAX];
@@ -54,7 +55,7 @@ int main(int argc, char **argv)
   bundle_use(embedded_files);
   if (strcmp(command, "--supervise") == 0)
     return supervise(argc, argv);
-  /* Started through a link called node. */
+  /* If the program was started through a link called `node`, it acts as ./node. */
   if (strcmp(slash == NULL ? argv[0] : slash + 1, "node") == 0)
     return node_main(argc, argv, bind_all_modules);
   if (strcmp(command, "node") != 0 && strcmp(command, "live") != 0)

@@ -1,4 +1,4 @@
-/* ./node in a tree without the simulator. */
+/* The entry point of ./node in a source tree without the simulator. */
 #include "bind/bind.h"
 #include "main/node_main.h"
 

@@ -4,7 +4,8 @@
 
 #include <lua.h>
 
-/* `open_modules` registers the C modules, as bind_modules does. Returns the exit status. */
+/* Runs the program, and returns its exit status. `open_modules` registers the C modules, as
+ * bind_modules does. */
 int node_main(int argc, char **argv, void (*open_modules)(lua_State *L));
 
 #endif
