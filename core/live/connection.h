@@ -31,13 +31,13 @@ struct connection {
   struct subscription subscriptions[SUBSCRIPTIONS_MAX];
   int subscription_count;
   natsSock socket; /* the socket of `messages`; -1 once it is closed */
-  _Atomic int fd;  /* the socket while it is polled; -1: there is no server now */
+  _Atomic int fd;  /* the socket while it is polled, or -1 while there is no server */
   _Atomic int wants_to_write;
   _Atomic int is_detached; /* the library has closed `messages` */
 
   int64_t openings; /* how often both halves have been opened */
   int64_t heard_us; /* when `messages` last had something to read */
-  int failures;     /* tries to connect since the last pause */
+  int failures;     /* the attempts to connect since the last pause */
   int64_t next_try_us;
   natsOptions *options; /* for the next try to open `messages`, or NULL */
   struct error trouble; /* why the server last closed or refused a connection, or empty */

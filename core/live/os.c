@@ -128,7 +128,7 @@ static int write_log(lua_State *L)
   size_t done = 0;
   while (done < text.length && system_poll(&log, 1, patience_us) > 0) {
     const size_t rest = text.length - done;
-    /* In case another writer fills the pipe first. */
+    /* The deadline interrupts the write if another writer fills the pipe first. */
     unblock_at(system_clock_us(CLOCK_MONOTONIC) + patience_us, -1);
     const ssize_t count = write(log.fd, text.data + done, rest < PIPE_BUF ? rest : PIPE_BUF);
     unblock_never();

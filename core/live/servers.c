@@ -23,7 +23,7 @@ static const char *host_of(const char *url)
   return at != NULL ? at + 1 : after_scheme(url);
 }
 
-/* Whether a user would expect encryption from this URL. */
+/* Returns whether a user would expect encryption from this URL's scheme. */
 static int has_secure_scheme(const char *url)
 {
   static const char *const ENDINGS[] = {"tls://", "ssl://", "wss://", "https://", "natss://"};

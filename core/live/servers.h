@@ -13,15 +13,16 @@ struct servers {
   int given_count;
   char **advertised; /* the URLs of the cluster's other servers */
   int advertised_count;
-  int current;                           /* an index into the rotation */
-  const char *credentials, *authorities; /* files, or NULL */
+  int current; /* an index into the rotation */
+  /* the paths of the credentials file and the CA file; each may be NULL */
+  const char *credentials, *authorities;
   const char
     *certified; /* the URL whose host the current server's certificate must name, or NULL */
 };
 
 int servers_count(const struct servers *servers);
 
-/* Makes the next server the current one. */
+/* Moves on to the next server in the rotation. */
 void servers_advance(struct servers *servers);
 
 int servers_require_tls(const struct servers *servers);

@@ -1,8 +1,10 @@
-/* unblock.h - a deadline for calls of libnats that have none.
+/*
+ * unblock.h - sets a deadline for the calls of libnats that have no time-out of their own.
  *
  * With TLS, the library can block for ever, even under an event loop: in a handshake, while it
  * waits for the rest of a record, and while it waits for room in the socket. We interrupt these
- * calls with a signal. */
+ * calls with a signal.
+ */
 #ifndef HEARSAY_LIVE_UNBLOCK_H
 #define HEARSAY_LIVE_UNBLOCK_H
 
