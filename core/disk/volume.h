@@ -39,8 +39,13 @@ void volume_free_file(struct volume *v, struct volume_file *f);
 /* --- bytes. The host calls the next three functions before it changes a file, and passes the
  * file's current size as `size`. All functions of this section return 0, or -1 on out of memory. */
 
+/* Announces a write of `count` bytes at offset `at`. */
 int volume_write(struct volume *v, struct volume_file *f, int64_t size, int64_t at, int64_t count);
+
+/* Announces that a hole is punched into a range, which then reads as zeros. */
 int volume_punch(struct volume *v, struct volume_file *f, int64_t size, int64_t at, int64_t count);
+
+/* Announces that a file is truncated or extended to `new_size`. */
 int volume_resize(struct volume *v, struct volume_file *f, int64_t size, int64_t new_size);
 
 /* Announces a write within one page after it has happened. `before` holds the overwritten bytes. */
