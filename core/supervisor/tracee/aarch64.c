@@ -17,8 +17,9 @@
 #define HAS_RANDOM_REGISTER (UINT64_C(1) << 16)
 #define HAS_MEMORY_TAGS (UINT64_C(1) << 18 | UINT64_C(1) << 22)
 
-/* The register RNDR cannot be trapped, but programs ask for it first. The ID registers would also
- * show it, and the kind of the core. Signatures of pointers and tags of memory are random too. */
+/* The random-number register RNDR cannot be trapped, but programs check for that feature first, so
+ * we hide the feature. We hide the ID registers too, since they would reveal RNDR and the model of
+ * the core. Pointer authentication and memory tags are hidden because they use random values. */
 const struct processor_traits processor_traits = {
   .features = "Features\t: fp asimd",
   .hidden_hwcap = HAS_ID_REGISTERS | HAS_SIGNED_POINTERS,
@@ -37,7 +38,7 @@ long processor_shared_address(void)
 
 enum { INSTRUCTION_BYTES = 4, NO_CALL = -1, ZERO_OR_STACK = 31 };
 
-/* Returns how many bytes it has read. */
+/* Reads a register set of the thread. Returns the number of bytes read, or 0 on an error. */
 static size_t read_set(const struct thread *t, long set, void *to, size_t count)
 {
   struct iovec room = {to, count};
@@ -57,7 +58,8 @@ static void write_registers(const struct thread *t, struct user_regs_struct *r)
   (void)ptrace(PTRACE_SETREGSET, t->tid, (long)NT_PRSTATUS, &all);
 }
 
-/* The kernel has copied the number of the call from x8 before the stop. */
+/* Sets the number of the call. Writing x8 is not enough, since the kernel has copied the number
+ * from x8 before the stop. */
 static void write_number(const struct thread *t, int number)
 {
   struct iovec one = {&number, sizeof number};
@@ -67,7 +69,7 @@ static void write_number(const struct thread *t, int number)
 uint64_t processor_hash_registers(const struct thread *t)
 {
   struct user_regs_struct r = read_registers(t);
-  r.pstate &= 0xf0000000; /* the flags; other bits depend on how it has stopped */
+  r.pstate &= 0xf0000000; /* keep only the flags; other bits depend on how the thread stopped */
   return hash_bytes(&r, sizeof r, 0);
 }
 
@@ -292,7 +294,7 @@ void processor_patch(const struct thread *t, char *shared)
 
 /* --- instructions ------------------------------------------------------- */
 
-/* No trap outlasts exec here. */
+/* On arm64 no trap survives exec, so processor_trap_again sets the traps. */
 int processor_trap_instructions(void)
 {
   return 0;
@@ -313,20 +315,21 @@ void processor_trap_again(struct thread *t, long (*inject)(struct thread *, long
   (void)inject(t, SYS_prctl, (long[6]){SET_ENABLED_KEYS, ADDRESS_KEYS, 0});
 }
 
-/* The auxiliary vector has done that. */
+/* There is nothing to do, since the auxiliary vector already hides the feature. */
 void processor_hide_random_bits(const struct thread *t)
 {
   (void)t;
 }
 
-/* Returns 0, which is no instruction, if it cannot be read. */
+/* Returns the thread's next instruction. If it cannot be read, returns 0, which is not a valid
+ * instruction. */
 static uint32_t fetch(const struct thread *t, const struct user_regs_struct *r)
 {
   uint32_t code;
   return tracee_peek(t, (long)r->pc, &code, sizeof code) == 0 ? code : 0;
 }
 
-/* Ends an instruction that we have emulated, with its result in a register. */
+/* Completes an emulated instruction: stores `result` in register `to`, and advances the pc. */
 static void finish(const struct thread *t, struct user_regs_struct *r, uint32_t to, int64_t result)
 {
   if (to != ZERO_OR_STACK)
@@ -335,7 +338,7 @@ static void finish(const struct thread *t, struct user_regs_struct *r, uint32_t 
   write_registers(t, r);
 }
 
-/* The counter has the nanoseconds of the monotonic clock. */
+/* Emulates reads of the counter, which counts the nanoseconds of the monotonic clock. */
 int processor_emulate(struct thread *t)
 {
   struct user_regs_struct r = read_registers(t);
@@ -367,7 +370,7 @@ static int is_exclusive(uint32_t code)
   return (code & 0x3f800000) == 0x08000000 && !is_compare_and_swap;
 }
 
-/* Returns 0, or -EFAULT. */
+/* Performs the exclusive store `code` for the thread. Returns 0, or -EFAULT. */
 static int store(const struct thread *t, const struct user_regs_struct *r, uint32_t code)
 {
   const size_t size = (size_t)1 << (code >> 30), count = code & IS_PAIR ? 2 : 1;
@@ -383,7 +386,7 @@ static int store(const struct thread *t, const struct user_regs_struct *r, uint3
  * ever. We make the store ourselves, if no thread was resumed since the load. */
 int processor_emulate_step(const struct thread *t)
 {
-  static uint64_t loaded_at; /* by node.resumes, or 0 */
+  static uint64_t loaded_at; /* node.resumes at the last exclusive load, or 0 */
   struct user_regs_struct r = read_registers(t);
   const uint32_t code = fetch(t, &r);
   if (!is_exclusive(code))

@@ -7,10 +7,10 @@
 
 enum { AUXV_ENTRIES = 128 };
 
-/* Whether a program sees all features that the kernel lists. */
+/* Returns whether a program sees all features that the kernel lists. */
 int auxv_is_real(void);
 
-/* Clears the hidden features in an entry. Returns whether that has changed it. */
+/* Clears the hidden features in an entry. Returns whether the entry has changed. */
 int auxv_hide_features(long entry[2]);
 
 /* Reads the vector as the program sees it. Returns its size in bytes. */

@@ -20,7 +20,7 @@
 #define PAGE ((size_t)tracee_page_bytes())
 
 enum { PAGES_AT_ONCE = 512, MAX_SEGMENTS = PN_XNUM - 2 };
-#define MAX_MAPPING_BYTES (INT64_C(64) << 30) /* a larger one is the shadow of a sanitizer */
+#define MAX_MAPPING_BYTES (INT64_C(64) << 30) /* a larger mapping is a sanitizer's shadow memory */
 
 /* Bits of an entry of /proc/PID/pagemap. */
 #define PRESENT (UINT64_C(1) << 63)
@@ -35,7 +35,7 @@ struct segment {
 struct writer {
   const struct thread *thread;
   int fd, pagemap;
-  char *page;                 /* room for one */
+  char *page;                 /* a buffer for one page */
   struct bytes segments;      /* of struct segment */
   struct bytes ranges, paths; /* the two parts of NT_FILE */
   struct bytes notes;
@@ -56,8 +56,8 @@ static int open_fact(const struct thread *t, const char *name)
 
 /* --- memory ------------------------------------------------------------- */
 
-/* Reads the entries of the next pages, and returns their number. Without a pagemap, all pages count
- * as touched. */
+/* Reads the pagemap entries of the pages from `at` on, and returns their number. Without a pagemap,
+ * all pages count as touched. */
 static size_t read_entries(const struct writer *w, uint64_t at, uint64_t end,
                            uint64_t entries[PAGES_AT_ONCE])
 {
@@ -81,7 +81,8 @@ static int differs_from_file(const struct writer *w, const struct mapping *m)
   return 0;
 }
 
-/* A debugger reads unchanged pages from the real file. The first page has its build id. */
+/* Returns how many bytes of a mapping go into the core file. A debugger reads an unchanged mapping
+ * from the real file, so it needs only the file's first page, which has the build id. */
 static uint64_t bytes_to_keep(const struct writer *w, const struct mapping *m, int is_real_file)
 {
   if (m->end - m->start > MAX_MAPPING_BYTES)
@@ -91,7 +92,8 @@ static uint64_t bytes_to_keep(const struct writer *w, const struct mapping *m, i
   return m->offset == 0 ? PAGE : 0;
 }
 
-/* Reading an untouched page of the node's own files, which are memfds, would fill a hole in it. */
+/* Adds a segment for a readable mapping. The node's own files are memfds, and count as sparse,
+ * since reading an untouched page of a memfd would allocate that page. */
 static int add_mapping(const struct mapping *m, void *ctx)
 {
   struct writer *w = ctx;
@@ -117,7 +119,7 @@ static int add_mapping(const struct mapping *m, void *ctx)
 
 static int put(const struct writer *w, const void *bytes, size_t count, uint64_t at)
 {
-  errno = ENOSPC; /* of a short write */
+  errno = ENOSPC; /* a short write does not set errno */
   return pwrite(w->fd, bytes, count, (off_t)at) == (ssize_t)count ? 0 : -1;
 }
 
@@ -165,7 +167,7 @@ static void add_thread(struct writer *w, const struct thread *t, const siginfo_t
   struct elf_prstatus status = {.pr_pid = t->id, .pr_fpvalid = 1};
   elf_fpregset_t floats;
   if (read_registers(t, NT_PRSTATUS, &status.pr_reg, sizeof status.pr_reg) != 0)
-    return; /* it has ended */
+    return; /* the thread has ended */
   status.pr_cursig = (short)(fatal != NULL ? fatal->si_signo : 0);
   add_note(w, NT_PRSTATUS, &status, sizeof status);
   if (read_registers(t, NT_PRFPREG, &floats, sizeof floats) == 0)

@@ -1,5 +1,5 @@
-/* core_file.h - writes a stopped process as an ELF core file, without changing it. The kernel
- * writes one only for a process that ends, and only where the machine's settings say. */
+/* core_file.h - writes a stopped process as an ELF core file, without changing the process. The
+ * kernel writes a core file only when a process ends, and only where the machine's settings say. */
 #ifndef HEARSAY_SUPERVISOR_TRACEE_CORE_FILE_H
 #define HEARSAY_SUPERVISOR_TRACEE_CORE_FILE_H
 
@@ -18,13 +18,14 @@ struct core_file {
  * errno set. */
 int core_file_write(struct core_file *core, const struct thread *first, const siginfo_t *fatal);
 
-/* Whether the default effect of a signal includes a core file. */
+/* Returns whether the default effect of a signal includes a core file. */
 int core_file_is_due(int signal_number);
 
-/* Keeps the core of a process that is about to crash in memory, in place of the previous one. */
+/* Saves the core of a process that is about to crash. The core is kept in memory, and replaces any
+ * earlier core. */
 void core_file_keep_crash(const struct thread *t, const siginfo_t *fatal);
 
-/* That core, or NULL. */
+/* Returns the core that core_file_keep_crash has saved, or NULL. */
 const struct core_file *core_file_of_crash(void);
 
 void core_file_forget_crash(void);

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
-enum { SHELL_ADDS = 128 }; /* to the signal that has ended its child */
+enum { SHELL_ADDS = 128 }; /* a shell exits with 128 + the signal that killed its child */
 
 static void report(enum turn_note kind, int status, int sequel)
 {

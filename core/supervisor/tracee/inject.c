@@ -15,7 +15,7 @@ static int is_live_thread(pid_t tid)
   return 0;
 }
 
-/* Stops, as the status of waitpid has them above its first byte. */
+/* The kinds of ptrace stop. Each value is the status of waitpid, shifted right by 8 bits. */
 enum stop {
   BREAKPOINT = SIGTRAP,
   END_OF_CALL = SIGTRAP | 0x80,
@@ -35,7 +35,8 @@ static void run_to(struct thread *t, enum stop stop)
   } while (status >> 8 != (int)stop);
 }
 
-/* The thread passes through its own code, where it must not take a signal. */
+/* The thread executes its call instruction again. All signals are blocked meanwhile, so that no
+ * handler runs. */
 void inject_rewind(struct thread *t)
 {
   uint64_t blocked = 0, all = UINT64_MAX;

@@ -7,14 +7,16 @@
 /* Lets the kernel finish the thread's call, which must not block. Returns its result. */
 long inject_finish_call(struct thread *t);
 
-/* Runs another call in place of the thread's, and returns its result. More may follow. The thread
- * then needs an answer, which restores its registers, or inject_rewind. */
+/* Runs another system call in place of the thread's own call, and returns its result. More calls
+ * may be injected. Afterwards the caller must either answer the thread, which restores its
+ * registers, or call inject_rewind. */
 long inject_call(struct thread *t, long number, const long args[6]);
 
 /* If calls were injected, takes the thread back to the stop before its own call. */
 void inject_rewind(struct thread *t);
 
-/* Makes a call in a new program, whose next instructions are processor_call_and_break. */
+/* Runs a system call in a newly loaded program, and returns its result. The caller must have
+ * written the code of processor_call_and_break at the program's next instruction. */
 long inject_at_entry(struct thread *t, long number, const long args[6]);
 
 #endif

@@ -27,20 +27,22 @@
 #define COUNT(array) (sizeof(array) / sizeof *(array))
 
 enum {
-  NODE_PROCESSORS = 2, /* that the program sees */
+  NODE_PROCESSORS = 2, /* the number of processors that the program sees */
   NODE_QUICK_FDS = 1024,
-  NODE_CALLS = 480 /* no call that we know has this number, or a higher one */
+  NODE_CALLS = 480 /* all system calls that we know have lower numbers */
 };
 
-#define NODE_MEMORY_BYTES (INT64_C(4) << 30)    /* of the machine that the program sees */
-#define NODE_RESIDENT_BYTES (INT64_C(32) << 20) /* that each process seems to use */
+#define NODE_MEMORY_BYTES (INT64_C(4) << 30)    /* the memory size that the program sees */
+#define NODE_RESIDENT_BYTES (INT64_C(32) << 20) /* the memory that each process seems to use */
 
-/* The page that supervisor and program share, so that reading the clock is no stop. */
+/* The virtual clock. It is in a page that the supervisor shares with the program, so that the
+ * program can read the time without a stop. */
 struct clock {
   int64_t now;
   int64_t wall_offset;
-  int64_t reads;                   /* since the last stop */
-  int64_t readings, wall_readings; /* since the last answer: of any clock, and of the wall clock */
+  int64_t reads; /* the clock readings since the last stop */
+  /* The readings of any clock, and of the wall clock alone, since the last answer. */
+  int64_t readings, wall_readings;
 };
 
 struct process {
@@ -48,34 +50,37 @@ struct process {
   int id, group, session; /* as the program sees them */
   int pidfd;
   int has_ended;
-  int status;             /* then, as waitpid gave it */
-  int is_root;            /* we have started it. A server may have several such */
-  int is_stopped;         /* by a signal such as SIGSTOP */
-  int untold_status;      /* that it has stopped or goes on, until the parent has waited for that */
+  int status;     /* the status from waitpid, once the process has ended */
+  int is_root;    /* we started this process; a server may have several roots */
+  int is_stopped; /* by a signal such as SIGSTOP */
+  /* The wait status of a stop or a SIGCONT that the parent has not waited for yet, or 0. */
+  int untold_status;
   struct process *parent; /* NULL once the parent has waited for it */
   struct process *next;
 
-  int64_t started_at, pause; /* of a root that was started again: see main/restarts.h */
+  int64_t started_at, pause; /* for a root that was restarted: see main/restarts.h */
 
-  /* A child inherits these. */
-  int command;  /* the place of its root among the programs of a server */
+  /* A child inherits these fields. */
+  int command;  /* the index of its root among the server's programs */
   char *folder; /* its working folder, without a slash at the end */
   mode_t umask;
   int nice;
-  uint64_t processors; /* a set */
+  uint64_t processors; /* the affinity mask, with a bit for each processor */
 
   int64_t used, used_by_children; /* processor time */
   int programs;                   /* how often it has called exec */
   int timers_made;
-  int owns_descriptors; /* by F_SETOWN, so the kernel may send it SIGIO */
+  int owns_descriptors; /* it has used F_SETOWN, so the kernel may send it SIGIO */
   int has_stale_files;  /* see files/reopen.h */
 
   /* For shortcuts. */
-  long near_pages[2]; /* the shared pages again, near its libraries and near address 0 */
-  int plain_streams;  /* bits 1 and 2: that descriptor is known to be the node's stdout, stderr */
+  /* More mappings of the shared pages: one near the libraries, and one near address 0. */
+  long near_pages[2];
+  /* Bit 1 is set if descriptor 1 is known to be the node's stdout; bit 2 likewise for stderr. */
+  int plain_streams;
   uint64_t
     quick_reads[NODE_QUICK_FDS / 64]; /* a bit for each descriptor whose read needs no stop */
-  struct map offered;                 /* the places of calls that we have tried to patch */
+  struct map offered;                 /* the call sites that we have tried to patch */
 };
 
 struct futex_wait {
@@ -84,13 +89,13 @@ struct futex_wait {
   uint64_t ticket;
   int is_shared; /* other processes may wake it */
   int has_key;
-  uint64_t key; /* names the place in shared memory; 0 in private memory */
+  uint64_t key; /* identifies the location in shared memory; 0 in private memory */
 };
 
 /* See scheduler/spinning.h. */
 struct spin {
   uint64_t state;  /* the hash of its registers */
-  int64_t stalled; /* in all so far; 0: it does not spin */
+  int64_t stalled; /* the total time of its stalls; 0 if the thread is not spinning */
   int is_stepped;  /* it is in no cycle, so it runs in single steps */
 };
 
@@ -116,69 +121,72 @@ struct thread {
   struct process *process;
   struct user_regs_struct registers;
 
-  /* Its call. An old call, such as open, appears here as its successor, such as openat. */
+  /* The thread's current system call. An old call, such as open, appears here as its successor,
+   * such as openat, and then `is_old` is set. */
   long number, args[6];
   int is_old;
-  int is_in_call; /* it has stopped before a call that has no answer yet */
-  int is_retry;   /* that call was tried before */
+  int is_in_call; /* the thread has stopped before a call that has no answer yet */
+  int is_retry;   /* the current call was tried before */
   int has_run;    /* the kernel has run that call, or another in its place */
-  size_t moved;   /* bytes of a long read or write so far */
+  size_t moved;   /* the bytes that a long read or write has transferred so far */
   struct batch batch;
 
-  /* What it waits for. */
-  int is_parked; /* until something wakes it, or until the deadline */
+  /* These fields say what the thread waits for. */
+  int is_parked; /* the thread sleeps until it is woken, or until the deadline */
   int64_t deadline;
   struct futex_wait futex;
-  struct bytes watched; /* of struct pollfd: our copies of its descriptors */
-  uint64_t tried_at;    /* unless 0: it tries again once node.resumes has passed this */
+  struct bytes watched; /* an array of struct pollfd, with our copies of its descriptors */
+  uint64_t tried_at;    /* if not 0, the call is retried once node.resumes exceeds this */
   int is_signalled;     /* a signal may be pending */
   struct disk_wait sync;
-  struct process *holder; /* its child of vfork */
-  struct content *fifo;   /* that it opens, until another thread opens the other end */
-  long fifo_fd;           /* its descriptor of that, or -errno */
-  uint64_t seen_signals;  /* in this call: see signals_look_for_io */
+  struct process *holder; /* the child of its vfork, which suspends this thread */
+  struct content *fifo;   /* the FIFO that it opens, while it waits for the other end */
+  long fifo_fd;           /* its descriptor for that FIFO, or -errno */
+  uint64_t seen_signals;  /* the pending signals seen during this call: see signals_look_for_io */
 
   int64_t used;          /* processor time */
-  int64_t stalled_until; /* it gets no processor before */
+  int64_t stalled_until; /* the thread does not run before this time */
   int is_awaiting_input; /* the next message ends that stall */
   int spins;             /* calls in a row that found nothing to do */
   int short_sleeps;      /* tiny sleeps in a row */
-  int is_monitor;        /* of Go's runtime: see scheduler/monitor.h */
+  int is_monitor;        /* the thread is Go's monitor: see scheduler/monitor.h */
 
   struct spin spin;
   int probes;    /* how often the watchdog may still interrupt it with SIGSTOP */
-  int is_probed; /* that signal is pending */
+  int is_probed; /* the watchdog's SIGSTOP is pending */
 
   int is_exiting;
-  long clear_tid; /* the futex that its end wakes */
-  int child_id;   /* the result of its fork, not yet given */
+  long clear_tid; /* the address of the futex to wake when the thread ends */
+  int child_id;   /* the result of its fork, until we have returned that result */
 };
 
 struct traced_node {
   volatile struct clock *clock;
-  struct thread **threads; /* in the order of their births */
+  struct thread **threads; /* oldest first */
   int thread_count;
   struct thread *current; /* the thread that ran last; NULL if it has ended */
   struct process *processes;
-  struct process *root; /* the first that we started, or the first of these that has ended */
+  struct process *root; /* the first root that we started; once a root has ended, that root */
   int is_server;        /* it has sockets in place of stdin and stdout: see net/net.h */
   int next_id;
   uint64_t tries;     /* how often we have tried a call */
   uint64_t resumes;   /* how often we have let a thread run */
   int must_poll;      /* a descriptor may have become ready */
   uint64_t stalls;    /* see struct turn_head */
-  int is_inspected;   /* the same */
-  int must_end_turn;  /* after a watched call to its disk */
-  struct rng choices; /* of the scheduler */
+  int is_inspected;   /* see struct turn_head */
+  int must_end_turn;  /* ends the turn after a disk call with the outcome DISK_WATCHED */
+  struct rng choices; /* the scheduler's random choices */
   struct rng entropy; /* the program's random bits */
 
   int input_fd, output_fds[2]; /* our ends of its stdin, stdout and stderr */
   ino_t input_inode, output_inodes[2];
-  int has_read_input; /* or tried to, so its runtime has started */
+  int has_read_input; /* the program has tried to read stdin, so its runtime has started */
   struct bytes input, output[2];
-  struct bytes segments; /* lines for the simulator; stdout may be in the middle of one */
+  /* Lines for the simulator. They are kept apart from stdout, which may end in the middle of a
+   * line. */
+  struct bytes segments;
 
-  jmp_buf on_failure; /* where node_fail goes on */
+  jmp_buf on_failure; /* node_fail jumps here */
   char failure[400];  /* the text of a TURN_NOTE_FAILURE */
 
   uint64_t stops, calls[NODE_CALLS]; /* for a profile */
@@ -191,33 +199,37 @@ extern struct traced_node node;
 __attribute__((format(printf, 2, 3))) _Noreturn void node_fail(enum ending code, const char *format,
                                                                ...);
 
-/* Returns memory that was just allocated, and fails if it is NULL. */
+/* Returns `memory`, the result of an allocation. Calls node_fail if it is NULL. */
 void *node_need(void *memory);
 
-/* Makes a buffer longer, and returns the new bytes. Fails if memory is out. */
+/* Extends a buffer by `count` bytes, and returns their address. Calls node_fail if memory runs
+ * out. */
 char *node_extend(struct bytes *b, size_t count);
 
 enum clock_kind { CLOCK_IS_UNKNOWN, CLOCK_IS_ELAPSED, CLOCK_IS_USED /* processor time */ };
 enum clock_kind node_clock_kind(int clock);
 
-/* The time on a clock of elapsed time, in ns. */
+/* Returns the time on a clock of elapsed time, in ns. */
 int64_t node_time(int clock);
 
-/* The user and the group that the program sees. They are ours, except that a server of root seems to
- * belong to `nobody`, since some refuse to run as root. It keeps the rights of root. */
+/* Returns the user id that the program sees, which is normally the supervisor's. If root runs a
+ * server, the server sees `nobody`, since some servers refuse to run as root. It keeps the rights
+ * of root. */
 uid_t node_user(void);
+/* Returns the group id that the program sees, by the same rule as node_user. */
 gid_t node_group(void);
 
-/* The thread with an id that the program sees, or NULL. */
+/* Returns the thread with this virtual id (the id that the program sees), or NULL. */
 struct thread *node_thread(int id);
 
-/* The process with such an id, or NULL. It may have ended, if its parent has not waited for it. */
+/* Returns the process with this virtual id, or NULL. A process that has ended is found until its
+ * parent has waited for it. */
 struct process *node_process(int id);
 
-/* The id that the program sees for a real pid; 0 for a process outside the node. */
+/* Returns the id that the program sees for a real pid; 0 for a process outside the node. */
 int node_id_of(pid_t pid);
 
-/* The same for a real tid. */
+/* Returns the id that the program sees for a real tid, or 0 for a thread outside the node. */
 int node_id_of_thread(pid_t tid);
 
 #endif

@@ -10,14 +10,14 @@
 enum { TEXT_BYTES = 300, CLUE_BYTES = 100, MAX_OF_A_KIND = 1000 };
 
 static struct bytes notes;
-static struct map told;           /* hashes of kinds and texts */
-static int counts[UCHAR_MAX + 1]; /* of those, by kind */
+static struct map told;           /* the notes that notes_add_once has added, by their hashes */
+static int counts[UCHAR_MAX + 1]; /* the number of those notes, for each kind */
 
 static struct bytes at_start; /* the refusals before the first input; each ends with a zero */
 
 static struct {
   char text[TEXT_BYTES], clue[CLUE_BYTES];
-} declined; /* the latest */
+} declined; /* the latest silent refusal */
 
 void notes_reset(void)
 {
@@ -72,7 +72,8 @@ int notes_refuse(int error, const char *format, ...)
   return -error;
 }
 
-/* The same refusal is news again if it comes later. */
+/* The withdrawn refusals are removed from `told`, so that they cause a new warning if they
+ * recur. */
 void notes_reads_input(void)
 {
   node.has_read_input = 1;

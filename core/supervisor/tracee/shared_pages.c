@@ -103,7 +103,7 @@ static void map_shared_pages(struct thread *t)
   }
   (void)inject_at_entry(t, SYS_close, (long[6]){fd});
   processor_trap_again(t, inject_at_entry);
-  memset(path, 0, sizeof path); /* it has our real pid */
+  memset(path, 0, sizeof path); /* the path contains our real pid, which differs between runs */
   (void)tracee_poke(t, path_at, path, sizeof path);
   (void)ptrace(PTRACE_POKETEXT, t->tid, entry, text);
   processor_answer(t, 0);

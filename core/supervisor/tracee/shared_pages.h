@@ -14,10 +14,12 @@ char *shared_pages_address(void);
 /* Puts our code into them, without the patches of an earlier start. */
 void shared_pages_reset(void);
 
-/* Puts a path where the program sees it, until the next use. Returns that address. */
+/* Copies a path into the shared pages, so that an injected call can use it. Returns its address in
+ * the program. The next use overwrites the copy. */
 long shared_pages_lend(const char *path);
 
-/* The same for any bytes, at an offset. Offset and count together are at most PATH_MAX. */
+/* Like shared_pages_lend, but copies any bytes to an offset in that buffer. `offset + count` must
+ * be at most PATH_MAX. */
 long shared_pages_lend_at(size_t offset, const void *from, size_t count);
 
 /* Gives a new program the shared pages, the virtual clock and seeded random bytes. */

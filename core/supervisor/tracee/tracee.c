@@ -33,7 +33,7 @@ int tracee_poke(const struct thread *t, long address, const void *from, size_t c
 
 int tracee_peek_string(const struct thread *t, long address, char *to, size_t room)
 {
-  enum { PIECE = 256 }; /* never crosses a page */
+  enum { PIECE = 256 }; /* an aligned piece of this size never crosses a page boundary */
   for (size_t have = 0, n; have < room; have += n) {
     n = PIECE - ((size_t)address + have) % PIECE;
     n = n < room - have ? n : room - have;

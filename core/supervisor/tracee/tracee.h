@@ -6,11 +6,12 @@
 
 enum { TRACEE_FACT_BYTES = 4096 };
 
-/* The size of a page of memory. On arm64 it depends on the kernel. */
+/* Returns the size of a page of memory. On arm64 it depends on the kernel. */
 long tracee_page_bytes(void);
 
-/* These copy from and to the program's memory. They return 0, or -EFAULT. */
+/* Copies bytes from the program's memory. Returns 0, or -EFAULT. */
 int tracee_peek(const struct thread *t, long address, void *to, size_t count);
+/* Copies bytes into the program's memory. Returns 0, or -EFAULT. */
 int tracee_poke(const struct thread *t, long address, const void *from, size_t count);
 
 /* Reads a string. Returns 0, -EFAULT or -ENAMETOOLONG. */
@@ -22,10 +23,12 @@ long tracee_randomize(const struct thread *t, long address, size_t count);
 /* Reads the thread's file `name` in /proc. Returns how many bytes it has read. */
 size_t tracee_read_fact(const struct thread *t, const char *name, void *to, size_t room);
 
-/* Reads such a file as a string into TRACEE_FACT_BYTES at `to`, and returns `to`. */
+/* Reads the thread's file `name` in /proc as a string. `to` must have room for TRACEE_FACT_BYTES.
+ * Returns `to`. */
 char *tracee_fact(const struct thread *t, const char *name, char *to);
 
-/* The number after a label in such a text, or 0. */
+/* Returns the number that follows `label` in the text of a /proc file, or 0 if the label is
+ * missing. */
 uint64_t tracee_number(const char *text, const char *label, int base);
 
 /* A line of /proc/PID/maps. */
@@ -37,15 +40,17 @@ struct mapping {
   const char *path; /* valid only during `visit` */
 };
 
-/* Calls `visit` for each mapping of a process, until it returns other than 0. Returns that, or 0. */
+/* Calls `visit` for each mapping of a process, and stops at the first nonzero result. Returns that
+ * result, or 0. */
 int tracee_visit_mappings(const struct process *p, int (*visit)(const struct mapping *m, void *ctx),
                           void *ctx);
 
-/* The same for its descriptors. */
+/* Calls `visit` for each descriptor of a process, and stops at the first nonzero result. Returns
+ * that result, or 0. */
 int tracee_visit_fds(const struct process *p, int (*visit)(int fd, void *ctx), void *ctx);
 
-/* Whether two descriptors lead to the same open file. Returns 1 or 0; or -1 if the kernel cannot
- * tell. */
+/* Checks whether two descriptors lead to the same open file. Returns 1 or 0; or -1 if the kernel
+ * cannot tell. */
 int tracee_is_same_file(pid_t pid, int fd, pid_t other_pid, int other_fd);
 
 /* Returns a pidfd, or -1. */
@@ -54,7 +59,7 @@ int tracee_open(pid_t pid);
 /* Returns our copy of a descriptor of the process, or -1. */
 int tracee_copy_fd(const struct process *p, int fd);
 
-/* Closes the descriptors of the calling process from a number on. */
+/* Closes all descriptors of the calling process from `first` upwards. */
 void tracee_close_from(unsigned first);
 
 #endif

@@ -44,7 +44,8 @@ static int64_t processor_time(const struct process *p)
   return used.tv_sec * SECOND + used.tv_nsec;
 }
 
-/* A thread that waits for the disk or for a processor has another state. */
+/* Returns whether the thread is blocked in the kernel (state S). A thread that waits for the disk
+ * or for a processor has another state. */
 static int is_asleep(const struct thread *t)
 {
   char text[TRACEE_FACT_BYTES];

@@ -10,12 +10,13 @@ enum { WATCHDOG_BUSY_S = 4 }; /* of processor time */
  * `name_of_call` names a system call in which a thread blocks. */
 void watchdog_start(const char *(*name_of_call)(long number));
 
-/* waitpid for `which` (-1: any thread), while thread `t` runs. Fails if `t` computes for seconds
- * without a stop, or blocks in the kernel. A loaded machine causes neither. Before that, it
- * uses up t->probes. */
+/* Calls waitpid for `which` (-1 for any thread) while thread `t` runs. Fails the node if `t`
+ * computes for seconds without a stop, or blocks in the kernel. A loaded machine causes neither.
+ * Before that, it interrupts a busy thread with SIGSTOP up to t->probes times, so that the caller
+ * can check for a spin. */
 pid_t watchdog_wait(struct thread *t, pid_t which, int *status);
 
-/* Fails the node for a thread that has computed so long. */
+/* Fails the node because a thread has run for WATCHDOG_BUSY_S seconds without a system call. */
 _Noreturn void watchdog_fail_busy(const struct thread *t);
 
 #endif
