@@ -12,7 +12,7 @@
 /* A descriptor of the thread's call. */
 struct descriptor {
   int fd;   /* the program's number */
-  int copy; /* ours, which the thread watches; -1 if it is not open, and then `file` is zeroes */
+  int copy; /* our watched copy; -1 if `fd` is not open, and then `file` is all zeros */
   struct stat file;
 };
 
@@ -22,21 +22,23 @@ struct descriptor descriptors_find(struct thread *t, int fd, int events);
 /* Adds a copy of the thread's descriptor to those that it waits for. Returns the copy, or -1. */
 int descriptors_watch(struct thread *t, int fd, int events);
 
-/* The copies, in the order in which they were added. */
+/* Returns the thread's watched copies, in the order in which they were added. */
 struct pollfd *descriptors_watched(const struct thread *t);
 
-/* The number of watched descriptors that are ready. */
+/* Returns the number of watched descriptors that are ready. */
 int descriptors_ready(struct thread *t);
 
 /* Makes a parked thread try its call again whenever another has run. This is for what poll cannot
  * watch, such as a lock. */
 void descriptors_await_change(struct thread *t);
 
-/* Makes those threads try again although no other has run. */
+/* Makes the threads that called descriptors_await_change try again, even if no other thread has
+ * run. */
 void descriptors_note_change(void);
 
-/* Sets O_NONBLOCK on a copy, and so for the program. Returns the flags that undo this. */
+/* Sets O_NONBLOCK on a copy, which also affects the program's descriptor. Returns the old flags. */
 int descriptors_unblock(int copy);
+/* Undoes descriptors_unblock. `flags` is the result of that call. */
 void descriptors_restore(int copy, int flags);
 
 /* Closes the copies. */

@@ -23,7 +23,8 @@ static int find_key(const struct mapping *m, void *ctx)
   return 1;
 }
 
-/* This is slow, so each key is looked up only when it decides, and once. */
+/* Returns the key of a futex. Reading the mappings is slow, so the key is looked up only when it is
+ * needed, and then cached. */
 static uint64_t key_of(const struct process *p, struct futex_wait *f)
 {
   if (!f->has_key) {

@@ -12,20 +12,23 @@
 
 #include "supervisor/tracee/node.h"
 
-/* Whether a thread's new call, a sleep of so many ns, is such a sleep. C libraries use another call. */
+/* Returns whether a thread's new call, a sleep of `ns`, is a short sleep of Go's monitor. Go calls
+ * nanosleep, while C libraries use another call. */
 int monitor_is_short_sleep(const struct thread *t, int64_t ns);
 
-/* Counts such a sleep. Returns how much longer it lasts. */
+/* Counts a short sleep, and marks the thread as a monitor. Returns the time to add to the sleep. */
 int64_t monitor_count_sleep(struct thread *t);
 
-/* The short sleeps that a thread has left; 0 unless it is a monitor. */
+/* Returns the short sleeps that a thread has left; 0 unless it is a monitor. */
 int monitor_sleeps_left(const struct thread *t);
 
-/* How long a thread that is due may wait for a turn that comes anyway. */
+/* Returns how long a thread's wake-up may be delayed so that it shares a turn with another thread.
+ * This is 0 except for a monitor in its long sleep. */
 int64_t monitor_patience(const struct thread *t);
 
-/* The time-out of a thread's epoll_wait. Go rounds its time-outs down to milliseconds, and then waits
- * for one more. So in a process with a monitor we add that one at once. */
+/* Returns the time-out to use for an epoll_wait of `ms`. Go rounds its time-outs down to
+ * milliseconds, and then waits for another millisecond. So in a process with a monitor we add that
+ * millisecond at once. */
 int monitor_epoll_ms(const struct thread *t, int ms);
 
 #endif

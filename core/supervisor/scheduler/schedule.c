@@ -12,9 +12,9 @@
 #define LONG_STALL (250 * MS) /* a stall waits this long for the next message */
 
 enum {
-  SWITCHES = 16,      /* at one in so many chances, another thread may take over */
+  SWITCHES = 16,      /* at each chance to switch threads, the odds of a new draw are 1 in this */
   RUNTIME_STALLS = 8, /* a runtime's own calls stall this much less often than writes */
-  BUSY_CALLS = 25000  /* after so many calls without a rest, each takes twice as long */
+  BUSY_CALLS = 25000  /* the cost of a call doubles after this many calls without a rest */
 };
 
 static int64_t measured_since, measured_use;
@@ -91,7 +91,8 @@ void schedule_spin(struct thread *t, int free_spins)
   schedule_note_use(t, pause);
 }
 
-/* Reports each second in which a server has hardly waited. */
+/* Adds up the processor time, and reports each second in which a server was busy for more than
+ * three quarters of the time. */
 static void measure_use(int64_t ns)
 {
   const int64_t elapsed = node.clock->now - measured_since;
@@ -111,8 +112,8 @@ void schedule_note_use(struct thread *t, int64_t ns)
   measure_use(ns);
 }
 
-/* A node that never rests pays more and more, up to a millisecond a call. Otherwise a run with such
- * a node would take minutes. */
+/* Returns the virtual time that a call takes. It grows to about a millisecond while the node never
+ * rests. Otherwise a run with such a node would take minutes. */
 static int64_t cost_of_call(void)
 {
   const long doublings = busy_calls / BUSY_CALLS;
@@ -175,7 +176,8 @@ static int is_ready(const struct thread *t)
   return ready_at(t) <= node.clock->now;
 }
 
-/* A monitor comes last, unless a thread that could go on has to give way. */
+/* Picks a ready thread at random, or returns NULL. Go's monitor is picked only if no other thread
+ * is ready, unless `is_switch` says that the current thread is being preempted. */
 static struct thread *draw_ready(int is_switch)
 {
   struct thread *chosen = NULL, *monitor = NULL;
@@ -199,7 +201,7 @@ struct thread *schedule_choose(void)
   struct thread *t = node.must_poll ? NULL : draw_ready(can_go_on);
   if (t != NULL)
     return t;
-  poll_descriptors(); /* even without must_poll: closing a pipe is no stop */
+  poll_descriptors(); /* even without must_poll, since closing a pipe causes no stop */
   return draw_ready(can_go_on);
 }
 

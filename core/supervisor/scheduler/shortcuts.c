@@ -15,7 +15,7 @@ static struct shortcuts *shared(void)
 }
 
 static int waiter_ids[SHORTCUTS_WAITERS]; /* of the threads in shared()->waiters */
-static int short_sleeps;                  /* that shared()->short_sleeps began with */
+static int short_sleeps;                  /* the initial value of shared()->short_sleeps */
 
 /* Lists the futexes at which the threads of a process wait. Returns 0 if they are too many. */
 static int list_waiters(struct shortcuts *s, const struct process *p)

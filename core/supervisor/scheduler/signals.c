@@ -12,11 +12,11 @@
 #define HARMLESS \
   (SIGNAL_BIT(SIGCHLD) | SIGNAL_BIT(SIGURG) | SIGNAL_BIT(SIGWINCH) | SIGNAL_BIT(SIGCONT))
 
-/* A process may send another only signals with the code SI_QUEUE and its like. So the true code
- * travels in si_errno, added to this. */
+/* Linux lets a process send siginfo to another process only with codes such as SI_QUEUE. So we send
+ * the true code in si_errno, as OURS plus the code. */
 enum { OURS = 0x48530000, MAX_CODE = 0x8000 };
 
-enum { CONTINUED = 0xffff }; /* a status of wait */
+enum { CONTINUED = 0xffff }; /* the wait status of a process that SIGCONT has resumed */
 
 static void (*complete_timer)(const struct process *p, siginfo_t *info);
 
@@ -101,7 +101,7 @@ void signals_note_child(const struct process *parent)
   wake_parents(parent);
 }
 
-/* This is much quicker than signals_of. */
+/* Returns whether a signal is in the given queue. This is much quicker than signals_of. */
 static int has_queued(const struct thread *t, uint32_t queue)
 {
   struct __ptrace_peeksiginfo_args first = {.flags = queue, .nr = 1};
@@ -109,7 +109,7 @@ static int has_queued(const struct thread *t, uint32_t queue)
   return ptrace(PTRACE_PEEKSIGINFO, t->tid, &first, &info) > 0;
 }
 
-/* A signal that stays pending, since it is blocked, wakes a call only once. */
+/* A blocked signal stays pending, so `seen_signals` ensures that it wakes a call only once. */
 void signals_look_for_io(void)
 {
   for (int i = 0; i < node.thread_count; i++) {

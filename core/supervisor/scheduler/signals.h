@@ -14,13 +14,14 @@
 
 struct signal_sets {
   uint64_t pending, blocked, caught;
-  uint64_t ignored; /* also by default */
+  uint64_t ignored; /* includes the signals that are ignored by default */
 };
 
-/* Asks the kernel, which is slow. No signal of ours is pending unless t->is_signalled. */
+/* Reads the thread's signal sets from /proc, which is slow. No signal that we have sent is pending
+ * unless t->is_signalled is set. */
 struct signal_sets signals_of(const struct thread *t);
 
-/* Whether the delivery of a signal would end the thread's process. */
+/* Returns whether the delivery of a signal would end the thread's process. */
 int signals_is_fatal(const struct thread *t, int number);
 
 /* Sends a signal to a thread, or with NULL to the process. `info` is what the handler will get. */
@@ -29,16 +30,18 @@ void signals_send(struct process *p, struct thread *t, const siginfo_t *info);
 /* Makes the threads of a process look for a signal that the kernel may have sent. */
 void signals_wake_all(const struct process *p);
 
-/* The same for SIGCHLD. It also wakes the threads that wait for a child. */
+/* Wakes a thread of `parent` to look for the SIGCHLD that the kernel may have sent. Also wakes the
+ * threads that wait for a child. */
 void signals_note_child(const struct process *parent);
 
 /* Wakes the waiting threads to which the kernel has sent SIGIO, or the signal of F_SETSIG. */
 void signals_look_for_io(void);
 
-/* Turns what the kernel says about a signal that a process takes into what the program must see. */
+/* Rewrites the kernel's siginfo for a signal that `p` receives, so that the program sees the
+ * original code and virtual ids. */
 void signals_translate(const struct process *p, siginfo_t *info);
 
-/* Sets the function that completes that for the signal of a timer. */
+/* Sets the function that signals_translate calls to complete the siginfo of a timer's signal. */
 void signals_on_timer(void (*complete)(const struct process *p, siginfo_t *info));
 
 #endif

@@ -23,7 +23,7 @@ enum { MAX_LAP_STEPS = 5000, MAX_LAPS = 4 };
 
 struct hashing {
   const struct thread *thread;
-  int pagemap; /* tells the pages that were never touched, or -1 */
+  int pagemap; /* shows which pages were never touched; -1 if it cannot be opened */
   uint64_t hash;
 };
 
@@ -45,7 +45,7 @@ static int hash_mapping(const struct mapping *m, void *ctx)
   return 0;
 }
 
-/* A hash of all that the thread could change. */
+/* Returns a hash of the thread's vector registers and of all its writable memory. */
 static uint64_t hash_everything(const struct thread *t)
 {
   char path[40];
@@ -59,7 +59,7 @@ static uint64_t hash_everything(const struct thread *t)
 
 /* --- stepping ----------------------------------------------------------- */
 
-/* Returns whether the thread has run one instruction. */
+/* Runs a single instruction. Returns 0 if the thread has stopped at a call or a signal instead. */
 static int step(struct thread *t, long signal_number, int *status)
 {
   if (signal_number == 0 && processor_emulate_step(t))
@@ -71,8 +71,8 @@ static int step(struct thread *t, long signal_number, int *status)
   return *status >> 8 == SIGTRAP;
 }
 
-/* Steps until the registers have a hash, and then returns SPINNING_STALLED. `least` gets the least
- * hash on the way. */
+/* Steps the thread until the hash of its registers is `goal`, and then returns SPINNING_STALLED.
+ * Gives up after MAX_LAP_STEPS. `least` receives the smallest hash on the way. */
 static enum spinning step_to(struct thread *t, uint64_t goal, uint64_t *least, int *status)
 {
   *least = goal;

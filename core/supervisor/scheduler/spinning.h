@@ -1,14 +1,14 @@
 /* spinning.h - a thread that spins without a system call until another thread changes memory, as
- * Go's collector does at times. No other thread runs meanwhile, so it would never end.
+ * Go's collector does at times. No other thread runs meanwhile, so the spin would never end.
  *
  * The watchdog interrupts a thread that computes for long, and we step it. If its registers and all
- * memory come back to what they were, it is in a cycle. We then take it to the state of that cycle
- * with the least hash, and stall it. That state does not depend on when we looked, so the run
+ * memory return to an earlier state, it is in a cycle. We then step it to the state of that cycle
+ * with the smallest hash, and stall it. That state does not depend on when we looked, so the run
  * repeats.
  *
- * A thread that counts its tries is in no cycle, and the watchdog fails the node. A server then runs
- * again (main/rerun.h). From the same stop on, that thread now takes a fixed number of single steps
- * between stalls, until its next call. */
+ * A thread that counts its tries is in no cycle, and the watchdog fails the node. A server then
+ * runs again (main/rerun.h). From the same stop on, that thread now takes a fixed number of single
+ * steps between stalls, until its next call. */
 #ifndef HEARSAY_SUPERVISOR_SCHEDULER_SPINNING_H
 #define HEARSAY_SUPERVISOR_SCHEDULER_SPINNING_H
 
@@ -20,11 +20,12 @@ enum spinning {
   SPINNING_STOPPED /* at a call or a signal; `status` says which, as waitpid does */
 };
 
-/* Looks at a thread that the watchdog has interrupted. */
+/* Steps a thread that the watchdog has interrupted, and stalls it if it is in a cycle. */
 enum spinning spinning_look(struct thread *t, int *status);
 
-/* Call it whenever a thread is about to run. It steps one that is known to spin, and may deliver the
- * signal, which then becomes 0. Fails after some seconds in a cycle. */
+/* Call this whenever a thread is about to run. If the thread is known to spin, this steps it. If a
+ * step delivers the signal, *signal_number becomes 0. Fails the node after some seconds in a
+ * cycle. */
 enum spinning spinning_resume(struct thread *t, long *signal_number, int *status);
 
 /* Prepares a new run. */

@@ -29,7 +29,7 @@ enum {
   MAX_THREADS = 10000
 };
 
-static pid_t early_child; /* it stopped before its parent told us of it */
+static pid_t early_child; /* a child that stopped before its parent's fork or clone was reported */
 
 /* --- births ------------------------------------------------------------- */
 
@@ -153,7 +153,8 @@ static void leave_memory(struct process *p)
   node.must_poll = 1;
 }
 
-/* Tells the relatives of a process that has ended. Its children may have asked for a signal. */
+/* Notifies the parent and the children of a process that has ended. The children may have asked for
+ * a signal at their parent's death. */
 static void bury(struct process *p)
 {
   for (struct process *child = node.processes; child != NULL; child = child->next)
@@ -209,7 +210,8 @@ int threads_are_done(void)
 
 void threads_kill_all(void)
 {
-  /* All at first, so that waitpid returns even if a failure has lost the end of one. */
+  /* Kill all processes before waiting for any, so that waitpid returns even if a failure has made
+   * us miss the end of a process. */
   for (const struct process *p = node.processes; p != NULL; p = p->next)
     if (!p->has_ended)
       (void)kill(p->pid, SIGKILL);
@@ -229,7 +231,7 @@ void threads_kill_all(void)
 
 /* --- signals ------------------------------------------------------------ */
 
-/* Other processes may wait for the mutexes of one that is about to end. */
+/* Releases the robust mutexes of a process that is about to end. */
 static void abandon_mutexes(const struct process *p)
 {
   for (int i = 0; i < node.thread_count; i++)
@@ -312,7 +314,8 @@ static int run_to_stop(struct thread *t, long signal_number, int *status)
   return found == SPINNING_STALLED ? -1 : 0;
 }
 
-/* The thread has reached a call before the watchdog's signal, which would interrupt that call. */
+/* Discards the watchdog's pending SIGSTOP. The thread has reached a call before that signal
+ * arrived, and the signal would interrupt the call. */
 static void drop_probe(struct thread *t)
 {
   t->has_run = t->is_probed = 0;
@@ -320,7 +323,8 @@ static void drop_probe(struct thread *t)
   inject_rewind(t);
 }
 
-/* Only the kernel knows the interpreter of a real script. */
+/* Reports the executable that a process runs. We ask the kernel, since only it knows the
+ * interpreter of a script on the real file system. */
 static void note_executable(const struct process *p)
 {
   char link[32], path[PATH_MAX] = {0};
