@@ -10,8 +10,9 @@
 #define CALL_PARK (-5000L)   /* the call has to wait */
 #define CALL_KERNEL (-5001L) /* the kernel may run it: it will not block */
 
-/* A signal has interrupted the call. The kernel repeats it after the handler: the first if the
- * handler has SA_RESTART, and otherwise it fails with EINTR; the second always. */
+/* These results mean that a signal has interrupted the call. With CALL_RESTART, the kernel repeats
+ * the call if the signal handler has SA_RESTART, and otherwise the call fails with EINTR. With
+ * CALL_RESTART_ALWAYS, the kernel always repeats the call. */
 #define CALL_RESTART (-512L)
 #define CALL_RESTART_ALWAYS (-513L)
 
@@ -21,25 +22,32 @@ enum { FREE_POLLS = 16 }; /* see schedule_spin */
 
 enum { WAIT_RELATIVE = -1 };
 
-/* Turns seconds and a rest in `unit` (1 or US) into ns. Returns -EINVAL if they are no time. */
+/* Converts a timespec (`unit` is 1) or a timeval (`unit` is US) to ns. Returns -EINVAL if the time
+ * is invalid. */
 int64_t wait_ns_of(const int64_t time[2], int64_t unit);
 
-/* At the first try, sets the deadline from two such numbers, unless the address is 0. `clock` is the
- * id of the clock for an absolute time, or WAIT_RELATIVE. Returns 0, or -errno. */
+/* At the first try of a call, sets the thread's deadline from the timespec or timeval at `address`,
+ * unless the address is 0. `clock` is the id of the clock for an absolute time, or WAIT_RELATIVE.
+ * Returns 0, or -errno. */
 int wait_read_timeout(struct thread *t, long address, int64_t unit, int clock);
+/* At the first try of a call, sets the thread's deadline `ms` ahead, unless `ms` is negative. */
 void wait_set_timeout_ms(struct thread *t, int ms);
 
-/* Stores a time as two numbers, unless the address is 0. Returns 0, or -EFAULT. */
+/* Stores `ns` as a timespec or timeval, unless the address is 0. Returns 0, or -EFAULT. */
 int wait_write_time(const struct thread *t, long address, int64_t ns, int64_t unit);
+/* Stores the time left until the thread's deadline, if it has a deadline. */
 void wait_write_rest(const struct thread *t, long address, int64_t unit);
 
-/* For a call that cannot go on: returns its result after a time-out or a signal, or CALL_PARK. */
+/* Gives the result of a call that cannot proceed: `timed_out` if the deadline has passed,
+ * `interrupted` if a signal is pending, and otherwise CALL_PARK. */
 long wait_or(struct thread *t, long timed_out, long interrupted);
 
-/* The same for a call that blocks the signals at `mask` while it waits. The mask may be 0. */
+/* Like wait_or, for a call that uses the signal mask at the address `mask`, if not 0, while it
+ * waits. Returns 0 after a time-out, and -EINTR or CALL_KERNEL after a signal. */
 long wait_masked(struct thread *t, long mask);
 
-/* The same for a call that waits for some signals. Returns CALL_KERNEL once one is there. */
+/* Waits for one of the signals in `wanted`. Returns CALL_KERNEL once a signal is pending, -EAGAIN
+ * after a time-out, and otherwise CALL_PARK. */
 long wait_for_signals(struct thread *t, uint64_t wanted);
 
 /* Counts a request of a batch as done. The next one waits as a new call would. */
@@ -59,10 +67,10 @@ long call_select(struct thread *t);
 
 /* --- processes.c: their ids, and their ends ----------------------------- */
 
-/* Whether a pid argument of kill or wait4 means a process. */
+/* Returns whether `id`, a pid argument of kill or wait4, selects the process `p`. */
 int processes_is_meant(const struct thread *t, int id, const struct process *p);
 
-/* The id of the process behind a pidfd, or -errno. */
+/* Returns the id of the process behind a pidfd, or -errno. */
 int processes_id_of_fd(const struct thread *t, long fd);
 
 long call_wait(struct thread *t);
@@ -71,7 +79,8 @@ long call_exit_group(struct thread *t);
 long call_id(struct thread *t);
 long call_group(struct thread *t);
 
-/* For a call whose first argument is an id, and that the kernel can run with the real one. */
+/* Handles a call whose first argument is a pid or tid: the kernel runs the call with the real
+ * id. */
 long call_with_id(struct thread *t);
 
 /* --- signalling.c: sending and awaiting signals ------------------------- */
@@ -82,13 +91,14 @@ long call_sigtimedwait(struct thread *t);
 
 /* --- signal_fds.c ------------------------------------------------------- */
 
-/* Removes all. A start must do so, since their processes have been freed. */
+/* Removes all signalfds. Call this at each start, since their processes have been freed. */
 void signal_fds_reset(void);
 
-/* Makes each signalfd as ready as it is for this thread. */
+/* Makes each signalfd readable if a signal in its mask is pending for this thread, and unreadable
+ * otherwise. */
 void signal_fds_refresh(const struct thread *t);
 
-/* Whether a descriptor is a signalfd. Then `mask` gets its signals. */
+/* Returns whether a descriptor is a signalfd. If so, stores its set of signals in `mask`. */
 int signal_fds_has(const struct thread *t, int fd, uint64_t *mask);
 
 /* Reads pending signals into a buffer. Returns the bytes, or -errno. */
@@ -101,7 +111,7 @@ long call_signalfd(struct thread *t);
 /* The time on any clock, as a thread sees it. Returns ns, or -EINVAL. */
 int64_t clocks_read(const struct thread *t, int clock);
 
-/* Whether a clock of processor time is that of a single thread. */
+/* Returns whether a clock of processor time is that of a single thread. */
 int clocks_is_of_thread(int clock);
 
 long call_clock(struct thread *t);
@@ -125,14 +135,14 @@ long call_shared_memory(struct thread *t);
 
 /* --- users.c ------------------------------------------------------------ */
 
-/* Whether an argument that may change an id leaves it as it is. */
+/* Returns whether `asked`, an argument of a call such as setresuid, leaves `id` unchanged. */
 int users_keeps(long asked, unsigned id);
 
 long call_user(struct thread *t);
 
 /* --- timers.c ----------------------------------------------------------- */
 
-/* Removes all timers. A start must do so, since their processes have been freed. */
+/* Removes all timers. Call this at each start, since their processes have been freed. */
 void timers_reset(void);
 
 /* Fires the timers that are due, and removes those that have ended with their program. Returns when

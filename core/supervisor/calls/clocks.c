@@ -12,11 +12,12 @@
 #include <sys/times.h>
 #include <time.h>
 
-#define TICK (10 * MS) /* of the call times */
+#define TICK (10 * MS) /* the unit of the system call `times` */
 
 enum { FREE_READS = 200 };
 
-/* A negative id has the id of a process or thread, inverted, above these bits. */
+/* A negative clock id holds an inverted pid or tid above its lowest ID_SHIFT bits. The bit
+ * OF_THREAD marks a tid. */
 enum { ID_SHIFT = 3, OF_THREAD = 4 };
 
 int clocks_is_of_thread(int clock)

@@ -16,7 +16,7 @@ enum { LOCK_PI2 = 13 }; /* older headers lack it */
 struct futex_request {
   int command, is_shared, clock;
   long address, second_address;
-  int value;        /* that a waiter expects; or how many to wake */
+  int value;        /* the value that a waiter expects, or how many threads to wake */
   long timeout_at;  /* in the commands that wait */
   int second_count; /* in the others: how many to move or wake at the second address */
   uint32_t operand; /* the bits of a waiter, the value for a requeue, or an encoded operation */
@@ -36,7 +36,7 @@ static struct futex_request decode(const long a[6])
                                 .operand = (uint32_t)a[5]};
 }
 
-/* Linux wakes one even if the program asks for none. */
+/* Wakes up to `max` waiters. Like Linux, it wakes one waiter even if the program asks for none. */
 static long wake(const struct thread *t, const struct futex_request *r, long address, int max,
                  uint32_t bits)
 {
@@ -52,7 +52,8 @@ static int expect(const struct thread *t, const struct futex_request *r, long ex
   return value == (uint32_t)expected ? 0 : -EAGAIN;
 }
 
-/* For a thread that has joined a queue. */
+/* Keeps a thread waiting in its futex queue. Returns CALL_PARK, or the call's result once the
+ * thread is woken, times out or gets a signal. */
 static long stay(struct thread *t, long interrupted)
 {
   const long result = t->futex.address == 0 ? 0 : wait_or(t, -ETIMEDOUT, interrupted);
@@ -74,7 +75,8 @@ static long wait_at(struct thread *t, const struct futex_request *r, uint32_t bi
   return stay(t, r->timeout_at != 0 ? -EINTR : CALL_RESTART);
 }
 
-/* A waiter of another process wakes instead. That is allowed: it looks at the value again. */
+/* Wakes some waiters, and moves others to the second futex. A waiter of another process is woken
+ * instead of moved. Such a spurious wake-up is allowed, since the waiter checks the value again. */
 static long requeue(const struct thread *t, const struct futex_request *r)
 {
   if (r->value < 0 || r->second_count < 0)

@@ -45,7 +45,8 @@ long call_machine(struct thread *t)
   }
 }
 
-/* Affinities and priorities are only remembered, and all threads of a process have the same. */
+/* Returns the process of the thread `id`, or NULL; 0 means the caller. Affinities and priorities
+ * are stored for the whole process, and do not affect scheduling. */
 static struct process *process_of(const struct thread *t, long id)
 {
   const struct thread *of = (int)id == 0 ? t : node_thread((int)id);

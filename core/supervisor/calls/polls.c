@@ -12,7 +12,7 @@
 
 enum { MAX_FDS = 65536 };
 
-/* The kernel answers, once it need not wait. */
+/* The kernel runs the call, but only when the call would not block. */
 long call_epoll(struct thread *t)
 {
   const int fd = (int)t->args[0], max_events = (int)t->args[2];
@@ -109,8 +109,8 @@ static long keep_ready(struct thread *t, struct sets *s)
   return count;
 }
 
-/* A program may name more descriptors than its sets have room for. Linux reads only as many as its
- * table of descriptors has. */
+/* Returns how many descriptors select examines. A program may pass a count that is larger than its
+ * sets, so Linux limits the count to the size of the descriptor table. */
 static int count_of(const struct thread *t, int named)
 {
   char status[TRACEE_FACT_BYTES];

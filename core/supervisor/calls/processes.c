@@ -40,7 +40,7 @@ int processes_id_of_fd(const struct thread *t, long fd)
 /* The arguments of wait4 or waitid. */
 struct wait {
   int is_waitid;
-  int id; /* as wait4 names the children */
+  int id; /* selects the children, as the pid argument of wait4 does */
   int options;
   long result, usage; /* addresses: of a status or a siginfo_t, and of a struct rusage */
 };
@@ -90,7 +90,7 @@ static long reap(struct thread *t, const struct wait *w, struct process *child)
   return result > 0 ? child->id : result;
 }
 
-/* Tells that a child has stopped, or goes on. */
+/* Reports to the waiting parent that a child has stopped or continued. */
 static long report_change(const struct thread *t, const struct wait *w, struct process *child)
 {
   const int status = child->untold_status;
@@ -143,8 +143,8 @@ long call_wait(struct thread *t)
 
 /* --- ending ------------------------------------------------------------- */
 
-/* The kernel would not report the end of a first thread before that of the others. So the first one
- * only pretends to end, and waits for them. */
+/* The kernel would not report the end of a process's main thread before the other threads have
+ * ended. So the main thread only pretends to end, and waits for them. */
 long call_exit(struct thread *t)
 {
   static const int zero;
@@ -184,8 +184,8 @@ static int has_group(int session, int group)
   return 0;
 }
 
-/* The first process of a node leads its session. In real time it does not, so we let it do what a
- * leader may not. */
+/* Handles setpgid. The first process of a node leads its session, but in real time it does not. So
+ * we let it change its group, which a session leader may not do. */
 static long set_group(const struct thread *t, struct process *p, int group)
 {
   if (group < 0)

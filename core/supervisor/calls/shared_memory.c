@@ -1,7 +1,8 @@
 /* The shared memory of System V, for a server. Its keys and ids are the node's own.
  *
- * Each segment is a real one without a key, which we attach and then remove. Linux still lets the
- * program attach it, and frees it with the last process. So none outlives the run. */
+ * Each segment is backed by a real segment without a key, which we attach and then mark for
+ * removal. Linux still lets the program attach it, and frees it with the last process. So no
+ * segment outlives the run. */
 #include "supervisor/calls/calls.h"
 
 #include "supervisor/tracee/inject.h"
@@ -16,7 +17,7 @@
 enum { MAX_SEGMENTS = 256 };
 
 static struct segment {
-  int id; /* that the program sees; 0: this place is free */
+  int id; /* the id that the program sees; 0 if this slot is free */
   int real_id, creator;
   key_t key;
   size_t size;

@@ -1,4 +1,5 @@
-/* signalfd. The kernel's own is ready for the signals of whoever polls it, which would be us. */
+/* Emulates signalfd. A real signalfd is readable when the polling process has a signal pending. The
+ * supervisor does the polling, so it would see its own signals. */
 #include "supervisor/calls/calls.h"
 
 #include "supervisor/calls/stand_in.h"

@@ -10,7 +10,7 @@
 #include <errno.h>
 #include <unistd.h>
 
-/* What a call asks for. */
+/* The decoded arguments of a call that sends a signal. */
 struct request {
   int process, thread; /* ids; without a thread, `process` may also mean a group */
   int is_for_thread;

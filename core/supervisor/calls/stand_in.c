@@ -23,7 +23,7 @@ void stand_in_close(const struct stand_in *s)
   (void)close(s->copy);
 }
 
-/* A kernel without kcmp leaves us only the number. */
+/* On a kernel without kcmp, we can only compare the process and the descriptor's number. */
 int stand_in_is(const struct stand_in *s, const struct process *p, int fd)
 {
   const int is_same = p->has_ended ? 0 : tracee_is_same_file(getpid(), s->copy, p->pid, fd);

@@ -1,25 +1,27 @@
-/* stand_in.h - an eventfd that the program takes for a timerfd or a signalfd. We make it readable. */
+/* stand_in.h - an eventfd that the program gets in place of a timerfd or a signalfd. The supervisor
+ * decides when it is readable. */
 #ifndef HEARSAY_SUPERVISOR_CALLS_STAND_IN_H
 #define HEARSAY_SUPERVISOR_CALLS_STAND_IN_H
 
 #include "supervisor/tracee/node.h"
 
 struct stand_in {
-  int copy;                      /* ours */
-  const struct process *process; /* where it was last seen */
+  int copy;                      /* our copy of the descriptor */
+  const struct process *process; /* the process in which we last found it, as `fd` */
   int fd;
 };
 
-/* Makes one in place of the thread's call. `flags` may have O_CLOEXEC and O_NONBLOCK. Returns the
- * program's descriptor, or -errno. */
+/* Creates a stand-in in place of the thread's call. `flags` may have O_CLOEXEC and O_NONBLOCK.
+ * Returns the program's descriptor, or -errno. */
 long stand_in_open(struct stand_in *s, struct thread *t, long flags);
 
 void stand_in_close(const struct stand_in *s);
 
-/* Whether a descriptor of a process is this one, or a duplicate of it. */
+/* Returns whether a descriptor of a process is this stand-in, or a duplicate of it. */
 int stand_in_is(const struct stand_in *s, const struct process *p, int fd);
 
-/* Whether no process has it any more. Closing a descriptor is no stop, so we ask the kernel. */
+/* Returns whether all processes have closed the stand-in. Closing a descriptor causes no stop, so
+ * we ask the kernel. */
 int stand_in_is_closed(struct stand_in *s);
 
 /* Adds to the count that a read returns. */

@@ -18,18 +18,21 @@ enum kind { FREE, ALARM, POSIX, FD };
 struct timer {
   enum kind kind;
   int clock;
-  int clock_thread; /* the id of the thread as which it reads a clock of processor time; or 0 */
+  /* For a clock of processor time, the id of the thread whose clock is read; otherwise 0. */
+  int clock_thread;
   int64_t due, interval;
   struct stand_in file; /* of a timerfd */
 
-  /* The others send a signal. */
+  /* The remaining fields are for alarms and POSIX timers, which send a signal. */
   struct process *process;
-  int programs;                 /* of that process, when the timer was made */
-  int id;                       /* of a POSIX timer; of an alarm, which one it is */
+  int programs;                 /* process->programs when the timer was created */
+  int id;                       /* the id of a POSIX timer, or the ITIMER_ constant of an alarm */
   int signal_number, thread_id; /* either may be 0 */
   union sigval value;
-  int is_queued;           /* its signal was sent, and not yet taken */
-  int64_t missed, overrun; /* expirations since then; and before the signal that was taken last */
+  int is_queued; /* its signal was sent, and not yet taken */
+  /* `missed` counts the expirations since the signal was sent. `overrun` is that count for the last
+   * signal that was taken. */
+  int64_t missed, overrun;
 };
 
 static struct timer timers[MAX_TIMERS];
@@ -73,7 +76,8 @@ static struct timer *add(struct process *p, enum kind kind, int clock)
 
 /* --- setting ------------------------------------------------------------ */
 
-/* The time that `due` refers to. Processor time stands still once its thread has ended. */
+/* Returns the current time on the clock that `due` refers to. A timer of processor time no longer
+ * fires once its thread has ended. */
 static int64_t now_of(const struct timer *v)
 {
   if (v->clock_thread == 0)
@@ -100,7 +104,8 @@ static long get(const struct thread *t, const struct timer *v, long address, int
   return wait_write_time(t, address + 16, rest_of(v), unit);
 }
 
-/* `a` are the arguments with the new setting and the old one. */
+/* Sets a timer. a[0] is the address of the new setting, and a[1] is the address for the old
+ * setting, or 0. */
 static long set(const struct thread *t, struct timer *v, const long a[2], int64_t unit,
                 long is_absolute)
 {
@@ -224,7 +229,8 @@ long call_timerfd(struct thread *t)
 
 /* --- firing ------------------------------------------------------------- */
 
-/* Another signal of the same number may have swallowed the timer's, so we ask the kernel too. */
+/* Returns whether the timer's signal is still pending. The kernel may have merged it with another
+ * signal of the same number, so `is_queued` alone is not enough. */
 static int is_still_queued(const struct timer *v)
 {
   for (int i = 0; i < node.thread_count && v->is_queued; i++)
@@ -279,7 +285,8 @@ static void fire(struct timer *v)
     stand_in_add(&v->file, times);
 }
 
-/* An alarm outlives exec, and a timerfd even its process. */
+/* Returns whether a timer has ended with its process or program. An alarm survives exec, but a
+ * POSIX timer does not. A timerfd can even outlive its process. */
 static int is_over(const struct timer *v)
 {
   return (v->kind == ALARM && v->process->has_ended) ||

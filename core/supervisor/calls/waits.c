@@ -24,7 +24,9 @@ int64_t wait_ns_of(const int64_t time[2], int64_t unit)
   return time[0] < LONGEST / SECOND ? time[0] * SECOND + time[1] * unit : LONGEST;
 }
 
-/* A run goes on for several of the long timers, so that what they renew can run out. */
+/* Tells the simulator about a sleep or time-out of 10 s to an hour. The simulator can then let the
+ * run outlast that timer, so that state which the timer renews, such as a lease, has time to
+ * expire. */
 static void note_timer(int64_t ns)
 {
   enum { SHORTEST = 10, LONGEST_NOTED = 3600 }; /* seconds */
@@ -78,8 +80,9 @@ void wait_write_rest(const struct thread *t, long address, int64_t unit)
     (void)wait_write_time(t, address, rest > 0 ? rest : 0, unit);
 }
 
-/* Whether a signal is pending that has an effect. `blocked` replaces the thread's mask, unless it is
- * NULL. The thread waits for the signals in `wanted`, even if it has no handlers for them. */
+/* Returns whether a signal is pending that has an effect. `blocked` replaces the thread's mask,
+ * unless it is NULL. The thread waits for the signals in `wanted`, even if it has no handlers for
+ * them. */
 static int has_signal(struct thread *t, const uint64_t *blocked, uint64_t wanted)
 {
   if (!t->is_signalled)
@@ -105,7 +108,8 @@ long wait_or(struct thread *t, long timed_out, long interrupted)
   return park_or(t, timed_out);
 }
 
-/* Once the signal is there, the kernel sets the mask, delivers the signal and returns. */
+/* Once a signal is pending, the kernel runs the call: it sets the mask, delivers the signal and
+ * returns. */
 long wait_masked(struct thread *t, long mask)
 {
   uint64_t blocked;
@@ -130,7 +134,7 @@ void wait_next_request(struct thread *t)
   t->deadline = NEVER;
 }
 
-/* A thread that takes tiny sleeps in a row is polling. They grow to 6 ms. */
+/* Lengthens repeated tiny sleeps to as much as 6 ms, since a thread that takes them is polling. */
 static void lengthen_short_sleep(struct thread *t)
 {
   enum { FREE_SLEEPS = 1, MAX_SHIFT = 7 };
