@@ -4,7 +4,7 @@
 
 #include <errno.h>
 
-enum { MAX_TOTAL = 0x7ffff000 }; /* that Linux moves in one call */
+enum { MAX_TOTAL = 0x7ffff000 }; /* the most bytes that Linux transfers in one call */
 
 static struct iovec parts[IOV_MAX];
 

@@ -10,8 +10,8 @@
 struct buffers {
   size_t total; /* bytes */
   int count;
-  const struct iovec *parts; /* valid until the next buffers are made */
-  long list_at;              /* the program's own list of them, or 0 */
+  const struct iovec *parts; /* valid until the next call of buffers_of_one or buffers_of_list */
+  long list_at;              /* the address of the program's array of struct iovec, or 0 */
 };
 
 struct buffers buffers_of_one(long at, size_t size);
@@ -19,14 +19,14 @@ struct buffers buffers_of_one(long at, size_t size);
 /* Reads the program's array of struct iovec. Returns 0, or -errno. */
 int buffers_of_list(const struct thread *t, long at, size_t count, struct buffers *b);
 
-/* The piece that follows so many bytes, up to the end of its part and `max` bytes. `skipped` must be
- * less than the total. */
+/* Returns the contiguous piece that starts `skipped` bytes into the buffers. It ends with its part,
+ * or after `max` bytes. `skipped` must be less than the total. */
 struct iovec buffers_piece(const struct buffers *b, size_t skipped, size_t max);
 
-/* Copies all of their bytes to our memory. Returns 0, or -EFAULT. */
+/* Copies all bytes of the buffers to our memory. Returns 0, or -EFAULT. */
 int buffers_gather(const struct thread *t, const struct buffers *b, char *to);
 
-/* Copies bytes into them, which must have room. Returns 0, or -EFAULT. */
+/* Copies bytes into the buffers, which must have room for them. Returns 0, or -EFAULT. */
 int buffers_scatter(const struct thread *t, const struct buffers *b, struct slice from);
 
 #endif

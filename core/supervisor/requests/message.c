@@ -75,7 +75,7 @@ int message_write_control(const struct thread *t, const struct transfer *x, stru
 
 /* --- redirecting -------------------------------------------------------- */
 
-/* The layout of what we lend. */
+/* The layout of a redirected call's arguments in the shared pages. */
 struct lent {
   struct msghdr header;
   struct iovec part;

@@ -1,13 +1,13 @@
-/* path.h - the file that a call means: at a path, or behind a descriptor. */
+/* path.h - the file that a call refers to, by a path or by a descriptor. */
 #ifndef HEARSAY_SUPERVISOR_REQUESTS_PATH_H
 #define HEARSAY_SUPERVISOR_REQUESTS_PATH_H
 
 #include "supervisor/tracee/node.h"
 
 struct path_request {
-  int fd;           /* of the file, or of the folder at which a relative path begins; or AT_FDCWD */
+  int fd;           /* the file, or the folder at which a relative path begins; or AT_FDCWD */
   long path_at;     /* 0: the descriptor itself is meant */
-  int flags;        /* AT_SYMLINK_NOFOLLOW and AT_EMPTY_PATH count */
+  int flags;        /* only AT_SYMLINK_NOFOLLOW and AT_EMPTY_PATH matter */
   const long *rest; /* the arguments after the descriptor and the path */
 };
 

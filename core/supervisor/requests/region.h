@@ -5,19 +5,22 @@
 #include "supervisor/tracee/node.h"
 
 struct region {
-  long at;      /* 0: the call has none */
-  int size;     /* of a value that the program gives */
-  long size_at; /* for one that it asks for: the address of its room, which becomes its size */
+  long at;  /* the address of the value, or 0 if the call has none */
+  int size; /* the size of a value that the program passes in */
+  /* For a result: the address of the buffer's size, which we replace with the result's size. */
+  long size_at;
 };
 
 /* Reads a value, up to `max` bytes. Returns its whole size, -EINVAL if that is below `min`, or
  * -EFAULT. */
 int region_read(const struct thread *t, struct region r, void *to, size_t min, size_t max);
 
-/* Stores as much of a value as fits, and that size. Returns 0, or -errno. */
+/* Stores as much of a value as fits, and reports the stored size at `size_at`. Returns 0, or
+ * -errno. */
 int region_write(const struct thread *t, struct region r, const void *value, size_t size);
 
-/* The same for a socket address, which is optional and reports its whole size. */
+/* Like region_write, but for a socket address: it does nothing if r.at is 0, and it reports the
+ * full size even if the address was truncated. */
 int region_write_address(const struct thread *t, struct region r, const void *value, size_t size);
 
 #endif

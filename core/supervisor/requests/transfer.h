@@ -1,6 +1,6 @@
 /* transfer.h - a read, a write, a send or a receive, whichever call has asked for it.
  *
- * The table of calls names a decoder for each. The code below sees only the struct. */
+ * The table of calls names a decoder for each such call. The handlers see only struct transfer. */
 #ifndef HEARSAY_SUPERVISOR_REQUESTS_TRANSFER_H
 #define HEARSAY_SUPERVISOR_REQUESTS_TRANSFER_H
 
@@ -18,20 +18,21 @@ struct transfer {
 
   int needs_socket;
   int flags;                      /* such as MSG_PEEK */
-  struct region address, control; /* of the peer; and control messages */
-  long flags_at;                  /* for the flags of a received message, or 0 */
+  struct region address, control; /* the peer's address, and the control messages */
+  long flags_at;                  /* where to store the flags of a received message, or 0 */
 
-  /* A batch has several messages. This one is the next after t->batch.done. */
+  /* A batch, such as sendmmsg, has several messages. This transfer is the message with the index
+   * t->batch.done. */
   struct {
     unsigned count;
-    long result_at;  /* for the bytes of this message; 0: the call is no batch */
-    long timeout_at; /* of the whole batch, or 0 */
+    long result_at;  /* where to store this message's byte count; 0 if the call is not a batch */
+    long timeout_at; /* the address of the whole batch's time-out, or 0 */
   } batch;
 
   long number, args[6]; /* a call with which the kernel would do just this transfer */
 };
 
-/* Each fills in a transfer from the arguments of a call. Returns 0, or -errno. */
+/* A decoder fills in a transfer from the arguments of a call. It returns 0, or -errno. */
 typedef int transfer_decoder(const struct thread *t, const long args[6], struct transfer *x);
 
 transfer_decoder decode_plain;        /* read, write */
@@ -47,8 +48,8 @@ transfer_decoder decode_sendmmsg, decode_recvmmsg;
 int transfer_decode(const struct thread *t, transfer_decoder *decode, long number,
                     const long args[6], struct transfer *x);
 
-/* Takes what a handler has returned. If that is CALL_KERNEL, the kernel does the transfer at once,
- * and this returns its result. */
+/* Returns the final result of a transfer, given the `result` of its handler. If that is
+ * CALL_KERNEL, the kernel performs the transfer now. Any other result is returned unchanged. */
 long transfer_complete(struct thread *t, const struct transfer *x, long result);
 
 #endif
